@@ -2,6 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { votersOnDisk } from '../src/internals/voters-on-disk.js'
+import { writeMark } from '../src/power/snapshot-records.js'
 import { eventually } from './support/eventually.js'
 import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
 import { binaryUnderTest } from './support/rqlited.js'
@@ -61,6 +62,13 @@ test('a replica whose voters changed after its newest snapshot does not go on al
   await all[0].bring({ kind: 'recover' }, 'failed')
   expect(all[0].told.at(-1)?.detail).toMatch(/changed right before it stopped/)
   await Promise.all(all.map((one) => one.bring({ kind: 'restart' })))
+})
+
+test('a snapshot that the next start would undo names no voters', async () => {
+  await untilKept()
+  await all[0].host.halt(NAME)
+  await writeMark(directoryOf(all[0]), { index: 0 })
+  expect(await votersOnDisk(directoryOf(all[0]))).toBeUndefined()
 })
 
 test('after one has joined again at the same address, all come back at other addresses', async () => {

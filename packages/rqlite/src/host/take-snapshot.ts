@@ -5,7 +5,6 @@ import type { RqliteCapabilities } from '../binary/capabilities.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { newestSnapshotName, requireWholeSnapshot } from '../internals/snapshot-files.js'
 import { syncSnapshots } from '../internals/sync-to-disk.js'
-import { markAsUnproved } from '../power/snapshot-records.js'
 import { withSync } from '../power/unsynced-snapshot.js'
 import { prepareWayBack, trailingEntriesFor, WHOLE_LOG } from '../power/way-back.js'
 import { bytesOf, replicaFiles } from '../process/replica-files.js'
@@ -37,7 +36,11 @@ export interface SnapshotOf {
  */
 export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   const { directory, client, capabilities, prove, trailingEntries: wanted = TRAILING_ENTRIES } = of
-  if ((await prove?.()) === false) throw new Error('its file is not proved')
+  /** It runs again after the snapshot, which also has the entries that have arrived meanwhile. */
+  const requireProof = async (): Promise<void> => {
+    if ((await prove?.()) === false) throw new Error('its file is not proved')
+  }
+  await requireProof()
   const { snapshotOpen, database, wal } = replicaFiles(directory)
   const request = async (trailingEntries: number, isWhole: boolean): Promise<void> => {
     if (isWhole) await requireWholeSnapshot(directory)
@@ -46,7 +49,9 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   }
   // Version 10 has another format, takes snapshots without a request, and syncs them itself.
   if (!capabilities.failedSnapshotLeavesHole)
-    return request(wanted, of.isWhole === true).then(() => syncSnapshots(directory))
+    return request(wanted, of.isWhole === true)
+      .then(() => syncSnapshots(directory))
+      .then(requireProof)
 
   const wayBack = await prepareWayBack(directory)
   const isWhole = of.isWhole === true || hasOpenSnapshot(directory)
@@ -55,12 +60,11 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
     if (wayBack === undefined) return request(wanted, isWhole)
     // A whole snapshot can take so long that no margin covers the entries that arrive meanwhile.
     await request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
-    // The snapshot also has the entries that have arrived since the proof.
-    if ((await prove?.()) !== false) return
-    await markAsUnproved(directory, wayBack)
-    throw new Error('it may lack a write')
+    await requireProof()
   })
   await rm(snapshotOpen, { force: true })
+  // Such a snapshot cannot be undone, so it is synced first.
+  if (wayBack === undefined) await requireProof()
 }
 
 /**

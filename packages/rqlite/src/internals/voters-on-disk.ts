@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { RaftPeer } from '../arguments/replica-spec.js'
+import { readMark } from '../power/snapshot-records.js'
 import { readJsonFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
 import { absent } from './absent.js'
 import { rqliteFiles } from './data-directory.js'
@@ -25,9 +26,11 @@ interface Snapshot {
  */
 export const votersOnDisk = async (directory: string): Promise<readonly RaftPeer[] | undefined> => {
   const snapshot = await newestSnapshot(directory)
+  if (snapshot === undefined) return undefined
+  // While the snapshot has a mark, a start would replay the log from the way back.
+  const index = (await readMark(directory))?.wayBack?.index ?? snapshot.meta.Index
   // A log that changes while it is read may seem damaged.
-  if (snapshot === undefined || (await hasConfigurationAfter(directory, snapshot.meta.Index).catch(() => true)))
-    return undefined
+  if (await hasConfigurationAfter(directory, index).catch(() => true)) return undefined
   return snapshot.meta.Configuration.Servers.map(({ ID, Address }) => ({ id: ID, address: Address }))
 }
 

@@ -1,10 +1,12 @@
 /** Before a start, replaces a snapshot that may be damaged with the way back. rqlited then replays the log from there. */
+
 import { existsSync } from 'node:fs'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import { FIRST_SNAPSHOT_ID } from '../internals/first-snapshot.js'
 import { LiveRaftLog } from '../internals/live-raft-log.js'
 import type { SnapshotName } from '../internals/snapshot-files.js'
-import { replaceSnapshots, storedSnapshot } from '../internals/snapshot-store.js'
+import { isSnapshotHalfDone, replaceSnapshots, storedSnapshot } from '../internals/snapshot-store.js'
+import { syncSnapshots } from '../internals/sync-to-disk.js'
 import { copyPath, dropCopy } from './snapshot-copy.js'
 import {
   isOfThisBoot,
@@ -12,10 +14,10 @@ import {
   readMark,
   readSynced,
   removeMark,
-  writeMark,
+  type WayBack,
   writeSynced,
 } from './snapshot-records.js'
-import { syncStopped } from './unsynced-snapshot.js'
+import { syncReceived } from './unsynced-snapshot.js'
 
 /**
  * Repairs what a restart of the machine may have done to the snapshot of a replica. Within one boot the system still has all pages.
@@ -38,10 +40,24 @@ export const settleSnapshot = async (directory: string, logger: Logger): Promise
   const mark = await readMark(directory)
   if (mark === undefined || (await syncStopped(directory)) || (await goBack(directory, logger))) return
   if (!isOfThisBoot(mark)) throw refusal(directory)
-  if (!mark.isUnproved) return
-  // A full disk takes the way back and stops the proof, on all replicas at once. The proof after the start judges this snapshot.
-  await writeMark(directory, undefined)
-  await syncStopped(directory)
+}
+
+/**
+ * Syncs what a process of this boot has left, and drops the way back.
+ * @returns false if the last snapshot is unfinished, or the next start has to undo it. The replica then keeps its mark and its way back
+ */
+export const syncStopped = async (directory: string): Promise<boolean> => {
+  const mark = await readMark(directory)
+  if (mark !== undefined) {
+    if (!isOfThisBoot(mark) || (await isSnapshotHalfDone(directory))) return false
+    // The snapshot may lack a write. If it cannot be undone, the proof after the next start judges it.
+    if ((await intactWayBack(directory)) !== undefined) return false
+    await syncSnapshots(directory)
+    await removeMark(directory)
+  }
+  await dropCopy(directory)
+  await syncReceived(directory)
+  return true
 }
 
 const refusal = (directory: string): DbClusterError =>
@@ -53,12 +69,10 @@ const refusal = (directory: string): DbClusterError =>
 
 /** Each step can be repeated until the mark is gone. @returns false if there is no way back; nothing has changed then */
 const goBack = async (directory: string, logger: Logger): Promise<boolean> => {
-  const { wayBack } = (await readMark(directory)) ?? {}
+  const wayBack = await intactWayBack(directory)
   if (wayBack === undefined) return false
   const { index, meta } = wayBack
   const snapshot = meta && { meta, file: copyPath(directory, meta.ID) }
-  if (snapshot !== undefined && !existsSync(snapshot.file)) return false
-  if (!(await hasLogAfter(directory, index, await storedSnapshot(directory)))) return false
   await markAsDamaged(directory, wayBack)
   await replaceSnapshots(directory, snapshot)
   await writeSynced(directory, meta?.ID)
@@ -66,6 +80,13 @@ const goBack = async (directory: string, logger: Logger): Promise<boolean> => {
   await dropCopy(directory)
   logger.warn('A snapshot was interrupted: the replica replays its log from an earlier one', { directory, index })
   return true
+}
+
+/** The way back that the mark names, if its copy and its part of the log are still there. */
+const intactWayBack = async (directory: string): Promise<WayBack | undefined> => {
+  const { wayBack } = (await readMark(directory)) ?? {}
+  if (wayBack === undefined || (wayBack.meta && !existsSync(copyPath(directory, wayBack.meta.ID)))) return undefined
+  return (await hasLogAfter(directory, wayBack.index, await storedSnapshot(directory))) ? wayBack : undefined
 }
 
 /** Whether the log has no hole after an index, and has the entries that a later snapshot was made of. */

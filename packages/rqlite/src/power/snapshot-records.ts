@@ -13,14 +13,12 @@ export interface WayBack {
   readonly meta?: SnapshotPosition
 }
 
-/** Exists from before a request for a snapshot until rqlited has finished and the snapshot is synced. */
+/** Exists from before a request for a snapshot until the snapshot is finished, proved and synced. */
 export interface UnsyncedMark {
   /** Absent once the host has begun to go back. */
   readonly boot?: string
   /** Absent if the disk had no room for one, and in the marks of releases before 0.4.0. */
   readonly wayBack?: WayBack | undefined
-  /** rqlited has finished the snapshot, but its file may lack a write. */
-  readonly isUnproved?: true
 }
 
 /** The newest snapshot that is known to be on the disk. */
@@ -43,10 +41,6 @@ export const readMark = async (directory: string): Promise<UnsyncedMark | undefi
 /** Writes the mark. That also syncs the names in the replica's directory, among them that of the way back. */
 export const writeMark = (directory: string, wayBack: WayBack | undefined): Promise<void> =>
   writeJsonFile(replicaFiles(directory).snapshotUnsynced, { boot: bootId(), wayBack })
-
-/** Records that the next start is to go back, if it still can. */
-export const markAsUnproved = (directory: string, wayBack: WayBack): Promise<void> =>
-  writeJsonFile(replicaFiles(directory).snapshotUnsynced, { boot: bootId(), wayBack, isUnproved: true })
 
 /** Records that the snapshot is given up, so that each later start goes back. */
 export const markAsDamaged = (directory: string, wayBack: WayBack): Promise<void> =>

@@ -1,12 +1,11 @@
 /** Syncs the snapshots that rqlited writes. It syncs none of their data itself. */
-import { isSnapshotHalfDone, storedSnapshot } from '../internals/snapshot-store.js'
+import { storedSnapshot } from '../internals/snapshot-store.js'
 import { syncSnapshots } from '../internals/sync-to-disk.js'
 import { bytesOf, replicaFiles } from '../process/replica-files.js'
 import { dropCopy } from './snapshot-copy.js'
 import {
   isMarked,
   isOfThisBoot,
-  readMark,
   readSynced,
   removeMark,
   type WayBack,
@@ -61,20 +60,4 @@ export const syncReceived = async (directory: string): Promise<void> => {
     await syncSnapshots(directory)
   }
   await writeSynced(directory, newest?.id, isKnown ? synced.changedBytes : 0)
-}
-
-/**
- * Syncs what a process of this boot has left, and drops the way back.
- * @returns false if the last snapshot is unfinished or not proved. The replica then keeps its mark and its way back
- */
-export const syncStopped = async (directory: string): Promise<boolean> => {
-  const mark = await readMark(directory)
-  if (mark !== undefined) {
-    if (!isOfThisBoot(mark) || mark.isUnproved || (await isSnapshotHalfDone(directory))) return false
-    await syncSnapshots(directory)
-    await removeMark(directory)
-  }
-  await dropCopy(directory)
-  await syncReceived(directory)
-  return true
 }

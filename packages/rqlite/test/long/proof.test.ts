@@ -118,7 +118,10 @@ test('a follower that has missed a write gives no copy and no snapshot, and has 
   ])
 })
 
-test('a follower that misses a write during a snapshot goes back to the state before that snapshot', async () => {
+test.each([
+  ['its proof fails', async () => undefined],
+  ['the response is lost', () => Promise.reject(new Error('timed out'))],
+])('a follower that misses a write during a snapshot goes back to the state before it, if %s', async (_, respond) => {
   const [one] = followers
   await applied(one)
   const { client, file } = replica(one)
@@ -129,6 +132,7 @@ test('a follower that misses a write during a snapshot goes back to the state be
       await write(LARGE)
       await applied(one)
       await snapshot(options)
+      await respond()
     },
   })
   expect(await one.host.logs.takeImage(NAME, { to: `${file}.image` })).toBeUndefined()
@@ -155,6 +159,8 @@ test('a replica that loses its way back and its proof during a snapshot starts w
   })
   expect(await one.host.logs.takeImage(NAME, { to: `${file}.second` })).toBeUndefined()
   await one.host.halt(NAME)
+  // With the mark, the replica would refuse to start after a reboot.
+  expect(readdirSync(directory)).not.toContain('snapshot.unsynced')
   await one.bring({ kind: 'restart' })
   expect([await ids(one), await copy(one)]).toEqual([[1, 2], 'copied'])
 })

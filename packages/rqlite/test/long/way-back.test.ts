@@ -204,6 +204,10 @@ onDisks('a disk without room for a copy takes snapshots all the same, and a copy
   await writeFile(filler, Buffer.alloc(bavail * bsize - 3.5 * MIB))
   await eventually('the copy is gone', async () => (await copied()) === undefined)
   await bench.write(3)
+  const proofs = [true, false]
+  const of = { directory, client: clientOf(one.test), capabilities: binary.capabilities }
+  await expect(takeSnapshot({ ...of, prove: async () => proofs.shift() === true })).rejects.toThrow('not proved')
+  await bench.write(3)
   const { lastLogIndex } = await clientOf(one.test).status()
   expect(await one.test.host.sleep(NAME, { run: 1 })).toMatchObject({ lastIndex: lastLogIndex })
   expect((await storedSnapshot(directory))?.index).toBe(lastLogIndex)
