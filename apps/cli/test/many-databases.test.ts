@@ -120,6 +120,19 @@ test('migrate waits for a sign-up that has copied the old template, and for no l
   expect(migrated).toContain('team-slow')
 })
 
+test('a repeated migrate that changes nothing still waits for a sign-up from the old template', async () => {
+  await migrate('team-*', 'template')
+  let polls = 0
+  listJobs = () => {
+    if (++polls < 3)
+      return [{ job: 'slow', kind: 'create', state: 'running', source: 'template', database: 'team-slow' }]
+    if (polls === 3) ledgers.set('team-slow', [])
+    return []
+  }
+  expect(await migrate('team-*', 'template')).toMatchObject({ code: 0 })
+  expect(migrated).toContain('team-slow')
+})
+
 test('migrate gives sign-ups some seconds if its key cannot see them', async () => {
   listJobs = undefined
   jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] })

@@ -45,9 +45,11 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
     const unseenUntilMs = templates.length === 0 ? 0 : performance.now() + UNSEEN_MS
     const changed = new Set([...templates, ...(await work(todo.filter((name) => !isTemplate(name))))])
     const left = todo.filter((name) => !outcomes.has(name))
-    if (left.length > 0 || changed.size === 0) return end(left)
+    // An earlier run may have changed a template, and ended before the sign-ups from its old state did.
+    const sources = round === 1 ? new Set(todo) : changed
+    if (left.length > 0 || sources.size === 0) return end(left)
     try {
-      const { running, isComplete } = await waitForCopies(rounds, changed)
+      const { running, isComplete } = await waitForCopies(rounds, sources)
       if (running.length > 0) return end(running, `${listed(running)}: still being made from an earlier state`)
       if (!isComplete && unseenUntilMs > performance.now()) {
         note(
