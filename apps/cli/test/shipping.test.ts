@@ -24,3 +24,9 @@ test.each([
   const { status, stdout } = spawnSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' })
   expect([status, stdout.includes('changeset publish')]).toEqual([0, isPublished])
 })
+
+test('systemd and compose give a node the same three minutes to stop', () => {
+  const { services } = parse(read('apps/node/compose.yaml'), { merge: true })
+  expect(['node1', 'node2', 'node3'].map((name) => services[name].stop_grace_period)).toEqual(Array(3).fill('180s'))
+  expect(read('apps/node/dbcluster-node.service')).toMatch(/^TimeoutStopSec=180s$/m)
+})
