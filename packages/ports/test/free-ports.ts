@@ -1,34 +1,29 @@
-import { createServer, type Server } from 'node:net'
+import { createServer } from 'node:net'
 
-/** Ports that this process was given. None is given twice: whoever has it may not have opened it yet. */
-const given = new Set<number>()
+/**
+ * The share of this process, as in the testkit's `findPortRanges`. It lies below the ports that the system gives out by itself:
+ * another process could take one of those while a test has stopped its rqlited.
+ */
+const [LANE = 0, LANES = 1] = process.env.DBCLUSTER_TEST_LANE?.split('/').map(Number) ?? []
+const PORTS = Math.floor(22_000 / LANES)
+const FIRST_PORT = 10_000 + LANE * PORTS
 
-/** For tests: ports that the system says are free. */
+/** Ports follow each other, so that this process does not get the port of a stopped rqlited either. */
+let turn = Math.floor(Math.random() * PORTS)
+
+/** Different ports that are free on the loopback address now. @throws Error when the share has too few */
 export const freePorts = async (count: number): Promise<readonly number[]> => {
-  const servers: Server[] = []
   const ports: number[] = []
-  while (ports.length < count) {
-    const server = await listen()
-    const port = portOf(server)
-    // Held until all are known: else the system offers it again.
-    servers.push(server)
-    if (given.has(port)) continue
-    given.add(port)
-    ports.push(port)
+  for (let tries = 0; ports.length < count; tries += 1) {
+    if (tries === PORTS) throw new Error(`found ${ports.length} of ${count} free ports from ${FIRST_PORT} on`)
+    const port = FIRST_PORT + (turn++ % PORTS)
+    if (await isFree(port)) ports.push(port)
   }
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))))
   return ports
 }
 
-const listen = (): Promise<Server> =>
-  new Promise((resolve, reject) => {
-    const server = createServer()
-    server.once('error', reject)
-    server.listen(0, '127.0.0.1', () => resolve(server))
+const isFree = (port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const server = createServer().once('error', () => resolve(false))
+    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)))
   })
-
-const portOf = (server: Server): number => {
-  const address = server.address()
-  if (typeof address === 'object' && address !== null) return address.port
-  throw new Error('not listening')
-}
