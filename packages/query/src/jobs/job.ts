@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events'
 import { mkdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -40,6 +41,8 @@ export class Job {
     this.record = record
     this.#directory = directory
     this.#throttle = new Throttle(quietMs)
+    // A restore reads many objects of the store at once, and each read listens.
+    setMaxListeners(0, this.#cancellation.signal)
   }
 
   get info(): JobInfo {
