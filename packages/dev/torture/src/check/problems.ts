@@ -58,7 +58,9 @@ const EXPECTED_OF_BACKUPS: ReadonlySet<string> = new Set(['CANCELLED', 'TRANSFER
 const isExpected = ({ invocation: { f } }: Operation, code: string): boolean =>
   EXPECTED.has(code) ||
   (f === 'marks.write' && EXPECTED_OF_LIBSQL.has(code)) ||
-  (f === 'backup.create' && EXPECTED_OF_BACKUPS.has(code))
+  (f === 'backup.create' && EXPECTED_OF_BACKUPS.has(code)) ||
+  // Restores run side by side on nodes with one spare port, and do not wait for ports. Each must succeed when it is repeated.
+  ((f === 'backup.restore' || f === 'moment.restore') && code === 'INSUFFICIENT_NODES')
 
 /** Nothing happened that must not, whatever goes wrong: every node starts, every database recovers, every error is a known error. */
 export const checkProblems = (operations: readonly Operation[], events: readonly HistoryEvent[]): Verdict => {
