@@ -69,7 +69,8 @@ export { ReplicaSizes } from './host/replica-sizes.js'
 export type { SnapshotPolicy } from './host/snapshot-keeper.js'
 export { type CommandStatement, type DecodedCommand, decodeCommand } from './internals/command.js'
 export { ASSERTION_MARKER, assertionSql, isReplicaFault, statementError } from './internals/statement-error.js'
-export { keepVoter, moveVoters, votersOnDisk } from './internals/voters-on-disk.js'
+export { keepVoter, moveVoters } from './internals/voters-on-disk.js'
+export { votersAtStart as votersOnDisk } from './power/voters-at-start.js'
 export { type Clock, createSystemClock } from './process/clock.js'
 export {
   createReplicaProcess,

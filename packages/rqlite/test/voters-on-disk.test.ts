@@ -1,8 +1,8 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { votersOnDisk } from '../src/internals/voters-on-disk.js'
 import { writeMark } from '../src/power/snapshot-records.js'
+import { votersAtStart } from '../src/power/voters-at-start.js'
 import { eventually } from './support/eventually.js'
 import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
 import { binaryUnderTest } from './support/rqlited.js'
@@ -22,7 +22,7 @@ const untilKept = async (): Promise<void> => {
   for (const one of all)
     await eventually('its newest snapshot names all voters', async () => {
       await one.host.view(NAME)
-      return (await votersOnDisk(directoryOf(one)))?.length === 3
+      return (await votersAtStart(directoryOf(one)))?.length === 3
     })
 }
 
@@ -68,7 +68,7 @@ test('a snapshot that the next start would undo names no voters', async () => {
   await untilKept()
   await all[0].host.halt(NAME)
   await writeMark(directoryOf(all[0]), { index: 0 })
-  expect(await votersOnDisk(directoryOf(all[0]))).toBeUndefined()
+  expect(await votersAtStart(directoryOf(all[0]))).toBeUndefined()
 })
 
 test('after one has joined again at the same address, all come back at other addresses', async () => {

@@ -1,7 +1,7 @@
 import type { RaftPeer } from '../arguments/replica-spec.js'
 import type { RaftView } from '../client/types.js'
 import { hasConfigurationAfter } from '../internals/raft-log.js'
-import { votersOnDisk } from '../internals/voters-on-disk.js'
+import { votersAtStart } from '../power/voters-at-start.js'
 import type { Hosted } from './hosted.js'
 import { isChangeOfMembersLast, type SnapshotSubject, type Snapshots } from './snapshots.js'
 import type { Turns } from './turns.js'
@@ -34,7 +34,7 @@ export const keepVoters = (
   }
   hosted.votersKept = { text, index: seenIndex, seenIndex }
   const { directory } = subject
-  const isKept = async (): Promise<boolean> => textOf((await votersOnDisk(directory)) ?? []) === text
+  const isKept = async (): Promise<boolean> => textOf((await votersAtStart(directory)) ?? []) === text
   const isAsBefore = async (): Promise<boolean> =>
     before?.text === text && !(await hasConfigurationAfter(directory, before.index).catch(() => true))
   const keep = async (): Promise<void> => {

@@ -3,7 +3,7 @@ import type { StopRecord } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { RaftView } from '../client/types.js'
 import { HostedLogs } from '../history/hosted-logs.js'
-import { votersOnDisk } from '../internals/voters-on-disk.js'
+import { votersAtStart } from '../power/voters-at-start.js'
 import { createSystemClock } from '../process/clock.js'
 import { createNodeProcessHost } from '../process/node-process-host.js'
 import type { ProcessHost } from '../process/process-host.js'
@@ -150,7 +150,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   }
 
   async hasVotersInSnapshot(name: string): Promise<boolean> {
-    return (await votersOnDisk(this.#directory(name))) !== undefined
+    return (await votersAtStart(this.#directory(name))) !== undefined
   }
 
   async shortenLog(name: string): Promise<void> {

@@ -2,7 +2,6 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { RaftPeer } from '../arguments/replica-spec.js'
-import { readMark } from '../power/snapshot-records.js'
 import { readJsonFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
 import { absent } from './absent.js'
 import { rqliteFiles } from './data-directory.js'
@@ -21,16 +20,14 @@ interface Snapshot {
 }
 
 /**
- * The voters with which a replica would start; undefined if its newest snapshot does not tell, because there is none or because the log
- * names voters once more. The replica may run.
+ * The voters in the newest snapshot of a replica; undefined if there is none, or if the log names voters once more after it.
+ * The replica may run.
  */
 export const votersOnDisk = async (directory: string): Promise<readonly RaftPeer[] | undefined> => {
   const snapshot = await newestSnapshot(directory)
-  if (snapshot === undefined) return undefined
-  // While the snapshot has a mark, a start would replay the log from the way back.
-  const index = (await readMark(directory))?.wayBack?.index ?? snapshot.meta.Index
   // A log that changes while it is read may seem damaged.
-  if (await hasConfigurationAfter(directory, index).catch(() => true)) return undefined
+  if (snapshot === undefined || (await hasConfigurationAfter(directory, snapshot.meta.Index).catch(() => true)))
+    return undefined
   return snapshot.meta.Configuration.Servers.map(({ ID, Address }) => ({ id: ID, address: Address }))
 }
 
