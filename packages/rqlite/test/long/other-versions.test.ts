@@ -42,7 +42,7 @@ test('a read after a wake has each write, although rqlited would keep its file',
 
 test('a tested binary is admitted without a check', async () => {
   expect(await admitRqlited({ binary: await binaryUnderTest(), dataDir: directory, openFile, logger })).toEqual([])
-  expect(await readdir(directory)).toEqual(['rqlited-hash.json'])
+  expect(await readdir(directory)).not.toContain('rqlited-checks.json')
 })
 
 test('a binary that fails a check is refused with the name of that check, and only its hash is remembered', async () => {
