@@ -14,8 +14,8 @@ import { STEPS } from './steps.js'
 const NAMES_IN_USE = 3
 /** The share of steps that a dangerous neighbour follows. */
 const NEIGHBOUR_SHARE = 0.8
-/** From this step on, a neighbour that has never succeeded comes before the others. */
-const OVERDUE_AFTER = 50
+/** From this step on, a kind that has never succeeded comes as soon as a database allows it. */
+const OVERDUE_AFTER = 35
 /** How long a lost response waits for its job to end. The retry then meets a finished job, or a running one. */
 const HOLD_MS = [0, 10_000, 10_000]
 
@@ -83,24 +83,27 @@ export class FeaturesModel {
     const [chance, last] = [this.#chance, this.#last]
     while (this.#inUse().length < NAMES_IN_USE)
       this.#databases.push({ name: `db${this.#databases.length}`, state: undefined, past: [], backups: [] })
-    const next = last && !last.target.inDoubt && STEPS[last.kind]?.next
-    const overdue = next && stamp > OVERDUE_AFTER ? next.filter((kind) => this.unproven.has(kind)) : []
-    const neighbours = overdue.length > 0 ? overdue : next
-    const lots = Object.entries(STEPS).flatMap(([kind, { weight }]) =>
-      Array<string>(weight + (this.unproven.has(kind) ? Math.floor(stamp / 10) : 0)).fill(kind),
-    )
+    const overdue = [...(stamp > OVERDUE_AFTER ? this.unproven : [])]
+      .flatMap((kind) => this.#inUse().flatMap((subject) => this.#plan(kind, subject, stamp) ?? []))
+      .filter(({ kind, call }) => kind !== last?.kind && !call.refusals?.some(Boolean))
+    if (overdue.length > 0) return pick(chance, overdue)
+    const neighbours = last && !last.target.inDoubt && STEPS[last.kind]?.next
+    const lots = Object.entries(STEPS).flatMap(([kind, { weight }]) => Array<string>(weight).fill(kind))
     for (;;) {
-      const [kind, subject] =
+      const choice =
         last && neighbours && chance.happens(NEIGHBOUR_SHARE)
-          ? [pick(chance, neighbours), last.target]
-          : [pick(chance, lots), pick(chance, this.#inUse())]
-      const other = pick(
-        chance,
-        this.#inUse().filter((one) => one !== subject),
-      )
-      const call = STEPS[kind]?.plan({ ...subject, other, chance, stamp })
-      if (call !== undefined) return { kind, call, subject, target: call.target === other.name ? other : subject }
+          ? this.#plan(pick(chance, neighbours), last.target, stamp)
+          : this.#plan(pick(chance, lots), pick(chance, this.#inUse()), stamp)
+      if (choice !== undefined) return choice
     }
+  }
+
+  /** Undefined if the database does not allow this kind of step now. */
+  #plan(kind: string, subject: Tracked, stamp: number): Choice | undefined {
+    const others = this.#inUse().filter((one) => one !== subject)
+    const other = pick(this.#chance, others)
+    const call = STEPS[kind]?.plan({ ...subject, other, chance: this.#chance, stamp })
+    return call && { kind, call, subject, target: call.target === other.name ? other : subject }
   }
 
   async #play({ kind, call, subject, target }: Choice, stamp: number): Promise<void> {
