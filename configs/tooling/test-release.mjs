@@ -1,6 +1,6 @@
 /**
- * `npm run test:release`: what CI has no time for. Every test file runs with a new seed and all its variants. Then come torture, the
- * simulation, and all that installs from registries. It remembers each part that has passed, so a later call continues.
+ * `npm run test:release`: what CI has no time for. Every test file runs with a new seed, all its variants and twice its rounds. Then come
+ * torture, the simulation, and all that installs from registries. It remembers each part that has passed, so a later call continues.
  */
 import './bootstrap/check-node-version.mjs'
 import { spawnSync } from 'node:child_process'
@@ -29,6 +29,7 @@ const SEED_MAX = 2 ** 30
 const scriptsOf = (seed) => ({
   torture: ['torture', '--minutes', '20', '--seed', `${seed}`],
   'torture-of-machines': ['torture', '--minutes', '20', '--seed', `${seed}`, '--faults', 'machine'],
+  'model-with-machines': ['test:machines'],
   simulation: ['sim', '--seeds', '1000', '--from', `${seed}`],
   throughput: ['bench', 'throughput', '--quick'],
   installs: ['check:install'],
@@ -72,7 +73,12 @@ const runScript = (name, args, env) => {
 
 const run = async () => {
   const untilMs = performance.now() + minutes * 60_000
-  const env = { ...(await pnpmEnvironment()), DBCLUSTER_TEST_SEED: `${state.seed}`, DBCLUSTER_TEST_VARIANTS: 'all' }
+  const env = {
+    DBCLUSTER_TEST_REPEAT: '2',
+    ...(await pnpmEnvironment()),
+    DBCLUSTER_TEST_SEED: `${state.seed}`,
+    DBCLUSTER_TEST_VARIANTS: 'all',
+  }
   const [files, scripts] = [findTestFiles(), scriptsOf(state.seed)]
   const failure = await prepareTests(files, env)
   if (failure !== undefined) return [failure]
