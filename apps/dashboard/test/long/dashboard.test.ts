@@ -290,6 +290,12 @@ withChromium('the dashboard over real nodes', () => {
     const tab = await openTab(`${url}/#/databases/demo/notes/backups`, cluster.key)
     await tab.button('Back up now').click()
     await tab.shows(/The backup is stored|already holds this state/)
+    // The message comes before the list has the new backup.
+    const { length } = await client.backups.of('notes')
+    await tab.page
+      .getByRole('button', { name: /^Restore the backup/ })
+      .nth(length - 1)
+      .waitFor()
     await tab.button(/^Restore the backup/).click()
     await (await client.database('notes')).execute('DELETE FROM notes')
     await tab.page.getByLabel('Replace notes instead').check()

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Client } from '@dbcluster/client'
-import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, LAST_NODE, ofAnySize, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals'
 import type { Browser } from 'playwright-core'
 import { byKeyboard } from '../suites/by-keyboard.js'
@@ -24,7 +24,7 @@ withChromium('the history and branches in the dashboard, over real nodes', () =>
 
   beforeAll(async () => {
     const keys = { writer: { app: 'demo', scope: 'write' } } as const
-    cluster = await startTestCluster({ keys, sets: [`backup.directory=${directory}`, ...SERVES_HTTP] })
+    cluster = await startTestCluster(ofAnySize({ keys, sets: [`backup.directory=${directory}`, ...SERVES_HTTP] }))
     client = cluster.httpClient()
     ;[browser, operator] = await Promise.all([launch(), startOperatorDashboard(cluster.nodes[0]?.dataDir ?? '')])
     const shop = await client.database('shop')
@@ -179,7 +179,7 @@ withChromium('the history and branches in the dashboard, over real nodes', () =>
     await tab.page.getByRole('link', { name: 'Jobs' }).click()
     await tab.shows('Promotion of pr-17')
     await tab.shows('no such table')
-    const { job = '' } = await cluster.ask(1, { op: 'import', database: 'never' })
+    const { job = '' } = await cluster.ask(LAST_NODE, { op: 'import', database: 'never' })
     await tab.shows('Running: receiving')
     await tab.check('jobs')
     await tab.page.setViewportSize({ width: 390, height: 860 })

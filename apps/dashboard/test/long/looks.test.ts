@@ -1,3 +1,4 @@
+import { inTurn } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { Browser } from 'playwright-core'
 import { launch, Tab, withChromium } from '../support/browser.js'
@@ -40,7 +41,7 @@ withChromium('the pages over recorded answers', () => {
   test.each(CASES)('with $count databases at $width pixels, each is accessible and fits, light and dark', (given) =>
     withTab(given, async (tab) => {
       const check = async (view: string): Promise<void> => {
-        for (const colorScheme of ['light', 'dark'] as const) {
+        for (const colorScheme of inTurn(['light', 'dark'] as const, CASES.indexOf(given))) {
           await tab.page.emulateMedia({ colorScheme })
           await tab.check(`${given.count}-${given.width}-${colorScheme}-${view}`)
         }

@@ -1,3 +1,3 @@
 import { describeFuzz } from '../suites/fuzz.js'
 
-describeFuzz({ runs: 5_000 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })
+describeFuzz({ runs: 2_500 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })

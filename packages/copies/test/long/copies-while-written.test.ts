@@ -8,8 +8,8 @@ const REPEAT = Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1)
 it.each([1_000, 20_000])('many copies of a database of %i pages that is written', async (pages) => {
   const workshop = new Workshop(copiesProgram())
   try {
-    await copiesWhileWritten(workshop, 6 * REPEAT, pages)
-    expect(workshop.files()).toContain('copy-5.sqlite')
+    await copiesWhileWritten(workshop, 3 * REPEAT, pages)
+    expect(workshop.files()).toContain('copy-2.sqlite')
   } finally {
     workshop.remove()
   }

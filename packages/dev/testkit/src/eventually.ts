@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 export interface EventuallyInit {
   /** @default 120_000 */
   readonly limitMs?: number
-  /** @default a tenth of the time waited so far, from 20 to 200: each poll costs the nodes processor time */
+  /** @default a quarter of the time waited so far, from 20 to 250: each poll costs the nodes processor time */
   readonly everyMs?: number
   /** An error for which it returns false ends the wait. @default every error means "not yet" */
   readonly mayRetry?: (error: unknown) => boolean
@@ -34,6 +34,6 @@ export const eventually = async <T>(
       const reason = last === undefined ? '' : `; at last: ${last instanceof Error ? last.message : String(last)}`
       throw new Error(`not within ${limitMs} ms: ${what}${reason}`, { cause: last })
     }
-    await pause(everyMs ?? Math.min(200, Math.max(20, waitedMs / 10)))
+    await pause(everyMs ?? Math.min(250, Math.max(20, waitedMs / 4)))
   }
 }

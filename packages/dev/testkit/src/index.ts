@@ -37,3 +37,4 @@ export {
 } from './process/process-table.js'
 export { type Reaper, startReaper } from './process/reaper.js'
 export { appProgram, REPOSITORY } from './repository.js'
+export { halfInTurn, inTurn, LAST_NODE, ofAnySize, PLAYS_ALL, REPEAT } from './variants.js'

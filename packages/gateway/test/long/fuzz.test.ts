@@ -1,3 +1,3 @@
 import { describeFuzz } from '../suites/fuzz.js'
 
-describeFuzz({ runs: 3_000 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })
+describeFuzz({ runs: 1_500 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })

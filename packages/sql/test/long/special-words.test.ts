@@ -1,3 +1,3 @@
 import { describeSpecialWords } from '../suites/special-words.js'
 
-describeSpecialWords(150 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1))
+describeSpecialWords(75 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1))

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { votersOnDisk } from '@dbcluster/rqlite'
-import { eventually, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, inTurn, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { startWriters } from '../support/writers.js'
 
@@ -66,10 +66,12 @@ const killAll = async (): Promise<void> => {
   for (const rqlited of cluster.rqliteds()) signalProcess(rqlited, 'SIGKILL')
 }
 
-test.each([
-  ['stopped', 11],
-  ['killed under load, its rqlited processes too,', 12],
-])('a cluster that is %s comes back at other addresses, with every acknowledged row', async (how, network) => {
+test.each(
+  inTurn<[string, number]>([
+    ['killed under load, its rqlited processes too,', 12],
+    ['stopped', 11],
+  ]),
+)('a cluster that is %s comes back at other addresses, with every acknowledged row', async (how, network) => {
   const clients = [cluster.client(0), cluster.client(1), cluster.client(2)]
   const first = network * 1_000_000
   for (const database of DATABASES)

@@ -32,7 +32,7 @@ const keepBusy = (database: Database): (() => Promise<void>) => {
         await pause(20)
       })
       expect((await database.query('SELECT count(*) AS n FROM rows')).rows).toEqual([{ n: rows }])
-      await pause(50)
+      await pause(250)
     }
   }
   const outcome = work().catch((error: unknown) => error)

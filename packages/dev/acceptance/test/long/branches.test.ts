@@ -2,11 +2,10 @@ import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createApiKey } from '@dbcluster/auth'
 import type { TransferStatus } from '@dbcluster/protocol'
-import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, halfInTurn, inTurn, REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { runCommand } from '../support/command.js'
 import { killAll, nodeAt, placedOn } from '../support/placement.js'
-import { halfInTurn, inTurn, REPEAT } from '../support/repeat.js'
 import { makeRows, rowsAt } from '../support/rows.js'
 
 const NODES = [0, 1, 2, 3]

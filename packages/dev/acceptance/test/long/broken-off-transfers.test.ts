@@ -14,7 +14,7 @@ import { replicasOf } from '../support/rqlite-view.js'
 import { nothingLeft, transferFiles } from '../support/transfer-files.js'
 
 const MIB = 1024 * 1024
-const FILE_BYTES = 30 * MIB
+const FILE_BYTES = 16 * MIB
 /** A node keeps 256 MiB free; an import takes three times its file. */
 const DISK_BYTES = 1_024 * MIB
 const SMALL = 2

@@ -9,6 +9,7 @@ import {
   eventually,
   forgedTokens,
   HOSTILE_NAMES,
+  inTurn,
   OutcomeTable,
   openRaw,
   requestHead,
@@ -24,7 +25,6 @@ import { describeKeySets } from '../suites/key-sets.js'
 import { READS, READS_OF_TRANSFERS } from '../support/attack/reads.js'
 import { delayAllowedMs } from '../support/flood-delay.js'
 import { type KeySetIssuer, startKeySetIssuer } from '../support/key-set-issuer.js'
-import { inTurn } from '../support/repeat.js'
 import { residentMiB } from '../support/resident.js'
 
 const DATABASE = 'users'

@@ -1,11 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Client, Database } from '@dbcluster/client'
-import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { boundReplicaPorts } from '../support/bound-ports.js'
 import { type Chance, chanceFrom } from '../support/chance.js'
 import { makeUsers } from '../support/placement.js'
-import { REPEAT } from '../support/repeat.js'
 import { rowsAt } from '../support/rows.js'
 import { membersOf, replicasOf } from '../support/rqlite-view.js'
 

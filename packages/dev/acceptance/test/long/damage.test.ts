@@ -3,11 +3,11 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { eventually, startTestCluster, type TestCluster, type TestNode } from '@dbcluster/testkit'
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { allActive, hibernate } from '../support/asleep.js'
 import { leaderOf, nodeAt, settledOn } from '../support/placement.js'
-import { makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
+import { deleteAll, makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
 import { membersOf, replicasOf } from '../support/rqlite-view.js'
 
 /** The one whose directories are damaged. */
@@ -19,6 +19,7 @@ beforeAll(async () => {
   const sets = ['database.hibernation_timeout=0', `discovery.health_check_interval=${HEALTH_CHECK_MS}ms`]
   cluster = await startTestCluster({ gateway: false, sets })
 })
+beforeEach(() => deleteAll(cluster))
 afterAll(() => cluster?.stop())
 
 const victim = (): TestNode => nodeAt(cluster, VICTIM)

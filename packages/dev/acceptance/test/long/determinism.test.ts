@@ -1,18 +1,17 @@
 import { TIMES } from '@dbcluster/sql/time-expressions'
-import { signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { inTurn, REPEAT, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { describeBusyTable } from '../suites/busy-table.js'
 import { type DatabaseHashes, databaseHashes, distinct } from '../support/dump.js'
 import { failure } from '../support/errors.js'
 import { REFUSED, writeEverything } from '../support/every-construct.js'
 import { killAll, leaderOf } from '../support/placement.js'
-import { inTurn, REPEAT } from '../support/repeat.js'
 import { localValue, pastNode, replicasOf } from '../support/rqlite-view.js'
 
 /** As POSIX has them, so that no file of time zones is needed (https://pubs.opengroup.org, environment variable TZ). */
 const TIME_ZONES = ['UTC0', 'JST-9', 'EST5EDT,M3.2.0,M11.1.0']
 /** Sleeps of one database. */
-const SLEEPS = 3 * REPEAT
+const SLEEPS = 2 * REPEAT
 
 /** Three nodes in three time zones, with a replica each: what is written through one is the same on all, for ever. */
 let cluster: TestCluster

@@ -1,6 +1,5 @@
-import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { REPEAT } from '../support/repeat.js'
 import { Findings } from '../support/sql/findings.js'
 import { scenarioOf } from '../support/sql/generate/scenario.js'
 import { Lane } from '../support/sql/lane.js'

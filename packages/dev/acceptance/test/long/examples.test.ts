@@ -1,12 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, inTurn, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { chromium, type Page } from 'playwright-core'
 import { runCommand } from '../support/command.js'
 import { Example } from '../support/example.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
-import { inTurn } from '../support/repeat.js'
 
 /** Each prints its result and ends. */
 const SCRIPTS = inTurn([

@@ -1,12 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { chanceFrom } from '../support/chance.js'
 import { Machines } from '../support/features/machines.js'
 import { FeaturesModel } from '../support/features/model.js'
-import { REPEAT } from '../support/repeat.js'
 
 const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 const STEPS = 60 * REPEAT

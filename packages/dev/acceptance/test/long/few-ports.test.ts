@@ -1,9 +1,9 @@
-import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, PLAYS_ALL, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { nodeAt } from '../support/placement.js'
 import { makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
 
-const DATABASES = Array.from({ length: 12 }, (_, at) => `db${at}`)
+const DATABASES = Array.from({ length: PLAYS_ALL ? 12 : 8 }, (_, at) => `db${at}`)
 /** Ports in each range. */
 const PORTS = 6
 const AT_ONCE = 3
@@ -38,7 +38,7 @@ const allServe = (node: number, database: string): Promise<unknown> =>
     { everyMs: 200 },
   )
 
-test('twice as many databases as ports take writes, also after a node was killed, and keep every row', async () => {
+test('more databases than ports take writes, also after a node was killed, and keep every row', async () => {
   await forAll(1, (database) => makeRowsSoon(cluster, database, [1]))
   await forAll(5, (database, node) => insert(node, database, 2))
 

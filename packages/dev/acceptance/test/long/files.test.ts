@@ -5,10 +5,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type { Client } from '@dbcluster/client'
-import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { halfInTurn, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { runCommand } from '../support/command.js'
-import { halfInTurn } from '../support/repeat.js'
 
 let folder: string
 let cluster: TestCluster

@@ -3,10 +3,9 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createClient, type Database, type DbClusterError } from '@dbcluster/client'
-import { eventually, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, REPEAT, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
-import { REPEAT } from '../support/repeat.js'
 import { replicasOf } from '../support/rqlite-view.js'
 
 const WRITES = 1_000 * REPEAT

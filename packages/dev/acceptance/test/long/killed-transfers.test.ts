@@ -4,6 +4,8 @@ import { join } from 'node:path'
 import { LIMITS, type TransferStatus } from '@dbcluster/protocol'
 import {
   eventually,
+  halfInTurn,
+  inTurn,
   type ProcessRef,
   processesBelow,
   signalProcess,
@@ -13,7 +15,6 @@ import {
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { makeLargeFile, SUMMARY } from '../support/large-file.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
-import { halfInTurn, inTurn } from '../support/repeat.js'
 import { nothingLeft, transferFiles } from '../support/transfer-files.js'
 
 /** So much that each step lasts long enough to be met. */

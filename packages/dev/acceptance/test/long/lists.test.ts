@@ -1,8 +1,8 @@
-/** Pages and filters of lists, and names that begin with a digit, on three nodes. The tests follow one another. */
+/** Pages and filters of lists, and names that begin with a digit. The tests follow one another. */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, LAST_NODE, ofAnySize, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { createClient } from '@libsql/client/http'
 import { createClient as createWebSocketClient } from '@libsql/client/ws'
@@ -17,10 +17,12 @@ let cluster: TestCluster
 let store: string
 beforeAll(async () => {
   store = await mkdtemp(join(tmpdir(), 'dbcluster-backups-'))
-  cluster = await startTestCluster({
-    sets: [`backup.directory=${store}`, 'database.hibernation_timeout=1h'],
-    keys: { two: { app: 'demo', scope: 'admin', databases: [UUID, '1e5'] } },
-  })
+  cluster = await startTestCluster(
+    ofAnySize({
+      sets: [`backup.directory=${store}`, 'database.hibernation_timeout=1h'],
+      keys: { two: { app: 'demo', scope: 'admin', databases: [UUID, '1e5'] } },
+    }),
+  )
   for (const name of NAMES) await makeRowsSoon(cluster, name, [1])
   await hibernate(cluster, 0, 'tenant-b')
 })
@@ -30,7 +32,7 @@ afterAll(async () => {
 })
 
 const dbcluster = async (...args: readonly string[]): Promise<string> => {
-  const way = args.includes('--url') ? [] : ['--data-dir', cluster.nodes[1]?.dataDir ?? '']
+  const way = args.includes('--url') ? [] : ['--data-dir', cluster.nodes[LAST_NODE]?.dataDir ?? '']
   const init = { directory: cluster.directory, variables: { DBCLUSTER_API_KEY: cluster.key } }
   const { code, stdout, stderr } = await runCommand(init, [...args, ...way])
   if (code !== 0) throw new Error(stderr)
@@ -69,7 +71,7 @@ test('the HTTP API has pages and filters, and answers without them as ever', asy
   })
   expect(await get('/v1/network/map?cursor=demo_tenant-a')).toMatchObject({
     databases: ['demo_tenant-b'],
-    nodes: [0, 1, 2].map(() => ({ databases: [0], states: 's' })),
+    nodes: cluster.nodes.map(() => ({ databases: [0], states: 's' })),
   })
   for (const query of ['limit=0', 'limit=1001', 'cursor=a', 'label=plan', 'status=asleep', 'pattern=%25'])
     expect((await cluster.http.get(`list?${query}`)).status).toBe(400)
@@ -87,7 +89,7 @@ test('the SDK goes through the pages, over libp2p and over HTTP', async () => {
 
 test('the command filters, as an operator and as an application', async () => {
   expect(await dbcluster('db', 'list', '--label', 'plan=pro')).toMatch(
-    /\ndemo_tenant-a +active +3 of 3 .*plan=pro,region=eu.*\n$/,
+    /\ndemo_tenant-a +active +(\d) of \1 .*plan=pro,region=eu.*\n$/,
   )
   expect(await listed('db', 'list', '--pattern', 'tenant-*', '--sort', 'requests')).toHaveLength(2)
   expect(await listed('db', 'list', '--limit', '1', '--cursor', 'demo_1e5')).toEqual([`demo_${UUID}`])
@@ -108,7 +110,7 @@ test('a UUID is a name for libSQL clients, through sleep and wake', async () => 
 test('such a database is backed up, listed as deleted, and restored under a name of digits', async () => {
   expect(await dbcluster('backup', 'now', '--prefix', '3f2b')).toMatch(new RegExp(`^demo_${UUID}: [^\\n]*\\n$`))
   await expect(dbcluster('backup', 'now', 'demo_1e5', '--prefix', '3')).rejects.toThrow('filters')
-  const client = cluster.client(1)
+  const client = cluster.client(LAST_NODE)
   await client.databases.delete(UUID)
   await eventually(
     'it is listed as deleted',
@@ -119,7 +121,7 @@ test('such a database is backed up, listed as deleted, and restored under a name
   expect(all).toEqual(NAMES.map((name) => `demo_${name}`))
   expect((await client.backups.list()).map(({ database }) => database)).toEqual(all)
   await dbcluster('db', 'restore', `demo_${UUID}`, '--as', '007')
-  expect(await rowsAt(cluster, 2, '007')).toEqual([1, 2, 3])
+  expect(await rowsAt(cluster, LAST_NODE, '007')).toEqual([1, 2, 3])
 })
 
 test('one selector serves list, set, query and migrate, and a pattern leaves out a restored copy', async () => {
@@ -187,7 +189,7 @@ test('a deletion of many asks for their number, and goes on behind one that fail
   const remove = (answer: string) =>
     runCommand(
       { directory: cluster.directory },
-      ['db', 'delete', '--match', 'demo_tenant-*', '--data-dir', cluster.nodes[1]?.dataDir ?? ''],
+      ['db', 'delete', '--match', 'demo_tenant-*', '--data-dir', cluster.nodes[LAST_NODE]?.dataDir ?? ''],
       answer,
     )
   await expect(dbcluster('db', 'delete', '--app', 'demo', '--prefix', '', '--yes')).rejects.toThrow('--prefix is empty')

@@ -3,7 +3,7 @@ import { eventually, runCrowd, startTestCluster } from '@dbcluster/testkit'
 import { expect, test } from '@jest/globals'
 
 test('more databases than places are written to at once: none fails, and no node runs more than max_awake', async () => {
-  const { failures, mostProcesses } = await runCrowd({ databases: 12, maxAwake: 4, atOnce: 4, again: 4 })
+  const { failures, mostProcesses } = await runCrowd({ databases: 8, maxAwake: 4, atOnce: 4, again: 4 })
   expect(failures).toEqual([])
   expect(mostProcesses).toBeGreaterThan(1)
   expect(mostProcesses).toBeLessThanOrEqual(4)

@@ -1,7 +1,10 @@
 import { execFileSync } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { eventually, type RqlitedRef, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { gunzipSync } from 'node:zlib'
+import { createClient } from '@dbcluster/client'
+import { eventually, halfInTurn, type RqlitedRef, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { allActive } from '../support/asleep.js'
@@ -11,12 +14,16 @@ import { localRows, replicasOf } from '../support/rqlite-view.js'
 
 const NODES = [0, 1, 2]
 
+const store = mkdtempSync(join(tmpdir(), 'dbcluster-missed-'))
 let cluster: TestCluster
 beforeAll(async () => {
   const sets = ['database.hibernation_timeout=0', 'http.listen=127.0.0.1:0', 'http.processes=1']
-  cluster = await startTestCluster({ gateway: false, sets })
+  cluster = await startTestCluster({ gateway: false, sets: [...sets, `backup.directory=${store}`] })
 })
-afterAll(() => cluster?.stop())
+afterAll(async () => {
+  await cluster?.stop()
+  rmSync(store, { recursive: true })
+})
 
 const small = (n: number) => ({ sql: `INSERT INTO rows(n) VALUES (${n})` })
 /** Its pages do not fit under {@link limit}, but its entry of the log and the other writes do. */
@@ -62,8 +69,19 @@ const exported = async (at: number, database: string): Promise<readonly unknown[
   const url = `${nodeAt(cluster, at).url}/v1/database/export?database=${database}`
   const response = await fetch(url, { headers: { 'x-api-key': cluster.key } })
   if (!response.ok) throw new Error(await response.text())
-  const path = join(cluster.directory, `${database}-${at}.sqlite`)
-  writeFileSync(path, Buffer.from(await response.arrayBuffer()))
+  return rowsOfFile(Buffer.from(await response.arrayBuffer()))
+}
+
+const backedUp = async (database: string): Promise<readonly unknown[]> => {
+  await createClient({ url: nodeAt(cluster, 0).url, apiKey: cluster.key }).backups.create(database)
+  const paths = readdirSync(store, { recursive: true, encoding: 'utf8' }).sort()
+  const newest = paths.findLast((path) => path.includes(`/demo_${database}/`) && path.endsWith('.sqlite.gz'))
+  return rowsOfFile(gunzipSync(readFileSync(join(store, newest ?? ''))))
+}
+
+const rowsOfFile = (bytes: Buffer): readonly unknown[] => {
+  const path = join(cluster.directory, 'copy.sqlite')
+  writeFileSync(path, bytes)
   const file = new DatabaseSync(path)
   const rows = file.prepare('SELECT n FROM rows ORDER BY n').all()
   file.close()
@@ -95,22 +113,28 @@ const expectEverywhere = async (database: string, rows: readonly number[]): Prom
   await allActive(cluster, 0, database)
 }
 
-describe.each(['the leader', 'one follower', 'both followers'])('a statement that fails on %s alone', (where) => {
-  test.each(Object.entries(WAYS))('is missing in no read, and the replica is rebuilt: %s', async (way, write) => {
-    const database = `${where.replace(' ', '-')}-${way}`
-    const leader = await make(database)
-    const faulty = replicasOf(cluster, database).filter(({ node }) => (node === leader) === (where === 'the leader'))
-    for (const one of faulty.slice(0, where === 'both followers' ? 2 : 1)) limit(one)
-    const code = await write(leader, database).then(
-      () => 'acknowledged',
-      (error: { code: string }) => error.code,
-    )
-    expect(code).toBe(where === 'the leader' ? 'OUTCOME_UNKNOWN' : 'acknowledged')
-    const next = { sql: 'INSERT OR IGNORE INTO rows(n) VALUES (2), (4)' }
-    await eventually('a later write succeeds', () => execute(leader, database, next))
-    await expectEverywhere(database, [1, 2, 3, 4])
-    await cluster.ask(0, { op: 'delete', database })
-  })
+const FAULTY = ['the leader', 'one follower', 'both followers']
+
+describe.each(FAULTY)('a statement that fails on %s alone', (where) => {
+  test.each(halfInTurn(Object.entries(WAYS), FAULTY.indexOf(where)))(
+    'is missing in no read or backup, and the replica is rebuilt: %s',
+    async (way, write) => {
+      const database = `${where.replace(' ', '-')}-${way}`
+      const leader = await make(database)
+      const faulty = replicasOf(cluster, database).filter(({ node }) => (node === leader) === (where === 'the leader'))
+      for (const one of faulty.slice(0, where === 'both followers' ? 2 : 1)) limit(one)
+      const code = await write(leader, database).then(
+        () => 'acknowledged',
+        (error: { code: string }) => error.code,
+      )
+      expect(code).toBe(where === 'the leader' ? 'OUTCOME_UNKNOWN' : 'acknowledged')
+      const next = { sql: 'INSERT OR IGNORE INTO rows(n) VALUES (2), (4)' }
+      await eventually('a later write succeeds', () => execute(leader, database, next))
+      const [stored] = await Promise.all([answered(() => backedUp(database)), expectEverywhere(database, [1, 2, 3, 4])])
+      expect(stored).toEqual([1, 2, 3, 4])
+      await cluster.ask(0, { op: 'delete', database })
+    },
+  )
 })
 
 test('a transaction for which a leader without descriptors cannot open a temporary file has an unknown outcome', async () => {

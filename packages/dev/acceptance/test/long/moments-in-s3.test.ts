@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { ofAnySize, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import S3rver from 's3rver'
 import { hibernate } from '../support/asleep.js'
@@ -77,7 +77,7 @@ test('a history in S3 goes on across a new leader and a sleep, and outlives its 
   expect(checked.replayed).toBeGreaterThan(2)
 
   await cluster.stop()
-  cluster = await startTestCluster({ gateway: false, sets })
+  cluster = await startTestCluster(ofAnySize({ gateway: false, sets }))
   for (const [options, rows] of [
     [{ as: 'early', at }, [1, 2]],
     [{ as: 'undone', before: entries[0]?.position }, [1, 2, 3]],

@@ -3,10 +3,9 @@ import { cpSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { REPOSITORY, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { inTurn, REPOSITORY, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { leaderOf, nodeAt } from '../support/placement.js'
-import { inTurn } from '../support/repeat.js'
 
 type Command = readonly [program: string, ...args: string[]]
 

@@ -4,6 +4,7 @@ import { eventually, startTestCluster, type TestCluster, type TestNode } from '@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { describeBroughtOver } from '../suites/brought-over.js'
 import { describeKeyRotation } from '../suites/key-rotation.js'
+import { deleteAll } from '../support/rows.js'
 import { replicasOf, statusWith } from '../support/rqlite-view.js'
 
 let cluster: TestCluster
@@ -19,6 +20,8 @@ const opened = (database: string): Promise<unknown> =>
 const clusterKeyFile = (node: TestNode): string => join(node.dataDir, 'keys', 'cluster.key')
 
 describe('the processes of a database', () => {
+  afterAll(() => deleteAll(cluster))
+
   test('take the credential of their own database and of no other', async () => {
     for (const database of ['guarded', 'neighbour']) await opened(database)
     const [own] = replicasOf(cluster, 'guarded')

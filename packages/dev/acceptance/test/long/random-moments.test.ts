@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { Client, Database } from '@dbcluster/client'
-import { eventually, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, halfInTurn, REPEAT, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { allActive, hibernate } from '../support/asleep.js'
 import { chanceFrom, pick } from '../support/chance.js'
@@ -9,7 +9,6 @@ import { hasImage, now } from '../support/history/moments.js'
 import { RandomWrites, SCHEMA } from '../support/history/random-writes.js'
 import { createSwitchedStore, type SwitchedStore } from '../support/history/switched-store.js'
 import { killAll, leaderOf, nodeAt, settledOn } from '../support/placement.js'
-import { halfInTurn, REPEAT } from '../support/repeat.js'
 import { replicasOf } from '../support/rqlite-view.js'
 
 const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)

@@ -2,10 +2,9 @@ import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Database } from '@dbcluster/client'
-import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { nodeAt } from '../support/placement.js'
-import { REPEAT } from '../support/repeat.js'
 
 let cluster: TestCluster
 beforeAll(async () => {

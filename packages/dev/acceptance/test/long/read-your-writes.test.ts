@@ -4,6 +4,7 @@ import {
   eventually,
   type ProcessRef,
   processesBelow,
+  REPEAT,
   signalProcess,
   startTestCluster,
   startTimeOf,
@@ -15,7 +16,6 @@ import { type Chance, chanceFrom } from '../support/chance.js'
 import { COUNTER_SCHEMA } from '../support/counter.js'
 import { CounterRounds, Tally } from '../support/counter-rounds.js'
 import { type Links, startLinks } from '../support/links.js'
-import { REPEAT } from '../support/repeat.js'
 import { replicasOf } from '../support/rqlite-view.js'
 
 const DATABASES = Math.min(8 * REPEAT, 20)

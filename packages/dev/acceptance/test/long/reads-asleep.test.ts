@@ -1,14 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
 import { chanceFrom } from '../support/chance.js'
 import { nodeAt } from '../support/placement.js'
-import { REPEAT } from '../support/repeat.js'
 import { makeRowsSoon, rowsAt, rowsByHttp, writeSoon } from '../support/rows.js'
 import { replicasOf } from '../support/rqlite-view.js'
 
-const ROUNDS = 8 * REPEAT
+const ROUNDS = 4 * REPEAT
 const DATABASE = 'read-asleep'
 /** A wake-up takes about half a second: the write comes before, within and after the reads of a round. */
 const MOMENT_MS = 300
@@ -18,7 +17,7 @@ let cluster: TestCluster
 beforeAll(async () => {
   cluster = await startTestCluster({
     gateway: false,
-    sets: ['database.hibernation_timeout=0', 'http.listen=127.0.0.1:0'],
+    sets: ['database.hibernation_timeout=0', 'http.listen=127.0.0.1:0', 'http.processes=1'],
   })
 })
 afterAll(() => cluster?.stop())

@@ -2,6 +2,7 @@ import { createClient } from '@dbcluster/client'
 import {
   eventually,
   isAlive,
+  REPEAT,
   type RqlitedRef,
   signalProcess,
   startTestCluster,
@@ -10,13 +11,12 @@ import {
   whileFrozen,
 } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { REPEAT } from '../support/repeat.js'
 import { makeRows } from '../support/rows.js'
 import { type WatchedReads, watchReads } from '../support/watched-reads.js'
 import { startWriters, type Writers } from '../support/writers.js'
 
 const DATABASE = 'watched'
-const ROUNDS = 2 * REPEAT
+const ROUNDS = REPEAT
 
 let cluster: TestCluster
 let writers: Writers

@@ -1,13 +1,14 @@
 import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, LAST_NODE, ofAnySize, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { runCommand } from '../support/command.js'
 import { documentedCommands } from '../support/documented-commands.js'
+import { hasImage, now } from '../support/history/moments.js'
 import { makeRows, makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
 
-const DATABASES = 6
+const DATABASES = 3
 
 let store: string
 let sets: readonly string[]
@@ -23,7 +24,7 @@ afterAll(async () => {
 
 /** Runs a command on the machine of a node. @returns its output */
 const run = async ({ directory, nodes }: TestCluster, args: readonly string[]): Promise<string> => {
-  const dataDir = nodes[1]?.dataDir ?? ''
+  const dataDir = nodes[LAST_NODE]?.dataDir ?? ''
   const place = args.includes('--data-dir') ? [] : ['--data-dir', dataDir]
   const { code, stdout, stderr } = await runCommand({ directory }, [...args, ...place])
   expect([code, stderr]).toEqual([0, code === 0 ? stderr : ''])
@@ -35,8 +36,8 @@ const storedNetworks = async (): Promise<string> => {
   return readFile(join(store, files.at(-1) ?? ''), 'utf8')
 }
 
-test('three nodes are destroyed, and a new network has every key and every row, by the words of docs/backups.md', async () => {
-  cluster = await startTestCluster({ sets })
+test('all nodes are destroyed, and a new network has every key and every row, by the words of docs/backups.md', async () => {
+  cluster = await startTestCluster(ofAnySize({ sets }))
   const names = Array.from({ length: DATABASES }, (_, at) => `users-${at}`)
   for (const [at, name] of names.entries()) await makeRowsSoon(cluster, name, [at, at + 100])
   await makeRows(cluster, 'gone', [1])
@@ -51,12 +52,17 @@ test('three nodes are destroyed, and a new network has every key and every row, 
     await Promise.all([1, 2].map(() => run(cluster as TestCluster, ['keys', 'create', '--app', 'demo'])))
   ).map((output) => output.trim())
   const revokedId = revoked?.split('_')[1] ?? ''
-  const mistyped = ['keys', 'revoke', `${revokedId}x`, '--data-dir', cluster.nodes[1]?.dataDir ?? '']
+  const mistyped = ['keys', 'revoke', `${revokedId}x`, '--data-dir', cluster.nodes[LAST_NODE]?.dataDir ?? '']
   expect(await runCommand(cluster, mistyped)).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('nothing was revoked'),
   })
   await run(cluster, ['keys', 'revoke', revokedId])
+  for (const name of names) await hasImage(cluster, name)
+  await writeSoon(cluster, 0, 'users-1', 200)
+  const beforeDelete = await now()
+  await cluster.ask(0, { op: 'execute', database: 'users-1', statement: { sql: 'DELETE FROM rows WHERE n = 200' } })
+  await cluster.ask(0, { op: 'shipHistory', database: 'users-1' })
   await cluster.ask(0, { op: 'changeSettings', database: 'users-1', max_size: '1GB', labels: { plan: 'pro' } })
   await run(cluster, ['backup', 'now'])
   await eventually('the store knows of the keys', async () => {
@@ -68,11 +74,11 @@ test('three nodes are destroyed, and a new network has every key and every row, 
   })
   await cluster.stop()
 
-  cluster = await startTestCluster({ sets })
+  cluster = await startTestCluster(ofAnySize({ sets }))
   // An application that is back before the restore creates its database, without tables.
   await eventually('it is created', () => cluster?.ask(0, { op: 'open', database: 'users-1' }))
   const commands = documentedCommands('backups.md', 'After the loss of all nodes', {
-    '/var/lib/dbcluster': cluster.nodes[1]?.dataDir ?? '',
+    '/var/lib/dbcluster': cluster.nodes[LAST_NODE]?.dataDir ?? '',
   })
   expect(commands).toHaveLength(1)
   for (const command of commands) expect(await run(cluster, command)).toContain(`databases ${DATABASES}\n`)
@@ -99,10 +105,17 @@ test('three nodes are destroyed, and a new network has every key and every row, 
   expect(await rowsAt(cluster, 0, 'old')).toEqual([0, 100])
   expect(await cluster.httpClient().backups.restore('users-0', { network, as: 'older' })).toMatchObject({ rows: 2 })
 
+  // With a time, a database that is missing comes from the history.
+  await cluster.ask(LAST_NODE, { op: 'delete', database: 'users-1' })
+  expect(await run(cluster, ['backup', 'restore-all', '--at', beforeDelete.toISOString()])).toMatch(
+    /^demo_users-1: .* at position .*: 3 rows/m,
+  )
+  expect(await rowsAt(cluster, 0, 'users-1')).toEqual([1, 101, 200])
+
   // A name without tables does not pass for a database whose backup is lost.
   await rm(join(store, 'databases', network, 'demo_users-2'), { recursive: true })
-  await cluster.ask(1, { op: 'delete', database: 'users-2' })
-  await eventually('it is created again', () => cluster?.ask(1, { op: 'open', database: 'users-2' }))
+  await cluster.ask(LAST_NODE, { op: 'delete', database: 'users-2' })
+  await eventually('it is created again', () => cluster?.ask(LAST_NODE, { op: 'open', database: 'users-2' }))
   expect(await runCommand(cluster, commands[0] ?? [])).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('demo_users-2: there is no backup'),

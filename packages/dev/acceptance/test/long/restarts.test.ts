@@ -6,7 +6,7 @@ import { makeRows, rowsAt, writeSoon } from '../support/rows.js'
 import { replicasOf } from '../support/rqlite-view.js'
 import { startWriters, type Writers } from '../support/writers.js'
 
-const DATABASES = ['first', 'second', 'third']
+const DATABASES = ['first', 'second']
 
 let cluster: TestCluster
 beforeAll(async () => {

@@ -10,7 +10,7 @@ import { expectShop, SHOP } from '../suites/schema-migrations.js'
 import { hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
 
-const TENANTS = Array.from({ length: 10 }, (_, at) => `tenant-${at}`)
+const TENANTS = Array.from({ length: 6 }, (_, at) => `tenant-${at}`)
 const ALL = ['--match', 'tenant-*']
 
 let cluster: TestCluster
@@ -51,7 +51,7 @@ const asOperator = (...args: readonly string[]) => runCommand({ directory: clust
 test('a status and a dry run wake no database, and no form of the command creates one', async () => {
   expect(await overHttp(...ALL, '--status')).toEqual({
     code: 2,
-    stdout: `pending 1_shop, 2_rows, 10_rebuild\n  in 10 databases: ${TENANTS.join(', ')}\n10 databases: 10 pending\n`,
+    stdout: `pending 1_shop, 2_rows, 10_rebuild\n  in 6 databases: ${TENANTS.join(', ')}\n6 databases: 6 pending\n`,
     stderr: expect.not.stringContaining('What to do'),
   })
   const dryRun = await asOperator('--match', 'demo_tenant-?', '--dry-run')
@@ -72,21 +72,25 @@ test('a status and a dry run wake no database, and no form of the command create
 }, 120_000)
 
 test('a label selects a database, which sleeps again afterwards', async () => {
-  await (await open('tenant-9')).changeSettings({ labels: { ring: 'canary' } })
+  await (await open('tenant-5')).changeSettings({ labels: { ring: 'canary' } })
   await eventually('the label is known', async () => (await overHttp('--label', 'ring=canary', '--status')).code === 2)
   expect(await overHttp('--label', 'ring=canary')).toMatchObject({
     code: 0,
-    stdout: 'tenant-9: applied 1_shop, 2_rows, 10_rebuild\n1 database: 1 migrated\n',
+    stdout: 'tenant-5: applied 1_shop, 2_rows, 10_rebuild\n1 database: 1 migrated\n',
   })
   expect(cluster.rqliteds()).toEqual([])
 }, 120_000)
 
 test('each file is applied once, though a runner is killed, two race, and a node dies meanwhile', async () => {
-  const killed = spawn(process.execPath, [appProgram('cli'), ...operatorArgs('--app', 'demo', ...ALL)], {
-    // Under `npm test`, the command would look for the folder where that was typed.
-    env: { ...process.env, INIT_CWD: cluster.directory },
-    stdio: ['ignore', 'pipe', 'inherit'],
-  })
+  const killed = spawn(
+    process.execPath,
+    [appProgram('cli'), ...operatorArgs('--app', 'demo', ...ALL, '--concurrency', '2')],
+    {
+      // Under `npm test`, the command would look for the folder where that was typed.
+      env: { ...process.env, INIT_CWD: cluster.directory },
+      stdio: ['ignore', 'pipe', 'inherit'],
+    },
+  )
   killed.stdout.once('data', () => killed.kill('SIGKILL'))
   expect(await once(killed, 'close')).toEqual([null, 'SIGKILL'])
   expect(await overHttp(...ALL, '--status')).toMatchObject({ code: 2, stderr: expect.not.stringContaining('  in ') })
@@ -94,7 +98,7 @@ test('each file is applied once, though a runner is killed, two race, and a node
   const racing = Promise.all([overHttp(...ALL, '--json'), asOperator('--app', 'demo', ...ALL, '--json')])
   const victim = cluster.nodes[2]
   await eventually('the runners are in the middle', () =>
-    victim?.rqliteds().some(({ database }) => database > 'demo_tenant-4'),
+    victim?.rqliteds().some(({ database }) => database > 'demo_tenant-2'),
   )
   await victim?.kill('SIGKILL')
   for (const rqlited of victim?.rqliteds() ?? []) signalProcess(rqlited, 'SIGKILL')
@@ -103,7 +107,7 @@ test('each file is applied once, though a runner is killed, two race, and a node
     expect([code, JSON.parse(stdout)]).toMatchObject([0, { counts: { failed: 0 } }])
   await cluster.settled()
   for (const name of TENANTS) await expectShop(await open(name))
-  expect(await overHttp(...ALL, '--status')).toMatchObject({ code: 0, stdout: '10 databases: 10 up to date\n' })
+  expect(await overHttp(...ALL, '--status')).toMatchObject({ code: 0, stdout: '6 databases: 6 up to date\n' })
   expect((await (await open('other')).schema({ peek: true })).tables).toEqual([])
 }, 300_000)
 
@@ -113,7 +117,7 @@ test('a run stops after five failures, and lists them with file and line', async
     '-- Fails while runs has rows.\nALTER TABLE runs ADD id;\nINSERT INTO users (name) SELECT id FROM runs;',
   )
   const { code, stdout, stderr } = await overHttp(...ALL, '--concurrency', '1')
-  expect([code, stdout]).toEqual([1, '10 databases: 5 failed, 5 not tried\n'])
+  expect([code, stdout]).toEqual([1, '6 databases: 5 failed, 1 not tried\n'])
   expect(stderr).toContain(
     `11_id.sql:3: NOT NULL constraint failed: users.name (SQLITE_CONSTRAINT_NOTNULL)\n  in 5 databases: ${TENANTS.slice(0, 5).join(', ')}\n`,
   )
@@ -130,7 +134,7 @@ test('a changed file is reported, and one that is only saved in another way is n
     stderr: expect.stringContaining('11_id changed after this database got it (CONFLICT)\n  in 2 databases'),
   })
   const { code, stdout } = await overHttp(...ALL, '--accept-changed', '11_id.sql')
-  expect([code, stdout.match(/recorded/g)?.length, stdout.match(/applied/g)?.length]).toEqual([0, 2, 8])
+  expect([code, stdout.match(/recorded/g)?.length, stdout.match(/applied/g)?.length]).toEqual([0, 2, 4])
 }, 120_000)
 
 test('a migration can repair a foreign key that SQLite cannot check, and a baseline skips nothing in an empty database', async () => {

@@ -1,11 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Client, createClient } from '@dbcluster/client'
-import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { chanceFrom } from '../support/chance.js'
 import { runCommand } from '../support/command.js'
 import { killAll, nodeAt } from '../support/placement.js'
-import { REPEAT } from '../support/repeat.js'
 
 /** `DBCLUSTER_TEST_REPEAT=50` plays 200. */
 const SIGN_UPS = Math.ceil(4 * REPEAT)

@@ -1,48 +1,49 @@
 /** With DBCLUSTER_WRITE_FIXTURES=1, this runs one node instead of three, and writes the fixtures of `../stored-data.test.ts`. Select a release with `-t`. */
-import { earlierRelease } from '@dbcluster/testkit'
+import { earlierRelease, inTurn, PLAYS_ALL } from '@dbcluster/testkit'
 import { test } from '@jest/globals'
 import { ENCRYPTED, expectData, FORMATS, saveFixture, writeData } from '../suites/stored-data.js'
 import { expectFeatures, writeFeatures } from '../suites/stored-features.js'
 import { expectHistories, writeHistories } from '../suites/stored-history.js'
-import { inTurn } from '../support/repeat.js'
 import { createStoredNetwork } from '../support/stored-network.js'
 
 const writesFixtures = process.env.DBCLUSTER_WRITE_FIXTURES === '1'
 
-// The fixtures of all formats open in each run.
+// The fixtures of all formats open in each run, with their stores. So the first variant adds only the stop of three nodes.
 test.each(writesFixtures ? [...FORMATS] : inTurn(FORMATS, FORMATS.length - 1))(
   'nodes of $commit are killed, and today’s open all that they wrote',
   async ({ format, commit }) => {
+    const contents = PLAYS_ALL ? format : 2
     const release = await earlierRelease(commit)
     const network = await createStoredNetwork(writesFixtures ? 1 : 3, { hasStore: format >= 3 })
     try {
-      await writeData(await network.start(release), format)
-      if (format >= 3) await writeHistories(network, { hasPacks: format >= 4 })
-      if (format >= 4) await writeFeatures(network.access)
+      await writeData(await network.start(release), contents)
+      if (contents >= 3) await writeHistories(network, { hasPacks: format >= 4 })
+      if (contents >= 4) await writeFeatures(network.access)
       await network.kill()
       if (writesFixtures) saveFixture(network, format)
-      await expectData(await network.start(), format)
-      if (format >= 3) await expectHistories(network.access)
-      if (format >= 4) await expectFeatures(network.access)
+      await expectData(await network.start(), contents)
+      if (contents >= 3) await expectHistories(network.access)
+      if (contents >= 4) await expectFeatures(network.access)
     } finally {
       await network.dispose()
     }
   },
 )
 
-test.each([ENCRYPTED])(
-  'a node of $commit is killed, and today’s goes on with its encrypted store',
-  async ({ format, commit, variant }) => {
-    const network = await createStoredNetwork(1, { hasStore: true, isEncrypted: true })
-    try {
-      await network.start(await earlierRelease(commit))
-      await writeHistories(network, { hasPacks: true })
-      await network.kill()
-      if (writesFixtures) saveFixture(network, format, variant)
-      await network.start()
-      await expectHistories(network.access)
-    } finally {
-      await network.dispose()
-    }
-  },
-)
+if (PLAYS_ALL)
+  test.each([ENCRYPTED])(
+    'a node of $commit is killed, and today’s goes on with its encrypted store',
+    async ({ format, commit, variant }) => {
+      const network = await createStoredNetwork(1, { hasStore: true, isEncrypted: true })
+      try {
+        await network.start(await earlierRelease(commit))
+        await writeHistories(network, { hasPacks: true })
+        await network.kill()
+        if (writesFixtures) saveFixture(network, format, variant)
+        await network.start()
+        await expectHistories(network.access)
+      } finally {
+        await network.dispose()
+      }
+    },
+  )

@@ -1,5 +1,5 @@
 import { on, once } from 'node:events'
-import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { inTurn, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { WebSocket } from 'ws'
 import { peakGrowth } from '../support/peak-growth.js'
@@ -69,7 +69,7 @@ const openCursors = async (count: number): Promise<string> => {
   return answers.join()
 }
 
-describe.each([1, 10])(
+describe.each(inTurn([10, 1]))(
   `with a table of 10 MB, no process grows by more than ${GROWTH_MAX_MIB} MiB, at %i times the size`,
   (scale) => {
     test.each<readonly [string, () => Promise<string>]>([

@@ -1,7 +1,6 @@
-import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll } from '@jest/globals'
 import { testTransactionModel } from '../suites/transaction-model.js'
-import { REPEAT } from '../support/repeat.js'
 
 let cluster: TestCluster
 beforeAll(async () => {

@@ -7,6 +7,7 @@ import {
   eventually,
   forgedTokens,
   processesIn,
+  REPEAT,
   runAttacker,
   startTestCluster,
   type TestCluster,
@@ -20,7 +21,6 @@ import { operationRows, protocolRows, topicRows } from '../support/attack/libp2p
 import { listeningPorts } from '../support/attack/listening.js'
 import { rqlitedRows } from '../support/attack/rqlited-rows.js'
 import { delayAllowedMs } from '../support/flood-delay.js'
-import { REPEAT } from '../support/repeat.js'
 import { residentMiB } from '../support/resident.js'
 import { makeRows, rowsAt } from '../support/rows.js'
 import { replicasOf } from '../support/rqlite-view.js'

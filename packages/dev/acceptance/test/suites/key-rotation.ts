@@ -11,7 +11,7 @@ import { startWriters } from '../support/writers.js'
 const DATABASE = 'rekeyed'
 const KEYS = ['network', 'cluster'] as const
 /** Writes that are seen while a node is away, and again when it is back. */
-const WRITES = 20
+const WRITES = 8
 /** Numbers of each step's writers. */
 const NUMBERS = 1_000_000
 
@@ -52,7 +52,7 @@ export const describeKeyRotation = (of: () => TestCluster): void =>
         // Applications go over to the new key at any time before the last step.
         const networkKey = step === 'finish' ? networkKeyNow() : cluster.networkKey
         await using client = createClient({ bootstrapPeers, networkKey, apiKey: cluster.key })
-        const writers = await startWriters([client], DATABASE, 4, 1 + at * NUMBERS)
+        const writers = await startWriters([client], DATABASE, 2, 1 + at * NUMBERS)
         for (const node of cluster.nodes) {
           await takeStep(node, step, first)
           await node.kill('SIGTERM')

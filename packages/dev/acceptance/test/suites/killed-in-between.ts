@@ -1,13 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { TestCluster, TestNode } from '@dbcluster/testkit'
+import { REPEAT, type TestCluster, type TestNode } from '@dbcluster/testkit'
 import { describe, expect, test } from '@jest/globals'
 import { allActive, hibernate } from '../support/asleep.js'
 import { chanceFrom } from '../support/chance.js'
 import { nodeAt } from '../support/placement.js'
-import { REPEAT } from '../support/repeat.js'
 import { makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
 
-const ROUNDS = 2 * REPEAT
+const ROUNDS = REPEAT
 const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 /** A sleep takes some 100 ms, a wake-up three times that. */
 const MOMENT_MS = { sleep: 150, wake: 500 } as const

@@ -2,11 +2,10 @@ import { createWriteStream, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import type { TestCluster } from '@dbcluster/testkit'
+import { REPEAT, type TestCluster } from '@dbcluster/testkit'
 import { expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { runCommand } from '../support/command.js'
-import { REPEAT } from '../support/repeat.js'
 import { dumpOfFile } from '../support/sqlite-file.js'
 
 const ORDERS = Math.min(50_000 * REPEAT, 200_000)

@@ -1,7 +1,6 @@
-import { eventually, type TestCluster } from '@dbcluster/testkit'
+import { eventually, REPEAT, type TestCluster } from '@dbcluster/testkit'
 import { describe, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
-import { REPEAT } from '../support/repeat.js'
 import { makeRowsSoon } from '../support/rows.js'
 import { replicasOf } from '../support/rqlite-view.js'
 

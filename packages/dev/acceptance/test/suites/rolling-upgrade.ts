@@ -6,12 +6,18 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { type Client, createClient } from '@dbcluster/client'
 import { errorTraits, LEVEL, type Operation } from '@dbcluster/protocol'
-import { appProgram, type EarlierRelease, eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import {
+  appProgram,
+  type EarlierRelease,
+  eventually,
+  inTurn,
+  startTestCluster,
+  type TestCluster,
+} from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { allActive } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
 import { nodeAt } from '../support/placement.js'
-import { inTurn } from '../support/repeat.js'
 import { startWriters, type Writers } from '../support/writers.js'
 
 const NODES = [0, 1, 2]

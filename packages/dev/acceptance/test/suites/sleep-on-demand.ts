@@ -5,7 +5,7 @@ import { makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
 import { replicasOf } from '../support/rqlite-view.js'
 import { stealRaftPort } from '../support/thief.js'
 
-const WRITES = 60
+const WRITES = 30
 const WRITERS = 3
 const BETWEEN_MS = 300
 

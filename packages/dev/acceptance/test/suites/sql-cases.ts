@@ -20,14 +20,13 @@ const TABLES = "SELECT type, name FROM sqlite_schema WHERE type IN ('table', 'vi
 /** Each case runs through the node of a follower. They share one database. The nodes must serve HTTP. */
 export const describeSqlCases = (of: () => TestCluster): void =>
   describe("through a follower's node", () => {
-    /** An import can change the leader, so each request looks for a follower. */
-    const followerUrl = async (): Promise<string> => {
+    let url: string
+    const findFollower = async (): Promise<string> => {
       await of().ask(0, { op: 'open', database: DATABASE })
       return nodeAt(of(), ((await leaderOf(of(), 0, DATABASE)) + 1) % of().nodes.length).url
     }
 
     const overHttp = async (sql: string, args: SqlCase['args'] = []): Promise<Rows> => {
-      const url = await followerUrl()
       const { status, text } = await createHttpHelper(() => url, of().key).request('/v1/database/exec', {
         method: 'POST',
         json: { database: DATABASE, sql, args },
@@ -37,22 +36,25 @@ export const describeSqlCases = (of: () => TestCluster): void =>
     }
 
     const withLibsql = async <T>(work: (db: ReturnType<typeof createLibsqlClient>) => Promise<T>): Promise<T> => {
-      const db = createLibsqlClient({ url: `${await followerUrl()}/db/${DATABASE}/`, authToken: of().key })
+      const db = createLibsqlClient({ url: `${url}/db/${DATABASE}/`, authToken: of().key })
       return work(db).finally(() => db.close())
     }
 
     const withSdk = async <T>(work: (client: ReturnType<typeof createClient>) => Promise<T>): Promise<T> => {
-      const client = createClient({ url: await followerUrl(), apiKey: of().key })
+      const client = createClient({ url, apiKey: of().key })
       return work(client).finally(() => client.close())
     }
 
     const newPath = (): string => join(of().directory, `${randomUUID()}.sqlite`)
 
     const prepare = async ({ how, setup = [] }: SqlCase): Promise<void> => {
+      url = await findFollower()
       if (how.startsWith('import')) {
         const script = setup.map((sql) => `${sql};\n`).join('')
         const file = how === 'import a text' ? Buffer.from(script) : await fileOf(script, newPath())
         await withSdk((client) => client.databases.import(DATABASE, new Uint8Array(file), { replace: true }))
+        // An import can change the leader.
+        url = await findFollower()
         return
       }
       const drops = (await overHttp(TABLES)).map(([type, name]) => `DROP ${type} ${name}`)

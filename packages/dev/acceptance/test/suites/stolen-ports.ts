@@ -1,4 +1,4 @@
-import { eventually, type TestCluster } from '@dbcluster/testkit'
+import { eventually, halfInTurn, type TestCluster } from '@dbcluster/testkit'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { allActive, hibernate } from '../support/asleep.js'
 import { nodeAt } from '../support/placement.js'
@@ -36,11 +36,13 @@ export const describeStolenPorts = (of: () => TestCluster): void =>
       }
     }
 
-    test.each([
-      ['one of three', 'stolen-one', [1]],
-      ['two of three', 'stolen-two', [0, 2]],
-      ['all', 'stolen-all', [0, 1, 2]],
-    ])('%s: it wakes all the same, and every replica takes part', async (_, database, nodes) => {
+    test.each(
+      halfInTurn<[string, string, number[]]>([
+        ['one of three', 'stolen-one', [1]],
+        ['two of three', 'stolen-two', [0, 2]],
+        ['all', 'stolen-all', [0, 1, 2]],
+      ]),
+    )('%s: it wakes all the same, and every replica takes part', async (_, database, nodes) => {
       await makeRowsSoon(of(), database, [1, 2])
       await hibernate(of(), 0, database)
       await steal(database, nodes)

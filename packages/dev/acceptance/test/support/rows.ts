@@ -71,3 +71,9 @@ export const writeSoon = async (cluster: TestCluster, node: number, database: st
   )
   return performance.now() - startedMs
 }
+
+/** Deletes all databases. Otherwise each restart of a node in a later test would start their replicas too. */
+export const deleteAll = async (cluster: TestCluster): Promise<void> => {
+  for (const database of (await cluster.ask(0, { op: 'list' })).databases)
+    await retried(`${database} is deleted`, () => cluster.ask(0, { op: 'delete', database }))
+}

@@ -14,6 +14,7 @@ export interface Reaper {
  */
 export const startReaper = (directory: string): Reaper => {
   const child = spawn(process.execPath, [REAPER_PROGRAM, directory, process.env.DBCLUSTER_TEST_LOGS ?? ''], {
+    env: {},
     stdio: ['pipe', 'ignore', 'ignore'],
     // Ctrl-C reaches the whole group; the reaper must be the one who stays.
     detached: true,

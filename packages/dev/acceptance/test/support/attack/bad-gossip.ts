@@ -1,6 +1,6 @@
-import { randomBytes } from 'node:crypto'
 import { encodeMessage } from '@dbcluster/protocol'
 import { HOSTILE_NAMES, type RogueMessage } from '@dbcluster/testkit'
+import { chanceFrom } from '../chance.js'
 
 /** Nodes that the messages are about. */
 export interface Victims {
@@ -68,11 +68,14 @@ const wrongPayloads = (victims: Victims): readonly string[] => {
 export const badGossip = (victims: Victims, count: number): readonly RogueMessage[] => {
   const payloads = wrongPayloads(victims)
   const author = victims.peerIds[1] ?? ''
+  const { integer } = chanceFrom(Number(process.env.DBCLUSTER_TEST_SEED ?? 1))
+  const noise = (): string =>
+    Buffer.from(Array.from({ length: integer(1, 300) }, () => integer(0, 255))).toString('hex')
   const kinds = (hexPayload: string): readonly RogueMessage[] => [
     { as: 'sealed', hex: hexPayload },
     { as: 'from the future', hex: hexPayload },
     { as: 'repeated', hex: hexPayload },
-    { as: 'sealed', hex: randomBytes(1 + Math.floor(Math.random() * 300)).toString('hex') },
+    { as: 'sealed', hex: noise() },
     { as: 'unsigned', hex: hexPayload },
     { as: 'unsealed', hex: hexPayload },
     { as: 'badly sealed', hex: hexPayload },

@@ -20,7 +20,7 @@ export const executeOn = (
     if (LEFT_OUT.test(sql)) return { rowsAffected: 0, lastInsertId: 0, columns: [], rows: [] }
     said.push(sql)
     const statement = { sql, args: args.map(toValue) }
-    const result = await cluster.ask(said.length % 3, { op: 'execute', database, statement })
+    const result = await cluster.ask(said.length % cluster.nodes.length, { op: 'execute', database, statement })
     return { columns: [], rows: [], ...result }
   }
   return { execute, said }

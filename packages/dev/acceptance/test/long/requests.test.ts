@@ -1,0 +1,31 @@
+import { ofAnySize, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { afterAll, beforeAll } from '@jest/globals'
+import { describeBadInput } from '../suites/bad-input.js'
+import { describeCounts } from '../suites/counts.js'
+import { describeForbiddenSql } from '../suites/forbidden-sql.js'
+import { describeHostileCorpus } from '../suites/hostile-corpus.js'
+import { describeOrms } from '../suites/orms.js'
+import { describeReplayedOrmSql } from '../suites/replayed-orm-sql.js'
+import { describeValues } from '../suites/values.js'
+
+/** What requests of each API and ORM get, good ones and bad ones. */
+let cluster: TestCluster
+beforeAll(async () => {
+  cluster = await startTestCluster(
+    ofAnySize({
+      sets: ['http.listen=127.0.0.1:0', 'http.processes=1'],
+      keys: { other: { app: 'other', scope: 'admin' } },
+    }),
+  )
+})
+afterAll(() => cluster?.stop())
+
+const the = (): TestCluster => cluster
+
+describeValues(the)
+describeCounts(the)
+describeForbiddenSql(the)
+describeHostileCorpus(the)
+describeOrms(the)
+describeReplayedOrmSql(the)
+describeBadInput(the)
