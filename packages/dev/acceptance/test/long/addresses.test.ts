@@ -78,7 +78,7 @@ test.each(
     await (await cluster.client(0).database(database)).createTable(
       'CREATE TABLE IF NOT EXISTS rows (n INTEGER PRIMARY KEY)',
     )
-  const load = await Promise.all(DATABASES.map((database) => startWriters(clients, database, 2, first)))
+  const load = await Promise.all(DATABASES.map((database) => startWriters(clients, database, { each: 2, first })))
   try {
     await Promise.all(load.map((one) => one.reached(50)))
     await (how === 'stopped' ? stopAll() : killAll())

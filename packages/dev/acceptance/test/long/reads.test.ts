@@ -25,7 +25,7 @@ let reads: WatchedReads
 beforeAll(async () => {
   cluster = await startTestCluster({ gateway: false, sets: ['http.listen=127.0.0.1:0', 'http.processes=1'] })
   await makeRows(cluster, DATABASE, [])
-  writers = await startWriters([cluster.client()], DATABASE, 2)
+  writers = await startWriters([cluster.client()], DATABASE, { each: 2 })
   const clients = cluster.nodes.map(({ url }) => createClient({ url, apiKey: cluster.key }))
   reads = watchReads(clients, DATABASE, () => writers.acknowledged.length)
   await writers.reached(20)

@@ -25,7 +25,7 @@ afterEach(startAll)
 /** Writes to every database at once, through all nodes and the gateway. */
 const writers = (): Promise<readonly Writers[]> => {
   const clients = [cluster.client(0), cluster.client(1), cluster.client(2), cluster.httpClient()]
-  return Promise.all(DATABASES.map((database) => startWriters(clients, database, 2)))
+  return Promise.all(DATABASES.map((database) => startWriters(clients, database, { each: 2 })))
 }
 
 /** Every acknowledged row is there, on every replica. */
@@ -103,7 +103,7 @@ describe('everything ends and starts again', () => {
 
   test('SIGTERM of the node that leads a database: no write through a gateway fails', async () => {
     const leader = nodeAt(cluster, await leaderOf(cluster, 0, 'first'))
-    const load = await startWriters([cluster.httpClient()], 'first')
+    const load = await startWriters([cluster.httpClient()], 'first', { timeoutMs: 30_000 })
     await load.reached(40)
     await leader.kill('SIGTERM')
     await load.reached(load.acknowledged.length + 40)

@@ -52,7 +52,7 @@ export const describeKeyRotation = (of: () => TestCluster): void =>
         // Applications go over to the new key at any time before the last step.
         const networkKey = step === 'finish' ? networkKeyNow() : cluster.networkKey
         await using client = createClient({ bootstrapPeers, networkKey, apiKey: cluster.key })
-        const writers = await startWriters([client], DATABASE, 2, 1 + at * NUMBERS)
+        const writers = await startWriters([client], DATABASE, { each: 2, first: 1 + at * NUMBERS })
         for (const node of cluster.nodes) {
           await takeStep(node, step, first)
           await node.kill('SIGTERM')

@@ -63,7 +63,7 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
     // Without a constraint, a write that is applied twice shows.
     const create = async () => (await oldSdk.database('busy')).execute('CREATE TABLE IF NOT EXISTS rows (n)')
     await eventually('the table exists', create)
-    writers = await startWriters([oldSdk, cluster.httpClient()], 'busy', 1)
+    writers = await startWriters([oldSdk, cluster.httpClient()], 'busy', { each: 1 })
     for (const node of NODES) void keepReading(node)
   })
 

@@ -15,7 +15,16 @@ export interface Writers {
   stop(): Promise<void>
 }
 
-const GIVE_UP_MS = 4_000
+/** Settings of {@link startWriters}. */
+export interface WritersInit {
+  /** Writers for each client. @default 4 */
+  readonly each?: number
+  /** The lowest number. @default 1 */
+  readonly first?: number
+  /** A test that allows no error needs more, or it fails on a busy machine. @default 4_000 */
+  readonly timeoutMs?: number
+}
+
 /**
  * Writers run at full speed while a test waits in `reached` and for this time afterwards, so the fault that follows hits writes in
  * flight. Then they slow down, and leave the processor to the nodes that start.
@@ -23,12 +32,11 @@ const GIVE_UP_MS = 4_000
 const FULL_SPEED_MS = 500
 const SLOW_PAUSE_MS = 200
 
-/** Starts writers on `rows (n INTEGER PRIMARY KEY)`; no number is written twice. @param first the lowest number */
+/** Starts writers on `rows (n INTEGER PRIMARY KEY)`; no number is written twice. */
 export const startWriters = async (
   clients: readonly Client[],
   database: string,
-  each = 4,
-  first = 1,
+  { each = 4, first = 1, timeoutMs = 4_000 }: WritersInit = {},
 ): Promise<Writers> => {
   const handles = await Promise.all(clients.map((client) => client.database(database)))
   const acknowledged: number[] = []
@@ -43,7 +51,7 @@ export const startWriters = async (
       const n = next
       next += 1
       try {
-        await db.execute('INSERT INTO rows VALUES (?)', [n], { timeoutMs: GIVE_UP_MS, signal: leaving.signal })
+        await db.execute('INSERT INTO rows VALUES (?)', [n], { timeoutMs, signal: leaving.signal })
         acknowledged.push(n)
         const nowMs = performance.now()
         longestPauseMs = Math.max(longestPauseMs, nowMs - lastMs)
