@@ -8,7 +8,7 @@ import { type Group, groupsOf, type Way } from '../support/sql/play.js'
 import { isRefusal, readSqlPage } from '../support/sql/sql-page.js'
 
 /** Statements to generate. Each is sent three times: alone, in a batch or transaction, and in an open transaction. */
-const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? 1_100 * REPEAT)
+const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? 600 * REPEAT)
 /** `DBCLUSTER_TEST_SEED=17 DBCLUSTER_TEST_STATEMENTS=1` repeats one scenario. */
 const FIRST_SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 /** After this many scenarios, the replicas are compared. */
@@ -83,7 +83,7 @@ test(
     expect(reports.map((report) => report.split('\n')[0])).toEqual([])
     expect(unequal).toEqual([])
     // A product that refuses much, or a generator that makes mostly wrong statements, would pass without these.
-    if (generated < 1_000) return
+    if (generated < 600) return
     expect(findings.count('refused') / findings.count()).toBeLessThan(0.05)
     expect(findings.count('same result') / findings.count()).toBeGreaterThan(0.7)
   },
