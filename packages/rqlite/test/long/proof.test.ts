@@ -39,7 +39,8 @@ const applied = async (...some: readonly TestHost[]): Promise<void> => {
 }
 /** From now on, the process fails to write {@link LARGE}. Its log and its small writes still fit. */
 const limit = (one: TestHost): void => void execFileSync('prlimit', [`--pid=${replica(one).pid}`, '--fsize=2000000:'])
-const LARGE = 'INSERT INTO t VALUES (2, zeroblob(3000000))'
+/** Takes the next free id, so it reaches the limit even if another write has overtaken it. */
+const LARGE = 'INSERT INTO t VALUES (NULL, zeroblob(3000000))'
 const failures = ({ told }: TestHost): readonly string[] =>
   told.flatMap(({ what, detail }) => (what === 'failed' || what === 'lost' ? `${what}: ${detail}` : []))
 const copy = (one: TestHost): Promise<string> => one.host.readFile(NAME, async () => 'copied')
