@@ -1,3 +1,4 @@
+import { suggest } from '@dbcluster/base/portable'
 import { DbClusterError, hasLoneSurrogate, LIMITS } from '@dbcluster/protocol/client'
 import { randomId } from './caller.js'
 import type { WriteOptions } from './database-options.js'
@@ -14,9 +15,12 @@ export const keyField = ({ idempotencyKey: key = false }: WriteOptions = {}): { 
   })
 }
 
-/** A caller must not rely on a key that has no effect. @throws DbClusterError `INVALID_REQUEST` */
+/** A caller must not rely on a key that has no effect, however it is spelt. @throws DbClusterError `INVALID_REQUEST` */
 export const refuseKey = (options: object | undefined, what: string): void => {
-  if (keyField(options).idempotencyKey === undefined) return
+  const hasKey = Object.entries(options ?? {}).some(
+    ([name, value]) => value !== undefined && value !== false && suggest(name, ['idempotencyKey']) !== undefined,
+  )
+  if (!hasKey) return
   throw new DbClusterError('INVALID_REQUEST', `${what} takes no idempotencyKey`, {
     hint: 'send the statements as one request, with db.transaction([…], { idempotencyKey })',
   })

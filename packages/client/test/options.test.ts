@@ -195,6 +195,8 @@ test.each<[Method, unknown]>([
   ['keys.create', 'acme'],
   ['keys.create', ['acme']],
   ['backups.restore', new Date(0)],
+  ['db.transaction function', { idempotency_key: 'k' }],
+  ['transaction.execute', { idempotencyKy: 'k' }],
 ])('%s does not take %p for no options', async (method, options) => {
   await expect(call(method, options)).rejects.toMatchObject({ code: 'INVALID_REQUEST' })
   expect(sent).toEqual([])
