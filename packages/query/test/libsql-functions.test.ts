@@ -33,6 +33,10 @@ afterAll(() => rqlited.stop())
 test.each<[string, SqlArgs, unknown]>([
   ['SELECT name FROM docs WHERE name REGEXP ?', ['[0-9]$'], [['a1'], ['b2']]],
   ['SELECT * FROM generate_series(?, 1, ?)', [10, -4], [[10], [6], [2]]],
+  ['SELECT value AS step FROM generate_series(1, 2) ORDER BY step DESC', [], [[2], [1]]],
+  ['SELECT (SELECT value + t.step FROM generate_series(5, 6)) FROM (SELECT 7 AS step) AS t', [], [[12]]],
+  ['SELECT (SELECT max(rowid) FROM asks) FROM generate_series(1, 1)', [], [[2]]],
+  ['SELECT rowid FROM generate_series(1, 1), (SELECT 7 AS rowid)', [], [[7]]],
   ['SELECT generate_series.value FROM generate_series(7) LIMIT 1', [], [[7]]],
   ['SELECT (SELECT sum(value) FROM generate_series(1, id)) FROM docs WHERE id IN generate_series(3, 9, 2)', [], [[6]]],
   ["SELECT count(*) FROM generate_series(1, 3) WHERE value = '2' OR value = CAST(3 AS TEXT)", [], [[0]]],
@@ -138,6 +142,10 @@ test.each([
   ["SELECT 1 FROM docs s JOIN vector_top_k('near', s.e, 1) USING (id)", 'SQL_FORBIDDEN', 'USING or NATURAL'],
   ["SELECT * FROM asks JOIN vector_top_k('near', type, 1) JOIN docs USING (id)", 'SQL_FORBIDDEN', 'beside *'],
   ['SELECT (SELECT max(rowid) FROM generate_series(5, 6)) FROM asks', 'SQL_FORBIDDEN', 'has no rowid'],
+  ['SELECT (SELECT rowid AS rowid FROM generate_series(5, 6)) FROM asks', 'SQL_FORBIDDEN', 'has no rowid'],
+  ['SELECT (SELECT (SELECT rowid) FROM generate_series(5, 6)) FROM asks', 'SQL_FORBIDDEN', 'has no rowid'],
+  ['SELECT (SELECT rowid FROM generate_series(5, 6), (SELECT 1)) FROM asks', 'SQL_FORBIDDEN', 'has no rowid'],
+  ['SELECT (SELECT step FROM generate_series(5, 6)) FROM (SELECT 7 AS step)', 'SQL_FORBIDDEN', 'has no step'],
   ['SELECT * FROM docs, generate_series(1, id)', 'SQL_FORBIDDEN', 'cannot take a column'],
   ["SELECT vec_length('[1]')", 'SQL_FORBIDDEN', 'sqlite-vec'],
 ])('%s fails with its reason', (sql, code, words) =>

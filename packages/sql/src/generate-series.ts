@@ -3,10 +3,12 @@ import { quoteIdentifier } from './identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 import { refusal } from './refusals.js'
 import { applyEdits, type Edit, insertion } from './syntax/edits.js'
-import { child, childrenOf, type Node, operandsOf } from './syntax/node.js'
+import { child, childrenOf, contains, descendants, type Node, operandsOf } from './syntax/node.js'
 import { parse } from './syntax/parse.js'
 import type { Tree } from './syntax/tree.js'
 
+/** What the series has in libSQL beside `value`. */
+const HIDDEN_COLUMNS = [...ROWID_NAMES, 'start', 'stop', 'step']
 /** Where a series without an end stops in libSQL. */
 const LAST = '4294967295'
 const isBefore = (value: string): string => `iif(step>0,${value}<=stop,${value}>=stop)`
@@ -39,10 +41,29 @@ export const withoutSeries = (plan: StatementPlan, limits: PlanLimits): Statemen
 const readsColumn = (node: Node): boolean =>
   node.kind === 'column' || (node.kind !== 'subquery' && operandsOf(node).some(readsColumn))
 
-const namesRowid = (tree: Tree, node: Node): boolean =>
-  node.kind === 'column'
-    ? node.children.length === 0 && ROWID_NAMES.includes(tree.nameOf(node))
-    : node.kind !== 'subquery' && node.kind !== 'from' && node.children.some((one) => namesRowid(tree, one))
+/** The columns without a table's name in a clause. A subquery with its own FROM may have them itself. */
+const bareColumns = (node: Node): readonly Node[] => {
+  if (node.kind === 'column') return node.children.length === 0 ? [node] : []
+  const hasTables = node.kind === 'subquery' && descendants(node).some(({ kind }) => kind === 'from')
+  return hasTables || node.kind === 'from' ? [] : node.children.flatMap(bareColumns)
+}
+
+/** The replacement lacks the {@link HIDDEN_COLUMNS}, so SQLite would take those of an outer table. */
+const refuseHiddenColumns = (tree: Tree, table: Node): void => {
+  const select = table.parent?.parent
+  const joined = descendants(table.parent).filter((node) => !contains(table, node))
+  // Only the schema could show that a joined table has no such column.
+  if (select?.kind !== 'select' || joined.some((node) => node.kind === 'table' && tree.nameOf(node) !== '')) return
+  const aliases = childrenOf(select, 'result').map((result) => tree.nameOf(child(result, 'alias')))
+  const hidden = HIDDEN_COLUMNS.filter((name) => !joined.some((node) => tree.nameOf(node) === name))
+  for (const clause of select.children)
+    for (const column of bareColumns(clause)) {
+      const name = tree.nameOf(column)
+      if (!hidden.includes(name) || (clause.kind !== 'result' && aliases.includes(name))) continue
+      const hint = `use value or row_number() OVER (). For the column of an outer table, write TABLE.${name}`
+      throw refusal('SQL_FORBIDDEN', `generate_series() has no ${name}`, hint, tree.span(column).start)
+    }
+}
 
 const editsOf = (tree: Tree, table: Node): readonly Edit[] => {
   const list = child(table, 'list') as Node
@@ -54,13 +75,7 @@ const editsOf = (tree: Tree, table: Node): readonly Edit[] => {
     const hint = 'join a fixed series, and limit it with ON: JOIN generate_series(1, 100) AS s ON s.value <= t.n'
     throw refusal('SQL_FORBIDDEN', 'generate_series() in a join cannot take a column', hint, tree.span(table).start)
   }
-  // SQLite would take the rowid of an outer table.
-  const select = table.parent?.parent
-  const hasAlias = childrenOf(select, 'result').some((one) => ROWID_NAMES.includes(tree.nameOf(child(one, 'alias'))))
-  const isAlone = isInFrom && table.parent?.children.length === 1 && select?.kind === 'select' && !hasAlias
-  const rowid = isAlone ? select?.children.find((clause) => namesRowid(tree, clause)) : undefined
-  if (rowid !== undefined)
-    throw refusal('SQL_FORBIDDEN', 'generate_series() has no rowid', 'use row_number() OVER ()', tree.span(rowid).start)
+  if (isInFrom) refuseHiddenColumns(tree, table)
   const [first, second, third] = BETWEEN
   const rest = [`${first}${LAST}${second}1${third}`, `${second}1${third}`, third][operands.length - 1]
   const alias = isInFrom && child(table, 'alias') === undefined ? ' AS generate_series ' : ''
