@@ -48,8 +48,8 @@ const UPDATE_NONE = { sql: 'UPDATE keyed SET v = 1 WHERE id = 9' }
 const DUPLICATE = { sql: 'INSERT INTO keyed VALUES (2, 0), (1, 0)' }
 
 /** Reads in a transaction, lets another request run, and then writes. @returns the code of the failure */
-const writeAfter = async (other: Operation): Promise<string | undefined> => {
-  const schema = ['DROP TABLE IF EXISTS keyed', 'CREATE TABLE keyed(id INTEGER PRIMARY KEY, v)']
+const writeAfter = async (other: Operation, constraint = ''): Promise<string | undefined> => {
+  const schema = ['DROP TABLE IF EXISTS keyed', `CREATE TABLE keyed(id INTEGER PRIMARY KEY ${constraint}, v)`]
   const statements = [...schema, 'INSERT INTO keyed VALUES (1, 0)'].map((sql) => ({ sql }))
   await world.result({ op: 'transaction', database, statements })
   const { transaction = '' } = await world.result<InteractResult>({ op: 'interact', database, statements: [READ] })
@@ -77,6 +77,17 @@ test.each<[string, Operation]>([
 ])('an open transaction does not commit after a failed write that %s', async (_, other) => {
   expect(await writeAfter(other)).toBe('SQLITE_BUSY_SNAPSHOT')
 })
+
+test.each([
+  ["CHECK (id NOT IN ('pass', 'fail'))", undefined],
+  ['ON CONFLICT FAIL', 'SQLITE_BUSY_SNAPSHOT'],
+])(
+  'after a failed insert into a table with %s, the commit of an open transaction gives %s',
+  async (constraint, code) => {
+    const statement = { sql: `${DUPLICATE.sql}, (3, 'fail')` }
+    expect(await writeAfter({ op: 'execute', database, statement }, constraint)).toBe(code)
+  },
+)
 
 test('an open transaction does not commit after a write that counts no row, but has run a trigger', async () => {
   const view = [

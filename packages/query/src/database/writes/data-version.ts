@@ -29,14 +29,16 @@ export const raiseVersion = (version = newVersion()): RqliteStatement => ({ sql:
  */
 export const isWithoutEffect = ({ plan }: CheckedStatement, outcome: StatementOutcome): boolean => {
   if (isRead(plan)) return true
-  if ('error' in outcome) return outcome.error.code !== 'OUTCOME_UNKNOWN' && !/\bfail\b/i.test(plan.sql)
+  if ('error' in outcome) return outcome.error.code !== 'OUTCOME_UNKNOWN' && !/(?<!')\bfail\b/i.test(plan.sql)
   return plan.kind === 'write' && !plan.isInsert && outcome.result.rowsAffected === 0
 }
 
 const hasWord = (word: string): string => `lower(sql) GLOB '*[^a-z0-9_]${word}[^a-z0-9_]*'`
+/** The keyword never follows a quote, so the text 'fail' does not count. */
+const HAS_FAIL = "lower(sql) GLOB '*[^a-z0-9_'']fail[^a-z0-9_]*'"
 
 /** Gives a row if a write may change the database although it fails or counts no row: under `FAIL`, or by a trigger that runs first. */
-export const SIDE_EFFECTS = `SELECT 1 FROM sqlite_schema WHERE ${hasWord('fail')} OR type = 'trigger' AND (${hasWord('instead')} OR ${hasWord('ignore')} OR ${hasWord('before')} OR NOT ${hasWord('after')}) LIMIT 1`
+export const SIDE_EFFECTS = `SELECT 1 FROM sqlite_schema WHERE ${HAS_FAIL} OR type = 'trigger' AND (${hasWord('instead')} OR ${hasWord('ignore')} OR ${hasWord('before')} OR NOT ${hasWord('after')}) LIMIT 1`
 
 /** What {@link checkVersion} fails with; SQLite quotes it back. */
 export const CHANGED_MARKER = 'dbcluster data has changed'
