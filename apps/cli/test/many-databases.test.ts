@@ -9,6 +9,7 @@ import { addBackupCommand } from '../src/commands/backup.js'
 import { addListCommand } from '../src/commands/db-list.js'
 import { addQueryCommand } from '../src/commands/db-query.js'
 import { addMigrateCommand } from '../src/commands/migrate.js'
+import { addTopCommand } from '../src/commands/top.js'
 import { Results } from '../src/shell/results.js'
 
 let directory: string
@@ -53,6 +54,8 @@ const answer = ({ pathname, searchParams }: URL, body: string): object => {
       return { databases: selected(searchParams).map((name) => `app_${name}`), nodes: [] }
     case 'backups':
       return { databases: [], next_cursor: null }
+    case 'databases':
+      return { databases: [], total: 0, silent_nodes: [] }
     case 'status':
       return { database: searchParams.get('database'), replicas: [] }
     case 'jobs':
@@ -80,7 +83,7 @@ const dbcluster = async (...args: readonly string[]) => {
       return true
     })
   const program = new Command().exitOverride()
-  for (const add of [addMigrateCommand, addQueryCommand, addListCommand, addBackupCommand])
+  for (const add of [addMigrateCommand, addQueryCommand, addListCommand, addBackupCommand, addTopCommand])
     add(program, { directory, clustersFolder: directory, credential: 'key' })
   await program.parseAsync([...args, '--url', 'http://127.0.0.1:1'], { from: 'user' })
   return { code: process.exitCode ?? 0, ...output }
@@ -162,14 +165,17 @@ test('migrate fails if new databases keep arriving without the files', async () 
   })
 })
 
-test.each([[['migrate', '.']], [['query', 'SELECT 1']], [['list', '--json']], [['backup', 'now']]])(
-  '%j names the restored copies that a pattern leaves out',
-  async (command) => {
-    ledgers.set('team-a-copy', [])
-    expect((await dbcluster(...command, '--match', 'team-*')).stderr).toMatch(/--copies.*: team-a-copy\n/)
-    expect((await dbcluster(...command, '--match', 'team-*', '--copies')).stderr).toBe('')
-  },
-)
+test.each([
+  [['migrate', '.']],
+  [['query', 'SELECT 1']],
+  [['list', '--json']],
+  [['backup', 'now']],
+  [['top', '--json', '--interval', '1']],
+])('%j names the restored copies that a pattern leaves out', async (command) => {
+  ledgers.set('team-a-copy', [])
+  expect((await dbcluster(...command, '--match', 'team-*')).stderr).toMatch(/--copies.*: team-a-copy\n/)
+  expect((await dbcluster(...command, '--match', 'team-*', '--copies')).stderr).toBe('')
+})
 
 test('a query warns of formulas in CSV, and in no other mode', async () => {
   const query = (mode: string) => dbcluster('query', 'SELECT note', '--match', 'team-*', '--mode', mode)

@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { toDbClusterError } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { type ConnectionOptions, type ProcessInit, withNetwork } from './key-connection.js'
+import { namesInMap, noteCopies } from './left-out-copies.js'
 import { gatewayOption, integerOption, nodeOption } from './options.js'
 import { type FilterOptions, filterOptions, filtersOf } from './selector.js'
 import {
@@ -41,6 +42,7 @@ export const addTopCommand = (program: Command, place: ProcessInit): void => {
     .option('--json', 'the rates of one interval as JSON')
     .action((options: TopOptions) =>
       withNetwork({ ...place, dataDir: options.dataDir, url: options.url, needs: CREDENTIAL }, async (ask) => {
+        await noteCopies(filtersOf(options), namesInMap(ask, options.url !== undefined))
         const sample = (): Promise<Sample> => takeSample(ask, filtersOf(options))
         const isLive = process.stdout.isTTY && options.once !== true && options.json !== true
         await (isLive ? watch : printOnce)(await sample(), sample, options)
