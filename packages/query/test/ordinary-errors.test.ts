@@ -1,6 +1,8 @@
 import { DbClusterError } from '@dbcluster/protocol'
+import { ReadFailure } from '@dbcluster/reader'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { read } from '../src/database/reads/read.js'
 import { writeUnits } from '../src/database/writes/write-units.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, recordOf, type World } from './support/world.js'
@@ -53,4 +55,16 @@ test('a transaction does not count as committed when the disk fails after its la
   expect(collect([...statements.slice(1).map(() => done), failed])).toMatchObject([
     { error: { code: 'OUTCOME_UNKNOWN' } },
   ])
+})
+
+test.each([
+  ['unavailable', { code: 'OVERLOADED', status: 503, retryable: true }],
+  ['killed', { code: 'RESULT_TOO_LARGE', status: 413, retryable: false }],
+] as const)('a read whose reader is %s fails with %j', async (reason, error) => {
+  const { signal } = new AbortController()
+  const reader = { read: () => Promise.reject(new ReadFailure(reason, 'the process ended')) }
+  const context = { reader, limits: world.components.limits, deadline: { signal } }
+  const reads = { statements: [{ sql: 'SELECT 1', params: [] }], stopsAtFailure: true }
+  const lease = { file: { path: 'db.sqlite', run: '1' }, released: signal }
+  await expect(read(context, lease, reads)).rejects.toMatchObject(error)
 })
