@@ -1,9 +1,10 @@
 import { once } from 'node:events'
 import { type IncomingMessage, request } from 'node:http'
 import { setTimeout as pause } from 'node:timers/promises'
+import { Shares } from '@dbcluster/base'
 import { createClient } from '@dbcluster/client'
 import { DbClusterError, type Operation, type WatchOperation } from '@dbcluster/protocol'
-import { expect, test } from '@jest/globals'
+import { afterEach, expect, jest, test } from '@jest/globals'
 import { Hono } from 'hono'
 import { createGateway, serveGateway } from '../src/index.js'
 import { EventStream } from '../src/response/event-stream.js'
@@ -29,6 +30,8 @@ const stepOf = ({ operation }: { readonly operation: Operation }) => {
   const { lastEventId, waitMs } = operation as WatchOperation
   return [lastEventId, waitMs !== 0]
 }
+
+afterEach(() => void jest.restoreAllMocks())
 
 test('a stream asks with the id of its last result, and ends with an error event that hides an internal cause', async () => {
   const { app, transport, lines } = make(inTurn({}, changeOf('b', 'two\nlines'), {}, new Error('/secret/path')))
@@ -59,6 +62,26 @@ test('waiting streams leave the limit of requests alone, and a client that leave
   await Promise.all(streams.map(async ({ body }) => body?.cancel()))
   while (transport.calls.filter(({ options }) => options.signal?.aborted).length < 3) await pause(5)
   expect(lines.filter(({ level }) => level !== 'debug')).toEqual([])
+})
+
+test('the credentials of one database get only its share of the streams', async () => {
+  const { take } = Shares.prototype
+  // Each stream counts for a thousand, so that two fill the share.
+  jest.spyOn(Shares.prototype, 'take').mockImplementation(function (this: Shares, holder) {
+    return take.call(this, holder, 1_000)
+  })
+  const { app } = make((operation) =>
+    operation.op === 'watch' && operation.waitMs === 0
+      ? { app: 'app', part: operation.database }
+      : new Promise(() => undefined),
+  )
+  const streams: Response[] = []
+  for (const database of ['acme', 'acme', 'acme', 'beta'])
+    streams.push(await app.request(PATH, post({ ...BODY, database })))
+  expect(streams.map(({ status }) => status)).toEqual([200, 200, 429, 200])
+  expect(await streams[2]?.json()).toMatchObject({
+    error: { code: 'CONCURRENCY_LIMITED', message: expect.stringContaining('this database has 2000') },
+  })
 })
 
 test('a client that does not read gets no further results, and does not hold up the stop', async () => {

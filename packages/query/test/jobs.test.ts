@@ -13,6 +13,7 @@ import {
   type JobList,
   LIMITS,
   type Operation,
+  type Principal,
   type StopRecord,
   type TransferStatus,
 } from '@dbcluster/protocol'
@@ -400,4 +401,35 @@ test('exports that wait to be read count for the share of their database', async
   const begin = () => run({ op: 'export', database: 'shop', format: 'sql' })
   expect([await begin(), await begin()]).toMatchObject([{ phase: 'ready' }, { phase: 'ready' }])
   await expect(begin()).rejects.toMatchObject({ code: 'CONCURRENCY_LIMITED' })
+})
+
+test('sign-ups count for the share of their credential, and an admin has a place when the app has none left', async () => {
+  const { ask, components } = startNode('import')
+  const { coordinator } = components
+  const vote = coordinator.ask
+  let onVote = (): void => undefined
+  Object.assign(coordinator, {
+    ask: (request: CallerRequest) => {
+      if (request.kind === 'seed') onVote()
+      return vote(request)
+    },
+  })
+  const databases = Array.from({ length: 64 }, (_, index) => `customer${index}`)
+  const unused = [...databases]
+  /** Begins sign-ups, which wait at their vote, until one is refused. @returns how many have begun */
+  const fill = async (principal: Partial<Principal>): Promise<number> => {
+    for (let begun = 0; ; begun += 1) {
+      const voting = Promise.withResolvers<void>()
+      onVote = voting.resolve
+      const asked = ask({ op: 'create', database: unused.pop() ?? '' }, { hops: 1, principal })
+      const response = await Promise.race([voting.promise, asked])
+      if (response === undefined) continue
+      expect(response).toMatchObject({ error: { code: 'CONCURRENCY_LIMITED' } })
+      return begun
+    }
+  }
+  const callers = [{ scope: 'write', databases }, { scope: 'write' }, { scope: 'admin' }] as const
+  const counts: number[] = []
+  for (const caller of callers) counts.push(await fill(caller))
+  expect(counts).toEqual([16, 16, 2])
 })

@@ -1,6 +1,8 @@
-import type { SqlValue, WatchOperation } from '@dbcluster/protocol'
+import { Deadline } from '@dbcluster/base'
+import type { Principal, SqlValue, WatchOperation } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { expect, test } from '@jest/globals'
+import { LiveQueries } from '../src/live/live-queries.js'
 import { liveQueryOf } from '../src/live/live-query.js'
 
 const planner = createSqlPlanner()
@@ -49,4 +51,27 @@ test('queries share a run only if their database, arguments, level and position 
   ]
   expect(new Set(queries.map(({ key }) => key)).size).toBe(queries.length)
   expect(queryOf({ consistency: 'none' })).toMatchObject({ key: queryOf().key, read: { consistency: 'weak' } })
+})
+
+test('the credentials of one database get only its share of the live queries of a node', async () => {
+  const coordinator = { database: (name: string) => ({ name, decree: {} }) }
+  const components = { coordinator, planner, authenticator: {}, network: {} }
+  const live = new LiveQueries(components as never, {} as never, () => new Promise(() => undefined))
+  const deadline = new Deadline(60_000)
+  // A stream of this size counts 25 times. So 100 of them are a quarter of what a node holds.
+  const statement = { sql: 'SELECT ?', args: ['x'.repeat(50_000)] }
+  const watch = (database: string, subject: string): Promise<unknown> => {
+    const operation = { op: 'watch', database, statement } as const
+    const principal: Principal = { app: 'app', scope: 'read', subject, databases: [database] }
+    const request = { requestId: 'r1', timeoutMs: 60_000, operation }
+    return live
+      .watch({ from: 'app', hops: 0, principal, request, deadline }, operation)
+      .catch((error: unknown) => error)
+  }
+  const within = Array.from({ length: 100 }, (_, index) => watch('acme', `token ${index}`))
+  const [beyond, other] = [watch('acme', 'one more'), watch('beta', 'another')]
+  live.close()
+  deadline.end()
+  expect(await beyond).toMatchObject({ code: 'CONCURRENCY_LIMITED', message: expect.stringContaining('this database') })
+  expect(await Promise.all([...within, other])).toEqual(Array(101).fill(refused('SHUTTING_DOWN')))
 })
