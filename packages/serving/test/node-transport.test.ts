@@ -27,6 +27,17 @@ it.each([
   await expect(call).rejects.toMatchObject({ code })
 })
 
+it.each([
+  [{}, 'NODE_UNREACHABLE'],
+  [{ end: 'rollback' }, 'NODE_UNREACHABLE'],
+  [{ end: 'commit' }, 'OUTCOME_UNKNOWN'],
+] as const)('fails the step %j of an open transaction with %s when its node is killed', async (step, code) => {
+  const transport = transportTo((endNode) => endNode())
+  const statements = [{ sql: 'DELETE FROM t' }]
+  const call = transport.call({ op: 'interact', database: 'users', statements, ...step }, OPTIONS)
+  await expect(call).rejects.toMatchObject({ code })
+})
+
 it('reports a cancellation only when the caller cancelled', async () => {
   const caller = new AbortController()
   const options = { ...OPTIONS, signal: caller.signal }
