@@ -97,6 +97,28 @@ describe('health', () => {
   test('a quick peer that falls silent is dropped after three checks', async () => {
     expect(await droppedAfter((nowMs) => (nowMs < 10_000 ? 1 : 1e6))).toBeLessThanOrEqual(15)
   })
+
+  test('a check gets more time after the timer of this process was late', async () => {
+    jest.useFakeTimers({ now: 0 })
+    const { health, connections, requests, config } = createParts()
+    const timeoutsMs: unknown[] = []
+    Object.assign(config, { healthCheckIntervalMs: 1_000 })
+    connections.isConnected = () => true
+    requests.request = async (peerId, _protocol, payload, options) => {
+      timeoutsMs.push(options?.timeoutMs)
+      health.heard(peerId)
+      return payload
+    }
+    health.track('peer')
+    health.start()
+    await jest.advanceTimersByTimeAsync(1_000)
+    const lateClock = jest.spyOn(performance, 'now').mockReturnValue(performance.now() + 1_700)
+    await jest.advanceTimersByTimeAsync(1_000)
+    lateClock.mockRestore()
+    health.stop()
+    jest.useRealTimers()
+    expect(timeoutsMs).toEqual([1_000, 4 * 700])
+  })
 })
 
 test('redial delays double up to their bound and keep their upper half', () => {
