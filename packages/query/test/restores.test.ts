@@ -1,6 +1,7 @@
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import { Backups, type BackupsComponents, DirectoryStore } from '@dbcluster/backup'
 import {
   type BackupInfo,
@@ -106,14 +107,24 @@ describe('without a store for backups', () => {
   })
 })
 
-test('the backup of another database is marked in lists, and neither previewed nor restored', async () => {
+const storeWithBackupOf = async (database: string) => {
   const store = new DirectoryStore(mkdtempSync(join(folder, 'store-')))
-  const components = { network: () => ({ id: 'n' }), nowMs: Date.now, checkRoom: async () => undefined }
+  const components = {
+    network: () => ({ id: 'n' }),
+    nowMs: Date.now,
+    checkRoom: async () => undefined,
+    checkCopy: async () => undefined,
+  }
   const init = { store, directory: folder, intervalMs: 1, keepMs: 1 }
   const backups = new Backups(init, components as unknown as BackupsComponents)
   const about = { generation: 1, cluster_id: 'c1', replication_factor: 3, foreign_keys: true, rqlite_major: 8 }
-  const copy = { file, takenAtMs: END_MS, about: { database: 'app_alice', ...about } }
+  const copy = { file, takenAtMs: END_MS, about: { database, ...about } }
   await backups.catalog().save(copy, new AbortController().signal)
+  return { store, backups }
+}
+
+test('the backup of another database is marked in lists, and neither previewed nor restored', async () => {
+  const { store, backups } = await storeWithBackupOf('app_alice')
   cpSync(join(store.place, 'databases/n/app_alice'), join(store.place, 'databases/n/app_users'), { recursive: true })
 
   const world = worldWith({ removed: [], optional: { backups } })
@@ -124,6 +135,27 @@ test('the backup of another database is marked in lists, and neither previewed n
   await expect(world.result({ op: 'previewRestore', database: 'users' })).rejects.toMatchObject(damaged)
   await expect(restore(world)).rejects.toMatchObject(damaged)
   expect(world.records.size).toBe(0)
+})
+
+test('a check reports the history of another database as damage', async () => {
+  const { store, backups } = await storeWithBackupOf('app_users')
+  Object.defineProperty(backups, 'keepsHistory', { value: true })
+  const keyOf = (database: string): string =>
+    `history/n/${database}/g1-c1-0/000000000000/000000000001-000000000002-20261217T000000000Z-0-0.gz`
+  const segment = join(store.place, keyOf('app_users'))
+  mkdirSync(dirname(segment), { recursive: true })
+  const { result } = worldWith({ removed: [], optional: { backups } })
+  const checkWithSegmentOf = async (database: string): Promise<TransferStatus> => {
+    writeFileSync(segment, gzipSync(`${JSON.stringify({ format: 1, key: keyOf(database), entries: [] })}\n`))
+    let status = await result<TransferStatus>({ op: 'checkBackups', database: 'users' })
+    while (status.phase !== 'done') status = await result({ op: 'transfer', transfer: status.transfer })
+    return status
+  }
+  expect(await checkWithSegmentOf('app_users')).toMatchObject({ checked: 1, damaged: [] })
+  expect(await checkWithSegmentOf('app_alice')).toMatchObject({
+    checked: 1,
+    damaged: [{ taken_at: '2026-12-17T00:00:00.000Z', reason: expect.stringContaining('written under another name') }],
+  })
 })
 
 test('the jobs of one database leave places for other databases, and an admin restores when the app has none left', async () => {
