@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, expect, test } from '@jest/globals'
 
 const RUN = fileURLToPath(new URL('./fixtures/runner/run.mjs', import.meta.url))
+const TIERS = fileURLToPath(new URL('../../../../configs/tooling/tests/tiers.mjs', import.meta.url))
 const directory = mkdtempSync(join(tmpdir(), 'dbcluster-runner-'))
 afterAll(() => rmSync(directory, { recursive: true }))
 
@@ -38,4 +39,16 @@ test('a second try has the same seed and is named, and only the failed try keeps
   expect(areKept).toEqual([true, false])
   expect(stdout).toMatch(/^SECOND TRY: fails-once /m)
   expect(stdout).toMatch(/^LOGS: test-logs\/fails-once-\d+\n {2}node-0.log: WARN the disk is slow$/m)
+})
+
+test('too many files exceed the budget of each command that runs them', async () => {
+  const { budgetsOf } = (await import(TIERS)) as { budgetsOf(files: readonly object[]): { fault?: string }[] }
+  const faultsOf = (length: number, tier: string): (string | undefined)[] => {
+    const files = Array.from({ length }, (_, index) => ({ path: `new-${index}.test.ts`, tier, startsCluster: true }))
+    return budgetsOf(files).map(({ fault }) => fault)
+  }
+  const fault = expect.stringMatching(/The costliest:\n\d+ s new-0\.test\.ts\n/)
+  expect(faultsOf(1, 'quick')).toEqual([undefined, undefined, undefined])
+  expect(faultsOf(500, 'quick')).toEqual([fault, fault, fault])
+  expect(faultsOf(500, 'long')).toEqual([undefined, undefined, fault])
 })
