@@ -137,6 +137,29 @@ describe.each(FAULTY)('a statement that fails on %s alone', (where) => {
   )
 })
 
+test('the status shows a replica that has missed a write as failed', async () => {
+  const database = 'status'
+  const leader = await make(database)
+  const seen = new Set<string>()
+  // The replica is soon rebuilt. If the requests for the status miss that moment, the fault is planted again.
+  for (let row = 2; !seen.has('failed') && row < 7; row += 1) {
+    const faulty = replicasOf(cluster, database).find(({ node }) => node !== leader) as RqlitedRef
+    limit(faulty)
+    await execute(leader, database, large(row))
+    await execute(leader, database, small(-row))
+    await eventually('the replica is rebuilt', async () => {
+      const { replicas } = await cluster.ask(faulty.node, { op: 'status', database })
+      for (const { status } of replicas) seen.add(status)
+      const isRestarted = replicasOf(cluster, database).some(
+        ({ node, pid }) => node === faulty.node && pid !== faulty.pid,
+      )
+      return isRestarted && replicas.every(({ status }) => status === 'active')
+    })
+  }
+  expect(seen).toContain('failed')
+  await cluster.ask(0, { op: 'delete', database })
+})
+
 test('a transaction for which a leader without descriptors cannot open a temporary file has an unknown outcome', async () => {
   const database = 'descriptors'
   const leader = await make(database)
