@@ -1,6 +1,8 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
+import { recoveryOnDisk } from '../src/host/histories.js'
+import { keepVoter } from '../src/internals/voters-on-disk.js'
 import { writeMark } from '../src/power/snapshot-records.js'
 import { votersAtStart } from '../src/power/voters-at-start.js'
 import { eventually } from './support/eventually.js'
@@ -56,12 +58,29 @@ test('a recovery does not bring back rows that a cascade deleted', async () => {
   expect((await one.host.view(NAME))?.voters).toMatchObject([{ id: 'one', address: addressOf(one) }])
 })
 
-test('a replica whose voters changed after its newest snapshot does not go on alone, and says where its rows are', async () => {
+test('a replica whose voters are only in its log is recovered with all rows, and stays alone after a restart', async () => {
+  const [one] = all
+  const read = async (level: 'none' | 'strong'): Promise<unknown> =>
+    (await one.host.get(NAME)?.client.query([{ sql: 'SELECT count(*) FROM t' }], { level }))?.results[0]?.rows[0]?.[0]
+  await eventually('a table', async () => (await query('CREATE TABLE t (v)')) !== undefined)
+  await untilKept()
+  for (let row = 0; row < 20; row += 1) await query(`INSERT INTO t VALUES ('${row}${'x'.repeat(1_000)}')`)
+  await eventually('it has all rows', async () => (await read('none')) === 20)
   await Promise.all(all.map(({ host }) => host.halt(NAME)))
-  all[0].recovery = 1
-  await all[0].bring({ kind: 'recover' }, 'failed')
-  expect(all[0].told.at(-1)?.detail).toMatch(/changed right before it stopped/)
-  await Promise.all(all.map((one) => one.bring({ kind: 'restart' })))
+  // As if its node had died during the snapshot that names the voters.
+  await writeMark(directoryOf(one), { index: 0 })
+  await bench.move(one)
+  one.recovery = 1
+  await one.bring({ kind: 'recover' })
+  await query('INSERT INTO t VALUES (0)')
+  await one.host.halt(NAME)
+  await one.bring({ kind: 'restart' })
+  expect([await read('strong'), await recoveryOnDisk(directoryOf(one))]).toEqual([21, 1])
+  expect((await one.host.view(NAME))?.voters).toMatchObject([{ id: 'one', address: addressOf(one) }])
+  await one.host.halt(NAME)
+  await expect(keepVoter(directoryOf(all[1]), { id: 'other', address: '' })).rejects.toMatchObject({
+    code: 'RQLITED_REFUSED',
+  })
 })
 
 test('a snapshot that the next start would undo names no voters', async () => {

@@ -1,5 +1,5 @@
 import type { RaftPeer, ReplicaStart } from '../arguments/replica-spec.js'
-import { keepVoter, votersOnDisk } from '../internals/voters-on-disk.js'
+import { keepVoter, membersOnDisk } from '../internals/voters-on-disk.js'
 import { readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
 import { removeFile, replicaFiles } from '../process/replica-files.js'
 import { isOfMember } from './start-of.js'
@@ -45,8 +45,8 @@ const settleHistory = async (directory: string, { id }: RaftPeer): Promise<numbe
   const ordered = recoveryIn(await readMarkedFile(recover))
   const own = await recoveryOnDisk(directory)
   if (ordered === undefined) return own
-  const voters = await votersOnDisk(directory)
-  const isDone = voters?.length === 1 && voters[0]?.id === id
+  const members = await membersOnDisk(directory)
+  const isDone = members.length === 1 && members[0] === id
   if (isDone) await writeHistory(directory, ordered)
   await removeFile(recover)
   return isDone ? ordered : own

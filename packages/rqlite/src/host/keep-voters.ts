@@ -11,8 +11,8 @@ import { VIEW_LIMIT_MS } from './view-of.js'
 const ENTRIES_MAX = 1_000
 
 /**
- * Takes a snapshot after each change of voters. The host writes new addresses, and the one voter of a recovery, into the
- * newest snapshot. A later configuration in the log would override them.
+ * Takes a snapshot after each change of voters. The host writes new addresses into the newest snapshot.
+ * A later configuration in the log would override them.
  * @param view what the replica has just told; undefined when it did not answer
  */
 export const keepVoters = (

@@ -1,6 +1,6 @@
 import { access } from 'node:fs/promises'
 import { replicaFiles } from '../process/replica-files.js'
-import { BoltFile } from './bolt-file.js'
+import { type BoltEntry, BoltFile } from './bolt-file.js'
 import { rqliteFiles } from './data-directory.js'
 
 /** The bucket that has the entries, by their indexes. The other one, `conf`, has the term and the vote. */
@@ -40,15 +40,20 @@ export const raftLogEnd = (directory: string): Promise<number> =>
   readLog(directory, async (file, log) => indexOf(await file.keyAt(-1, log)))
 
 /**
- * Whether the log of a stopped replica changes who its voters are after this index.
+ * The last entry after this index that changes the voters of a stopped replica.
  * @throws Error when the file cannot be read
  */
-export const hasConfigurationAfter = (directory: string, index: number): Promise<boolean> =>
+export const lastConfigurationAfter = (directory: string, index: number): Promise<BoltEntry | undefined> =>
   readLog(directory, async (file, log) => {
-    for await (const { value } of file.entries(log, keyOf(index + 1)))
-      if (value.subarray(-CONFIGURATION.length).equals(CONFIGURATION)) return true
-    return false
+    let last: BoltEntry | undefined
+    for await (const entry of file.entries(log, keyOf(index + 1)))
+      if (entry.value.subarray(-CONFIGURATION.length).equals(CONFIGURATION)) last = entry
+    return last
   })
+
+/** Whether there is a {@link lastConfigurationAfter} this index. */
+export const hasConfigurationAfter = async (directory: string, index: number): Promise<boolean> =>
+  (await lastConfigurationAfter(directory, index)) !== undefined
 
 /**
  * How many entries a log has, and how many bytes of its file they use.

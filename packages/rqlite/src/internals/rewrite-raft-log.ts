@@ -1,11 +1,13 @@
 import { replaceDurably } from '@dbcluster/base'
 import { BOLT, type BoltEntry, BoltFile } from './bolt-file.js'
-import { keyOf, LOG_BUCKET, raftLogFile } from './raft-log.js'
+import { keyOf, LOG_BUCKET, raftLogFile, raftLogSize } from './raft-log.js'
 
 /** BoltDB takes the size of pages from the file. */
 const PAGE_BYTES = 4_096
 /** Each bucket becomes one leaf. A replica that sleeps has only a few entries behind its snapshot. */
 const ENTRIES_MAX = 1_000
+/** A leaf has at most 65,535 entries, and the new file is built in memory. BoltDB splits the leaf at its first write. */
+const WHOLE_LOG_MAX = { entries: 65_000, bytes: 256 * 1024 * 1024 } as const
 /** The pages before it are the two meta pages and the free list. */
 const FIRST_LEAF = 3
 
@@ -17,19 +19,32 @@ type Pair = Pick<BoltEntry, 'key' | 'value'>
  * @throws Error when the file cannot be read or written, or too many entries would stay
  */
 export const rewriteRaftLog = async (directory: string, fromIndex: number): Promise<void> => {
-  const path = raftLogFile(directory)
-  const buckets = await BoltFile.read(path, async (file) => {
+  await replaceDurably(raftLogFile(directory), boltFileOf(await readBuckets(directory, fromIndex, ENTRIES_MAX)))
+}
+
+/**
+ * Replaces one entry in the log of a stopped replica. A crash leaves the old file or the new one.
+ * @throws Error when the file cannot be read or written, or the log is too large
+ */
+export const replaceLogEntry = async (directory: string, entry: Pair): Promise<void> => {
+  const { bytes } = await raftLogSize(directory)
+  if (bytes > WHOLE_LOG_MAX.bytes) throw new Error(`its Raft log has ${bytes} bytes, more than ${WHOLE_LOG_MAX.bytes}`)
+  const buckets = await readBuckets(directory, 0, WHOLE_LOG_MAX.entries)
+  const log = (buckets.get(LOG_BUCKET) ?? []).map((pair) => (pair.key.equals(entry.key) ? entry : pair))
+  await replaceDurably(raftLogFile(directory), boltFileOf(buckets.set(LOG_BUCKET, log)))
+}
+
+const readBuckets = (directory: string, fromIndex: number, entriesMax: number): Promise<Map<string, readonly Pair[]>> =>
+  BoltFile.read(raftLogFile(directory), async (file) => {
     const kept = new Map<string, readonly Pair[]>()
     for (const [name, root] of await file.buckets()) {
       const pairs: Pair[] = []
       for await (const pair of file.entries(root, name === LOG_BUCKET ? keyOf(fromIndex) : undefined))
-        if (pairs.push(pair) > ENTRIES_MAX) throw new Error(`more than ${ENTRIES_MAX} entries follow ${fromIndex}`)
+        if (pairs.push(pair) > entriesMax) throw new Error(`more than ${entriesMax} entries follow ${fromIndex}`)
       kept.set(name, pairs)
     }
     return kept
   })
-  await replaceDurably(path, boltFileOf(buckets))
-}
 
 const boltFileOf = (buckets: ReadonlyMap<string, readonly Pair[]>): Buffer => {
   const leaves: Buffer[] = []

@@ -6,6 +6,7 @@ import { readJsonFile, replicaFiles, writeJsonFile } from '../process/replica-fi
 import { absent } from './absent.js'
 import { rqliteFiles } from './data-directory.js'
 import { hasConfigurationAfter } from './raft-log.js'
+import { keepVoterInLog, membersInLog } from './voters-in-log.js'
 
 /** What rqlited notes with a snapshot, as far as it is of use here. */
 interface SnapshotMeta {
@@ -54,19 +55,34 @@ export const moveVoters = async (directory: string, known: readonly RaftPeer[]):
   return !(await hasConfigurationAfter(directory, snapshot.meta.Index))
 }
 
+/** The ids of the members with which a stopped replica would start, by its log or else by its newest snapshot. */
+export const membersOnDisk = async (directory: string): Promise<readonly string[]> => {
+  const { meta } = (await newestSnapshot(directory)) ?? {}
+  return (await membersInLog(directory, meta?.Index ?? 0)) ?? meta?.Configuration.Servers.map(({ ID }) => ID) ?? []
+}
+
 /**
  * Leaves a stopped replica as the only voter. What it has committed is all there, and so is the rest of its log.
- * @throws DbClusterError `RQLITED_REFUSED` where its voters changed after its newest snapshot
+ * @throws DbClusterError `RQLITED_REFUSED` if it is no member, or its log has the voters and cannot be written again
  */
-export const keepVoter = async (directory: string, { id, address }: RaftPeer): Promise<void> => {
-  const snapshot = await newestSnapshot(directory)
-  const own = snapshot?.meta.Configuration.Servers.find(({ ID }) => ID === id)
-  if (snapshot === undefined || own === undefined || (await hasConfigurationAfter(directory, snapshot.meta.Index)))
-    throw new DbClusterError('RQLITED_REFUSED', `the replicas of this database changed right before it stopped`, {
-      hint: `only a majority of its replicas can make it serve again; ${replicaFiles(directory).database} holds its rows: import that file into a new database`,
+export const keepVoter = async (directory: string, self: RaftPeer): Promise<void> => {
+  const refuse = (reason: string): never => {
+    throw new DbClusterError('RQLITED_REFUSED', `this replica cannot go on alone: ${reason}`, {
+      hint: `start a majority of the replicas, or restore a backup. ${replicaFiles(directory).database} can be imported too, but may lack the last writes`,
       details: { directory },
     })
-  await writeServers(snapshot, [{ ...own, Address: address }])
+  }
+  if (!(await membersOnDisk(directory)).includes(self.id)) refuse('it is not among the last voters that it knows')
+  const snapshot = await newestSnapshot(directory)
+  const isKept = await keepVoterInLog(directory, snapshot?.meta.Index ?? 0, self).catch((error: Error) =>
+    refuse(error.message),
+  )
+  if (isKept || snapshot === undefined) return
+  const own = snapshot.meta.Configuration.Servers.filter(({ ID }) => ID === self.id)
+  await writeServers(
+    snapshot,
+    own.map((server) => ({ ...server, Address: self.address })),
+  )
 }
 
 const writeServers = ({ path, meta }: Snapshot, Servers: SnapshotMeta['Configuration']['Servers']): Promise<void> =>
