@@ -1,9 +1,11 @@
 import { existsSync, writeFileSync } from 'node:fs'
-import { mkdir, stat, statfs } from 'node:fs/promises'
+import { copyFile, mkdir, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { setAside } from '../src/host/quarantine.js'
 import { newestSnapshotName } from '../src/internals/snapshot-files.js'
+import { snapshotFile } from '../src/internals/snapshot-store.js'
+import { copyPath } from '../src/power/snapshot-copy.js'
 import { eventually } from './support/eventually.js'
 import { createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
 import { binaryUnderTest } from './support/rqlited.js'
@@ -89,6 +91,35 @@ describe('a replica whose disk fills up', () => {
     await disk?.fill(TOO_LITTLE_BYTES)
     expect(await two.host.sleep(NAME, { run: 1 })).toBeUndefined()
     expect(await newestSnapshotName(join(two.dataDir, NAME))).toBeUndefined()
+  })
+
+  onDisk('restarts if only a whole snapshot could follow an interrupted one, and then takes a small one', async () => {
+    const [one, two, three] = await bench.cluster()
+    const directory = join(two.dataDir, NAME)
+    const snapshotAfter = async (value: number): Promise<unknown> => {
+      await write([one, two, three], value)
+      await eventually('it has applied all', async () => String(await rows(two)).endsWith(`${value}`))
+      return two.host.logs.takeImage(NAME, { to: join(one.dataDir, `image-${value}`) })
+    }
+    await write([one, two, three], 1)
+    await one.host.get(NAME)?.client.execute([{ sql: 'CREATE TABLE large AS SELECT zeroblob(4000000)' }])
+    await snapshotAfter(2)
+    // The host makes no copy on so small a disk.
+    const { id = '' } = (await newestSnapshotName(directory)) ?? {}
+    await copyFile(snapshotFile(directory, id), copyPath(directory, id))
+    Object.assign(two.host.get(NAME)?.client ?? {}, { snapshot: () => Promise.reject(new Error('timed out')) })
+    await snapshotAfter(3)
+    await disk?.fill(4_500_000)
+    expect(await snapshotAfter(4)).toBeUndefined()
+    await eventually('it has stopped', () => heard(two, 'failed').length > 0)
+    await disk?.free()
+    await two.bring({ kind: 'restart' })
+    await disk?.fill(4_500_000)
+    expect(await snapshotAfter(5)).toBeDefined()
+    await disk?.free()
+    await two.host.halt(NAME)
+    await two.bring({ kind: 'restart' })
+    expect(await rows(two)).toEqual([1, 2, 3, 4, 5])
   })
 
   onDisk('begins no snapshot that would fill it, and is not lost', async () => {

@@ -75,7 +75,15 @@ export class ProcessReplicaHost implements ReplicaHost {
     this.#marks = new LaunchMarks(init.dataDir)
     this.#processes = components.processes ?? createNodeProcessHost()
     const [{ capabilities }, heldAfter] = [init.binary, (name: string) => this.logs.holds.of(name)]
-    this.#snapshots = new Snapshots({ ...init, ...components, capabilities, policy: init.snapshots, heldAfter })
+    const onStuck = (name: string): void => this.#rebuilds.onSnapshotStuck(name)
+    this.#snapshots = new Snapshots({
+      ...init,
+      ...components,
+      capabilities,
+      policy: init.snapshots,
+      heldAfter,
+      onStuck,
+    })
     this.seeds = new Seeds({ ...init, ...components, processes: this.#processes })
     this.#starts = new StartQueue({ limit: init.startsAtOnce })
     const onTight = (): void => this.#snapshots.freeWaysBack(this.#hosted.values())

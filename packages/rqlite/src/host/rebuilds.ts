@@ -52,6 +52,14 @@ export class Rebuilds {
     for (const replica of hosted.values()) this.#rebuild(replica, noRoom(dataDir))
   }
 
+  /** Without snapshots, its log would fill the disk. The next start takes the way back, and a small snapshot is enough after that. */
+  onSnapshotStuck(name: string): void {
+    const replica = this.#components.hosted.get(name)
+    if (replica === undefined || this.#isEnding(replica)) return
+    const reason = 'a snapshot was interrupted, and the disk has no room for a whole one: the replica restarts'
+    this.#rebuild(replica, new DbClusterError('DISK_FULL', reason))
+  }
+
   /** A statement has failed on this replica for lack of space, memory or descriptors, or on a bad disk. Others may have applied it. */
   onFault(replica: Hosted, error: DbClusterError): void {
     if (this.#isEnding(replica)) return

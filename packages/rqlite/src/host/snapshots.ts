@@ -8,7 +8,7 @@ import { watchSnapshots } from '../internals/snapshot-store.js'
 import { snapshotIndexOnDisk } from '../internals/voters-on-disk.js'
 import { syncStopped } from '../power/go-back.js'
 import { dropCopy } from '../power/snapshot-copy.js'
-import { isMarked } from '../power/snapshot-records.js'
+import { isMarked, readMark } from '../power/snapshot-records.js'
 import { syncReceived } from '../power/unsynced-snapshot.js'
 import { prepareWayBack } from '../power/way-back.js'
 import { replicaFiles } from '../process/replica-files.js'
@@ -36,6 +36,8 @@ export interface SnapshotsInit {
   readonly betweenViews?: BetweenViews
   /** After which index the history still needs the entries of a replica. @default it needs none */
   readonly heldAfter?: (name: string) => number | undefined
+  /** The disk has no room for the whole snapshot that must follow an interrupted one. A restart would undo that one instead. */
+  readonly onStuck?: (name: string) => void
 }
 
 /** A replica that runs. */
@@ -138,14 +140,17 @@ export class Snapshots {
     entriesMax: number,
     mustWait: (view: RaftView) => boolean | Promise<boolean>,
   ): Promise<boolean> {
-    const { capabilities, logger, roomFloorBytes = FLOOR_BYTES } = this.#init
+    const { capabilities, logger, onStuck, roomFloorBytes = FLOOR_BYTES } = this.#init
     try {
       const view = await client.status({ timeoutMs: STATUS_LIMIT_MS })
       if (await mustWait(view)) return false
       const budget = await this.#budget(name, directory)
       const trailingEntries = budget.heldEntries + Math.min(budget.trailingEntries, entriesMax)
       const of = { directory, client, capabilities, trailingEntries, prove }
-      await checkRoomForSnapshot(directory, roomFloorBytes)
+      await checkRoomForSnapshot(directory, roomFloorBytes).catch(async (error: unknown) => {
+        if ((await readMark(directory))?.wayBack !== undefined) onStuck?.(name)
+        throw error
+      })
       await this.#takeEndingReads(of)
       if (await hasSkippedVoters(directory, view)) await this.#takeEndingReads({ ...of, isWhole: true })
       return true

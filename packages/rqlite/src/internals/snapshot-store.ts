@@ -57,8 +57,9 @@ export const replaceSnapshots = async (
   snapshot: { readonly file: string; readonly meta: SnapshotPosition } | undefined,
 ): Promise<void> => {
   const store = storeOf(directory)
-  await rm(store, { recursive: true, force: true })
-  await mkdir(store, { mode: 0o700 })
+  // The directory stays, because the host may be watching it.
+  await mkdir(store, { recursive: true, mode: 0o700 })
+  for (const name of await readdir(store)) await rm(join(store, name), { recursive: true, force: true })
   if (snapshot !== undefined) {
     const { file, meta } = snapshot
     const target = snapshotFile(directory, meta.ID)

@@ -7,6 +7,7 @@ import { LiveRaftLog } from '../internals/live-raft-log.js'
 import type { SnapshotName } from '../internals/snapshot-files.js'
 import { isSnapshotHalfDone, replaceSnapshots, storedSnapshot } from '../internals/snapshot-store.js'
 import { syncSnapshots } from '../internals/sync-to-disk.js'
+import { removeFile, replicaFiles } from '../process/replica-files.js'
 import { copyPath, dropCopy } from './snapshot-copy.js'
 import {
   isOfThisBoot,
@@ -76,6 +77,8 @@ const goBack = async (directory: string, logger: Logger): Promise<boolean> => {
   await markAsDamaged(directory, wayBack)
   await replaceSnapshots(directory, snapshot)
   await writeSynced(directory, meta?.ID)
+  // The next process builds its file from this snapshot, so a snapshot of only the changes has no hole.
+  await removeFile(replicaFiles(directory).snapshotOpen)
   await removeMark(directory)
   await dropCopy(directory)
   logger.warn('A snapshot was interrupted: the replica replays its log from an earlier one', { directory, index })
