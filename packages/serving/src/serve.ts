@@ -9,6 +9,7 @@ import { LeasedReads } from './leased-reads.js'
 import type { LogLevel, NodeChannel, NodeMethods, ServingInit, ServingMethods } from './messages.js'
 import { ServingRegistry } from './metrics.js'
 import { NodeTransport } from './node-transport.js'
+import { returnLostConnections } from './return-lost-connections.js'
 
 /** A health check fails if the node process takes longer than this to answer. */
 const NODE_SILENCE_MS = 5_000
@@ -20,6 +21,7 @@ const NODE_SILENCE_MS = 5_000
 export const serve = (stream: Duplex, end: () => void): void => {
   // Ctrl-C in a terminal reaches all processes of a node. The node stops this one when its requests are answered.
   process.on('SIGINT', () => undefined)
+  returnLostConnections()
   const registry = new ServingRegistry(async () => (await node.request('summedMetrics', undefined)) ?? '')
   let serving: Promise<GatewayServer> | undefined
   let reads: LeasedReads | undefined

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import cluster from 'node:cluster'
 import { once } from 'node:events'
 import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs'
@@ -119,6 +120,18 @@ it('replaces a process that dies, while the other one answers', async () => {
     async () => (await ask(url).catch(log)) === 'from the node' && !pids().includes(first) && pids().length === 2,
   )
   expect(errors).toEqual(['A process that serves HTTP ended; another one takes its place (SIGKILL)'])
+})
+
+it('answers a connection that came while its only process lacked descriptors, and later ones', async () => {
+  const url = await create(1).start()
+  const limit = (files: number) => execFileSync('prlimit', [`--pid=${pids()[0]}`, `--nofile=${files}:`])
+  const [worker] = Object.values(cluster.workers ?? {})
+  limit(3)
+  const waiting = ask(url)
+  // The process reports that the connection has not arrived.
+  await once(worker?.process ?? process, 'internalMessage')
+  limit(1_024)
+  expect([await waiting, await ask(url), errors]).toEqual(['from the node', 'from the node', []])
 })
 
 it('keeps the port that the system chose when all processes die', async () => {
