@@ -184,6 +184,16 @@ describe('an erasure', () => {
   })
 })
 
+test.each<[JobKind, string, string]>([
+  ['backup', 'EMFILE', 'OVERLOADED'],
+  ['export', 'ENOSPC', 'DISK_FULL'],
+  ['backup', 'EINVAL', 'INTERNAL'],
+])('a job of the kind %s that meets %s fails with %s, and names no path', async (kind, systemCode, code) => {
+  const node = startNode(kind)
+  node.step.reject(Object.assign(new Error(`${systemCode}: open '${file}'`), { code: systemCode }))
+  await expect(node.run()).rejects.toMatchObject({ code, message: expect.not.stringContaining(file) })
+})
+
 // An erasure cannot be cancelled, and its failures leave the outcome unknown.
 describe.each(JOB_KINDS.filter((kind) => kind !== 'erase'))('a job of the kind %s', (kind) => {
   const { audit } = KINDS[kind]

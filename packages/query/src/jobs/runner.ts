@@ -20,6 +20,7 @@ import { Job } from './job.js'
 import { type JobRecord, JobStore, keyOf } from './job-store.js'
 import { incomplete } from './kinds/erase.js'
 import { KINDS } from './kinds.js'
+import { shortageOf } from './shortage.js'
 import type { Intent, Stage, Work } from './work.js'
 
 /** How long a status request waits for the end of the job before it reports the progress. */
@@ -199,9 +200,12 @@ export class JobRunner {
   }
 
   /** The text of an internal error goes to the log only. It may hold paths, and does not help the client. */
-  #unexpected({ info, record }: Job, { message, stack }: DbClusterError): ErrorBody {
+  #unexpected({ info, record }: Job, { message, stack, cause }: DbClusterError): ErrorBody {
     const about = { job: info.job, request_id: record.audit.requestId, error: message, stack }
     this.#init.logger.error('A job failed unexpectedly', about)
+    // A job with an intent may have changed something, so it must not invite a retry.
+    const shortage = record.intent === undefined ? shortageOf(cause) : undefined
+    if (shortage !== undefined) return shortage
     const hint = 'report it with the id of the job; the log of the node has the cause'
     return { code: 'INTERNAL', message: 'the job failed inside the node', hint }
   }

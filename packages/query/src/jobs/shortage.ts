@@ -1,0 +1,27 @@
+import type { ErrorBody } from '@dbcluster/protocol'
+
+const lacks = (what: string): ErrorBody => ({
+  code: 'OVERLOADED',
+  message: `the node of this job lacks ${what}`,
+  hint: 'try again; if the error stays, run `dbcluster doctor` on the nodes',
+})
+
+const DISK_FULL: ErrorBody = {
+  code: 'DISK_FULL',
+  message: 'the node of this job has no free disk space',
+  hint: 'make room on its disk, and try again',
+}
+
+const SHORTAGES: ReadonlyMap<string | undefined, ErrorBody> = new Map([
+  ['EMFILE', lacks('file descriptors')],
+  ['ENFILE', lacks('file descriptors')],
+  ['ENOMEM', lacks('memory')],
+  ['ENOSPC', DISK_FULL],
+  ['EDQUOT', DISK_FULL],
+])
+
+/** The error for a client if a system call has failed for lack of a resource. Unlike the system's error, it names no path. */
+export const shortageOf = (error: unknown): ErrorBody | undefined =>
+  typeof error === 'object' && error !== null
+    ? (SHORTAGES.get((error as NodeJS.ErrnoException).code) ?? shortageOf((error as Error).cause))
+    : undefined
