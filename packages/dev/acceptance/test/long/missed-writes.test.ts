@@ -143,7 +143,8 @@ test('the status shows a replica that has missed a write as failed', async () =>
   const seen = new Set<string>()
   // The replica is soon rebuilt. If the requests for the status miss that moment, the fault is planted again.
   for (let row = 2; !seen.has('failed') && row < 7; row += 1) {
-    const faulty = replicasOf(cluster, database).find(({ node }) => node !== leader) as RqlitedRef
+    const faulty = replicasOf(cluster, database).find(({ node }) => node !== leader)
+    if (faulty === undefined) throw new Error('no follower runs')
     limit(faulty)
     await execute(leader, database, large(row))
     await execute(leader, database, small(-row))
