@@ -34,7 +34,7 @@ export const TIERS = ['quick', 'medium', 'core', 'long', 'release']
 const COMMANDS = [
   { name: 'npm test', tiers: TIERS.slice(0, 1), minutes: 4, otherMinutes: 1 },
   { name: '.ci/run', tiers: TIERS.slice(0, 3), minutes: 30, otherMinutes: 8 },
-  { name: '.ci/run --all', tiers: TIERS.slice(0, 4), minutes: 80, otherMinutes: 8 },
+  { name: '.ci/run --all', tiers: TIERS.slice(0, 4), minutes: 70, otherMinutes: 8 },
 ]
 const CORES = 2
 /** Tests also wait, so the queue cannot keep the processors busy all the time. */
