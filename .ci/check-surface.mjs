@@ -1,6 +1,6 @@
 /**
  * Compares the public surface with its record in .ci/surface/records, and fails when something is gone or has changed
- * incompatibly. Additions pass.
+ * incompatibly. Additions pass, except to the packages that surface/growth.mjs closes.
  *
  *   --update         records today's surface, if the check passes
  *   --accept         accepts the incompatible changes that docs/upgrading.md names
@@ -12,6 +12,7 @@ import { parseArgs } from 'node:util'
 import { createReport, ROOT } from './check-report.mjs'
 import { compareRecords } from './surface/compare.mjs'
 import { describeExports } from './surface/exports.mjs'
+import { findGrowth, OPEN_PACKAGES } from './surface/growth.mjs'
 import { describeInterfaces } from './surface/interfaces.mjs'
 import { testComparison } from './surface/test-comparison.mjs'
 
@@ -20,6 +21,8 @@ const HEADER = '// Written by `pnpm check:surface --update`. Do not edit.\n'
 const ADVICE = `Programs of earlier releases use these. Bring each back, as a deprecated alias or adapter in src/deprecated.ts of its package.
 If no adapter can honour one, add it with its successor to "Names that are gone" in docs/upgrading.md, and run
 pnpm check:surface --update --accept`
+const GROWTH_ADVICE = `Only these packages get new public names: ${OPEN_PACKAGES.join(', ')}.
+Export a name that our own packages need from the entry ./internal, and tag such a member with @internal.`
 
 const describe = async (root) => ({ ...(await describeInterfaces(root)), ...describeExports(root) })
 
@@ -53,14 +56,17 @@ const before = release === undefined ? readRecord() : await describe(resolve(rel
 const now = await describe(ROOT)
 const exceptions = accept || release !== undefined ? readExceptions() : []
 const faults = compareRecords(before, now).filter((fault) => !isNamed(fault, exceptions))
+const growth = release === undefined ? findGrowth(before, now) : []
 
 const report = createReport()
 await testComparison(report, now)
 for (const file of Object.keys(before).sort()) {
   await report.check(file, () => faults.filter((one) => one.file === file).map(({ path, what }) => `${path} ${what}`))
 }
+await report.check('no closed package has grown', () => growth.map(({ file, path }) => `${file}: ${path} is new`))
 const changed = Object.keys(now).filter((file) => now[file] !== before[file])
 if (faults.length > 0) console.log(`\n${ADVICE}\n`)
+else if (growth.length > 0) console.log(`\n${GROWTH_ADVICE}\n`)
 else if (update && release === undefined) {
   rmSync(RECORD, { recursive: true })
   mkdirSync(RECORD)

@@ -9,7 +9,7 @@ const SOURCE = '@dbcluster/source'
 /** A longer text is a message or a pattern, whose words are no promise. */
 const LITERAL_MAX_CHARS = 60
 
-/** The entry points that are published: those that serve tests only are not. */
+/** The entry points that are published, except `./internal`, which is no promise. */
 const entryPoints = (root) =>
   readdirSync(join(root, 'packages')).flatMap((folder) => {
     const manifestFile = join(root, 'packages', folder, 'package.json')
@@ -18,7 +18,7 @@ const entryPoints = (root) =>
     if (manifest.private) return []
     return Object.keys(manifest.publishConfig?.exports ?? manifest.exports).flatMap((path) => {
       const source = manifest.exports[path]?.[SOURCE]
-      if (source === undefined) return []
+      if (source === undefined || path === './internal') return []
       return { folder, name: manifest.name + path.slice(1), file: join(root, 'packages', folder, source) }
     })
   })

@@ -2,5 +2,5 @@ import { defineConfig } from 'tsup'
 import { library } from '../../configs/tooling/tsup.mjs'
 
 export default defineConfig(
-  library(['src/index.ts', 'src/errors.ts', 'src/values.ts', 'src/names.ts', 'src/json.ts', 'src/limits.ts']),
+  library(['index', 'internal', 'errors', 'values', 'names', 'json', 'limits'].map((entry) => `src/${entry}.ts`)),
 )

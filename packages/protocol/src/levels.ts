@@ -14,6 +14,9 @@ import { DbClusterError } from './errors.js'
  */
 export const LEVEL = 5
 
+/** The level of the last release. A node serves only in a network that has this level at least. */
+export const OLDEST_LEVEL = 4
+
 /** The level from which members ask each other for reports, and forward `peek`. */
 export const MONITOR_LEVEL = 3
 

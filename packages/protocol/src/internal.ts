@@ -1,0 +1,2 @@
+// Names that only dbcluster's own packages use. Any release may change them.
+export { OLDEST_LEVEL } from './levels.js'
