@@ -8,7 +8,7 @@ import { FairScheduler } from './database/fair-scheduler.js'
 import { QueryGates } from './database/gates.js'
 import { read, readOne } from './database/reads/read.js'
 import { Throttle } from './jobs/files/throttle.js'
-import type { QueryComponents } from './server/components.js'
+import type { QueryComponents } from './server/defaults.js'
 import type { GrantedLease, LeaseRequest } from './server/grant-lease.js'
 import { QueryService } from './server/service.js'
 

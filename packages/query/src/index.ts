@@ -23,7 +23,7 @@ export {
 export { Eraser, type EraserComponents } from './erasure/eraser.js'
 export { withBytes } from './jobs/files/part-file.js'
 export { Throttle } from './jobs/files/throttle.js'
-export type { QueryComponents } from './server/components.js'
+export type { QueryComponents } from './server/defaults.js'
 export type { GrantedLease, LeaseRenewal, LeaseReport, LeaseRequest } from './server/grant-lease.js'
 export { type ConcurrencyLimit, InProgress } from './server/in-progress.js'
 export type { LeaseService } from './server/lease-service.js'

@@ -259,7 +259,7 @@ describe('while a member runs an earlier release', () => {
   })
 
   test("a write that bypasses the leader's node is acknowledged only after a full lease", async () => {
-    const database = new LocalDatabases(leasedNodes({ level: 3 }).follower.components).get(NAME)
+    const database = new LocalDatabases(leasedNodes({ level: 3 }).follower.node).get(NAME)
     const [deadline, startedMs] = [new Deadline(60_000), monotonicMs()]
     const acknowledged = database.commit([{ sql: 'DELETE FROM t' }], { deadline, viaFollower: true }).then(monotonicMs)
     await elapse(LEASE_MS + 5)

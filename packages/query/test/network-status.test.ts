@@ -25,7 +25,7 @@ const record = (peerId: string, name: string): NodeRecord => ({
 
 /** The status where the roster and the metadata know these nodes. */
 const statusOf = (members: readonly string[], records: readonly NodeRecord[], level = 1) => {
-  const { coordinator, network } = createWorld().components
+  const { coordinator, network } = createWorld().node
   const roster = { networkId: '0'.repeat(32), epoch: 1, members: members.map(member) }
   return networkStatus({ coordinator: { ...coordinator, roster, level, nodes: () => records }, network }, false).nodes
 }
@@ -55,7 +55,7 @@ describe('the status of the network', () => {
   })
 
   test('says why the asked node is no member yet', () => {
-    const { coordinator, network } = createWorld().components
+    const { coordinator, network } = createWorld().node
     expect(networkStatus({ coordinator, network }, false)).not.toHaveProperty('waiting')
     expect(networkStatus({ coordinator: { ...coordinator, admitted: false }, network }, false)).toMatchObject({
       waiting: { reason: 'no node of the network is connected' },

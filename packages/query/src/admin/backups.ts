@@ -27,7 +27,7 @@ export const restoreNetwork = async (
   const { deadline } = context
   const { network, takenAtMs, content } = await backupsOf(node).networks.find(wanted, deadline.signal)
   if (content.keys.some(({ grant }) => grant?.databases?.some(beginsWithDigit)))
-    node.coordinator.requireLevel?.(SCALE_LEVEL, 'a key for a database whose name begins with a digit')
+    node.coordinator.requireLevel(SCALE_LEVEL, 'a key for a database whose name begins with a digit')
   const databases = content.databases.map(({ name, ...settings }) => {
     const record = node.coordinator.database(name)
     const isRestored = record !== undefined && isRestoredFrom(record, network)

@@ -26,7 +26,7 @@ export interface AdmissionLimits {
 export interface AdminComponents extends DatabaseComponents {
   readonly coordinator: DatabaseComponents['coordinator'] &
     Pick<Coordinator, 'databases' | 'nodes' | 'roster' | 'admitted' | 'key' | 'keys'> &
-    Partial<Pick<Coordinator, 'countDatabases' | 'records' | 'requireLevel'>>
+    Pick<Coordinator, 'countDatabases' | 'records' | 'requireLevel'>
   /** Where the coordinator finds the files that databases begin from, as `ID.sqlite`. */
   readonly seedsDirectory: string
   /** The disk space of the replicas here. */
@@ -34,17 +34,17 @@ export interface AdminComponents extends DatabaseComponents {
   /** Replicas in this node's quarantine whose databases were deleted or replaced, the oldest first. */
   readonly removedReplicas: Pick<RemovedReplicas, 'list'>
   /** All of this node's quarantine. Without it, the status of a drain says nothing of that. */
-  readonly remains?: Pick<Remains, 'list'> | undefined
-  /** Takes images of replicas, and replays histories. Without it, the node does neither. */
-  readonly logs?: Pick<ReplicaLogs, 'takeImage' | 'replay'> | undefined
+  readonly remains: Pick<Remains, 'list'> | undefined
+  /** Takes images of replicas, and replays histories. Undefined if the node cannot read the log of its rqlited. */
+  readonly logs: Pick<ReplicaLogs, 'takeImage' | 'replay'> | undefined
   /** Of this node's rqlited. A restore warns if a history was written with another one. */
-  readonly sqliteVersion?: string | undefined
-  /** Absent if the node has no store for backups. */
-  readonly backups?: Backups | undefined
-  /** Answers requests for usage, health and capacity. Without it, they are refused. */
-  readonly monitor?: Answers | undefined
-  /** Stores invitations for other machines. Without it, they are refused. */
-  readonly inviter?: { invite(role: JoinRole, hash: string): Promise<InviteResult> } | undefined
+  readonly sqliteVersion: string | undefined
+  /** Undefined if the node has no store for backups. */
+  readonly backups: Backups | undefined
+  /** Answers requests for usage, health and capacity. */
+  readonly monitor: Answers
+  /** Stores invitations for other machines. */
+  readonly inviter: { invite(role: JoinRole, hash: string): Promise<InviteResult> }
   readonly logger: Logger
   readonly authenticator: Authenticator
   readonly admission: AdmissionLimits

@@ -94,7 +94,7 @@ export const quotaOf = ({ coordinator, admission }: QuotaComponents, name: strin
     )
     .map(({ database }) => internalName(app, database))
     .filter((other) => other !== name && coordinator.database(other) === undefined)
-  const count = coordinator.countDatabases?.(app) ?? coordinator.databases(`${app}_`).length
+  const count = coordinator.countDatabases(app)
   return { limit: admission.databasesPerApp, used: count + new Set(pending).size }
 }
 

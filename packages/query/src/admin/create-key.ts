@@ -75,7 +75,7 @@ export const checkKeyQuota = (node: KeyComponents, app: string, keys = keysOfApp
 const grantOf = (node: KeyComponents, principal: Principal, wanted: WantedKey): KeyGrant => {
   const { coordinator, network, nowMs } = node
   const { app, hash, scope, name, endsWith, expiresAtMs } = wanted
-  if ((name ?? endsWith) !== undefined) coordinator.requireLevel?.(KEYS_LEVEL, 'a key with a name or for one database')
+  if ((name ?? endsWith) !== undefined) coordinator.requireLevel(KEYS_LEVEL, 'a key with a name or for one database')
   if (expiresAtMs !== undefined && expiresAtMs <= nowMs())
     throw new DbClusterError('INVALID_VALUE', 'the time in expires_at has passed', {
       hint: 'send a time in the future',

@@ -25,7 +25,7 @@ export const createToken = (
 ): TokenInfo => {
   const { app, subject: sub, operator } = principal
   authorize(principal, scope, database)
-  coordinator.requireLevel?.(KEYS_LEVEL, 'a token for one database')
+  coordinator.requireLevel(KEYS_LEVEL, 'a token for one database')
   if (lifeMs < LIFE_MIN_MS || lifeMs > LIMITS.tokenLifeMs)
     throw new DbClusterError('INVALID_VALUE', `a token cannot last ${lifeMs / 1_000} seconds`, {
       hint: `choose from 1 to ${LIMITS.tokenLifeMs / 1_000} seconds. For longer, make a key for the database`,

@@ -36,7 +36,7 @@ export const listJobs = async (
   const { job, state, limit = LIMITS.jobsListedDefault } = operation
   // Any credential of the database can cancel a job whose id it knows.
   if (job === undefined) authorize(principal, 'admin')
-  if (hops === 0) coordinator.requireLevel?.(JOBS_LEVEL, 'the list of jobs')
+  if (hops === 0) coordinator.requireLevel(JOBS_LEVEL, 'the list of jobs')
   const members = hops > 0 ? [] : (coordinator.roster?.members ?? [])
   const others = members.map(({ peerId }) => peerId).filter((peerId) => peerId !== network.peerId)
   const reached = network.connectedPeers().filter((peerId) => others.includes(peerId))

@@ -12,7 +12,7 @@ export const moveReplica = async (
   name: string,
   request: MoveRequest,
 ): Promise<MoveStatus> => {
-  coordinator.requireLevel?.(SCALE_LEVEL, 'moving a replica')
+  coordinator.requireLevel(SCALE_LEVEL, 'moving a replica')
   const to = peerIdOf(coordinator, request.to)
   const from = request.from === undefined ? undefined : peerIdOf(coordinator, request.from)
   const { details } = await coordinator.ask({ kind: 'move', name, to, from })

@@ -1,13 +1,6 @@
 import { admissionWait } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
-import {
-  compareText,
-  FIRST_LEVEL,
-  type NetworkStatus,
-  type NodeStatus,
-  type RepairProgress,
-  readVersion,
-} from '@dbcluster/protocol'
+import { compareText, type NetworkStatus, type NodeStatus, type RepairProgress, readVersion } from '@dbcluster/protocol'
 import { readBuild } from '@dbcluster/sql'
 import { quarantineLeft } from '../erasure/drained-node.js'
 import { peerAnswers } from '../routing/forwarder.js'
@@ -25,7 +18,7 @@ export const networkStatus = (
   { coordinator, network }: Pick<AdminComponents, 'coordinator' | 'network'>,
   forOperator: boolean,
 ): NetworkStatus => {
-  const { level = FIRST_LEVEL } = coordinator
+  const { level } = coordinator
   const infos = new Map(coordinator.nodes().map(({ peerId, info }) => [peerId, info.value]))
   const nodes = (coordinator.roster?.members ?? []).map(({ peerId }): NodeStatus => {
     // A member has no record here for some milliseconds after its admission, or longer if it stopped right then.

@@ -54,8 +54,7 @@ export const invite = async (
   _context: RequestContext,
   { role, hash }: Extract<Operation, { op: 'invite' }>,
 ): Promise<InviteResult> => {
-  if (inviter === undefined) throw new DbClusterError('INVALID_REQUEST', 'this node makes no invitations')
-  coordinator.requireLevel?.(JOIN_LEVEL, 'an invitation')
+  coordinator.requireLevel(JOIN_LEVEL, 'an invitation')
   return await inviter.invite(role, hash)
 }
 

@@ -14,7 +14,7 @@ import { writeJsonFile } from '@dbcluster/rqlite'
 
 interface Components {
   readonly coordinator: Pick<Coordinator, 'record'> & { readonly level?: number | undefined }
-  readonly reservationsFile?: string
+  readonly reservationsFile: string | undefined
   readonly logger: Logger
 }
 

@@ -18,7 +18,7 @@ export const restoreKeys = async (
   { network, keys }: { readonly network: string; readonly keys: NetworkContent['keys'] },
 ): Promise<void> => {
   if (keys.some(({ grant, without }) => (without ?? grant?.owner) !== undefined))
-    coordinator.requireLevel?.(KEYS_LEVEL, 'the keys of this network')
+    coordinator.requireLevel(KEYS_LEVEL, 'the keys of this network')
   const lifeHere = ({ app, databases: [database = ''] = [] }: KeyGrant): number => {
     const record = coordinator.database(internalName(app, database))
     return record !== undefined && isRestoredFrom(record, network) ? lifeOf(record) : AWAITED_LIFE

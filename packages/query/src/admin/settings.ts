@@ -44,7 +44,7 @@ export const changeSettings = async (
   { life, ...given }: SettingsChange & { readonly life?: number | undefined },
 ): Promise<SettingsResult> => {
   const change = readChange(given, settingsOf(record).labels, nowMs())
-  if (change.integer_arguments === true) coordinator.requireLevel?.(BINDING_LEVEL, 'the setting integer_arguments')
+  if (change.integer_arguments === true) coordinator.requireLevel(BINDING_LEVEL, 'the setting integer_arguments')
   const changed = await coordinator.ask({
     kind: 'changeSettings',
     name: record.name,

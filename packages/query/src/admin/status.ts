@@ -139,7 +139,7 @@ export const inventory = async (
 ): Promise<InventoryResult> => {
   const { coordinator, network } = node
   const isPage = selects(request)
-  if (isPage && context.hops === 0) coordinator.requireLevel?.(SCALE_LEVEL, 'a page or a filter of the inventory')
+  if (isPage && context.hops === 0) coordinator.requireLevel(SCALE_LEVEL, 'a page or a filter of the inventory')
   const { items: records, paged } =
     request.names === undefined
       ? await selectionFor(network, context.principal, request).read(coordinator)

@@ -1,6 +1,6 @@
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Copies } from '@dbcluster/copies'
-import type { FileReader } from '@dbcluster/reader'
+import type { FileReader, ReadOutcome } from '@dbcluster/reader'
 import type { ReplicaHost } from '@dbcluster/rqlite'
 import type { SqlPlanner } from '@dbcluster/sql'
 import type { QueryGates } from './gates.js'
@@ -49,27 +49,27 @@ export interface QueryLimits {
 
 /** What the databases of a node work with. */
 export interface DatabaseComponents {
-  readonly coordinator: Pick<Coordinator, 'ask' | 'database' | 'record' | 'ownReplica'> &
-    Partial<Pick<Coordinator, 'level'>>
+  readonly coordinator: Pick<Coordinator, 'ask' | 'database' | 'record' | 'ownReplica' | 'level'>
   readonly network: QueryNetwork
   readonly replicas: LocalReplicas
   readonly copies: Copies
   /** For files that are imported or exported, and for the pages of private views. */
   readonly transfersDirectory: string
-  /**
-   * Reads the files of replicas. Without `readTogether`, rqlited runs the requests that have several reads. Without `applicationId`,
-   * only the leader's node answers `weak` reads. Without `views`, writes get no trial, and rqlited runs open transactions.
-   */
-  readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy'> &
-    Partial<Pick<FileReader, 'readTogether' | 'applicationId' | 'hiddenRows' | 'views'>>
+  /** Reads the files of replicas. */
+  readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'> & {
+    /** @returns undefined if rqlited has to run the reads */
+    readTogether(...job: Parameters<FileReader['readTogether']>): Promise<readonly ReadOutcome[] | undefined>
+    /** Without private views, writes get no trial, and rqlited runs open transactions. */
+    readonly views: FileReader['views'] | undefined
+  }
   /** From `openLeaseMemory`. Without it, this node takes no part in standing leases, and polls rqlited for its `weak` reads. */
   readonly leaseMemory?: LeaseMemory
   /** One gate in front of each replica here. */
   readonly gates: QueryGates
   readonly planner: SqlPlanner
   readonly limits: QueryLimits
-  /** The limit of databases without a `max_size` of their own, in bytes. @default 0, no limit */
-  readonly maxSizeBytes?: number
-  /** Whether writes get a note with their callers, and the node remembers their outcomes. @default false */
-  readonly keepsHistory?: boolean
+  /** The limit of databases without a `max_size` of their own, in bytes. 0: no limit. */
+  readonly maxSizeBytes: number
+  /** Whether writes get a note with their callers, and the node remembers their outcomes. */
+  readonly keepsHistory: boolean
 }

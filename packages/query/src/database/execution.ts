@@ -17,8 +17,8 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   readonly foreignKeys: boolean
   /** The database enforces foreign keys, but this open transaction does without them. @default false */
   readonly suspendsForeignKeys?: boolean
-  /** The level of the network. @default the newest */
-  readonly level?: number | undefined
+  /** The level of the network. */
+  readonly level: number
   /** Absent if the database has none, or if the request only reads. */
   readonly sizeLimit?: SizeLimit
   readonly deadline: Deadline

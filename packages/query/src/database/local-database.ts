@@ -1,5 +1,5 @@
 import { type Deadline, monotonicMs } from '@dbcluster/base'
-import { type Consistency, DbClusterError, LEVEL, PROOF_LEVEL } from '@dbcluster/protocol'
+import { type Consistency, DbClusterError, PROOF_LEVEL } from '@dbcluster/protocol'
 import { type ExecuteOptions, outcomeOf, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import { Changes } from './changes.js'
 import type { DatabaseComponents } from './components.js'
@@ -94,7 +94,7 @@ export class LocalDatabase {
 
   /** Whether writes get a proof, with which each replica checks that it has applied them. */
   get proves(): boolean {
-    return (this.#components.coordinator.level ?? LEVEL) >= PROOF_LEVEL && this.running?.hosted.proof !== undefined
+    return this.#components.coordinator.level >= PROOF_LEVEL && this.running?.hosted.proof !== undefined
   }
 
   /** Whether a job still uses the file, or the replica runs. */
@@ -231,7 +231,7 @@ export class LocalDatabase {
     let hasSucceeded = false
     this.changes.openWrites += 1
     try {
-      const results = await (writes !== undefined && this.#components.keepsHistory === true
+      const results = await (writes !== undefined && this.#components.keepsHistory
         ? this.#notebook.send(statements, writes, (noted) => replica.client.execute(noted, call))
         : replica.client.execute(statements, call))
       hasSucceeded = true

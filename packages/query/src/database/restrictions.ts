@@ -4,7 +4,7 @@ import type { DatabaseComponents } from './components.js'
 
 /** The `max_size` that applies to a database on this node; 0 if it has none. */
 export const sizeLimitOf = (
-  { maxSizeBytes = 0 }: Pick<DatabaseComponents, 'maxSizeBytes'>,
+  { maxSizeBytes }: Pick<DatabaseComponents, 'maxSizeBytes'>,
   record: DatabaseRecord | undefined,
 ): number => settingsOf(record).maxSizeBytes ?? maxSizeBytes
 

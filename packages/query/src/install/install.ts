@@ -119,7 +119,7 @@ export class Install {
     const ahead = await this.#jobsAhead(job.id)
     const { replaces, foreignKeys, settings } = await this.#planFile({ ...fetched, usedBytes }, ahead, signal)
     if (settings.integer_arguments !== undefined)
-      coordinator.requireLevel?.(BINDING_LEVEL, 'a database with the setting integer_arguments')
+      coordinator.requireLevel(BINDING_LEVEL, 'a database with the setting integer_arguments')
     const { first, later } = splitSettings({ ...settings, ...this.#lineage() }, coordinator.level)
     const request: CallerRequest<'seed'> = {
       kind: 'seed',
@@ -162,7 +162,7 @@ export class Install {
 
   /** @param jobs those that count against the quota */
   #plan(known: Partial<Situation> = {}, jobs: readonly JobInfo[] = this.#node.jobs.all()): InstallPlan {
-    const { coordinator, maxSizeBytes = 0, nowMs } = this.#node
+    const { coordinator, maxSizeBytes, nowMs } = this.#node
     checkLife(this.#context.principal, (name) => coordinator.record(name))
     return planInstall({
       request: this.#request,

@@ -45,7 +45,7 @@ export const signUp = async (
 ): Promise<CreateResult> => {
   const operation = { ...fields, call }
   const context = { ...given, request: { ...given.request, operation } }
-  if (context.hops === 0) node.coordinator.requireLevel?.(SIGN_UP_LEVEL, 'a sign-up')
+  if (context.hops === 0) node.coordinator.requireLevel(SIGN_UP_LEVEL, 'a sign-up')
   try {
     return await new SignUpRequest(node, context, operation).run()
   } catch (thrown) {

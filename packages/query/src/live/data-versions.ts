@@ -1,5 +1,5 @@
 import type { Deadline } from '@dbcluster/base'
-import { DATA_VERSION_PROTOCOL, DbClusterError, decodeMessage, encodeMessage, LIMITS } from '@dbcluster/protocol'
+import { DATA_VERSION_PROTOCOL, decodeMessage, encodeMessage, LIMITS } from '@dbcluster/protocol'
 import type { Changes } from '../database/changes.js'
 import type { DatabaseComponents } from '../database/components.js'
 import { notLeader } from '../database/failures.js'
@@ -78,7 +78,6 @@ export class DataVersions {
 
   #versionOf(database: LocalDatabase, lease: Lease): number {
     const { reader } = this.#components
-    if (reader.applicationId === undefined) throw new DbClusterError('INTERNAL', 'the reader cannot read versions')
     if (lease.released.aborted) throw fileInUse('rqlited needs the file')
     const file = lease.role === 'asleep' ? lease.file : database.requireRunning().followerFile()
     try {

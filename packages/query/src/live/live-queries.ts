@@ -84,7 +84,7 @@ export class LiveQueries {
   async watch(context: RequestContext, operation: WatchOperation): Promise<OperationResults['watch']> {
     const { coordinator, planner } = this.#components
     const { app } = context.principal
-    coordinator.requireLevel?.(WATCH_LEVEL, 'a live query')
+    coordinator.requireLevel(WATCH_LEVEL, 'a live query')
     if (this.#isClosed) throw streamStopped()
     const record = coordinator.database(internalName(app, operation.database))
     if (record === undefined) throw notFound(operation.database, 'a live query creates none; list shows what is there')

@@ -11,18 +11,18 @@ import type { LiveQueries } from '../live/live-queries.js'
 import type { Router } from '../routing/router.js'
 
 /** Everything that the query path works with. */
-export interface QueryComponents extends AdminComponents {
-  /** Counts the statements that clients send to this node. Without it, nothing is counted. */
-  readonly usage?: Pick<UsageCounter, 'count' | 'countRequest'> | undefined
+export interface NodeComponents extends AdminComponents {
+  /** Counts the statements that clients send to this node. */
+  readonly usage: Pick<UsageCounter, 'count' | 'countRequest'>
   readonly audit: AuditLog
   /** For the records of jobs. Without it, a restart forgets them. */
-  readonly jobsDirectory?: string
+  readonly jobsDirectory: string | undefined
   /** For the names that wait for the restore of a network. Without it, a restart forgets them. */
-  readonly reservationsFile?: string
+  readonly reservationsFile: string | undefined
 }
 
 /** The components, and the state that the node keeps between requests. */
-export interface QueryNode extends QueryComponents {
+export interface QueryNode extends NodeComponents {
   readonly databases: LocalDatabases
   readonly dialect: Dialect
   readonly operations: Operations

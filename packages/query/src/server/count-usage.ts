@@ -15,9 +15,9 @@ import { isRead, quoteIdentifier, type StatementPlan, startOfStatement, transact
 import type { CheckedStatement } from '../database/check-statements.js'
 import { isPeek } from '../routing/peek.js'
 import type { RequestContext } from '../routing/request-context.js'
-import type { QueryComponents } from './components.js'
+import type { NodeComponents } from './components.js'
 
-type Usage = NonNullable<QueryComponents['usage']>
+type Usage = NodeComponents['usage']
 type Outcome = Partial<WriteResult> | JsonRows | { readonly error: Pick<ErrorBody, 'code' | 'message'> }
 
 /** Who uses which database. @param database the app's name for it */
@@ -34,11 +34,11 @@ export const accountOf = ({ app, subject }: Principal, database: string, { decre
  * @returns undefined if the request does not count
  */
 export const meterOf = (
-  { usage }: Pick<QueryComponents, 'usage'>,
+  { usage }: Pick<NodeComponents, 'usage'>,
   { hops, principal, request }: RequestContext,
   { operation, record }: { readonly operation: DataOperation; readonly record: DatabaseRecord | undefined },
 ): Meter | undefined => {
-  if (usage === undefined || record === undefined || hops > 0) return undefined
+  if (record === undefined || hops > 0) return undefined
   if (operation.op === 'schema' || operation.op === 'export' || isPeek(operation)) return undefined
   return new Meter(usage, accountOf(principal, operation.database, record), { operation, timeoutMs: request.timeoutMs })
 }

@@ -38,10 +38,10 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   const known = node.coordinator.database(internalName(principal.app, given.database))
   const operation = settingsOf(known).integerArguments ? withIntegerArguments(given) : given
   // A node of an earlier release refuses the field. The first node checks the level for all others.
-  if ('peek' in operation && hops === 0) node.coordinator.requireLevel?.(MONITOR_LEVEL, 'peek')
+  if ('peek' in operation && hops === 0) node.coordinator.requireLevel(MONITOR_LEVEL, 'peek')
   if (operation.op === 'interact' && 'foreignKeys' in operation && hops === 0)
-    node.coordinator.requireLevel?.(MIGRATION_LEVEL, 'a transaction without foreign keys that reads or stays open')
-  if (isKeyed(operation) && hops === 0) node.coordinator.requireLevel?.(IDEMPOTENCY_LEVEL, 'an idempotency key')
+    node.coordinator.requireLevel(MIGRATION_LEVEL, 'a transaction without foreign keys that reads or stays open')
+  if (isKeyed(operation) && hops === 0) node.coordinator.requireLevel(IDEMPOTENCY_LEVEL, 'an idempotency key')
   let checked: CheckedOperation
   try {
     checked = checkStatements(checksFor(node, known), operation)
@@ -51,7 +51,7 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   }
   const { onlyReads, readOnly } = checked
   if (hops === 0 && checked.statements.some(({ plan }) => altersColumn(plan)))
-    node.coordinator.requireLevel?.(ALTER_COLUMN_LEVEL, 'ALTER COLUMN')
+    node.coordinator.requireLevel(ALTER_COLUMN_LEVEL, 'ALTER COLUMN')
   if (!onlyReads) authorizeWrites(checksFor(node, known), context, { operation, record: known })
   const record = known ?? (await create(node, context, operation))
   // The node that has created the database has chosen its foreign keys.

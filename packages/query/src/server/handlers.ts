@@ -61,10 +61,10 @@ export const handle = (node: QueryNode, context: RequestContext): Promise<Handle
   else authorize(principal, scope)
   if (principal.life !== undefined) checkOwner(node, context)
   if (context.hops === 0 && hasNameWithDigit(operation))
-    node.coordinator.requireLevel?.(SCALE_LEVEL, 'a database name that begins with a digit')
+    node.coordinator.requireLevel(SCALE_LEVEL, 'a database name that begins with a digit')
   // Other lists pass their filters on to other nodes.
   if (context.hops === 0 && operation.op !== 'list' && hasSelector(operation))
-    node.coordinator.requireLevel?.(SELECTOR_LEVEL, 'a list with match or exclude')
+    node.coordinator.requireLevel(SELECTOR_LEVEL, 'a list with match or exclude')
   const handler = HANDLERS[operation.op] as Handler<OperationName>
   if (context.hops > 0 || !usesRows(operation) || !node.reserved.has(name)) return handler(node, context, operation)
   return context.deadline

@@ -14,7 +14,7 @@ import type { HeldLease } from '../database/leases/read-lease.js'
 import { answerRead, levelOf, type ReadOperation } from '../database/reads/answer-read.js'
 import { type ReadContext, read } from '../database/reads/read.js'
 import { isPeek } from '../routing/peek.js'
-import type { QueryComponents } from './components.js'
+import type { NodeComponents } from './components.js'
 import { Meter } from './count-usage.js'
 import type { GrantedLease } from './grant-lease.js'
 
@@ -23,7 +23,7 @@ export interface LeasedReadComponents {
   readonly reader: Pick<FileReader, 'read' | 'readCheap'> & Partial<Pick<FileReader, 'readTogether'>>
   readonly planner: SqlPlanner
   /** Counts the reads that are answered here. The node counts all others. */
-  readonly usage?: QueryComponents['usage']
+  readonly usage?: NodeComponents['usage'] | undefined
 }
 
 /** One operation that a serving process answers under a lease. */

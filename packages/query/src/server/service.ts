@@ -35,8 +35,9 @@ import { withOwnTimes } from '../routing/own-times.js'
 import type { RequestContext } from '../routing/request-context.js'
 import { Router } from '../routing/router.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
-import type { QueryComponents, QueryNode } from './components.js'
+import type { NodeComponents, QueryNode } from './components.js'
 import { deadlineOf } from './deadline-of.js'
+import { type QueryComponents, withDefaults } from './defaults.js'
 import { failureOf } from './failure.js'
 import { type GrantedLease, type LeaseRequest, ProcessLeases } from './grant-lease.js'
 import { handleData } from './handle-data.js'
@@ -80,10 +81,11 @@ export class QueryService {
   #draining = false
 
   constructor(given: QueryComponents) {
-    const components = { ...given, replicas: presentReplicas(given), planner: plannerOfNetwork(given) }
+    const complete = withDefaults(given)
+    const components = { ...complete, replicas: presentReplicas(complete), planner: plannerOfNetwork(complete) }
     const { network, gates } = components
     const databases = new LocalDatabases(components)
-    const dialect = dialectOfNetwork(given)
+    const dialect = dialectOfNetwork(components)
     this.live = new LiveQueries(components, databases, (context, read) => handleData(this.#node, context, read))
     this.#node = {
       ...components,
@@ -284,7 +286,7 @@ export class QueryService {
  * Hides the replicas of an earlier database of the same name. They run until they are removed, and their leader would still return
  * the old rows and accept writes that are then lost.
  */
-const presentReplicas = ({ replicas, coordinator }: QueryComponents): LocalReplicas => ({
+const presentReplicas = ({ replicas, coordinator }: NodeComponents): LocalReplicas => ({
   get: (name) => {
     const replica = replicas.get(name)
     return replica?.clusterId === coordinator.record(name)?.decree.clusterId ? replica : undefined

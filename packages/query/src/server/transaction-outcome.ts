@@ -19,7 +19,7 @@ export const transactionOutcome = async (
 ): Promise<OutcomeResult> => {
   const { coordinator, network, operations } = node
   const { deadline, hops } = context
-  if (hops === 0) coordinator.requireLevel?.(OUTCOME_LEVEL, 'the outcome of a transaction')
+  if (hops === 0) coordinator.requireLevel(OUTCOME_LEVEL, 'the outcome of a transaction')
   const record = existing(node, context, database)
   const own = await operations.transactions.outcomeOf(transaction, record.decree.clusterId, deadline)
   if (own !== undefined || hops > 0) return own ?? UNKNOWN

@@ -64,7 +64,7 @@ export const notedDatabase = (replica: HostedReplica, init: NotedInit) => {
       copy: async () => undefined,
     },
   })
-  const components = { ...world.components, ...init }
+  const components = { ...world.node, ...init }
   const databases = new LocalDatabases(components)
   const operations = new Operations(components, databases, dialectOfNetwork(components))
   return {

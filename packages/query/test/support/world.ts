@@ -12,6 +12,7 @@ import {
   decodeMessage,
   encodeMessage,
   type KeyRecord,
+  LEVEL,
   type Operation,
   type Principal,
 } from '@dbcluster/protocol'
@@ -21,6 +22,8 @@ import type { HostedReplica, RemovedReplica } from '@dbcluster/rqlite'
 import { createSqlPlanner, type SqlPlannerInit } from '@dbcluster/sql'
 import { QueryGates } from '../../src/database/gates.js'
 import { type QueryComponents, QueryService } from '../../src/index.js'
+import type { NodeComponents } from '../../src/server/components.js'
+import { withDefaults } from '../../src/server/defaults.js'
 import { type LoggedLine, recordingLogger } from './logger.js'
 
 export const HERE = 'nodeHere'
@@ -123,6 +126,8 @@ const testCopies = (): Copies => {
 export interface World {
   readonly service: QueryService
   readonly components: QueryComponents
+  /** The components with their defaults, for the parts behind the service. */
+  readonly node: NodeComponents
   readonly records: Map<string, DatabaseRecord>
   readonly ensured: string[]
   readonly removed: string[]
@@ -206,7 +211,10 @@ export const createWorld = (init: WorldInit = {}): World => {
       admitted: true,
       key: (id) => keys.get(id),
       keys: () => [...keys.values()],
-      ...(init.requireLevel && { requireLevel: init.requireLevel }),
+      level: LEVEL,
+      requireLevel: init.requireLevel ?? (() => undefined),
+      countDatabases: (app) => components.coordinator.databases(`${app}_`).length,
+      records: () => [],
     },
     network: {
       peerId: init.peerId ?? HERE,
@@ -265,5 +273,5 @@ export const createWorld = (init: WorldInit = {}): World => {
     if (response.ok) return response.result as T
     throw response.error
   }
-  return { service, components, records, ensured, removed, lines, audited, ask, result }
+  return { service, components, node: withDefaults(components), records, ensured, removed, lines, audited, ask, result }
 }

@@ -32,7 +32,7 @@ export const listHistory = async (
   const before = operation.cursor === undefined ? undefined : parsePosition(operation.cursor, 'cursor')
   const after = operation.after === undefined ? undefined : parsePosition(operation.after, 'after')
   const store = backupsOf(node)
-  node.coordinator.requireLevel?.(HISTORY_LEVEL, 'the history of a database')
+  node.coordinator.requireLevel(HISTORY_LEVEL, 'the history of a database')
   if (!store.keepsHistory)
     throw new DbClusterError('BACKUPS_OFF', 'this node keeps no history of writes', {
       hint: 'set backup.history_days above 0 on every node; if it is, `dbcluster doctor` says whether its rqlited is the cause',

@@ -22,8 +22,8 @@ export class FileVersions {
    */
   of(replica: RunningReplica, file: DatabaseFile): number | undefined {
     try {
-      const last = this.#reader.applicationId?.(file)
-      return last === undefined ? undefined : (last + (this.#proofOf(replica, file)?.sum ?? 0)) % VERSIONS
+      const last = this.#reader.applicationId(file)
+      return (last + (this.#proofOf(replica, file)?.sum ?? 0)) % VERSIONS
     } catch {
       return undefined
     }
@@ -36,7 +36,7 @@ export class FileVersions {
   isPastState(replica: RunningReplica, file: DatabaseFile): boolean {
     let version: number | undefined
     try {
-      version = this.#reader.applicationId?.(file) ?? 0
+      version = this.#reader.applicationId(file)
       if (this.#past?.run === file.run && this.#past.version === version) return true
       if (this.#proofOf(replica, file)?.isPastState === false) return false
       this.#past = { run: file.run, version }
@@ -47,6 +47,6 @@ export class FileVersions {
   }
 
   #proofOf({ hosted }: RunningReplica, file: DatabaseFile): ReturnType<Proof['ofFile']> | undefined {
-    return hosted.proof?.ofFile((sql) => this.#reader.hiddenRows?.(file, sql) ?? [])
+    return hosted.proof?.ofFile((sql) => this.#reader.hiddenRows(file, sql))
   }
 }

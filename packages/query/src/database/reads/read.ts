@@ -1,8 +1,8 @@
 import { DbClusterError, type JsonRows, type RowsResult, toDbClusterError } from '@dbcluster/protocol'
-import type { Caller, FileReader, ReadFailure, ReadJob, ReadStatement, ReadsJob } from '@dbcluster/reader'
+import type { Caller, ReadFailure, ReadJob, ReadStatement, ReadsJob } from '@dbcluster/reader'
 import { statementError } from '@dbcluster/rqlite'
 import type { CheckedStatement } from '../check-statements.js'
-import type { QueryLimits } from '../components.js'
+import type { DatabaseComponents, QueryLimits } from '../components.js'
 import { explainMarker, tooLarge, withoutIndex } from '../failures.js'
 import type { HeldLease } from '../leases/read-lease.js'
 import { noteOwnTimes } from '../own-time.js'
@@ -24,7 +24,7 @@ export interface ReadContext {
   /** Each method may decline a job by returning undefined. */
   readonly reader: {
     read(job: ReadJob, caller: Caller, times: number[]): Promise<JsonRows | undefined>
-    readTogether?: FileReader['readTogether']
+    readTogether?: DatabaseComponents['reader']['readTogether']
   }
   readonly limits: Pick<QueryLimits, 'resultRowsMax' | 'resultBytesMax'>
   readonly deadline: Caller

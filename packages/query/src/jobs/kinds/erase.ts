@@ -48,7 +48,7 @@ export const eraseDatabase = async (
   const { app } = context.principal
   const subject = { app, database, name: internalName(app, database) }
   checkManagesKeys(context.principal, 'erase a database, which changes other keys')
-  node.coordinator.requireLevel?.(KEYS_LEVEL, 'an erasure')
+  node.coordinator.requireLevel(KEYS_LEVEL, 'an erasure')
   await checkUnused(node, context, database)
   checkErasable(node, subject)
   if (repeated === true) checkFirstOwner(node, subject)
@@ -128,7 +128,7 @@ const erase = async (node: EraseComponents, subject: Subject, job: JobContext): 
   await awaitNodes(node, name, job)
   await backups?.purge(name, { signal: job.stopping, through: generation })
   const stored = (await backups?.catalog().listAll(job.stopping, name)) ?? []
-  const copies = findCopies(coordinator.records?.(`${app}_`) ?? [], database)
+  const copies = findCopies(coordinator.records(`${app}_`), database)
   const erased: ErasureReport = {
     keys: keys.map(({ id }) => id),
     copies: copies.slice(0, LIMITS.databasesPerPage),

@@ -75,7 +75,7 @@ const checkSpreadsheet = (
       hint: 'leave spreadsheet out, or set the format to csv and name a table',
     })
   }
-  if ('spreadsheet' in operation && hops === 0) coordinator.requireLevel?.(FILES_LEVEL, 'CSV for spreadsheets')
+  if ('spreadsheet' in operation && hops === 0) coordinator.requireLevel(FILES_LEVEL, 'CSV for spreadsheets')
 }
 
 /** Begins an export on this node: from the leader, from a sleeping replica, or from a follower that has caught up. */

@@ -19,7 +19,7 @@ export const purgeHistory = async (
 ): Promise<TransferStatus> => {
   const name = internalName(context.principal.app, database)
   const backups = backupsOf(node)
-  node.coordinator.requireLevel?.(HISTORY_LEVEL, 'a purge of the history')
+  node.coordinator.requireLevel(HISTORY_LEVEL, 'a purge of the history')
   checkHasExisted(node, name, database)
   if ((firstGenerationOf(context.principal, database) ?? 1) > 1) {
     const stored = await backups.listOf(backups.catalog().network, name, context.deadline.signal)

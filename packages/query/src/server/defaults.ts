@@ -1,0 +1,74 @@
+import { DbClusterError, LEVEL } from '@dbcluster/protocol'
+import type { NodeComponents } from './components.js'
+
+type WithOptional<T, K extends keyof T> = Omit<T, K> & { readonly [P in K]?: T[P] | undefined }
+
+/** The components that the first release did not have. */
+type Added =
+  | 'inviter'
+  | 'jobsDirectory'
+  | 'keepsHistory'
+  | 'logs'
+  | 'maxSizeBytes'
+  | 'monitor'
+  | 'remains'
+  | 'reservationsFile'
+  | 'sqliteVersion'
+  | 'usage'
+
+/** Everything that the query path works with. README.md says what a node lacks without each optional component. */
+export interface QueryComponents
+  extends WithOptional<Omit<NodeComponents, 'coordinator' | 'reader'>, Added | 'backups'> {
+  readonly coordinator: WithOptional<
+    NodeComponents['coordinator'],
+    'level' | 'requireLevel' | 'countDatabases' | 'records'
+  >
+  readonly reader: WithOptional<NodeComponents['reader'], 'readTogether' | 'applicationId' | 'hiddenRows' | 'views'>
+}
+
+/** Supplies the components that programs of earlier releases do not give. Behind this function, each component is required. */
+export const withDefaults = (given: QueryComponents): NodeComponents => ({
+  backups: undefined,
+  jobsDirectory: undefined,
+  logs: undefined,
+  remains: undefined,
+  reservationsFile: undefined,
+  sqliteVersion: undefined,
+  ...given,
+  keepsHistory: given.keepsHistory ?? false,
+  maxSizeBytes: given.maxSizeBytes ?? 0,
+  inviter: given.inviter ?? { invite: refuse('makes no invitations') },
+  monitor: given.monitor ?? NO_MONITOR,
+  usage: given.usage ?? { count: ignore, countRequest: ignore },
+  coordinator: completed<NodeComponents['coordinator']>(given.coordinator, {
+    level: LEVEL,
+    requireLevel: ignore,
+    countDatabases: (app) => given.coordinator.databases(`${app}_`).length,
+    records: () => [],
+  }),
+  reader: completed<NodeComponents['reader']>(given.reader, {
+    readTogether: async () => undefined,
+    applicationId: refuse('cannot read the version of the data'),
+    hiddenRows: () => [],
+  }),
+})
+
+const ignore = (): void => undefined
+
+const refuse = (why: string) => (): never => {
+  throw new DbClusterError('INVALID_REQUEST', `this node ${why}`)
+}
+
+const NO_MONITOR = new Proxy({} as NodeComponents['monitor'], {
+  get: (_, op) => refuse(`has no monitor for ${String(op)}`),
+})
+
+/** Adds the members that an object lacks. A copy would not do, because the object may have getters and private fields. */
+const completed = <T extends object>(given: object, defaults: Partial<T>): T => {
+  if (Object.keys(defaults).every((key) => Reflect.get(given, key) !== undefined)) return given as T
+  const get = (_: T, key: PropertyKey): unknown => {
+    const member: unknown = Reflect.get(given, key) ?? Reflect.get(defaults, key)
+    return typeof member === 'function' ? member.bind(given) : member
+  }
+  return new Proxy({} as T, { get })
+}
