@@ -4,7 +4,6 @@ import {
   CLIENT_PROTOCOL,
   DATA_VERSION_PROTOCOL,
   FORWARD_PROTOCOL,
-  LEASE_PROTOCOL,
   LIMITS,
   STANDING_LEASE_PROTOCOL,
   WATCH_PROTOCOL,
@@ -18,7 +17,6 @@ export const serveQueries = (network: Network, coordinator: Coordinator, query: 
   serveMembers(network, coordinator)
   const fromMembers = { allow: (peerId: string) => coordinator.trusts(peerId) }
   network.handle(FORWARD_PROTOCOL, (incoming) => query.handleForward(incoming), fromMembers)
-  network.handle(LEASE_PROTOCOL, (incoming) => query.handleLease(incoming), fromMembers)
   network.handleMessages(STANDING_LEASE_PROTOCOL, (incoming) => query.leases.receive(incoming), fromMembers)
   const requestsMax = LIMITS.waitingRequests
   network.handle(WATCH_PROTOCOL, (incoming) => query.handleClient(incoming), { audience: 'everyone', requestsMax })

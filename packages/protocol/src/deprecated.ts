@@ -1,3 +1,4 @@
+import { type Static, Type } from '@sinclair/typebox'
 import { operations, StatementSchema as Statement } from './client-protocol-schema.js'
 
 /** @deprecated Check the whole request with `ClientRequestSchema`, which is ten times as fast. */
@@ -16,3 +17,25 @@ export interface RaftPosition {
   /** Raft ids. */
   voters: string[]
 }
+
+const CLOSED = { additionalProperties: false }
+const [name, count] = [Type.String({ maxLength: 200 }), Type.Integer({ minimum: 0 })]
+
+/** @deprecated Nodes use `STANDING_LEASE_PROTOCOL`. */
+export const LEASE_PROTOCOL = '/dbcluster/lease/1'
+
+/** @deprecated Nodes use `LeasePacketSchema`. */
+export const LeaseMessageSchema = Type.Union([
+  Type.Object(
+    { type: Type.Literal('acquire'), name, clusterId: Type.String({ maxLength: 64 }), recovery: count },
+    CLOSED,
+  ),
+  Type.Object({ type: Type.Literal('revoke'), name }, CLOSED),
+])
+/** @deprecated Nodes use `LeasePacket`. */
+export type LeaseMessage = Static<typeof LeaseMessageSchema>
+
+/** @deprecated Nodes use `LeasePacketSchema`. */
+export const LeaseOfferSchema = Type.Object({ term: count, version: Type.Integer(), forMs: Type.Number() }, CLOSED)
+/** @deprecated Nodes use `LeasePacket`. */
+export type LeaseOffer = Static<typeof LeaseOfferSchema>

@@ -59,7 +59,16 @@ export type {
   ReplicaActivity,
   ReplicaStatus,
 } from './database-status.js'
-export { OperationSchema, type RaftPosition, StatementSchema } from './deprecated.js'
+export {
+  LEASE_PROTOCOL,
+  type LeaseMessage,
+  LeaseMessageSchema,
+  type LeaseOffer,
+  LeaseOfferSchema,
+  OperationSchema,
+  type RaftPosition,
+  StatementSchema,
+} from './deprecated.js'
 export type { ErasureReport } from './erasure.js'
 export { ERROR_CODES, type ErrorCode, type ErrorTraits, errorTraits } from './error-codes.js'
 export {
@@ -117,11 +126,6 @@ export { databasesOfKey, hasKeyEnded, idOfKey, recordOfKey } from './key-life.js
 export { type KeyGrant, KeyNameSchema, type KeyRecord, KeyRecordSchema } from './key-record.js'
 export {
   LEASE_PACKET_MESSAGES,
-  LEASE_PROTOCOL,
-  type LeaseMessage,
-  LeaseMessageSchema,
-  type LeaseOffer,
-  LeaseOfferSchema,
   type LeasePacket,
   LeasePacketSchema,
   STANDING_LEASE_PROTOCOL,

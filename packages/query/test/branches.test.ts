@@ -77,7 +77,12 @@ describe('a branch', () => {
     begin({ records: [{ ...source, decree: { ...source.decree, foreignKeys: false } }] })
     expect(await branch({ expiresAtMs: NOW_MS + 1 })).toMatchObject({ reached: { position: '1.0.7' } })
     expect(seeds).toMatchObject([{ name: 'app_pr', foreignKeys: false }])
-    expect(seeds[0]?.settings).toEqual({ 'labels.branch_of': 'shop', max_size: 1e6, expires_at: NOW_MS + 1 })
+    expect(seeds[0]?.settings).toEqual({
+      'labels.branch_of': 'shop',
+      copy_of: 'shop',
+      max_size: 1e6,
+      expires_at: NOW_MS + 1,
+    })
     expect(seeds[0]?.content.equals(readFileSync(sleeper.replica.file))).toBe(true)
     expect(world.audited).toMatchObject([{ action: 'branchDatabase', outcome: 'done', database: 'shop', as: 'pr' }])
     expect(readdirSync(world.components.seedsDirectory)).toEqual([])
@@ -117,7 +122,7 @@ describe('a branch', () => {
   test('has the labels of its request beside branch_of, which counts for their limit', async () => {
     begin()
     await branch({ labels: { pr: '17', branch_of: 'other' } })
-    expect(seeds[0]?.settings).toEqual({ 'labels.branch_of': 'shop', 'labels.pr': '17' })
+    expect(seeds[0]?.settings).toEqual({ 'labels.branch_of': 'shop', copy_of: 'shop', 'labels.pr': '17' })
     const labels = Object.fromEntries([...'abcdefghijklmnop'].map((key) => [key, '']))
     await expect(branch({ as: 'pr2', labels })).rejects.toMatchObject({ code: 'INVALID_VALUE' })
   })
@@ -140,9 +145,6 @@ describe('a branch', () => {
   })
 
   const taken = { records: [recordOf('app_shop'), recordOf('app_pr')] }
-  const tooOld = (): never => {
-    throw new DbClusterError('UPGRADE_REQUIRED', 'a node is too old')
-  }
   test.each<[string, string, WorldInit, Partial<Operation>?]>([
     ['of a missing database', 'DATABASE_NOT_FOUND', { records: [] }],
     ['for a key that may not create', 'FORBIDDEN', { principal: { mayCreate: false } }],
@@ -157,7 +159,6 @@ describe('a branch', () => {
     ['that has expired already', 'INVALID_VALUE', {}, { expiresAtMs: NOW_MS }],
     ['beyond the quota', 'QUOTA_EXCEEDED', { admission: { databasesPerApp: 1 } }],
     ['beyond the size limit', 'DATABASE_FULL', { records: [withSettings('app_shop', { max_size: 10_000 })] }],
-    ['while a node is too old', 'UPGRADE_REQUIRED', { requireLevel: tooOld }],
   ])('%s fails with %s', async (...[, code, init, more]) => {
     begin(init)
     await expect(branch(more)).rejects.toMatchObject({ code })

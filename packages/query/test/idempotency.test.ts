@@ -1,5 +1,5 @@
 import { actorOf, MetadataTable } from '@dbcluster/metadata'
-import { DbClusterError, LIMITS, type RowsResult, type SettingValues } from '@dbcluster/protocol'
+import type { RowsResult, SettingValues } from '@dbcluster/protocol'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } from '@jest/globals'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, HERE, recordOf, type World } from './support/world.js'
@@ -179,28 +179,8 @@ test('no catalog shows the table of the keys, and no statement changes it', asyn
     await expect(execute(sql)).rejects.toMatchObject({ code: 'SQL_FORBIDDEN' })
 })
 
-test('a key is refused for VACUUM and below level 4, and a read stores none', async () => {
+test('a key is refused for VACUUM, and a read stores none', async () => {
   await expect(execute('VACUUM', key)).rejects.toMatchObject({ code: 'SQL_FORBIDDEN' })
   await execute('SELECT 1', key)
   expect(await execute('INSERT INTO t (n) VALUES (1)', key)).toEqual(counts(1, 1))
-  const requireLevel = (): never => {
-    throw new DbClusterError('UPGRADE_REQUIRED', 'a node is too old')
-  }
-  const old = createWorld({ records: [recordOf('app_users')], requireLevel })
-  expect(
-    await old.ask({ op: 'execute', database, statement: { sql: 'DELETE FROM t' }, idempotencyKey: key }),
-  ).toMatchObject({
-    error: { code: 'UPGRADE_REQUIRED' },
-  })
-})
-
-test('a key lasts an hour, and later writes remove expired ones', async () => {
-  const [sql, beganMs] = ['INSERT INTO t (n) VALUES (1)', Date.now()]
-  const now = jest.spyOn(Date, 'now').mockReturnValue(beganMs)
-  await execute(sql, key)
-  now.mockReturnValue(beganMs + LIMITS.idempotencyKeyMs - 1)
-  expect(await execute(sql, key)).toMatchObject({ replayed: true })
-  now.mockReturnValue(beganMs + LIMITS.idempotencyKeyMs)
-  expect(await execute(sql, key)).toEqual(counts(1, 2))
-  expect(await rows('SELECT count(*) FROM _dbcluster_keys')).toEqual([[1]])
 })

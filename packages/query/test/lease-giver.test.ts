@@ -13,7 +13,7 @@ const HOLDER = { peerId: 'b', run: 'B' }
 /** A node that has promised not to write to so many databases. */
 const grantorOf = (count: number) => {
   const sent: Message[] = []
-  const config = { peerId: 'a', run: 'A', periodMs: 1_000, startsAtMs: 0, confirmed: [] }
+  const config = { peerId: 'a', run: 'A', periodMs: 1_000, startsAtMs: 0 }
   const giver = new Giver(config, (effect) => void (effect.type === 'send' && sent.push(effect.message)))
   const heartbeat = (nowMs: number): readonly Message[] => {
     sent.length = 0
@@ -51,15 +51,15 @@ test('a node that has missed many recalls gets a new epoch, but only after its s
 })
 
 test.each([
-  ['the longest period of its earlier runs', '{"longestPeriodMs":500,"confirmed":["b"]}', 60_000, ['b']],
-  ['the longest timing if its file is damaged', '{"longestPer', 4_000, []],
-])('a starting node waits out %s', async (_, content, longestMs, confirmed) => {
+  ['the longest period of its earlier runs', '{"longestPeriodMs":500,"confirmed":["b"]}', 60_000],
+  ['the longest timing if its file is damaged', '{"longestPer', 4_000],
+])('a starting node waits out %s', async (_, content, longestMs) => {
   const directory = mkdtempSync(join(tmpdir(), 'dbcluster-leases-'))
   const [file, logger] = [join(directory, 'leases.json'), recordingLogger([])]
   writeFileSync(file, content)
   await openLeaseMemory(file, longestMs, logger)
   const sinceMs = monotonicMs()
   const memory = await openLeaseMemory(file, 500, logger).finally(() => rmSync(directory, { recursive: true }))
-  expect(memory).toMatchObject({ periodMs: 500, confirmed })
+  expect(memory.periodMs).toBe(500)
   expect(memory.startsAtMs - sinceMs).toBeGreaterThanOrEqual(longestMs)
 })

@@ -1,10 +1,9 @@
-import { Deadline, monotonicMs } from '@dbcluster/base'
+import { monotonicMs } from '@dbcluster/base'
 import { DbClusterError, type Operation } from '@dbcluster/protocol'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { PAYS_AFTER, QUIET_MS } from '../src/database/leases/grant-policy.js'
 import { LEASE_MS } from '../src/database/leases/read-lease.js'
 import { IN_USE } from '../src/database/leases/replica-leases.js'
-import { LocalDatabases } from '../src/database/local-databases.js'
 import { elapse, LEASE_REQUEST, leasedNodes, NAME, PERIOD_MS, READ, VOTERS } from './support/leased-nodes.js'
 
 /** The clock stands still unless a test moves it, so a busy machine ends no lease. */
@@ -37,16 +36,6 @@ describe('a lease', () => {
     await elapse(2 * PERIOD_MS)
     expect(counts.packets).toBe(packets)
     expect([await readOften(), events.slice(known)]).toEqual(['follower 1', []])
-  })
-
-  test("of a leader does not stand while a voter's node may not know the level", async () => {
-    const { leader, read, faults, counts } = leasedNodes({ confirmed: ['leader', 'follower'] })
-    faults.silent = ['third']
-    await read('leader')
-    const { polls } = counts
-    await elapse(LEASE_MS)
-    const lease = await leader.service.grant(LEASE_REQUEST, { revoke: async () => undefined })
-    expect([lease?.file.path, lease?.standing, counts.polls]).toEqual(['/leader', undefined, polls + 1])
   })
 
   test('is recalled by a voter that hears of a replacement, although nobody reads there', async () => {
@@ -96,15 +85,6 @@ describe('a lease', () => {
 })
 
 describe('a follower', () => {
-  test('of a new network gets a lease, although it has never heard from the other follower', async () => {
-    const { readOften } = leasedNodes({ confirmed: [] })
-    const first = readOften()
-    await elapse(PERIOD_MS)
-    await first
-    await elapse(PERIOD_MS)
-    expect(await readOften()).toBe('follower 1')
-  })
-
   test('forwards rare reads, for which a lease would not pay', async () => {
     const { read, events } = leasedNodes()
     for (let count = 0; count < 4; count += 1) {
@@ -242,29 +222,19 @@ describe('a write', () => {
   })
 })
 
-describe('while a member runs an earlier release', () => {
-  test('nodes send no lease messages', async () => {
-    const { readOften, write, events, counts } = leasedNodes({ level: 3 })
-    expect(await readOften()).toBe('leader 1')
-    await write()
-    expect([events, counts.packets]).toEqual([['barrier', 'execute'], 0])
-  })
-
-  test('a new leader waits until the leases of the old one have expired', async () => {
-    const written = await leasedNodes({ level: 3, term: 3 }).write()
-    await elapse(LEASE_MS)
-    expect(written.outcome).toBe('open')
-    await elapse(5)
-    expect(written.outcome).toBe('acknowledged')
-  })
-
-  test("a write that bypasses the leader's node is acknowledged only after a full lease", async () => {
-    const database = new LocalDatabases(leasedNodes({ level: 3 }).follower.node).get(NAME)
-    const [deadline, startedMs] = [new Deadline(60_000), monotonicMs()]
-    const acknowledged = database.commit([{ sql: 'DELETE FROM t' }], { deadline, viaFollower: true }).then(monotonicMs)
-    await elapse(LEASE_MS + 5)
-    expect((await acknowledged) - startedMs).toBeGreaterThan(LEASE_MS)
-  })
+test('nodes of a program that connects no leases send no lease messages, and never give an old row', async () => {
+  const { leader, read, readOften, write, raft, counts } = leasedNodes({ isConnected: false })
+  expect([await readOften(), await write(), await read()]).toEqual([
+    'leader 1',
+    { outcome: 'acknowledged' },
+    'leader 2',
+  ])
+  const lease = await leader.service.grant(LEASE_REQUEST, { revoke: async () => undefined })
+  expect([lease?.standing, lease?.untilMs]).toEqual([undefined, monotonicMs()])
+  Object.assign(raft, { leader: 'third', term: 3 })
+  const afterElection = read('leader')
+  await elapse(LEASE_MS)
+  expect([await afterElection, counts.packets]).toEqual(['third 1', 0])
 })
 
 test('a renewal counts the reported reads as use and for the rate, and names each revoked key once', async () => {

@@ -1,15 +1,11 @@
-import { DbClusterError, type ForwardRequest, type InventoryResult, type Operation } from '@dbcluster/protocol'
+import type { ForwardRequest, InventoryResult, Operation } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import { createWorld, HERE, recordOf } from './support/world.js'
 
 const records = ['app_a', 'app_b', 'app_c', 'shop_a'].map((name) => recordOf(name, [HERE, 'nodeA']))
 
-const belowLevel = (): never => {
-  throw new DbClusterError('UPGRADE_REQUIRED', 'a node is too old')
-}
-
-test('a list has pages at every level, also for an operator only of its app', async () => {
-  const { result } = createWorld({ records, requireLevel: belowLevel, principal: { operator: true } })
+test('a list has pages, also for an operator only of its app', async () => {
+  const { result } = createWorld({ records, principal: { operator: true } })
   expect(await result({ op: 'list', limit: 2 })).toEqual({ databases: ['a', 'b'], next_cursor: 'app_b' })
   expect(await result({ op: 'list', limit: 2, cursor: 'app_b' })).toEqual({ databases: ['c'], next_cursor: null })
 })
@@ -31,18 +27,4 @@ test('for a page of the inventory, the other nodes report only the databases on 
   expect(forwarded).toEqual([{ op: 'inventory', names }, { op: 'inventory' }])
   const own = await result<InventoryResult>({ op: 'inventory', names: ['app_b', 'app_gone'] }, { hops: 1 })
   expect(own.databases.map(({ database }) => database)).toEqual(['app_b'])
-})
-
-test.each<Operation>([
-  { op: 'inventory', limit: 1 },
-  { op: 'open', database: '1st' },
-  { op: 'execute', database: '1st', statement: { sql: 'CREATE TABLE t (a)' } },
-  { op: 'import', database: '1st' },
-  { op: 'backupsOf', database: '1st' },
-  { op: 'restore', database: 'a', as: '1st' },
-  { op: 'createKey', hash: `sha256:${'a'.repeat(64)}`, scope: 'read', databases: ['a', '1st'] },
-])('while a node is too old, %j changes and sends nothing', async (operation) => {
-  const { ask, ensured, components } = createWorld({ records, requireLevel: belowLevel, principal: { operator: true } })
-  expect(await ask(operation)).toMatchObject({ error: { code: 'UPGRADE_REQUIRED' } })
-  expect([ensured, components.coordinator.keys()]).toEqual([[], []])
 })

@@ -1,4 +1,4 @@
-import { DbClusterError, type InteractResult, type RowsResult, type WriteResult } from '@dbcluster/protocol'
+import type { InteractResult, RowsResult, WriteResult } from '@dbcluster/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { testAlterColumn } from './suites/alter-column.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
@@ -161,16 +161,6 @@ test('a migration stores the text of an index as it was written', async () => {
     foreignKeys: false,
   })
   expect(await read("SELECT sql FROM sqlite_schema WHERE name = 'by_parent'")).toEqual([[index]])
-})
-
-test('the field waits until all members know it', async () => {
-  const requireLevel = (): never => {
-    throw new DbClusterError('UPGRADE_REQUIRED', 'a node is older')
-  }
-  const older = createWorld({ records: [recordOf('app_users')], requireLevel })
-  await expect(older.result({ op: 'interact', database, statements: [], foreignKeys: false })).rejects.toMatchObject({
-    code: 'UPGRADE_REQUIRED',
-  })
 })
 
 test('changes() in a transaction without foreign keys counts the rows of the write before it', async () => {

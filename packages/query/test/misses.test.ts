@@ -42,9 +42,10 @@ test.each<[string, number, Operation]>([
   ['a migration that fails', 2, { op: 'transaction', database, statements: [{ sql: DUPLICATE }], foreignKeys: false }],
 ])('%s takes %i entries, with and without a size limit', async (_, entries, operation) => {
   for (const maxSizeBytes of [0, 2 ** 30]) {
-    Object.assign(world.components, { maxSizeBytes })
+    const replicas = { app_users: rqlited.replica }
+    const limited = createWorld({ replicas, records: [recordOf('app_users')], optional: { maxSizeBytes } })
     const before = Number(await own('SELECT max(number) FROM _dbcluster_proof'))
-    await world.ask(operation)
+    await limited.ask(operation)
     expect(await own('SELECT max(number) FROM _dbcluster_proof')).toBe(before + entries)
   }
 })
@@ -87,12 +88,12 @@ test('the version for a grant and the verdict for a stale read come from the tab
   const versions = () => new FileVersions(testReader())
   const sum = Number(await own('SELECT sum(total) % 2147483647 FROM _dbcluster_proof'))
   const last = Number(await own('PRAGMA application_id'))
-  expect(versions().of(replica, replica.followerFile())).toBe((last + sum) % 2 ** 31)
-  expect(versions().isPastState(replica, replica.followerFile())).toBe(true)
+  expect(versions().of(replica, replica.renewFile())).toBe((last + sum) % 2 ** 31)
+  expect(versions().isPastState(replica, replica.renewFile())).toBe(true)
   const change = (by: string) =>
     rqlited.replica.client.execute([{ sql: `UPDATE _dbcluster_proof SET total = total ${by}` }])
   await change('+ 1')
-  expect(versions().isPastState(replica, replica.followerFile())).toBe(false)
+  expect(versions().isPastState(replica, replica.renewFile())).toBe(false)
   await change('- 1')
 })
 
@@ -102,7 +103,7 @@ test('a file whose proof cannot be read serves no stale read', () => {
     throw new Error('disk I/O error')
   }
   const versions = new FileVersions({ applicationId: () => 1, hiddenRows } as never)
-  expect(versions.isPastState(replica, replica.followerFile())).toBe(false)
+  expect(versions.isPastState(replica, replica.renewFile())).toBe(false)
 })
 
 test('the proof shows in no count, definition or list of tables', async () => {

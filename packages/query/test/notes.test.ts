@@ -163,11 +163,6 @@ describe('the history shows the caller, the statement as it was written, and its
     expect(await node.history()).toEqual([failed(sql, 'SQL_ERROR'), applied('DELETE FROM child', 0)])
   })
 
-  test('of a write through a follower', async () => {
-    await node.run(execute('DELETE FROM t'), { viaFollower: true })
-    expect(await node.history()).toEqual([applied('DELETE FROM t', 3)])
-  })
-
   test('of writes under a size limit', async () => {
     const limited = notedDatabase(rqlited.replica, { keepsHistory: true, maxSizeBytes: 200_000 })
     const large = 'UPDATE t SET n = zeroblob(300000)'

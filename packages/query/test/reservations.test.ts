@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { CallerRequest } from '@dbcluster/coordinator'
@@ -54,14 +54,13 @@ const start = async (name: string, init: WorldInit = {}): Promise<World> => {
 }
 
 /** The node of the operator, and another member. */
-const startTwo = async (level = 4): Promise<readonly [World, World]> => {
+const startTwo = async (): Promise<readonly [World, World]> => {
   const other = await start('other')
   const here = await start('here', {
     records: [recordOf('app_living', [HERE, 'nodeOther'])],
     answer: (_, message) => other.ask((message as ForwardRequest).request.operation, { hops: 1 }),
   })
   Object.assign(here.components.coordinator, {
-    level,
     roster: { members: [{ peerId: HERE }, { peerId: 'nodeOther' }] },
   })
   return [here, other]
@@ -140,12 +139,6 @@ test('an empty database gets no table and no lease, and one with tables stays in
   await here.result(CREATE)
   await restoreNetwork(here)
   expect(await here.ask(CREATE)).toMatchObject({ ok: true })
-})
-
-test('at level 3 a node reserves the names for itself, and neither sends nor stores them', async () => {
-  const [here, other] = await startTwo(3)
-  expect((await restoreNetwork(here)).reserved).toBeFalsy()
-  expect([await here.ask(OPEN), await other.ask(OPEN), readdirSync(folder)]).toMatchObject([RESERVED, { ok: true }, []])
 })
 
 test('a release is audited once, and a poll is not', async () => {

@@ -439,25 +439,22 @@ describe('a database that lost its majority', () => {
       get leaderId() {
         return leaderId
       },
-      execute: async () => {
-        if (leaderId !== undefined) return
-        throw new DbClusterError('NO_LEADER', 'rqlite: leader not found')
-      },
     })
     const lostWorld = world({ replicas: { app_users: replica } })
     Object.assign(lostWorld.components.network, { connectedPeers: () => connected })
     Object.assign(lostWorld.components.coordinator, { ownReplica: () => ({ leaderless }) })
+    const failedAttempts = jest.spyOn(lostWorld.components.coordinator, 'ownReplica').mock.calls
     const elect = (): void => {
       leaderId = 'raft-here'
     }
-    return { ...lostWorld, replica, elect }
+    return { ...lostWorld, failedAttempts, elect }
   }
 
   test('says so after one attempt where its node knows it, and serves as soon as there is a leader', async () => {
-    const { ask, replica, elect } = lost([], true)
+    const { ask, failedAttempts, elect } = lost([], true)
     const error = { code: 'DATABASE_UNAVAILABLE', details: { missing_nodes: ['nodeA', 'nodeB'] } }
     expect(await ask(WRITE)).toMatchObject({ ok: false, error })
-    expect(replica.calls.filter((call) => call === 'execute')).toHaveLength(1)
+    expect(failedAttempts).toHaveLength(1)
     elect()
     expect(await ask(WRITE)).toMatchObject({ ok: true })
   })
@@ -466,9 +463,10 @@ describe('a database that lost its majority', () => {
     ['its nodes are back, and elect a leader', ['nodeA'], true],
     ['it has been without a leader for a moment only', [], false],
   ])('is waited for where %s', async (_why, connected, leaderless) => {
-    const { ask, replica, elect } = lost(connected, leaderless)
+    const { ask, failedAttempts, elect } = lost(connected, leaderless)
     const answer = ask(WRITE)
-    for (; replica.calls.filter((call) => call === 'execute').length < 2; ) await new Promise(setImmediate)
+    const pause = () => new Promise(setImmediate)
+    while (failedAttempts.length < 2) expect(await Promise.race([answer, pause()])).toBeUndefined()
     elect()
     expect(await answer).toMatchObject({ ok: true })
   })
@@ -549,17 +547,6 @@ describe('a peek', () => {
       expect(await ask(PEEK, { hops })).toMatchObject({ error: { code: 'CONFLICT', details: { asleep: true } } })
     expect(held).toEqual([])
     expect(components.gates.of('app_users').lastQueryAt).toBeUndefined()
-  })
-
-  test('is not forwarded while a node runs an earlier release', async () => {
-    const { asked, answer } = scripted([answered({ rows: [] }, 'nodeA')])
-    const requireLevel = (): never => {
-      throw new DbClusterError('UPGRADE_REQUIRED', 'nodeA is too old')
-    }
-    const { ask } = world({ answer, requireLevel }, ['nodeA'])
-    expect(await ask(PEEK)).toMatchObject({ error: { code: 'UPGRADE_REQUIRED' } })
-    expect(asked).toEqual([])
-    expect(await ask(READ)).toMatchObject({ ok: true })
   })
 })
 

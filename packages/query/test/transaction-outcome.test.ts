@@ -221,6 +221,7 @@ describe('the question for the outcome', () => {
       if (level > 4) throw new DbClusterError('UPGRADE_REQUIRED', 'a node is older')
     }
     const older = createWorld({ records: [recordOf('app_users')], requireLevel })
+    Object.assign(older.components.coordinator, { level: 4 })
     await expect(outcomeOf('f'.repeat(32), older)).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
   })
 })

@@ -1,8 +1,8 @@
-import { beginsWithDigit, DbClusterError, type OperationResults, SCALE_LEVEL } from '@dbcluster/protocol'
+import { DbClusterError, type OperationResults } from '@dbcluster/protocol'
 import type { RequestContext } from '../routing/request-context.js'
 import { changeReservations, type ReservationComponents } from './change-reservations.js'
 import type { StoreComponents } from './components.js'
-import { lastGeneration, reservesEverywhere } from './reserved-names.js'
+import { lastGeneration } from './reserved-names.js'
 import { restoreKeys } from './restore-keys.js'
 import { isRestoredFrom } from './seed-network.js'
 
@@ -26,8 +26,6 @@ export const restoreNetwork = async (
 ): Promise<OperationResults['restoreNetwork']> => {
   const { deadline } = context
   const { network, takenAtMs, content } = await backupsOf(node).networks.find(wanted, deadline.signal)
-  if (content.keys.some(({ grant }) => grant?.databases?.some(beginsWithDigit)))
-    node.coordinator.requireLevel(SCALE_LEVEL, 'a key for a database whose name begins with a digit')
   const databases = content.databases.map(({ name, ...settings }) => {
     const record = node.coordinator.database(name)
     const isRestored = record !== undefined && isRestoredFrom(record, network)
@@ -39,14 +37,13 @@ export const restoreNetwork = async (
   const reserve = databases
     .filter(({ restored }) => restored === undefined)
     .map(({ database: name }) => ({ name, generation: lastGeneration(node.coordinator, name) }))
-  const reserved = reservesEverywhere(node.coordinator)
   if (reserve.length > 0) await changeReservations(node, context, { reserve })
   await restoreKeys(node, context, { network, keys: content.keys })
   return {
     network,
     taken_at: new Date(takenAtMs).toISOString(),
     keys: content.keys.length,
-    reserved,
+    reserved: true,
     databases,
   }
 }

@@ -2,7 +2,7 @@ import { DbClusterError, type Reservations, type ReservationsChange, toDbCluster
 import { forward, peerAnswers } from '../routing/forwarder.js'
 import type { RequestContext } from '../routing/request-context.js'
 import type { AdminComponents } from './components.js'
-import { type ReservedNames, reservesEverywhere } from './reserved-names.js'
+import type { ReservedNames } from './reserved-names.js'
 
 /** What a node reserves names with. */
 export interface ReservationComponents extends Pick<AdminComponents, 'coordinator' | 'network'> {
@@ -18,7 +18,7 @@ export const changeReservations = async (
   context: RequestContext,
   change: ReservationsChange,
 ): Promise<Reservations> => {
-  if (context.hops > 0 || !reservesEverywhere(coordinator)) return reserved.change(change)
+  if (context.hops > 0) return reserved.change(change)
   const operation = { ...change, op: 'reservations' } as const
   const others = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId).filter((id) => id !== network.peerId)
   const reached = network.connectedPeers().filter((peerId) => others.includes(peerId))

@@ -7,7 +7,6 @@ import {
   hasKeyEnded,
   idOfKey,
   internalName,
-  KEYS_LEVEL,
   type KeyGrant,
   type KeyRecord,
   LIMITS,
@@ -26,7 +25,7 @@ export type WantedKey = Omit<Extract<Operation, { op: 'createKey' }>, 'op'> & { 
 
 /**
  * Makes a key. A repeated request gets the same one. The caller has checked that the principal may manage the keys of the app.
- * @throws DbClusterError `FORBIDDEN`, `QUOTA_EXCEEDED`, `INVALID_NAME`, `INVALID_VALUE`, `CONFLICT`, `DATABASE_NOT_FOUND`, `UPGRADE_REQUIRED`
+ * @throws DbClusterError `FORBIDDEN`, `QUOTA_EXCEEDED`, `INVALID_NAME`, `INVALID_VALUE`, `CONFLICT`, `DATABASE_NOT_FOUND`
  */
 export const createKey = async (node: KeyComponents, principal: Principal, wanted: WantedKey): Promise<KeyRecord> => {
   const { coordinator } = node
@@ -75,7 +74,6 @@ export const checkKeyQuota = (node: KeyComponents, app: string, keys = keysOfApp
 const grantOf = (node: KeyComponents, principal: Principal, wanted: WantedKey): KeyGrant => {
   const { coordinator, network, nowMs } = node
   const { app, hash, scope, name, endsWith, expiresAtMs } = wanted
-  if ((name ?? endsWith) !== undefined) coordinator.requireLevel(KEYS_LEVEL, 'a key with a name or for one database')
   if (expiresAtMs !== undefined && expiresAtMs <= nowMs())
     throw new DbClusterError('INVALID_VALUE', 'the time in expires_at has passed', {
       hint: 'send a time in the future',
@@ -90,7 +88,7 @@ const grantOf = (node: KeyComponents, principal: Principal, wanted: WantedKey): 
     ...(endsWith === undefined ? rightsByName(node, principal, wanted) : rightsByLife(node, endsWith, wanted)),
     ...(expiresAtMs !== undefined && { expiresAtMs }),
     ...(name !== undefined && { name }),
-    ...(member && hasLevel(node) && { owner: actorOf(member.peerId, member.incarnation) }),
+    ...(member && { owner: actorOf(member.peerId, member.incarnation) }),
   }
 }
 
@@ -104,7 +102,7 @@ const rightsByName = (node: KeyComponents, principal: Principal, wanted: WantedK
     throw new DbClusterError('FORBIDDEN', 'a credential that may not create databases cannot make a key that may', {
       hint: 'leave it out',
     })
-  const since = (hasLevel(node) ? (databases ?? []) : [])
+  const since = (databases ?? [])
     .map((database) => [database, firstUndeleted(node.coordinator.record(internalName(app, database)))] as const)
     .filter(([, generation]) => generation > 1)
   return { mayCreate, ...(databases && { databases }), ...(since.length > 0 && { since: Object.fromEntries(since) }) }
@@ -126,8 +124,6 @@ const rightsByLife = ({ coordinator }: KeyComponents, database: string, wanted: 
 
 const firstUndeleted = (record: DatabaseRecord | undefined): number =>
   record === undefined ? 1 : record.deleted ? record.decree.generation + 1 : lifeOf(record)
-
-const hasLevel = ({ coordinator }: KeyComponents): boolean => (coordinator.level ?? KEYS_LEVEL) >= KEYS_LEVEL
 
 /** The record of the oldest ended key that this node has made, if the app has enough ended keys in its list. */
 const freeRecord = (

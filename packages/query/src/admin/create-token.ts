@@ -1,13 +1,5 @@
 import { authorize } from '@dbcluster/auth'
-import {
-  DbClusterError,
-  internalName,
-  KEYS_LEVEL,
-  LIMITS,
-  lifeOf,
-  type Operation,
-  type TokenInfo,
-} from '@dbcluster/protocol'
+import { DbClusterError, internalName, LIMITS, lifeOf, type Operation, type TokenInfo } from '@dbcluster/protocol'
 import type { RequestContext } from '../routing/request-context.js'
 import type { AdminComponents } from './components.js'
 import { notFound } from './create-database.js'
@@ -16,7 +8,7 @@ const LIFE_MIN_MS = 1_000
 
 /**
  * Signs a token for one database. Nothing is stored. It has at most the rights of its maker, and does not outlast it.
- * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`, `DATABASE_NOT_FOUND`, `UPGRADE_REQUIRED`
+ * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`, `DATABASE_NOT_FOUND`
  */
 export const createToken = (
   { authenticator, coordinator, nowMs }: Pick<AdminComponents, 'authenticator' | 'coordinator' | 'nowMs'>,
@@ -25,7 +17,6 @@ export const createToken = (
 ): TokenInfo => {
   const { app, subject: sub, operator } = principal
   authorize(principal, scope, database)
-  coordinator.requireLevel(KEYS_LEVEL, 'a token for one database')
   if (lifeMs < LIFE_MIN_MS || lifeMs > LIMITS.tokenLifeMs)
     throw new DbClusterError('INVALID_VALUE', `a token cannot last ${lifeMs / 1_000} seconds`, {
       hint: `choose from 1 to ${LIMITS.tokenLifeMs / 1_000} seconds. For longer, make a key for the database`,

@@ -2,7 +2,6 @@ import { authorize } from '@dbcluster/auth'
 import { Deadline } from '@dbcluster/base'
 import {
   compareText,
-  JOBS_LEVEL,
   type JobInfo,
   type JobList,
   type JobsOperation,
@@ -25,7 +24,7 @@ export interface JobListComponents extends Pick<AdminComponents, 'coordinator' |
 
 /**
  * The jobs of all nodes; for a forwarded request, those of this node.
- * @throws DbClusterError `FORBIDDEN`, `UPGRADE_REQUIRED`
+ * @throws DbClusterError `FORBIDDEN`
  */
 export const listJobs = async (
   { coordinator, network, jobs }: JobListComponents,
@@ -36,7 +35,6 @@ export const listJobs = async (
   const { job, state, limit = LIMITS.jobsListedDefault } = operation
   // Any credential of the database can cancel a job whose id it knows.
   if (job === undefined) authorize(principal, 'admin')
-  if (hops === 0) coordinator.requireLevel(JOBS_LEVEL, 'the list of jobs')
   const members = hops > 0 ? [] : (coordinator.roster?.members ?? [])
   const others = members.map(({ peerId }) => peerId).filter((peerId) => peerId !== network.peerId)
   const reached = network.connectedPeers().filter((peerId) => others.includes(peerId))

@@ -1,18 +1,17 @@
-import { DbClusterError, type MoveRequest, type MoveStatus, SCALE_LEVEL } from '@dbcluster/protocol'
+import { DbClusterError, type MoveRequest, type MoveStatus } from '@dbcluster/protocol'
 import type { AdminComponents } from './components.js'
 
 type Coordinator = AdminComponents['coordinator']
 
 /**
  * Begins to move one replica. The status of the database shows the move until it is over.
- * @throws DbClusterError `NODE_NOT_FOUND`, `INVALID_REQUEST`, `CONFLICT`, `OUTCOME_UNKNOWN`, `UPGRADE_REQUIRED`
+ * @throws DbClusterError `NODE_NOT_FOUND`, `INVALID_REQUEST`, `CONFLICT`, `OUTCOME_UNKNOWN`
  */
 export const moveReplica = async (
   coordinator: Coordinator,
   name: string,
   request: MoveRequest,
 ): Promise<MoveStatus> => {
-  coordinator.requireLevel(SCALE_LEVEL, 'moving a replica')
   const to = peerIdOf(coordinator, request.to)
   const from = request.from === undefined ? undefined : peerIdOf(coordinator, request.from)
   const { details } = await coordinator.ask({ kind: 'move', name, to, from })

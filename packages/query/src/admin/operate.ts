@@ -2,7 +2,6 @@ import {
   DbClusterError,
   type InviteResult,
   isDbClusterError,
-  JOIN_LEVEL,
   type Operation,
   type OperationResults,
   type RecoveryResult,
@@ -48,15 +47,12 @@ const notUp = (cause: DbClusterError): DbClusterError =>
     cause,
   })
 
-/** Stores an invitation on this node. @throws DbClusterError `UPGRADE_REQUIRED`, `NOT_ADMITTED`, `CONFLICT`, `OVERLOADED` */
+/** Stores an invitation on this node. @throws DbClusterError `NOT_ADMITTED`, `CONFLICT`, `OVERLOADED` */
 export const invite = async (
-  { coordinator, inviter }: Pick<AdminComponents, 'coordinator' | 'inviter'>,
+  { inviter }: Pick<AdminComponents, 'inviter'>,
   _context: RequestContext,
   { role, hash }: Extract<Operation, { op: 'invite' }>,
-): Promise<InviteResult> => {
-  coordinator.requireLevel(JOIN_LEVEL, 'an invitation')
-  return await inviter.invite(role, hash)
-}
+): Promise<InviteResult> => inviter.invite(role, hash)
 
 type ReplicaOperation = Extract<Operation, { op: 'setReplication' | 'recover' }>
 

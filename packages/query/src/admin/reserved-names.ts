@@ -5,7 +5,6 @@ import {
   DbClusterError,
   LIMITS,
   type Logger,
-  RESERVATIONS_LEVEL,
   type Reservations,
   type ReservationsChange,
   toDbClusterError,
@@ -13,7 +12,7 @@ import {
 import { writeJsonFile } from '@dbcluster/rqlite'
 
 interface Components {
-  readonly coordinator: Pick<Coordinator, 'record'> & { readonly level?: number | undefined }
+  readonly coordinator: Pick<Coordinator, 'record'>
   readonly reservationsFile: string | undefined
   readonly logger: Logger
 }
@@ -87,16 +86,12 @@ export class ReservedNames {
   }
 
   async #save(generations: ReadonlyMap<string, number>): Promise<void> {
-    const { reservationsFile, coordinator } = this.#components
-    if (reservationsFile === undefined || !reservesEverywhere(coordinator)) return
+    const { reservationsFile } = this.#components
+    if (reservationsFile === undefined) return
     await writeJsonFile(reservationsFile, [...generations])
     this.#isFileEmpty = generations.size === 0
   }
 }
-
-/** Below their level, reservations stay in the memory of the node that makes them. */
-export const reservesEverywhere = ({ level = RESERVATIONS_LEVEL }: Components['coordinator']): boolean =>
-  level >= RESERVATIONS_LEVEL
 
 /** The generation of a name, also a deleted one; 0 unless its creation has succeeded. */
 export const lastGeneration = (coordinator: Components['coordinator'], name: string): number => {

@@ -1,5 +1,5 @@
 import type { NetworkContent } from '@dbcluster/backup'
-import { AWAITED_LIFE, internalName, KEYS_LEVEL, type KeyGrant, lifeOf, splitInternalName } from '@dbcluster/protocol'
+import { AWAITED_LIFE, internalName, type KeyGrant, lifeOf, splitInternalName } from '@dbcluster/protocol'
 import type { RequestContext } from '../routing/request-context.js'
 import type { StoreComponents } from './components.js'
 import { keysOfApp } from './create-key.js'
@@ -10,15 +10,13 @@ type Components = Pick<StoreComponents, 'coordinator'>
 /**
  * Takes over the keys of a lost network. Generations count from 1 again here, so a key that ends with its database waits for the restore
  * of that database.
- * @throws DbClusterError `UPGRADE_REQUIRED`, `NOT_ADMITTED`
+ * @throws DbClusterError `NOT_ADMITTED`
  */
 export const restoreKeys = async (
   { coordinator }: Components,
   { deadline }: RequestContext,
   { network, keys }: { readonly network: string; readonly keys: NetworkContent['keys'] },
 ): Promise<void> => {
-  if (keys.some(({ grant, without }) => (without ?? grant?.owner) !== undefined))
-    coordinator.requireLevel(KEYS_LEVEL, 'the keys of this network')
   const lifeHere = ({ app, databases: [database = ''] = [] }: KeyGrant): number => {
     const record = coordinator.database(internalName(app, database))
     return record !== undefined && isRestoredFrom(record, network) ? lifeOf(record) : AWAITED_LIFE

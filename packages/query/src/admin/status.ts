@@ -17,7 +17,6 @@ import {
   type ReplicaActivity,
   type ReplicaAssignment,
   type ReplicaStatus,
-  SCALE_LEVEL,
   selects,
   splitInternalName,
   toDbClusterError,
@@ -139,7 +138,6 @@ export const inventory = async (
 ): Promise<InventoryResult> => {
   const { coordinator, network } = node
   const isPage = selects(request)
-  if (isPage && context.hops === 0) coordinator.requireLevel(SCALE_LEVEL, 'a page or a filter of the inventory')
   const { items: records, paged } =
     request.names === undefined
       ? await selectionFor(network, context.principal, request).read(coordinator)

@@ -4,7 +4,7 @@ import type { FileReader, ReadOutcome } from '@dbcluster/reader'
 import type { ReplicaHost } from '@dbcluster/rqlite'
 import type { SqlPlanner } from '@dbcluster/sql'
 import type { QueryGates } from './gates.js'
-import type { LeaseMemory } from './leases/lease-memory.js'
+import type { StandingLeases, StandingLeasesComponents } from './leases/standing-leases.js'
 
 /** The replicas that this node hosts. */
 export type LocalReplicas = Pick<ReplicaHost, 'get' | 'file' | 'stopRecord' | 'readFile' | 'seeds'>
@@ -62,8 +62,7 @@ export interface DatabaseComponents {
     /** Without private views, writes get no trial, and rqlited runs open transactions. */
     readonly views: FileReader['views'] | undefined
   }
-  /** From `openLeaseMemory`. Without it, this node takes no part in standing leases, and polls rqlited for its `weak` reads. */
-  readonly leaseMemory?: LeaseMemory
+  createLeases(databases: Pick<StandingLeasesComponents, 'endReads' | 'versionToGrant'>): StandingLeases
   /** One gate in front of each replica here. */
   readonly gates: QueryGates
   readonly planner: SqlPlanner

@@ -23,6 +23,4 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   readonly sizeLimit?: SizeLimit
   readonly deadline: Deadline
   readonly statements: readonly CheckedStatement[]
-  /** The leader's node is gone, but its rqlited still leads. The follower here passes requests on over the Raft port. */
-  readonly viaFollower: boolean
 }

@@ -3,9 +3,9 @@ import { type Consistency, DbClusterError, PROOF_LEVEL } from '@dbcluster/protoc
 import { type ExecuteOptions, outcomeOf, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import { Changes } from './changes.js'
 import type { DatabaseComponents } from './components.js'
-import { notLeader, writeFailure } from './failures.js'
+import { writeFailure } from './failures.js'
 import { type LeaseHolder, LeaseHolders } from './leases/lease-holders.js'
-import { type HeldLease, LEASE_MS, RENEW_MS, type ReadLease } from './leases/read-lease.js'
+import { type HeldLease, LEASE_MS, type ReadLease } from './leases/read-lease.js'
 import { ReplicaLeases } from './leases/replica-leases.js'
 import { RunningReplica } from './leases/running-replica.js'
 import type { SleepingLease } from './leases/sleeping-file.js'
@@ -22,8 +22,6 @@ import { SizeWatch } from './writes/size-limit.js'
 /** How a request with writes is sent. */
 export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'returnsRows' | 'proof'> {
   readonly deadline: Deadline
-  /** Only below level 4: the leader's node is gone, but its rqlited still leads. The follower here passes the request on over the Raft port. */
-  readonly viaFollower?: boolean
   /** For the history. A trial has none. */
   readonly writes?: SentWrites | undefined
   /** Whether these results have left the data as it was. @default only a rollback does */
@@ -113,38 +111,29 @@ export class LocalDatabase {
 
   /**
    * Permission to answer a client's read from the file: as the leader, as a follower, or asleep.
-   * @param minLeftMs a lease that does not stand lasts at least this long
    * @returns undefined if the leader's node has to answer, or if the database has to wake
    * @throws DbClusterError `NOT_REPLICA`, `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
    */
-  async lease(level: Consistency, deadline: Deadline, minLeftMs = 0): Promise<(ReadLease & HeldLease) | undefined> {
+  async lease(level: Consistency, deadline: Deadline): Promise<(ReadLease & HeldLease) | undefined> {
     if (this.#components.gates.isClosed(this.name)) return deadline.wait(this.#sleepingLease(level))
     const replica = this.requireRunning()
     const released = this.#release.signal
     let lease: ReadLease | undefined
-    if (level === 'weak') lease = await this.leases.awake(replica, deadline, minLeftMs)
+    if (level === 'weak') lease = await this.leases.awake(replica, deadline)
     else if (level === 'none') lease = await this.leases.stale(replica, deadline)
-    else if (!replica.follows) lease = await leaseOf(replica, level, deadline)
+    else if (!replica.follows) lease = await replica.provenLease(deadline)
     return lease && { released, ...lease }
   }
 
   /**
-   * Permission for a read that belongs to a write or to an open transaction. It needs the running replica, and the leader at any
-   * level but `none`.
+   * Permission for a read that belongs to a write or to an open transaction. The replica must run, and lead.
    * @throws DbClusterError as {@link lease} does
    */
-  async leaseForWrite(level: Consistency, deadline: Deadline): Promise<HeldLease> {
+  async leaseForWrite(level: 'weak' | 'strong', deadline: Deadline): Promise<HeldLease> {
     const released = this.#release.signal
     const replica = this.requireRunning()
-    if (level === 'weak') {
-      replica.hosted.leadership?.resume()
-      await this.leases.lead(replica, deadline)
-      const leads = replica.lastView?.raft.isLeader === true && this.leases.standing.leads
-      if (leads) return { file: replica.writerFile(), released }
-    }
-    const lease = await leaseOf(replica, level, deadline)
-    if (lease === undefined) throw notLeader(this.name)
-    return { file: lease.file, released }
+    const isLeased = level === 'weak' && (await this.leases.forWrite(replica, deadline))
+    return { file: isLeased ? replica.writerFile() : (await replica.provenLease(deadline)).file, released }
   }
 
   /**
@@ -154,17 +143,17 @@ export class LocalDatabase {
    */
   commit(statements: readonly RqliteStatement[], options: CommitOptions): Promise<readonly RqliteResult[]> {
     return this.leases.standing.write(async () => {
-      const way = { deadline: options.deadline, viaFollower: options.viaFollower ?? false }
+      const { deadline } = options
       const replica = this.requireRunning()
-      await this.leases.beforeCommit(replica, way)
-      way.deadline.check()
+      await this.leases.beforeCommit(replica, deadline)
+      deadline.check()
       checkWritable(this.#components.coordinator.database(this.name))
       const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
         // This error says that the write was applied.
-        if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, way)
+        if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, deadline)
         throw error
       })
-      if (!isRolledBack(results, options)) await this.leases.afterCommit(replica, way)
+      if (!isRolledBack(results, options)) await this.leases.afterCommit(replica, deadline)
       return results
     })
   }
@@ -175,7 +164,7 @@ export class LocalDatabase {
    */
   async lend(level: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
     const revocations = this.#revocations
-    const lease = await this.lease(level, deadline, RENEW_MS)
+    const lease = await this.lease(level, deadline)
     if (lease === undefined || lease.released.aborted || revocations !== this.#revocations) return undefined
     const { role, file, term, epochs } = lease
     const lent = { role, file, term, untilMs: Math.min(lease.untilMs, monotonicMs() + LEASE_MS) }
@@ -224,10 +213,9 @@ export class LocalDatabase {
     statements: readonly RqliteStatement[],
     options: CommitOptions,
   ): Promise<readonly RqliteResult[]> {
-    const { deadline, viaFollower = false, transaction = false, returnsRows = false, writes, proof } = options
+    const { deadline, transaction = false, returnsRows = false, writes, proof } = options
     const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
-    const call = { transaction, returnsRows, proof, forward: viaFollower, signal: deadline.signal, timeoutMs }
-    const sentAtMs = monotonicMs()
+    const call = { transaction, returnsRows, proof, forward: false, signal: deadline.signal, timeoutMs }
     let hasSucceeded = false
     this.changes.openWrites += 1
     try {
@@ -243,7 +231,7 @@ export class LocalDatabase {
       throw writeFailure(error, deadline, transaction)
     } finally {
       this.changes.openWrites -= 1
-      replica.appliedEntry(hasSucceeded && !viaFollower ? sentAtMs : undefined)
+      replica.renewFile()
       this.leases.policy.onWritten(hasSucceeded)
       this.changes.isUnsettled ||= !hasSucceeded
       this.changes.announce()
@@ -259,9 +247,3 @@ export class LocalDatabase {
 
 const isRolledBack = (results: readonly RqliteResult[], { transaction }: CommitOptions): boolean =>
   transaction === true && results.at(-1)?.error !== undefined
-
-/** The lease of a replica whose rqlited confirms that it leads, or of any replica at the level `none`. */
-const leaseOf = (replica: RunningReplica, level: Consistency, deadline: Deadline): Promise<ReadLease | undefined> => {
-  if (level === 'weak') return replica.leaderLease(deadline)
-  return level === 'none' ? replica.staleLease(deadline) : replica.provenLease(deadline)
-}

@@ -2,7 +2,6 @@ import { monotonicMs } from '@dbcluster/base'
 import { settingsOf } from '@dbcluster/metadata'
 import type { DatabaseRecord, HistoryRecord, LogEntry } from '@dbcluster/protocol'
 import type { DatabaseComponents } from './components.js'
-import { createNodeLeases } from './leases/node-leases.js'
 import type { RunningReplica } from './leases/running-replica.js'
 import type { StandingLeases } from './leases/standing-leases.js'
 import { LocalDatabase } from './local-database.js'
@@ -29,7 +28,7 @@ export class LocalDatabases {
 
   constructor(components: DatabaseComponents) {
     this.#components = components
-    this.leases = createNodeLeases(components, {
+    this.leases = components.createLeases({
       endReads: (name) => this.#entries.get(name)?.database.revoke(),
       versionToGrant: (name) => {
         const running = components.gates.isClosed(name) ? undefined : this.running(name)
@@ -64,13 +63,6 @@ export class LocalDatabases {
    */
   annotate(_name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
     return this.#notebook.annotate(entries)
-  }
-
-  /** Another node leads, and is about to write. It runs release 0.3.0, and knows no standing leases. */
-  async revoke(name: string): Promise<void> {
-    const database = this.#entries.get(name)?.database
-    if (database?.running?.lastView?.raft.isLeader === true) database.running.forget()
-    await database?.revoke()
   }
 
   /** Ends the leases on a database that was deleted, replaced or recovered, and those that carry an old setting. */

@@ -52,13 +52,12 @@ export class Operations {
 
   /**
    * Runs an operation on a replica whose rqlited runs.
-   * @param viaFollower the leader's node is gone, but its rqlited still leads
    * @throws DbClusterError what SQLite and rqlited answer
    */
-  async run(request: DataRequest, viaFollower: boolean): Promise<unknown> {
+  async run(request: DataRequest): Promise<unknown> {
     const { operation, readOnly, principal } = request
     const limitBytes = readOnly ? 0 : sizeLimitOf(this.#components, request.record)
-    const unlimited = this.#execution(request, viaFollower)
+    const unlimited = this.#execution(request)
     const execution = limitBytes === 0 ? unlimited : await withSizeLimit(unlimited, request.record, limitBytes)
     if (operation.op === 'interact') return this.transactions.answer(execution, operation, principal)
     if (!readOnly && isKeyed(operation)) return writeOnce(execution, operation, (keyed) => this.#write(request, keyed))
@@ -77,12 +76,10 @@ export class Operations {
   async #read(request: DataRequest, operation: ReadOperation, fallback?: Execution): Promise<unknown> {
     const { record, statements, deadline, principal } = request
     const { reader, limits } = this.#components
-    const viaFollower = fallback?.viaFollower === true
-    const lease = viaFollower ? undefined : await this.#databases.get(record.name).lease(levelOf(operation), deadline)
-    if (lease === undefined && !viaFollower) return undefined
+    const lease = await this.#databases.get(record.name).lease(levelOf(operation), deadline)
+    if (lease === undefined) return undefined
     const source: ReadSource = async (reads) =>
-      (lease && (await read({ reader, limits, deadline }, lease, reads))) ??
-      (fallback && readThroughRqlited(fallback, reads))
+      (await read({ reader, limits, deadline }, lease, reads)) ?? (fallback && readThroughRqlited(fallback, reads))
     const done = await this.#scheduler.take(callerOf(principal), deadline)
     try {
       return await answerRead(source, { operation, statements, limits })
@@ -109,7 +106,7 @@ export class Operations {
     }
   }
 
-  #execution({ record, statements, deadline, principal }: DataRequest, viaFollower: boolean): Execution {
+  #execution({ record, statements, deadline, principal }: DataRequest): Execution {
     const { planner, limits, reader, coordinator, transfersDirectory } = this.#components
     const { level } = coordinator
     const { clusterId, foreignKeys } = record.decree
@@ -129,7 +126,6 @@ export class Operations {
       level,
       deadline,
       statements,
-      viaFollower,
     }
   }
 }

@@ -6,9 +6,7 @@ import { COPY_OF } from '@dbcluster/metadata'
 import {
   BINDING_LEVEL,
   internalName,
-  JOBS_LEVEL,
   type JobInfo,
-  KEYS_LEVEL,
   SCALE_LEVEL,
   type SettingValues,
   type TransferStatus,
@@ -151,7 +149,7 @@ export class Install {
   #lineage(): SettingValues {
     const { source, target } = this.#request
     const isCopy = source !== undefined && source !== target
-    return isCopy && (this.#node.coordinator.level ?? 0) >= KEYS_LEVEL ? { [COPY_OF]: source } : {}
+    return isCopy ? { [COPY_OF]: source } : {}
   }
 
   /** A reserved name takes only its own backup. */
@@ -197,7 +195,7 @@ export class Install {
     const { coordinator } = this.#node
     const { limit, used } = quotaOf(this.#node, this.#name, [])
     const isTight = limit > 0 && limit - used < AMPLE_QUOTA && coordinator.database(this.#name) === undefined
-    if (!isTight || (coordinator.level ?? JOBS_LEVEL) < JOBS_LEVEL) return []
+    if (!isTight) return []
     const jobs = await runningJobsOfApp(this.#node, this.#context)
     const rankOf = (one?: JobInfo): string => `${one?.started_at} ${one?.job}`
     const own = rankOf(jobs.find(({ job }) => job === id))

@@ -8,7 +8,6 @@ import {
   fromErrorBody,
   internalName,
   isJobFailure,
-  JOBS_LEVEL,
   type JobKind,
   type JobList,
   mayChange,
@@ -45,7 +44,6 @@ export const beginJob = async (
   const about: JobSubject = { job, kind, app: principal.app, ...names }
   authorize(principal, OPERATIONS[kind].scope, about.database)
   if (operation.job === undefined) return begin(node, context, { operation, subject: about })
-  if (hops === 0) node.coordinator.requireLevel(JOBS_LEVEL, 'a job with an id')
   const digest = (hops > 0 && forwarded) || digestOf(operation)
   const subject = { digest, ...about }
   const lookUp = (): Promise<JobList> => listJobs(node, context, { op: 'jobs', app: subject.app, job })

@@ -9,7 +9,6 @@ import {
   DbClusterError,
   type Decree,
   internalName,
-  SIGN_UP_LEVEL,
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { aboutCall } from '../admin/audit-trail.js'
@@ -45,7 +44,6 @@ export const signUp = async (
 ): Promise<CreateResult> => {
   const operation = { ...fields, call }
   const context = { ...given, request: { ...given.request, operation } }
-  if (context.hops === 0) node.coordinator.requireLevel(SIGN_UP_LEVEL, 'a sign-up')
   try {
     return await new SignUpRequest(node, context, operation).run()
   } catch (thrown) {

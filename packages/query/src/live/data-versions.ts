@@ -79,7 +79,7 @@ export class DataVersions {
   #versionOf(database: LocalDatabase, lease: Lease): number {
     const { reader } = this.#components
     if (lease.released.aborted) throw fileInUse('rqlited needs the file')
-    const file = lease.role === 'asleep' ? lease.file : database.requireRunning().followerFile()
+    const file = lease.role === 'asleep' ? lease.file : database.requireRunning().renewFile()
     try {
       return reader.applicationId(file)
     } catch (error) {

@@ -17,7 +17,6 @@ import {
   streamStopped,
   toDbClusterError,
   tooManyStreams,
-  WATCH_LEVEL,
   type WatchChange,
   type WatchOperation,
 } from '@dbcluster/protocol'
@@ -84,7 +83,6 @@ export class LiveQueries {
   async watch(context: RequestContext, operation: WatchOperation): Promise<OperationResults['watch']> {
     const { coordinator, planner } = this.#components
     const { app } = context.principal
-    coordinator.requireLevel(WATCH_LEVEL, 'a live query')
     if (this.#isClosed) throw streamStopped()
     const record = coordinator.database(internalName(app, operation.database))
     if (record === undefined) throw notFound(operation.database, 'a live query creates none; list shows what is there')

@@ -115,16 +115,11 @@ export class Router {
     const { network, gates } = this.#components
     const { record, operation, context, readOnly } = route
     let target = await this.#target(route, attempt)
-    if (target === network.peerId) return this.#runHere(route, false)
+    if (target === network.peerId) return this.#runHere(route)
     const follower = this.#databases.running(record.name)
     const leadership = follower?.hosted.leadership
     const isHeard = leadership?.mayForwardTo(target) !== false
     if (follower !== undefined && !this.#reaches(target)) {
-      if (!this.#databases.leases.isEnabled) {
-        // No node starts an election below that level, so an rqlited may go on leading without its node.
-        await follower.reachLeader(route.deadline)
-        return this.#runHere(route, true)
-      }
       // Another follower's node may still reach the leader's.
       const relays = context.hops === 0 ? holdersOf(record).filter((peerId) => this.#reaches(peerId)) : []
       target = relays[attempt % relays.length] ?? throwNoLeader(record.name)
@@ -158,13 +153,13 @@ export class Router {
     }
   }
 
-  async #runHere(route: Route, viaFollower: boolean): Promise<Served> {
+  async #runHere(route: Route): Promise<Served> {
     const { gates, network } = this.#components
     const { record, operation, local } = route
     let wokeMs = 0
     if (isPeek(operation)) {
       if (gates.isClosed(record.name)) throw cannotPeek(record)
-      return { result: await local.run(route, viaFollower), servedBy: network.peerId, wokeMs }
+      return { result: await local.run(route), servedBy: network.peerId, wokeMs }
     }
     let leave = this.#continuesTransaction(route)
       ? gates.enterAsleep(record.name, operation.op)
@@ -172,7 +167,7 @@ export class Router {
     for (; leave === undefined; leave = gates.enter(record.name, operation.op)) wokeMs += await this.#wake(route)
     try {
       this.#checkLife(route)
-      return { result: await local.run(route, viaFollower), servedBy: network.peerId, wokeMs }
+      return { result: await local.run(route), servedBy: network.peerId, wokeMs }
     } finally {
       leave()
     }

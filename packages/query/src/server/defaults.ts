@@ -1,5 +1,7 @@
 import { DbClusterError, LEVEL } from '@dbcluster/protocol'
+import type { LeaseMemory } from '../database/leases/lease-memory.js'
 import type { NodeComponents } from './components.js'
+import { nodeLeases } from './node-leases.js'
 
 type WithOptional<T, K extends keyof T> = Omit<T, K> & { readonly [P in K]?: T[P] | undefined }
 
@@ -18,12 +20,14 @@ type Added =
 
 /** Everything that the query path works with. README.md says what a node lacks without each optional component. */
 export interface QueryComponents
-  extends WithOptional<Omit<NodeComponents, 'coordinator' | 'reader'>, Added | 'backups'> {
+  extends WithOptional<Omit<NodeComponents, 'coordinator' | 'reader' | 'createLeases'>, Added | 'backups'> {
   readonly coordinator: WithOptional<
     NodeComponents['coordinator'],
     'level' | 'requireLevel' | 'countDatabases' | 'records'
   >
   readonly reader: WithOptional<NodeComponents['reader'], 'readTogether' | 'applicationId' | 'hiddenRows' | 'views'>
+  /** From `openLeaseMemory`. Give it to all nodes of a network, or to none. */
+  readonly leaseMemory?: LeaseMemory
 }
 
 /** Supplies the components that programs of earlier releases do not give. Behind this function, each component is required. */
@@ -35,6 +39,7 @@ export const withDefaults = (given: QueryComponents): NodeComponents => ({
   reservationsFile: undefined,
   sqliteVersion: undefined,
   ...given,
+  createLeases: nodeLeases(given.network, given.leaseMemory),
   keepsHistory: given.keepsHistory ?? false,
   maxSizeBytes: given.maxSizeBytes ?? 0,
   inviter: given.inviter ?? { invite: refuse('makes no invitations') },

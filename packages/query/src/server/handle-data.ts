@@ -1,21 +1,17 @@
 import { authorize } from '@dbcluster/auth'
 import { settingsOf } from '@dbcluster/metadata'
 import {
-  ALTER_COLUMN_LEVEL,
   commitInSteps,
   type DatabaseRecord,
   type DataOperation,
   DbClusterError,
-  IDEMPOTENCY_LEVEL,
   internalName,
   isKeyed,
-  MIGRATION_LEVEL,
-  MONITOR_LEVEL,
   OPERATIONS,
   type ResultMeta,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { altersColumn, checkInTransaction, isRead, plannerWithoutForeignKeys, transactionControl } from '@dbcluster/sql'
+import { checkInTransaction, isRead, plannerWithoutForeignKeys, transactionControl } from '@dbcluster/sql'
 import { ensureDatabase, notFound, notKnownYet } from '../admin/create-database.js'
 import { type CheckedOperation, checkStatements } from '../database/check-statements.js'
 import { atStatement } from '../database/failures.js'
@@ -34,14 +30,9 @@ export interface Handled {
 
 /** Handles an operation on the rows or the schema of a database: checks its statements, finds or creates the database, and routes it. */
 export const handleData = async (node: QueryNode, context: RequestContext, given: DataOperation): Promise<Handled> => {
-  const { principal, deadline, hops } = context
+  const { principal, deadline } = context
   const known = node.coordinator.database(internalName(principal.app, given.database))
   const operation = settingsOf(known).integerArguments ? withIntegerArguments(given) : given
-  // A node of an earlier release refuses the field. The first node checks the level for all others.
-  if ('peek' in operation && hops === 0) node.coordinator.requireLevel(MONITOR_LEVEL, 'peek')
-  if (operation.op === 'interact' && 'foreignKeys' in operation && hops === 0)
-    node.coordinator.requireLevel(MIGRATION_LEVEL, 'a transaction without foreign keys that reads or stays open')
-  if (isKeyed(operation) && hops === 0) node.coordinator.requireLevel(IDEMPOTENCY_LEVEL, 'an idempotency key')
   let checked: CheckedOperation
   try {
     checked = checkStatements(checksFor(node, known), operation)
@@ -50,8 +41,6 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
     throw error
   }
   const { onlyReads, readOnly } = checked
-  if (hops === 0 && checked.statements.some(({ plan }) => altersColumn(plan)))
-    node.coordinator.requireLevel(ALTER_COLUMN_LEVEL, 'ALTER COLUMN')
   if (!onlyReads) authorizeWrites(checksFor(node, known), context, { operation, record: known })
   const record = known ?? (await create(node, context, operation))
   // The node that has created the database has chosen its foreign keys.

@@ -1,20 +1,18 @@
 import { authorize, checkLife } from '@dbcluster/auth'
 import {
   DbClusterError,
-  hasNameWithDigit,
-  hasSelector,
   internalName,
   isDataOperation,
   type JobKind,
+  LEVEL,
   mayChange,
   nodeOfTransfer,
   OPERATIONS,
   type Operation,
   type OperationName,
-  SCALE_LEVEL,
-  SELECTOR_LEVEL,
   stateOfKeyLife,
 } from '@dbcluster/protocol'
+import { levelFor, OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import { restoreNetwork } from '../admin/backups.js'
 import { changeReservations } from '../admin/change-reservations.js'
 import { ensureDatabase, existing, notFound, notKnownYet } from '../admin/create-database.js'
@@ -60,11 +58,9 @@ export const handle = (node: QueryNode, context: RequestContext): Promise<Handle
   if ('database' in operation) authorize(principal, readersToo === true ? 'read' : scope, operation.database)
   else authorize(principal, scope)
   if (principal.life !== undefined) checkOwner(node, context)
-  if (context.hops === 0 && hasNameWithDigit(operation))
-    node.coordinator.requireLevel(SCALE_LEVEL, 'a database name that begins with a digit')
-  // Other lists pass their filters on to other nodes.
-  if (context.hops === 0 && operation.op !== 'list' && hasSelector(operation))
-    node.coordinator.requireLevel(SELECTOR_LEVEL, 'a list with match or exclude')
+  // During an upgrade, the node that the client reached refuses what an older node would not understand.
+  if (context.hops === 0 && node.coordinator.level < LEVEL && levelFor(operation) > OLDEST_LEVEL)
+    node.coordinator.requireLevel(levelFor(operation), `this request for ${operation.op}`)
   const handler = HANDLERS[operation.op] as Handler<OperationName>
   if (context.hops > 0 || !usesRows(operation) || !node.reserved.has(name)) return handler(node, context, operation)
   return context.deadline

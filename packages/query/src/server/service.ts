@@ -13,7 +13,6 @@ import {
   type ForwardRequest,
   ForwardRequestSchema,
   type HistoryRecord,
-  LeaseMessageSchema,
   type LogEntry,
   type Principal,
   type ResultMeta,
@@ -73,7 +72,6 @@ export class QueryService {
   readonly #admission: Admission
   readonly #clientChecker = createChecker(ClientRequestSchema)
   readonly #forwardChecker = createChecker(ForwardRequestSchema)
-  readonly #leaseChecker = createChecker(LeaseMessageSchema)
   readonly #onIdle: (() => void)[] = []
   /** Many databases may fall asleep at once. They are hashed one after the other. */
   readonly #hashing = new Mutex()
@@ -127,10 +125,8 @@ export class QueryService {
     return this.#handle(incoming, (message) => this.#forwardChecker.check(message) as ForwardRequest)
   }
 
-  /** A request on `LEASE_PROTOCOL`. Accept it from members only. A follower gets no lease this way. @throws DbClusterError `INVALID_REQUEST` */
-  async handleLease({ payload }: IncomingRequest): Promise<Uint8Array> {
-    const message = this.#leaseChecker.check(decodeMessage(payload))
-    if (message.type === 'revoke') await this.#node.databases.revoke(message.name)
+  /** @deprecated No node sends requests on `LEASE_PROTOCOL` any more. */
+  async handleLease(_incoming: IncomingRequest): Promise<Uint8Array> {
     return encodeMessage(null)
   }
 

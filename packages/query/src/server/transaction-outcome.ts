@@ -1,4 +1,4 @@
-import { OUTCOME_LEVEL, type OutcomeOperation, type OutcomeResult } from '@dbcluster/protocol'
+import type { OutcomeOperation, OutcomeResult } from '@dbcluster/protocol'
 import { existing } from '../admin/create-database.js'
 import { holdersOf } from '../database/placement.js'
 import { forward, reachedOf } from '../routing/forwarder.js'
@@ -10,16 +10,15 @@ const UNKNOWN: OutcomeResult = { outcome: 'unknown' }
 /**
  * The operation `outcome`. Only the node that ran the transaction knows it. The leader may have changed since, so the request goes to
  * every node with a replica.
- * @throws DbClusterError `UPGRADE_REQUIRED`, `DATABASE_NOT_FOUND`; `TIMEOUT` while the commit runs
+ * @throws DbClusterError `DATABASE_NOT_FOUND`; `TIMEOUT` while the commit runs
  */
 export const transactionOutcome = async (
   node: QueryNode,
   context: RequestContext,
   { database, transaction }: OutcomeOperation,
 ): Promise<OutcomeResult> => {
-  const { coordinator, network, operations } = node
+  const { network, operations } = node
   const { deadline, hops } = context
-  if (hops === 0) coordinator.requireLevel(OUTCOME_LEVEL, 'the outcome of a transaction')
   const record = existing(node, context, database)
   const own = await operations.transactions.outcomeOf(transaction, record.decree.clusterId, deadline)
   if (own !== undefined || hops > 0) return own ?? UNKNOWN

@@ -28,8 +28,6 @@ const RULES: readonly (readonly [rule: string, firstSeed: number, code: string, 
   ['L12 a change of voters ends all leases', 16, 'async endEverywhere(members) {', 'async endEverywhere() { return;'],
   ['L12 a leader checks its voters', 1, 'areSameVoters(await leader.prove(), members.voters)', 'await leader.prove()'],
   ['L13 a lease ends before the file changes hands', 2, 'case "released":', 'case "released": return;'],
-  ['L14 all voters have the level', 1, 'this.#core.areConfirmed(voters)', 'true'],
-  ['L14 a confirmation ends earlier leases', 1, 'this.#holder.endWith(peerId)', ''],
 ]
 
 let program = ''

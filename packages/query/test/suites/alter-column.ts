@@ -1,6 +1,6 @@
-import { DbClusterError, type InteractResult, type RowsResult } from '@dbcluster/protocol'
+import type { InteractResult, RowsResult } from '@dbcluster/protocol'
 import { afterEach, beforeAll, describe, expect, test } from '@jest/globals'
-import { createWorld, recordOf, type World } from '../support/world.js'
+import type { World } from '../support/world.js'
 
 const database = 'users'
 
@@ -230,14 +230,5 @@ export const testAlterColumn = (world: () => World, setViews: (hasViews: boolean
     const create = `CREATE TABLE long(a, b DEFAULT '${'x'.repeat(500_000)}')`
     const many = migrate(create, ...Array.from({ length: 10 }, () => alter('a', 'NULL', 'long')))
     await expect(many).rejects.toMatchObject({ code: 'SQL_TOO_LARGE' })
-  })
-
-  test('it waits until all members can run it', async () => {
-    const requireLevel = (level: number): void => {
-      if (level > 3) throw new DbClusterError('UPGRADE_REQUIRED', 'a node is older')
-    }
-    const older = createWorld({ records: [recordOf('app_users')], requireLevel })
-    const answer = await older.ask({ op: 'execute', database, statement: { sql: alter('z', 'TEXT') } })
-    expect(answer).toMatchObject({ error: { code: 'UPGRADE_REQUIRED' } })
   })
 }

@@ -1,4 +1,4 @@
-import { decodeMessage, type LeasePacket, type Operation } from '@dbcluster/protocol'
+import { DbClusterError, decodeMessage, type LeasePacket, type Operation } from '@dbcluster/protocol'
 import type { HostedReplica } from '@dbcluster/rqlite'
 import { jest } from '@jest/globals'
 import { CREDENTIAL, createWorld, recordOf } from './world.js'
@@ -32,9 +32,9 @@ interface Faults {
 }
 
 /** Three nodes whose replicas are doubles. A file holds one number, which is also the version of its data. */
-export const leasedNodes = ({ term = 2, level = 4, confirmed = NODES as readonly string[] } = {}) => {
+export const leasedNodes = ({ isConnected = true } = {}) => {
   const files = { leader: 1, follower: 1, third: 1 }
-  const raft = { leader: 'leader' as PeerId, term }
+  const raft = { leader: 'leader' as PeerId, term: 2 }
   /** Requests to rqlited, and lease messages other than heartbeats and their responses. */
   const events: string[] = []
   const counts = { packets: 0, polls: 0 }
@@ -49,7 +49,10 @@ export const leasedNodes = ({ term = 2, level = 4, confirmed = NODES as readonly
         return { isLeader: peerId === raft.leader, leaderId: `${raft.leader}.1`, term: raft.term, voters: VOTERS }
       },
       ready: async () => faults.isReady ?? true,
-      readThroughRaft: async () => void events.push('barrier'),
+      readThroughRaft: async () => {
+        if (peerId !== raft.leader) throw new DbClusterError('NOT_LEADER', 'another replica leads')
+        events.push('barrier')
+      },
       execute: async (statements: readonly unknown[]) => {
         events.push('execute')
         await faults.execute?.()
@@ -68,9 +71,8 @@ export const leasedNodes = ({ term = 2, level = 4, confirmed = NODES as readonly
         copy: async () => undefined,
         read: async () => ({ columns: ['a'], count: 1, rows: `[[${files[peerId]}]]` }),
       },
-      optional: { leaseMemory: { periodMs: PERIOD_MS, startsAtMs: 0, confirmed, storeConfirmed: () => undefined } },
+      leases: isConnected ? 'withVoters' : 'unconnected',
     })
-    Object.assign(world.components.coordinator, { level })
     Object.assign(world.components.network, {
       connectedPeers: () =>
         NODES.filter((other) => other !== peerId && ![other, peerId].includes(faults.gone as PeerId)),

@@ -71,12 +71,12 @@ export const notedDatabase = (replica: HostedReplica, init: NotedInit) => {
     entries,
     databases,
     /** @returns the result, or the code of the error */
-    async run(operation: DataOperation, { subject = 'key:k1', viaFollower = false } = {}): Promise<unknown> {
+    async run(operation: DataOperation, { subject = 'key:k1' } = {}): Promise<unknown> {
       const deadline = new Deadline(60_000)
       const principal = { app: 'app', scope: 'admin', subject } as const
       const request = { record, operation, principal, deadline, ...checkStatements(components, operation) }
       return operations
-        .run(request, viaFollower)
+        .run(request)
         .catch(({ code }: { readonly code: string }) => code)
         .finally(() => deadline.end())
     },

@@ -89,8 +89,10 @@ export interface WorldInit {
   /** Components that a node may lack. */
   readonly optional?: Pick<
     QueryComponents,
-    'usage' | 'keepsHistory' | 'backups' | 'reservationsFile' | 'jobsDirectory' | 'leaseMemory'
+    'usage' | 'maxSizeBytes' | 'keepsHistory' | 'backups' | 'reservationsFile' | 'jobsDirectory'
   >
+  /** `alone`: each replica reports this node as its only voter, so a lease needs no other node. @default 'alone' */
+  readonly leases?: 'alone' | 'withVoters' | 'unconnected'
   readonly requireLevel?: (level: number, feature: string) => void
   /** What other nodes answer; an error that it throws is the network's. @default nobody can be reached */
   readonly answer?: Answer
@@ -122,6 +124,15 @@ const testCopies = (): Copies => {
   return copies
 }
 
+const LEASE_MEMORY = { periodMs: 1_000, startsAtMs: 0, confirmed: [], storeConfirmed: () => undefined }
+
+/** It inherits from the replica, because tests change their replicas later. */
+const asOnlyVoter = (replica: HostedReplica, peerId: string): HostedReplica => {
+  const voters = [{ id: `${peerId}.1`, address: '', voter: true }]
+  const status: HostedReplica['client']['status'] = async (call) => ({ ...(await replica.client.status(call)), voters })
+  return Object.create(replica, { client: { get: () => ({ ...replica.client, status }) } })
+}
+
 /** A node's query path among doubles of everything around it. */
 export interface World {
   readonly service: QueryService
@@ -149,6 +160,7 @@ interface AskOver {
 
 export const createWorld = (init: WorldInit = {}): World => {
   const records = new Map((init.records ?? []).map((record) => [record.name, record]))
+  const { leases = 'alone' } = init
   const keys = new Map<string, KeyRecord>()
   const audited: AuditEntry[] = []
   const [ensured, removed, lines]: [string[], string[], LoggedLine[]] = [[], [], []]
@@ -166,7 +178,10 @@ export const createWorld = (init: WorldInit = {}): World => {
   }
   const placed = [...records.values()].flatMap((record) => record.decree.replicas.map((replica) => replica.peerId))
   const replicas: QueryComponents['replicas'] = {
-    get: (name) => init.replicas?.[name],
+    get: (name) => {
+      const replica = init.replicas?.[name]
+      return replica && leases === 'alone' ? asOnlyVoter(replica, init.peerId ?? HERE) : replica
+    },
     file: (name) => init.replicas?.[name]?.file ?? '',
     stopRecord: async () => undefined,
     readFile: async (name, read) => read(init.replicas?.[name]?.file ?? '', new AbortController().signal),
@@ -251,6 +266,7 @@ export const createWorld = (init: WorldInit = {}): World => {
     admission: { ...ADMISSION, ...init.admission },
     // So the tests of all ways to write also show that notes change no result.
     keepsHistory: true,
+    ...(leases !== 'unconnected' && { leaseMemory: LEASE_MEMORY }),
     ...init.optional,
     audit: { record: (entry) => void audited.push(entry) },
   }

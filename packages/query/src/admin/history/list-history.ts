@@ -1,6 +1,5 @@
 import {
   DbClusterError,
-  HISTORY_LEVEL,
   type HistoryPage,
   type HistoryRecord,
   internalName,
@@ -21,7 +20,7 @@ const SEARCH_MAX_MS = 10_000
 
 /**
  * A page of the writes of a database, also of a deleted one.
- * @throws DbClusterError `BACKUPS_OFF`, `UPGRADE_REQUIRED`, `DATABASE_NOT_FOUND`, `INVALID_VALUE`, `BACKUP_STORE_FAILED`
+ * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_NOT_FOUND`, `INVALID_VALUE`, `BACKUP_STORE_FAILED`
  */
 export const listHistory = async (
   node: StoreComponents,
@@ -32,7 +31,6 @@ export const listHistory = async (
   const before = operation.cursor === undefined ? undefined : parsePosition(operation.cursor, 'cursor')
   const after = operation.after === undefined ? undefined : parsePosition(operation.after, 'after')
   const store = backupsOf(node)
-  node.coordinator.requireLevel(HISTORY_LEVEL, 'the history of a database')
   if (!store.keepsHistory)
     throw new DbClusterError('BACKUPS_OFF', 'this node keeps no history of writes', {
       hint: 'set backup.history_days above 0 on every node; if it is, `dbcluster doctor` says whether its rqlited is the cause',

@@ -51,11 +51,6 @@ export class DatabaseLease {
     this.#name = name
   }
 
-  /** Whether the network has the level. Below it, no lease may be requested. */
-  get isEnabled(): boolean {
-    return this.#leases.isEnabled
-  }
-
   /** Whether this node is the writer, and has checked its file. */
   get leads(): boolean {
     return this.#held('leader') !== undefined
@@ -73,8 +68,7 @@ export class DatabaseLease {
 
   /** Defined if the file has every acknowledged write now. */
   basis(role: Role): Basis | undefined {
-    const held = this.#held(role)
-    return held && this.#leases.basis(this.#name, held)
+    return this.#held(role) && this.#leases.basis(this.#name)
   }
 
   /** Makes this node the writer, and checks the file. @throws DbClusterError `DATABASE_UNAVAILABLE`; what the replica throws */
@@ -174,7 +168,7 @@ export class DatabaseLease {
     while (!this.leads) {
       if (this.#leases.nowMs() >= untilMs) throw noLease(this.#name)
       const members = await leader.members()
-      this.#leases.checkReachable(this.#name, members.voters)
+      if (!this.#leases.reachesMajority(members.voters)) throw noLease(this.#name)
       const id = await this.#leases.acquire(this.#name, termsOf(members, peerId), untilMs)
       // A lease that only lacked support keeps its check.
       if (id !== this.#checked?.id && areSameVoters(await leader.prove(), members.voters))

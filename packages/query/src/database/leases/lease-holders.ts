@@ -48,9 +48,6 @@ const returnedOrExpired = (revoked: Promise<unknown>): Promise<void> =>
     revoked.then(returned, () => undefined)
   })
 
-/** Resolves at a time of `monotonicMs`, and never before. */
-export const waitUntil = (atMs: number): Promise<void> => new Promise((resolve) => void callAt(atMs, resolve))
-
 /** A timer of Node.js can fire up to a millisecond early. @returns a function that cancels the call */
 const callAt = (atMs: number, call: () => void): (() => void) => {
   let timer: NodeJS.Timeout | undefined

@@ -1,17 +1,15 @@
 import { readFile } from 'node:fs/promises'
-import { Mutex, monotonicMs } from '@dbcluster/base'
+import { monotonicMs } from '@dbcluster/base'
 import { type Logger, toDbClusterError } from '@dbcluster/protocol'
 import { TIMING_PROFILES, writeJsonFile } from '@dbcluster/rqlite'
 import type { LeaseConfig } from './core/types.js'
 
 /** What the standing leases of a node keep across its restarts. */
-export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs' | 'confirmed'> {
-  storeConfirmed(confirmed: readonly string[]): void
-}
-
-interface Stored {
-  readonly longestPeriodMs: number
+export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs'> {
+  /** @deprecated Not used: all nodes take leases. */
   readonly confirmed: readonly string[]
+  /** @deprecated Never called. */
+  storeConfirmed(confirmed: readonly string[]): void
 }
 
 /**
@@ -19,34 +17,23 @@ interface Stored {
  * @param periodMs how long a response to a heartbeat supports its sender
  */
 export const openLeaseMemory = async (file: string, periodMs: number, logger: Logger): Promise<LeaseMemory> => {
-  const stored = await readStored(file)
-  const longestPeriodMs = Math.max(periodMs, stored?.longestPeriodMs ?? 0)
-  const writes = new Mutex()
-  const store = (confirmed: readonly string[]): Promise<void> =>
-    writes
-      .run(() => writeJsonFile(file, { longestPeriodMs, confirmed } satisfies Stored))
-      .catch((error: unknown) =>
-        logger.warn('Could not store which nodes use standing leases', {
-          file,
-          error: toDbClusterError(error).message,
-        }),
-      )
-  if (stored !== undefined && stored.longestPeriodMs < periodMs) await store(stored.confirmed)
-  return {
-    periodMs,
-    startsAtMs: monotonicMs() + longestPeriodMs,
-    confirmed: stored?.confirmed ?? [],
-    storeConfirmed: (confirmed) => void store(confirmed),
-  }
+  const storedMs = await readLongestPeriodMs(file)
+  // A node may go back to release 0.4.0, which takes a file without `confirmed` for damaged.
+  if (storedMs < periodMs)
+    await writeJsonFile(file, { longestPeriodMs: periodMs, confirmed: [] }).catch((error: unknown) =>
+      logger.warn('Could not store the period of the leases', { file, error: toDbClusterError(error).message }),
+    )
+  const startsAtMs = monotonicMs() + Math.max(periodMs, storedMs)
+  return { periodMs, startsAtMs, confirmed: [], storeConfirmed: () => undefined }
 }
 
-const readStored = async (file: string): Promise<Stored | undefined> => {
+const readLongestPeriodMs = async (file: string): Promise<number> => {
   try {
-    const stored: Stored = JSON.parse(await readFile(file, 'utf8'))
-    if (Number.isFinite(stored.longestPeriodMs) && Array.isArray(stored.confirmed)) return stored
+    const { longestPeriodMs } = JSON.parse(await readFile(file, 'utf8'))
+    if (Number.isFinite(longestPeriodMs)) return longestPeriodMs
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return 0
   }
-  // For a damaged file, the most careful values cost only time.
-  return { longestPeriodMs: TIMING_PROFILES.wan.electionMs, confirmed: [] }
+  // The file is damaged. To assume the period of the slowest profile costs only time.
+  return TIMING_PROFILES.wan.electionMs
 }

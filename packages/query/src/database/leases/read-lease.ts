@@ -7,14 +7,8 @@ import type { DatabaseFile } from '@dbcluster/reader'
  * write that is acknowledged meanwhile is concurrent with it.
  */
 
-/**
- * How long a serving process reads after the last word of its node. Where leases cannot stand yet, it is also how long rqlited's
- * confirmation of its leadership counts.
- */
+/** How long a serving process may read after the last renewal from its node. */
 export const LEASE_MS = 100
-
-/** A confirmation with less time left is renewed before a serving process gets it. */
-export const RENEW_MS = LEASE_MS / 2
 
 /** Permission to read the file of one replica. */
 export interface ReadLease {

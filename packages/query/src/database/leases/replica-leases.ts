@@ -1,5 +1,5 @@
 import { BurstDetector, type Deadline, monotonicMs } from '@dbcluster/base'
-import { type Consistency, DbClusterError, FIRST_LEVEL, LEASE_LEVEL, toDbClusterError } from '@dbcluster/protocol'
+import { type Consistency, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { RaftView } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../components.js'
 import { notLeader } from '../failures.js'
@@ -7,26 +7,15 @@ import { historyKeyOf, holdersOf, nodeOf, nodesOfVoters } from '../placement.js'
 import { DatabaseLease, type Leader, type Members } from './database-lease.js'
 import { FileVersions } from './file-versions.js'
 import { GrantPolicy } from './grant-policy.js'
-import { waitUntil } from './lease-holders.js'
-import { LEASE_MS, type ReadLease } from './read-lease.js'
+import type { ReadLease } from './read-lease.js'
 import type { RunningReplica } from './running-replica.js'
 import { leaseOnStopped, type SleepingLease, sleepingLease } from './sleeping-file.js'
 import type { StandingLeases } from './standing-leases.js'
 
 /** A follower or a sleeping replica requests a lease after so many reads within this time. A single read is cheaper without. */
 export const IN_USE = { reads: 2, withinMs: 60_000 } as const
-/** How long a lease of release 0.3.0 can last, on a clock that runs a little slower. */
-const OLD_LEASE_MS = LEASE_MS + 2
-/** Raft's bootstrap takes term 1, so no other replica has led before the leader of this term. */
-const FIRST_TERM = 2
 
 type Components = Pick<DatabaseComponents, 'coordinator' | 'reader' | 'replicas'>
-
-/** How a write goes. */
-interface Way {
-  readonly deadline: Deadline
-  readonly viaFollower: boolean
-}
 
 /** Connects the standing lease on a database to its replica here: the rqlited, the file, and the record. */
 export class ReplicaLeases {
@@ -49,17 +38,16 @@ export class ReplicaLeases {
 
   /**
    * A lease for `weak` reads of a running replica.
-   * @param minLeftMs a lease that does not stand lasts at least this long
    * @returns undefined if the leader's node has to answer
    * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
    */
-  async awake(replica: RunningReplica, deadline: Deadline, minLeftMs: number): Promise<ReadLease | undefined> {
+  async awake(replica: RunningReplica, deadline: Deadline): Promise<ReadLease | undefined> {
     if (replica.follows) return this.#asFollower(replica)
     this.policy.onRead()
     let basis = this.standing.basis('leader')
     if (basis === undefined) {
       try {
-        await this.lead(replica, deadline)
+        await this.#lead(replica, deadline)
       } catch (error) {
         // Raft may still have its majority, because an rqlited outlives its node.
         if (toDbClusterError(error).details?.lease === false) return replica.provenLease(deadline)
@@ -68,7 +56,7 @@ export class ReplicaLeases {
       basis = this.standing.basis('leader')
     }
     if (basis !== undefined) return { role: 'leader', file: replica.file, term: this.#term, ...basis }
-    return replica.leaderLease(deadline, minLeftMs)
+    return replica.provenLease(deadline)
   }
 
   /**
@@ -86,17 +74,23 @@ export class ReplicaLeases {
     })
   }
 
-  /** Takes the writer's lease. @throws DbClusterError as {@link awake} does */
-  async lead(replica: RunningReplica, deadline: Deadline): Promise<void> {
-    if (!this.standing.isEnabled) return
-    this.#checkTerm(replica)
-    if (!this.standing.leads) await deadline.wait(this.standing.lead(this.#leaderOf(replica)))
+  /**
+   * Takes the writer's lease, for a read that belongs to a write.
+   * @returns whether the lease serves that read
+   * @throws DbClusterError as {@link awake} does
+   */
+  async forWrite(replica: RunningReplica, deadline: Deadline): Promise<boolean> {
+    replica.hosted.leadership?.resume()
+    const isLeader = replica.lastView?.raft.isLeader === true || (await deadline.wait(replica.recentRaft())).isLeader
+    if (!isLeader) throw notLeader(this.#name)
+    await this.#lead(replica, deadline)
+    return this.standing.basis('leader') !== undefined
   }
 
   /** A lease on the file of a sleeping replica, as {@link sleepingLease} gives it. For `weak` reads of a database in use, it stands. */
   async asleep(level: Consistency): Promise<SleepingLease | undefined> {
     const [components, name, { standing }] = [this.#components, this.#name, this]
-    if (level !== 'weak' || !standing.isEnabled) return sleepingLease(components, name, level)
+    if (level !== 'weak') return sleepingLease(components, name, level)
     const proven = { untilMs: monotonicMs() }
     const prove = async (): Promise<(Members & { readonly lease: SleepingLease }) | undefined> => {
       const lease = await sleepingLease(components, name, level)
@@ -121,26 +115,18 @@ export class ReplicaLeases {
   }
 
   /** Resolves when a write may be sent. @throws DbClusterError as {@link awake} does */
-  async beforeCommit(replica: RunningReplica, { deadline, viaFollower }: Way): Promise<void> {
+  async beforeCommit(replica: RunningReplica, deadline: Deadline): Promise<void> {
     // The replica may have been elected since it was last seen following.
-    if (!viaFollower && replica.lastView?.raft.isLeader === false) replica.forget()
-    if (!this.standing.isEnabled) return viaFollower ? undefined : this.#outlastOldLeases(replica, deadline)
-    // The level has risen since the router chose this way.
-    if (viaFollower) throw notLeader(this.#name)
+    if (replica.lastView?.raft.isLeader === false) replica.forget()
     this.#checkTerm(replica)
     if (!this.standing.mayCommit) await deadline.wait(this.standing.beforeCommit(this.#leaderOf(replica)))
   }
 
   /** Resolves when a committed write may be acknowledged. @throws DbClusterError `OUTCOME_UNKNOWN` */
-  async afterCommit(replica: RunningReplica, { deadline, viaFollower }: Way): Promise<void> {
-    if (!this.standing.isEnabled) return viaFollower ? waitUntil(monotonicMs() + OLD_LEASE_MS) : undefined
-    if (!viaFollower && this.standing.leads) return
+  async afterCommit(replica: RunningReplica, deadline: Deadline): Promise<void> {
+    if (this.standing.leads) return
     const members = async (): Promise<Members> => this.#membersOf(await replica.presentRaft())
-    // The file of a follower may lack the write, so the lease of this node has to end too.
-    const fenced = viaFollower
-      ? members().then((now) => this.standing.endEverywhere(now))
-      : this.standing.afterCommit(members)
-    await deadline.wait(fenced).catch((cause: unknown) => {
+    await deadline.wait(this.standing.afterCommit(members)).catch((cause: unknown) => {
       const why = toDbClusterError(cause).message
       throw new DbClusterError('OUTCOME_UNKNOWN', `the write has run, but other nodes may not show it yet: ${why}`, {
         hint: 'read the data with the consistency strong before you repeat the write',
@@ -154,7 +140,7 @@ export class ReplicaLeases {
   async beforeVotersChange(committed: Pick<RaftView, 'term' | 'voters'>): Promise<void> {
     const members = this.#membersOf(committed)
     const configuration = [members.history, committed.term, ...committed.voters.map(({ id }) => id)].join()
-    if (!this.standing.isEnabled || configuration === this.#endedFor) return
+    if (configuration === this.#endedFor) return
     await this.standing.endEverywhere(members)
     this.#endedFor = configuration
   }
@@ -164,7 +150,6 @@ export class ReplicaLeases {
   }
 
   #asFollower(replica: RunningReplica): ReadLease | undefined {
-    if (!this.standing.isEnabled) return undefined
     let basis = this.standing.basis('follower')
     if (basis === undefined && this.#isInUse()) {
       this.#follow(replica)
@@ -181,7 +166,7 @@ export class ReplicaLeases {
     const isRunning = this.#components.replicas.get(this.#name)?.pid !== undefined
     if (record === undefined || leader === undefined || !isRunning) return
     const members = { history: historyKeyOf(record), voters: holdersOf(record).toSorted() }
-    this.standing.follow(leader, members, () => this.#versions.of(replica, replica.followerFile()))
+    this.standing.follow(leader, members, () => this.#versions.of(replica, replica.renewFile()))
   }
 
   #leaderOf(replica: RunningReplica): Leader {
@@ -204,11 +189,9 @@ export class ReplicaLeases {
     if (lastView !== undefined && lastView.raft.term !== this.#term && this.standing.leads) this.standing.end()
   }
 
-  /** During an upgrade, an earlier leader or a sleeping replica may have granted leases that this node cannot recall. */
-  async #outlastOldLeases(replica: RunningReplica, deadline: Deadline): Promise<void> {
-    if ((this.#components.coordinator.level ?? FIRST_LEVEL) < LEASE_LEVEL) return
-    const view = replica.lastView ?? (await replica.viewNow(deadline))
-    if (view?.raft.isLeader === true && view.raft.term > FIRST_TERM) await waitUntil(view.sinceMs + OLD_LEASE_MS)
+  async #lead(replica: RunningReplica, deadline: Deadline): Promise<void> {
+    this.#checkTerm(replica)
+    if (!this.standing.leads) await deadline.wait(this.standing.lead(this.#leaderOf(replica)))
   }
 
   #isInUse(): boolean {

@@ -2,7 +2,7 @@ import { type Deadline, monotonicMs } from '@dbcluster/base'
 import { DbClusterError, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
 import type { DatabaseFile } from '@dbcluster/reader'
 import type { HostedReplica, RaftView, RqliteClient } from '@dbcluster/rqlite'
-import { LEASE_MS, type ReadLease } from './read-lease.js'
+import type { ReadLease } from './read-lease.js'
 
 /** A process that does not report its status within this time counts as unavailable. */
 const POLL_LIMIT_MS = 2_000
@@ -10,16 +10,14 @@ const POLL_LIMIT_MS = 2_000
 const CATCH_UP_LIMIT_MS = 2_000
 /** A read through Raft that takes longer fails. The next caller starts another one. */
 const BARRIER_LIMIT_MS = 10_000
-/** Time for a leader whose node is gone to answer. A live one takes milliseconds. */
-const ORPHAN_LIMIT_MS = 1_000
+/** How long a report of rqlited counts as recent. */
+const RECENT_MS = 100
 
 /** What rqlited reported about Raft. Times are by `monotonicMs`. */
 export interface View {
   readonly raft: RaftView
-  /** When the node requested the last confirmation of it. */
+  /** When the node requested this report. */
   readonly requestedAtMs: number
-  /** When the node first saw this term and role. */
-  readonly sinceMs: number
 }
 
 /** What this node knows about one run of a replica's rqlited: who leads, and whether its file is up to date. */
@@ -30,8 +28,6 @@ export class RunningReplica {
   #fileRenewedMs = 0
   #view: View | undefined
   #polling: Promise<View> | undefined
-  /** The term in which a read barrier has shown that this process has applied every acknowledged write. */
-  #appliedInTerm: number | undefined
   /** The barrier in progress, and the next one: a barrier must start after all callers that share it. */
   #barrier: Promise<unknown> | undefined
   #nextBarrier: Promise<void> | undefined
@@ -77,9 +73,9 @@ export class RunningReplica {
     return this.#view?.raft.leaderId ?? (await this.viewNow(deadline))?.raft.leaderId
   }
 
-  /** A view that is at most {@link LEASE_MS} old; undefined while the process starts or stops. */
+  /** A view that is at most {@link RECENT_MS} old; undefined while the process starts or stops. */
   viewNow(deadline: Deadline): Promise<View | undefined> {
-    return this.#freshView(deadline, 0).catch(() => undefined)
+    return deadline.wait(this.#recentView()).catch(() => undefined)
   }
 
   /** The view turned out to be wrong. */
@@ -95,30 +91,14 @@ export class RunningReplica {
   /** The file for a write under a standing lease. A write without an outcome may change it at any time, so the object is renewed. */
   writerFile(): DatabaseFile {
     const nowMs = monotonicMs()
-    if (nowMs - this.#fileRenewedMs < LEASE_MS) return this.#file
+    if (nowMs - this.#fileRenewedMs < RECENT_MS) return this.#file
     this.#fileRenewedMs = nowMs
-    return this.followerFile()
+    return this.renewFile()
   }
 
-  /**
-   * A lease for `weak` reads, if this replica leads.
-   * @param minLeftMs the lease lasts at least this long from the call
-   * @throws DbClusterError `DATABASE_UNAVAILABLE`, `TIMEOUT`, and why the read barrier failed
-   */
-  async leaderLease(deadline: Deadline, minLeftMs = 0): Promise<ReadLease | undefined> {
-    const { raft, requestedAtMs } = await this.#freshView(deadline, minLeftMs)
-    if (!raft.isLeader) return undefined
-    // A new leader may not have applied the whole log yet.
-    if (this.#appliedInTerm !== raft.term) {
-      await deadline.wait(this.readBarrier())
-      this.#appliedInTerm = raft.term
-    }
-    return { role: 'leader', file: this.#file, term: raft.term, untilMs: requestedAtMs + LEASE_MS }
-  }
-
-  /** What rqlited reported at most {@link LEASE_MS} ago. The voters may be older. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  /** What rqlited reported at most {@link RECENT_MS} ago. The voters may be older. @throws DbClusterError `DATABASE_UNAVAILABLE` */
   async recentRaft(): Promise<RaftView> {
-    return (await this.#freshView(undefined, 0)).raft
+    return (await this.#recentView()).raft
   }
 
   /** What rqlited reports after this call. @throws DbClusterError `DATABASE_UNAVAILABLE` */
@@ -128,11 +108,9 @@ export class RunningReplica {
 
   /** Sends a {@link readBarrier}. @returns what rqlited reports after it */
   async proveLeadership(): Promise<RaftView> {
-    const term = this.#view?.raft.term
     await this.#barrierOnly()
     const raft = await this.presentRaft()
     await this.#settle(raft)
-    if (raft.term === term) this.#appliedInTerm = term
     return raft
   }
 
@@ -146,15 +124,15 @@ export class RunningReplica {
   /** A lease for reads at the level `none`. @throws DbClusterError `DATABASE_UNAVAILABLE`, `TIMEOUT` */
   async staleLease(deadline: Deadline): Promise<ReadLease> {
     if (this.#hasCaughtUp || (await deadline.wait(this.catchUp())))
-      return { role: 'stale', file: this.followerFile(), term: 0, untilMs: monotonicMs() }
+      return { role: 'stale', file: this.renewFile(), term: 0, untilMs: monotonicMs() }
     const message = `the replica of ${this.#name} on this node has not applied its log yet`
     throw new DbClusterError('DATABASE_UNAVAILABLE', message, {
       hint: 'it has just started, and needs a leader for that; the other replicas are tried meanwhile',
     })
   }
 
-  /** A follower replaces its file when it installs a snapshot, without notice. A new object makes the reader check for that. */
-  followerFile(): DatabaseFile {
+  /** Gives the file a new object, so that the reader checks it again. A commit changes it, and a follower may install a snapshot without notice. */
+  renewFile(): DatabaseFile {
     this.#file = { ...this.#file }
     return this.#file
   }
@@ -185,41 +163,11 @@ export class RunningReplica {
     return (await this.client.status({ timeoutMs: POLL_LIMIT_MS })).fsmIndex
   }
 
-  /**
-   * Checks that this follower reaches a leader, before a request is sent that way. A write that is lost on the way has an unknown
-   * outcome; a write that was never sent can be retried.
-   * @throws DbClusterError `NO_LEADER`
-   */
-  async reachLeader(deadline: Deadline): Promise<void> {
-    try {
-      await this.client.readThroughRaft({ signal: deadline.signal, timeoutMs: ORPHAN_LIMIT_MS })
-    } catch (cause) {
-      deadline.check()
-      const message = `the node of the leader of ${this.#name} can't be reached, nor can its rqlited`
-      throw new DbClusterError('NO_LEADER', message, {
-        hint: 'the remaining replicas are electing another leader',
-        cause,
-      })
-    }
-  }
-
-  /**
-   * Notes that a request through Raft has ended. The file may have changed, so leases get a new file object.
-   * @param ledAtMs when it was sent, if it succeeded: that confirms the leadership as a poll does
-   */
-  appliedEntry(ledAtMs?: number): void {
-    this.#file = { ...this.#file }
-    const view = this.#view
-    if (ledAtMs !== undefined && view?.raft.isLeader === true && view.requestedAtMs < ledAtMs)
-      this.#view = { raft: view.raft, requestedAtMs: ledAtMs, sinceMs: view.sinceMs }
-  }
-
-  async #freshView(deadline: Deadline | undefined, minLeftMs: number): Promise<View> {
-    const nowMs = monotonicMs()
-    const leftMs = (view: View): number => view.requestedAtMs + LEASE_MS - nowMs
+  async #recentView(): Promise<View> {
+    const oldestMs = monotonicMs() - RECENT_MS
     let view = this.#view
     // A poll that is in progress may be too old already. The one after it is not.
-    while (view === undefined || leftMs(view) <= minLeftMs) view = await (deadline?.wait(this.#poll()) ?? this.#poll())
+    while (view === undefined || view.requestedAtMs <= oldestMs) view = await this.#poll()
     return view
   }
 
@@ -234,11 +182,9 @@ export class RunningReplica {
   async #requestView(): Promise<View> {
     try {
       const requestedAtMs = monotonicMs()
-      const last = this.#view
       const raft = await this.client.status({ timeoutMs: POLL_LIMIT_MS })
-      const isSame = last?.raft.term === raft.term && last.raft.isLeader === raft.isLeader
-      this.#view = { raft, requestedAtMs, sinceMs: isSame ? last.sinceMs : monotonicMs() }
-      this.#file = { ...this.#file }
+      this.#view = { raft, requestedAtMs }
+      this.renewFile()
       return this.#view
     } catch (thrown) {
       throw this.#unavailable(thrown)
@@ -265,10 +211,9 @@ export class RunningReplica {
     await this.#barrier?.catch(() => undefined)
     this.#nextBarrier = undefined
     try {
-      const sentAtMs = monotonicMs()
       this.#barrier = this.client.readThroughRaft({ forward: false, timeoutMs: BARRIER_LIMIT_MS })
       await this.#barrier
-      this.appliedEntry(sentAtMs)
+      this.renewFile()
     } catch (thrown) {
       throw this.#unavailable(thrown)
     }

@@ -18,8 +18,6 @@ export interface StandingLeasesComponents {
   callAfter(delayMs: number, call: () => void): () => void
   /** At least 0, and less than 1. */
   random(): number
-  /** Whether the network has the level of standing leases. */
-  isEnabled(): boolean
   reaches(peerId: string): boolean
   /** The packet may be lost, late or repeated. */
   send(peerId: string, packet: LeasePacket): void
@@ -27,7 +25,6 @@ export interface StandingLeasesComponents {
   endReads(name: string): Promise<unknown> | undefined
   /** The version of the data here, if a follower is to get a lease now. */
   versionToGrant(name: string): number | undefined
-  storeConfirmed(confirmed: readonly string[]): void
 }
 
 /** The shell of {@link LeaseCore}: it performs the effects, and lets callers wait for a lease. */
@@ -47,10 +44,6 @@ export class StandingLeases {
     this.#core = new LeaseCore(config)
   }
 
-  get isEnabled(): boolean {
-    return this.#components.isEnabled()
-  }
-
   nowMs(): number {
     return this.#components.nowMs()
   }
@@ -60,10 +53,9 @@ export class StandingLeases {
     return this.#core.holder.held(name, this.#use())
   }
 
-  /** The support that a held lease rests on; undefined while a voter's node may write without a lease. */
-  basis(name: string, { voters, grantor }: Held): Basis | undefined {
-    // Two followers may never have heard from each other. Their grantor has heard from all.
-    return grantor !== undefined || this.#core.areConfirmed(voters) ? this.#core.holder.basis(name) : undefined
+  /** The support that a held lease rests on; undefined if the lease may serve no read. */
+  basis(name: string): Basis | undefined {
+    return this.#core.holder.basis(name)
   }
 
   /** When the support of each epoch expires. */
@@ -72,10 +64,10 @@ export class StandingLeases {
     return this.#core.holder.supports()
   }
 
-  /** @throws DbClusterError `DATABASE_UNAVAILABLE` unless this node has connections to a majority */
-  checkReachable(name: string, voters: readonly string[]): void {
+  /** Whether this node has connections to a majority of these nodes. */
+  reachesMajority(voters: readonly string[]): boolean {
     const reached = voters.filter((voter) => voter === this.config.peerId || this.#components.reaches(voter))
-    if (reached.length < majorityOf(voters)) throw noLease(name)
+    return reached.length >= majorityOf(voters)
   }
 
   /**
@@ -118,7 +110,7 @@ export class StandingLeases {
   }
 
   receive(peerId: string, { run, messages }: LeasePacket): void {
-    if (this.isEnabled) this.dispatch({ type: 'received', from: { peerId, run }, messages })
+    this.dispatch({ type: 'received', from: { peerId, run }, messages })
   }
 
   dispatch(event: LeaseEvent): void {
@@ -141,8 +133,6 @@ export class StandingLeases {
         const version = this.#components.versionToGrant(request.name)
         return version === undefined ? undefined : this.dispatch({ type: 'versionRead', from, request, version })
       }
-      case 'storeConfirmed':
-        return this.#components.storeConfirmed(effect.confirmed)
     }
   }
 

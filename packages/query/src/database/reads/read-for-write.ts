@@ -1,4 +1,4 @@
-import { type Consistency, DbClusterError, type RowsResult, valuesOf } from '@dbcluster/protocol'
+import { DbClusterError, type RowsResult, valuesOf } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import type { Execution } from '../execution.js'
 import { type Reads, type RowsOutcome, read } from './read.js'
@@ -10,11 +10,11 @@ import { readThroughRqlited } from './read-through-rqlited.js'
  */
 export const readAtLeader = async (
   execution: Execution,
-  level: Consistency,
+  level: 'weak' | 'strong',
   reads: Reads,
 ): Promise<readonly RowsOutcome[]> => {
-  const { database, deadline, viaFollower } = execution
-  const own = viaFollower ? undefined : await read(execution, await database.leaseForWrite(level, deadline), reads)
+  const { database, deadline } = execution
+  const own = await read(execution, await database.leaseForWrite(level, deadline), reads)
   return own ?? readThroughRqlited(execution, reads)
 }
 

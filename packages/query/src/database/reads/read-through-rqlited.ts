@@ -10,7 +10,7 @@ import { describe, needsColumns, onSchemaCopy, SCHEMA_TEXTS } from './describe.j
 import type { Reads, RowsOutcome } from './read.js'
 
 /**
- * The fallback for reads that the file here cannot answer: the leader's node is gone, or the file is damaged. Nothing ends such a
+ * The fallback for reads that the file here cannot answer: the reader lacks a feature, or the file is damaged. Nothing ends such a
  * read inside rqlited, or limits its memory.
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
@@ -59,7 +59,7 @@ const readExact = async (execution: Execution, checked: readonly CheckedStatemen
   })
 }
 
-/** The file can answer what rqlited cannot, once a node leads again. */
+/** A statement that only the file can answer gets a retryable error, because the file may be readable again soon. */
 const forRqlited = ({ dialect }: Execution, statement: CheckedStatement): CheckedStatement => {
   try {
     return dialect.rewrite(statement)
@@ -70,11 +70,11 @@ const forRqlited = ({ dialect }: Execution, statement: CheckedStatement): Checke
 }
 
 const query = async (
-  { database, deadline, viaFollower }: Execution,
+  { database, deadline }: Execution,
   statements: readonly RqliteStatement[],
 ): Promise<readonly RqliteResult[]> => {
   const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
-  const options = { level: 'weak', forward: viaFollower, signal: deadline.signal, timeoutMs } as const
+  const options = { level: 'weak', forward: false, signal: deadline.signal, timeoutMs } as const
   const { client } = database.requireRunning()
   const { results } = await client.query(statements, options).catch((error: unknown) => {
     throw readFailure(error, deadline)

@@ -76,8 +76,7 @@ export class OpenTransaction {
   readonly #leave: () => void
   /** Lets others write. */
   #unlock: (() => void) | undefined
-  /** How fresh its data is known to be; undefined before its first statement. */
-  #level: 'weak' | 'strong' | undefined
+  /** Undefined before its first statement. */
   #unchanged: UnchangedData | undefined
   #hasEnded = false
   /** Of the request in progress. The transaction plans its statements again. */
@@ -153,7 +152,7 @@ export class OpenTransaction {
     const drops = new TemporaryTables(execution.planner, writes).drops()
     if (writes.length > 0) await commitFenced(execution, [...writes, ...drops], this.#view.version)
     // Its reads rested on a lease. This proves without any clock that the replica has led.
-    else if (this.#level === 'weak') await this.database.leaseForWrite('strong', execution.deadline)
+    else if (this.#unchanged !== undefined) await this.database.leaseForWrite('strong', execution.deadline)
   }
 
   async #runPart(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
@@ -204,13 +203,11 @@ export class OpenTransaction {
     for (const [index, { plan }] of statements.entries()) atStatement(index, () => refuse(plan.sql))
     this.#journal.check(writes)
     if (writes.length > 0) await this.takeWriteLock(execution)
-    if (this.#level !== undefined) return
+    if (this.#unchanged !== undefined) return
     const checkpoint = this.hasWriteLock ? undefined : execution.reader.views?.pendingCheckpoint(this.database.path)
     if (checkpoint !== undefined) await execution.deadline.wait(checkpoint)
-    // Without standing leases, a weak read can miss the writes of a new leader.
-    this.#level = writes.length > 0 || this.database.leases.standing.isEnabled ? 'weak' : 'strong'
     this.#unchanged = new UnchangedData(this.database)
-    await this.#view.open(execution, this.#level)
+    await this.#view.open(execution)
     this.#unchanged.onLease()
   }
 

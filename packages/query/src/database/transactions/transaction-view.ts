@@ -34,8 +34,8 @@ export class TransactionView {
   }
 
   /** @throws DbClusterError as {@link openView} does */
-  async open(execution: Execution, level: 'weak' | 'strong'): Promise<void> {
-    this.#view = await openView(execution, () => this.#history(), level)
+  async open(execution: Execution): Promise<void> {
+    this.#view = await openView(execution, () => this.#history())
     if (this.#isClosed) this.close()
   }
 

@@ -65,11 +65,6 @@ export class Transactions {
    */
   async answer(execution: Execution, operation: InteractOperation, principal: Principal): Promise<InteractResult> {
     const { transaction, foreignKeys = true } = operation
-    if (execution.viaFollower) {
-      throw new DbClusterError('NO_LEADER', `the node of the leader of ${execution.database.name} can't be reached`, {
-        hint: 'send it again when another leader is elected',
-      })
-    }
     const course = transaction === undefined ? undefined : this.#courseOf(transaction, execution.clusterId)
     // A follower that has just started knows no leader, and tries requests itself. It must not answer for the leader.
     if (course === undefined) await execution.database.leaseForWrite('weak', execution.deadline)

@@ -1,4 +1,4 @@
-import { type Consistency, splitInternalName } from '@dbcluster/protocol'
+import { splitInternalName } from '@dbcluster/protocol'
 import type { PrivateView, ViewOutcome, ViewStep } from '@dbcluster/reader'
 import type { Execution } from '../execution.js'
 import { SCHEMA_LIMITS } from '../reads/describe.js'
@@ -13,12 +13,11 @@ export const OWN_LIMITS = { rowsMax: SCHEMA_LIMITS.resultRowsMax, bytesMax: SCHE
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
 export const openView = async (
-  { database, deadline, reader, foreignKeys, viaFollower, transfersDirectory }: Execution,
+  { database, deadline, reader, foreignKeys, transfersDirectory }: Execution,
   history: () => readonly ViewStep[],
-  level: Consistency = viaFollower ? 'none' : 'weak',
 ): Promise<PrivateView | undefined> => {
   if (reader.views === undefined) return undefined
-  const { file, released } = await database.leaseForWrite(level, deadline)
+  const { file, released } = await database.leaseForWrite('weak', deadline)
   if (released.aborted) throw fileInUse('rqlited needs the file')
   const tenant = splitInternalName(database.name).app
   return reader.views.open({ path: file.path, foreignKeys, spillDirectory: transfersDirectory, tenant, history })

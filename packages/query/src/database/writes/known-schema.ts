@@ -13,9 +13,7 @@ const QUERY: ReadStatement = { sql: DEFINITIONS, params: [] }
 
 /** The schema, as the leader has it. @throws DbClusterError `NOT_LEADER`, and why the schema cannot be read */
 export const knownSchema = async (execution: Execution): Promise<KnownSchema> => {
-  const { database, deadline, reader, viaFollower } = execution
-  // The file of a follower may be behind, so its schema version says nothing.
-  if (viaFollower) return schemaOfRows(await readForWrite(execution, QUERY))
+  const { database, deadline, reader } = execution
   const { file } = await database.leaseForWrite('weak', deadline)
   database.schema.check(file, () => reader.schemaVersion(file))
   return deadline.wait(database.schema.get('', () => readForAll(execution).then(schemaOfRows)))

@@ -31,8 +31,8 @@ const COLUMN_CHARS = 128
 export const schemaAtLeader =
   (execution: Execution, isChanged: boolean): SchemaSource =>
   async (statements) => {
-    const { database, deadline, reader, viaFollower } = execution
-    const lease = isChanged || viaFollower ? undefined : await database.leaseForWrite('weak', deadline)
+    const { database, deadline, reader } = execution
+    const lease = isChanged ? undefined : await database.leaseForWrite('weak', deadline)
     const reads = { statements, stopsAtFailure: false }
     const found = lease && (await read({ reader, deadline, limits: SCHEMA_LIMITS }, lease, reads))
     if (found !== undefined) return found
@@ -43,10 +43,9 @@ export const schemaAtLeader =
     return onSchemaCopy(execution, rows)(statements)
   }
 
-/** What is known about the present schema under a key. Without a file that is up to date, nothing is kept. */
+/** What is known about the present schema under a key. */
 export const keptWithSchema = async <T>(execution: Execution, key: string, load: () => Promise<T>): Promise<T> => {
-  const { database, deadline, reader, viaFollower } = execution
-  if (viaFollower) return load()
+  const { database, deadline, reader } = execution
   const { file } = await database.leaseForWrite('weak', deadline)
   database.schema.check(file, () => reader.schemaVersion(file))
   return database.schema.get(key, load)

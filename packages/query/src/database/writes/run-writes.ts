@@ -34,15 +34,13 @@ export const checkWrites = async (given: Execution, operation: WriteOperation): 
   if (isMigration) checkWithoutForeignKeys(given.statements)
   const execution = isMigration ? { ...given, foreignKeys: false } : given
   if (!(await needsTrial(execution))) return undefined
-  const { database, deadline, limits, statements, viaFollower } = execution
+  const { database, deadline, limits, statements } = execution
   const options = isTransaction ? TRANSACTION : operation.op === 'batch' ? BATCH : SINGLE
-  // The file of a follower may be behind, so its failures prove nothing.
-  const isFinal = isTransaction && !viaFollower
-  const tried = await tryWrites(execution, rewriterOf(execution, options), isFinal)
-  const [only] = !viaFollower && operation.op === 'execute' ? (tried ?? []) : []
+  const tried = await tryWrites(execution, rewriterOf(execution, options), isTransaction)
+  const [only] = operation.op === 'execute' ? (tried ?? []) : []
   // A migration may add the missing column while this write waits for it. The write would then run without a trial.
   if (only !== undefined && isForOtherSchema(only)) return onlyResult([only], { limits, isApplied: false })
-  if (!isFinal || tried === undefined || firstFailure(tried) === undefined) return undefined
+  if (!isTransaction || tried === undefined || firstFailure(tried) === undefined) return undefined
   // The failure rests on the data, like a read.
   await database.leaseForWrite('strong', deadline)
   const outcomes = tried.map((outcome, at) => shown(execution, outcome, statements[at]))
@@ -115,22 +113,19 @@ const withStableColumns = <T>({ statements, database, deadline }: Execution, run
 }
 
 const send = async (
-  { database, deadline, viaFollower, caller }: Execution,
+  { database, deadline, caller }: Execution,
   planned: readonly PlannedStatement[],
   options: WriteOptions,
 ): Promise<readonly StatementOutcome[]> => {
   const transaction = options.transaction || planned[0]?.key !== undefined
   const { statements, collect, sentBy, ...layout } = writeUnits(planned, transaction, { proves: database.proves })
   const writes = sentBy(caller)
-  return collect(await database.commit(statements, { deadline, viaFollower, transaction, writes, ...layout }))
+  return collect(await database.commit(statements, { deadline, transaction, writes, ...layout }))
 }
 
 /** A group is a transaction, which VACUUM cannot be in. And a result that is too large would fail the whole group. */
-const fitsGroup = (
-  { viaFollower, statements: [written] }: Execution,
-  description: Description | undefined,
-): boolean => {
-  if (viaFollower || written === undefined) return false
+const fitsGroup = ({ statements: [written] }: Execution, description: Description | undefined): boolean => {
+  if (written === undefined) return false
   if (description === undefined) return written.plan.verb !== 'VACUUM'
   return 'mayBeLarge' in description && description.mayBeLarge === false && returnsOwnRows(written.plan)
 }

@@ -4,7 +4,6 @@ import {
   type ErasureReport,
   internalName,
   isJobActive,
-  KEYS_LEVEL,
   LIMITS,
   lifeOf,
   type TransferStatus,
@@ -38,7 +37,7 @@ const POLL_MS = 100
 /**
  * Begins to erase a name: its database, if it has one, and all that is left of earlier ones. The job puts that order into the metadata, and
  * each node's `Eraser` carries it out.
- * @throws DbClusterError `FORBIDDEN`, `UPGRADE_REQUIRED`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `INSUFFICIENT_NODES`, `CONFLICT`
+ * @throws DbClusterError `FORBIDDEN`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `INSUFFICIENT_NODES`, `CONFLICT`
  */
 export const eraseDatabase = async (
   node: EraseComponents,
@@ -48,7 +47,6 @@ export const eraseDatabase = async (
   const { app } = context.principal
   const subject = { app, database, name: internalName(app, database) }
   checkManagesKeys(context.principal, 'erase a database, which changes other keys')
-  node.coordinator.requireLevel(KEYS_LEVEL, 'an erasure')
   await checkUnused(node, context, database)
   checkErasable(node, subject)
   if (repeated === true) checkFirstOwner(node, subject)

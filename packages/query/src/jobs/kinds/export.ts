@@ -4,7 +4,6 @@ import { setTimeout as pause } from 'node:timers/promises'
 import {
   type DatabaseRecord,
   DbClusterError,
-  FILES_LEVEL,
   internalName,
   type OperationResults,
   splitInternalName,
@@ -42,7 +41,7 @@ export const exportDatabase = async (
 ): Promise<TransferStatus> => {
   const { principal, deadline, hops } = context
   const { start: _, ...operation } = order
-  checkSpreadsheet(node, context, order)
+  checkSpreadsheet(order)
   const { statements, readOnly } = checkStatements(node, operation)
   const name = internalName(principal.app, order.database)
   if (hops > 0 && node.coordinator.database(name) === undefined) throw notKnownYet(name)
@@ -61,21 +60,13 @@ export const exportDatabase = async (
   return result as TransferStatus
 }
 
-/**
- * Checks the form for spreadsheets. A node of an earlier release refuses its field, so the first node checks the level for all others.
- * @throws DbClusterError `INVALID_REQUEST`, `UPGRADE_REQUIRED`
- */
-const checkSpreadsheet = (
-  { coordinator }: Components,
-  { hops }: RequestContext,
-  operation: JobOrder<'export'>,
-): void => {
+/** @throws DbClusterError `INVALID_REQUEST` */
+const checkSpreadsheet = (operation: JobOrder<'export'>): void => {
   if (operation.spreadsheet === true && operation.format !== 'csv') {
     throw new DbClusterError('INVALID_REQUEST', `an export as ${operation.format} has no form for spreadsheets`, {
       hint: 'leave spreadsheet out, or set the format to csv and name a table',
     })
   }
-  if ('spreadsheet' in operation && hops === 0) coordinator.requireLevel(FILES_LEVEL, 'CSV for spreadsheets')
 }
 
 /** Begins an export on this node: from the leader, from a sleeping replica, or from a follower that has caught up. */
@@ -86,12 +77,7 @@ const exportWork = (node: Components, context: RequestContext, operation: JobOrd
     const lease = await node.databases.get(name).lease('strong', context.deadline)
     return lease && beginExport(node, name, operation)
   },
-  async run({ record: { name } }, viaFollower) {
-    if (viaFollower)
-      throw new DbClusterError(
-        'NO_LEADER',
-        `the node of the leader of ${name} cannot be reached, and only it can export`,
-      )
+  async run({ record: { name } }) {
     await node.databases.get(name).leaseForWrite('strong', context.deadline)
     return beginExport(node, name, operation)
   },

@@ -1,14 +1,6 @@
 import { authorize } from '@dbcluster/auth'
 import { settingValuesOf } from '@dbcluster/metadata'
-import {
-  DbClusterError,
-  HISTORY_LEVEL,
-  internalName,
-  JOBS_LEVEL,
-  OPERATIONS,
-  SIGN_UP_LEVEL,
-  type TransferStatus,
-} from '@dbcluster/protocol'
+import { DbClusterError, internalName, OPERATIONS, type TransferStatus } from '@dbcluster/protocol'
 import { checkExpiry } from '../../admin/read-change.js'
 import { readFirstSettings } from '../../install/first-settings.js'
 import { Install, type InstallComponents } from '../../install/install.js'
@@ -58,8 +50,6 @@ export const branch = async (
   // The past has rows that were deleted since.
   if (isPast) authorize(context.principal, OPERATIONS.restore.scope, database)
   if (context.hops === 0) {
-    node.coordinator.requireLevel(HISTORY_LEVEL, 'a branch')
-    if (operation.labels !== undefined) node.coordinator.requireLevel(SIGN_UP_LEVEL, 'a branch with labels')
     checkOtherName(operation, `a branch of ${database} cannot have the name of its source`)
     if (expiresAtMs !== undefined)
       checkExpiry(expiresAtMs, node.nowMs(), new Date(expiresAtMs).toJSON() ?? String(expiresAtMs))
@@ -83,7 +73,6 @@ export const promote = async (
   context: RequestContext,
   { start, database, as }: JobOrder<'promote'>,
 ): Promise<TransferStatus> => {
-  if (context.hops === 0) node.coordinator.requireLevel(JOBS_LEVEL, 'a promotion')
   checkOtherName({ database, as }, `${database} cannot take its own place`)
   const install = new Install(node, context, { kind: 'promote', source: database, target: as, replace: true })
   await install.check()

@@ -1,4 +1,4 @@
-import { HISTORY_LEVEL, internalName, type TransferStatus } from '@dbcluster/protocol'
+import { internalName, type TransferStatus } from '@dbcluster/protocol'
 import { backupsOf } from '../../admin/backups.js'
 import type { StoreComponents } from '../../admin/components.js'
 import { checkHasExisted } from '../../admin/create-database.js'
@@ -10,7 +10,7 @@ import type { JobOrder } from '../work.js'
 
 /**
  * Begins to delete the backups and the history of a database. An existing database gets a new image first.
- * @throws DbClusterError `BACKUPS_OFF`, `FORBIDDEN`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `UPGRADE_REQUIRED`, `DATABASE_UNAVAILABLE`
+ * @throws DbClusterError `BACKUPS_OFF`, `FORBIDDEN`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `DATABASE_UNAVAILABLE`
  */
 export const purgeHistory = async (
   node: StoreComponents,
@@ -19,7 +19,6 @@ export const purgeHistory = async (
 ): Promise<TransferStatus> => {
   const name = internalName(context.principal.app, database)
   const backups = backupsOf(node)
-  node.coordinator.requireLevel(HISTORY_LEVEL, 'a purge of the history')
   checkHasExisted(node, name, database)
   if ((firstGenerationOf(context.principal, database) ?? 1) > 1) {
     const stored = await backups.listOf(backups.catalog().network, name, context.deadline.signal)

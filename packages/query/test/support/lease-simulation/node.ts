@@ -29,8 +29,6 @@ export interface Disk {
   readonly peerId: string
   /** Of its clock, beside true time. */
   readonly rate: number
-  confirmed: readonly string[]
-  hasLevel: boolean
   file: number
   /** What its replica last heard. */
   raft: Raft
@@ -50,26 +48,22 @@ export class SimulatedNode {
 
   constructor(truth: Truth, disk: Disk) {
     const { time } = truth
-    const { peerId, confirmed } = disk
+    const { peerId } = disk
     // The clock of a machine starts again with it.
     const offsetMs = -time.nowMs
     const nowMs = (): number => offsetMs + time.nowMs * disk.rate
     this.disk = disk
     this.#truth = truth
     this.leases = new StandingLeases(
-      { peerId, run: `${peerId}@${time.random()}`, periodMs: PERIOD_MS, startsAtMs: nowMs() + PERIOD_MS, confirmed },
+      { peerId, run: `${peerId}@${time.random()}`, periodMs: PERIOD_MS, startsAtMs: nowMs() + PERIOD_MS },
       {
         nowMs,
         callAfter: (delayMs, call) => this.callAfter(delayMs, call),
         random: () => time.random(),
-        isEnabled: () => disk.hasLevel,
         reaches: () => true,
         send: (to, packet) => truth.send(peerId, to, packet),
         endReads: () => this.#endReads(),
         versionToGrant: () => (this.lease.mayGrant ? disk.file : undefined),
-        storeConfirmed: (peerIds) => {
-          disk.confirmed = peerIds
-        },
       },
     )
     this.lease = new DatabaseLease(this.leases, NAME)
@@ -103,38 +97,36 @@ export class SimulatedNode {
   }
 
   async read(): Promise<void> {
-    const { raft, peerId, hasLevel } = this.disk
+    const { raft, peerId } = this.disk
     const role = raft.leader === undefined ? 'asleep' : raft.leader === peerId ? 'leader' : 'follower'
     const basis = this.lease.basis(role)
     if (basis !== undefined && this.#revoking === undefined) this.#lent = basis.epochs
-    if (basis !== undefined || !hasLevel || !raft.voters.includes(peerId)) return
+    if (basis !== undefined || !raft.voters.includes(peerId)) return
     if (raft.leader === undefined) await this.lease.sleep(() => this.#ask(() => this.#proveAsleep()))
     else if (role === 'leader') await this.lease.lead(this.#leader)
     else this.lease.follow(raft.leader, raft, () => this.disk.file)
   }
 
-  write(viaFollower: boolean): Promise<void> {
+  write(): Promise<void> {
     const [truth, { disk, lease }] = [this.#truth, this]
     return lease.write(async () => {
-      if (disk.hasLevel && !viaFollower && !lease.mayCommit) await lease.beforeCommit(this.#leader)
-      if (disk.hasLevel && viaFollower) throw new Error('not the leader')
+      if (!lease.mayCommit) await lease.beforeCommit(this.#leader)
       const number = await this.#ask(() => {
-        this.#checkRaft(viaFollower)
+        this.#checkRaft()
         truth.committed += 1
-        if (!viaFollower) disk.file = truth.committed
+        disk.file = truth.committed
         return truth.committed
       })
       const members = () => this.#ask(() => disk.raft)
-      if (disk.hasLevel) await (viaFollower ? lease.endEverywhere(await members()) : lease.afterCommit(members))
+      await lease.afterCommit(members)
       truth.acknowledged = Math.max(truth.acknowledged, number)
     })
   }
 
-  /** Adds a voter, or removes it. A newcomer hears the level from this node. */
+  /** Adds a voter, or removes it. */
   async changeVoter(other: Disk): Promise<void> {
     const { voters } = await this.#ask(() => this.#checkRaft())
-    if (this.disk.hasLevel) await this.lease.endEverywhere({ history: this.disk.raft.history, voters })
-    other.hasLevel ||= this.disk.hasLevel
+    await this.lease.endEverywhere({ history: this.disk.raft.history, voters })
     await this.#ask(() => {
       if (this.#checkRaft().voters !== voters) return
       const without = voters.filter((voter) => voter !== other.peerId)
@@ -171,10 +163,9 @@ export class SimulatedNode {
   }
 
   /** @throws unless a request through Raft succeeds here */
-  #checkRaft(viaFollower = false): Raft {
+  #checkRaft(): Raft {
     const [{ raft }, { peerId }] = [this.#truth, this.disk]
-    const follows = raft.leader !== undefined && raft.voters.includes(peerId)
-    if (viaFollower ? !follows : raft.leader !== peerId) throw new Error('not the leader')
+    if (raft.leader !== peerId) throw new Error('not the leader')
     this.learn()
     return raft
   }

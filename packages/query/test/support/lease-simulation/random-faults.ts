@@ -27,8 +27,6 @@ const FAULTS: Readonly<Record<string, (world: World, replicas: number) => unknow
     Object.assign(world.node(anyVoter(world)), { frozenUntilMs: world.time.nowMs + world.time.random() * LATE_MS }),
   restart: (world) => world.restart(anyVoter(world)),
   restartReplica: (world) => world.on(anyVoter(world), (node) => node.restartReplica()),
-  writeViaFollower: (world) => world.on(anyVoter(world), (node) => node.write(true)),
-  hearLevel: (world) => Object.assign(world.node(world.time.pick(world.peerIds)).disk, { hasLevel: true }),
   replaceVoters: (world, replicas) =>
     world.on(world.raft.leader, async (node) => {
       for (let step = 0; step < 4 && world.time.nowMs < FAULTY_MS; step += 1) {
@@ -43,14 +41,14 @@ const FAULTS: Readonly<Record<string, (world: World, replicas: number) => unknow
 /** Three or five replicas under reads, writes and elections. Each seed has its own mix of faults. */
 export const randomFaults = async (seed: number): Promise<void> => {
   const replicas = seed % 2 === 0 ? 3 : 5
-  const world = new World(seed, replicas, seed % 5 === 0 ? 'cd' : '')
+  const world = new World(seed, replicas)
   const { time } = world
   const repeat = (meansMs: readonly number[], act: () => unknown, meanMs = time.pick(meansMs)): unknown =>
     time.callAfter(2 * meanMs * time.random(), () => time.nowMs < FAULTY_MS && [act(), repeat([meanMs], act)])
   world.shares = { late: time.pick([0, 0.05, 0.3]), lost: time.pick([0, 0, 0.2]), slow: time.pick([0, 0.2]) }
   repeat([30], () => read(world, time.pick(world.peerIds), time.happens(0.7)))
   repeat([100, 3_000], () => world.on(anyVoter(world), (node) => node.learn()))
-  repeat([200, 1_500], () => world.on(world.raft.leader, (node) => node.write(false)))
+  repeat([200, 1_500], () => world.on(world.raft.leader, (node) => node.write()))
   repeat([500, 3_000], () => world.writeAt(anyVoter(world)))
   for (const fault of Object.values(FAULTS)) if (time.happens(0.4)) repeat([700, 3_000], () => fault(world, replicas))
   await world.run(FAULTY_MS)
@@ -71,7 +69,6 @@ const checkProgress = async (world: World): Promise<void> => {
   }
   world.shares = { late: 0, lost: 0, slow: 0 }
   world.cuts.clear()
-  for (const peerId of world.peerIds) world.node(peerId).disk.hasLevel = true
   world.elect(undefined)
   await world.run(SETTLE_MS)
   learn()

@@ -99,28 +99,12 @@ export const TRAPS = {
     world.elect('a')
     await world.run(2 * PERIOD_MS)
   },
-  'a write through a follower while the level rises': async (seed) => {
-    const world = await reading(new World(seed, 3, 'c'), 'a')
-    world.delaysMs.push(3 * PERIOD_MS)
-    world.on('c', (node) => node.write(true))
-    await world.run(10)
-    world.node('c').disk.hasLevel = true
-    await reading(world, 'abc')
-    await world.run(3 * PERIOD_MS)
-  },
   'a leader that remembers old voters': async (seed) => {
     const world = new World(seed, 3)
     world.raft = { ...world.raft, voters: ['a', 'd', 'e'] }
     world.partition(['a', 'b', 'c'])
     await reading(world, 'a')
     world.writeAt('d')
-    await world.run(PERIOD_MS)
-  },
-  'a node that writes, and then hears of the level': async (seed) => {
-    const world = await reading(new World(seed, 3, 'c'), 'a')
-    world.writeAt('c')
-    await world.run(100)
-    world.node('c').disk.hasLevel = true
     await world.run(PERIOD_MS)
   },
 } as const satisfies Record<string, (seed: number) => Promise<void>>

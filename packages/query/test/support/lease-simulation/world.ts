@@ -24,14 +24,12 @@ export class World implements Truth {
   readonly delaysMs: number[] = []
   readonly #nodes = new Map<string, SimulatedNode>()
 
-  /** @param late nodes that have not heard of the level yet */
-  constructor(seed: number, replicas: number, late = '') {
+  constructor(seed: number, replicas: number) {
     this.time = new Time(seed)
     this.peerIds = [...'abcdefg'].slice(0, replicas + 2)
     this.raft = { history: 'h', voters: this.peerIds.slice(0, replicas), leader: 'a' }
     for (const peerId of this.peerIds) {
-      const level = { confirmed: late === '' ? this.peerIds : [], hasLevel: !late.includes(peerId) }
-      const disk = { peerId, rate: this.time.pick([0.991, 1.009]), file: 0, raft: this.raft, ...level }
+      const disk = { peerId, rate: this.time.pick([0.991, 1.009]), file: 0, raft: this.raft }
       this.#nodes.set(peerId, new SimulatedNode(this, disk))
     }
   }
@@ -82,7 +80,7 @@ export class World implements Truth {
     this.elect(leader)
     this.on(leader, (node) => {
       node.learn()
-      return node.write(false)
+      return node.write()
     })
   }
 

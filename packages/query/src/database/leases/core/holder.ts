@@ -134,12 +134,6 @@ export class Holder {
     for (const to of givers) this.#emit({ type: 'send', to, message: { type: 'return', name, id } })
   }
 
-  /** Ends the gathered leases that have this voter. */
-  endWith(voter: string): void {
-    for (const { name, voters, isGathered } of this.#leases.values())
-      if (isGathered && voters.includes(voter)) this.end(name)
-  }
-
   sendHeartbeats(nowMs: number): void {
     const intervalMs = this.#config.periodMs / HEARTBEATS_PER_PERIOD
     for (const [giver, atMs] of this.#heartbeatsMs) if (nowMs - atMs >= intervalMs) this.#sendHeartbeat(giver, nowMs)

@@ -25,7 +25,6 @@ export class LeaseCore {
   readonly #config: LeaseConfig
   readonly #holder: Holder
   readonly #giver: Giver
-  readonly #confirmed: Set<string>
   /** Messages between this node's holder and its giver. */
   readonly #local: Message[] = []
   readonly #effects: Effect[] = []
@@ -38,7 +37,6 @@ export class LeaseCore {
     this.#config = config
     this.#holder = new Holder(config, emit)
     this.#giver = new Giver(config, emit)
-    this.#confirmed = new Set([config.peerId, ...config.confirmed])
   }
 
   get holder(): Pick<Holder, 'has' | 'held' | 'basis' | 'supports'> {
@@ -47,11 +45,6 @@ export class LeaseCore {
 
   get giver(): Pick<Giver, 'hasGrants' | 'hasUnsent'> {
     return this.#giver
-  }
-
-  /** Whether each of these nodes takes a lease for its writes. A node that has not heard of the level yet does not. */
-  areConfirmed(voters: readonly string[]): boolean {
-    return voters.every((voter) => this.#confirmed.has(voter))
   }
 
   step(event: LeaseEvent, nowMs: number): readonly Effect[] {
@@ -66,7 +59,6 @@ export class LeaseCore {
   #apply(event: LeaseEvent, nowMs: number): void {
     switch (event.type) {
       case 'received':
-        this.#confirm(event.from.peerId)
         for (const message of event.messages) this.#receive(event.from, message, nowMs)
         return
       case 'ticked':
@@ -109,13 +101,5 @@ export class LeaseCore {
     if (voters === undefined) return this.#giver.onRequest(from, request, nowMs)
     const own = this.#holder.held(name, nowMs)
     if (own !== undefined && isSame(own, { writer, voters })) this.#effects.push({ type: 'readVersion', from, request })
-  }
-
-  #confirm(peerId: string): void {
-    if (this.#confirmed.has(peerId)) return
-    this.#confirmed.add(peerId)
-    // Until now, that node may have written without a lease.
-    this.#holder.endWith(peerId)
-    this.#effects.push({ type: 'storeConfirmed', confirmed: [...this.#confirmed] })
   }
 }

@@ -16,8 +16,6 @@ export interface LeaseConfig extends Sender {
   readonly periodMs: number
   /** When all support from earlier runs of this node has expired. */
   readonly startsAtMs: number
-  /** Nodes that are known to use standing leases. */
-  readonly confirmed: readonly string[]
 }
 
 /** What a lease says: only this writer can acknowledge writes while a majority of these voters promises so. */
@@ -51,7 +49,6 @@ export type Effect =
   | { readonly type: 'endReads'; readonly lease: Ended }
   /** Report `versionRead` at once, if the follower is to get a lease. */
   | { readonly type: 'readVersion'; readonly from: Sender; readonly request: MessageOf<'request'> }
-  | { readonly type: 'storeConfirmed'; readonly confirmed: readonly string[] }
 
 export type Emit = (effect: Effect) => void
 

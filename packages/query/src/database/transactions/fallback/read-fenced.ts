@@ -1,4 +1,4 @@
-import { type Consistency, DbClusterError, valuesOf } from '@dbcluster/protocol'
+import { DbClusterError, valuesOf } from '@dbcluster/protocol'
 import { planStatement } from '@dbcluster/sql'
 import type { CheckedStatement } from '../../check-statements.js'
 import type { Execution } from '../../execution.js'
@@ -36,7 +36,7 @@ export const readFenced = async (
 
 const readWithVersion = async (
   execution: Execution,
-  level: Consistency,
+  level: 'weak' | 'strong',
   statements: readonly CheckedStatement[],
 ): Promise<FencedOutcome> => {
   const [version, ...outcomes] =

@@ -1,0 +1,47 @@
+import { randomBytes } from 'node:crypto'
+import { monotonicMs } from '@dbcluster/base'
+import { encodeMessage, STANDING_LEASE_PROTOCOL } from '@dbcluster/protocol'
+import type { DatabaseComponents, QueryNetwork } from '../database/components.js'
+import type { Terms } from '../database/leases/core/types.js'
+import type { LeaseMemory } from '../database/leases/lease-memory.js'
+import { StandingLeases } from '../database/leases/standing-leases.js'
+
+/** Gives the leases of a node its clock and its network. */
+export const nodeLeases =
+  (network: QueryNetwork, memory: LeaseMemory | undefined): DatabaseComponents['createLeases'] =>
+  (databases) => {
+    const { periodMs = 1_000, startsAtMs = 0 } = memory ?? {}
+    const Leases = memory === undefined ? UnconnectedLeases : StandingLeases
+    return new Leases(
+      { peerId: network.peerId, run: randomBytes(8).toString('hex'), periodMs, startsAtMs },
+      {
+        ...databases,
+        nowMs: monotonicMs,
+        callAfter: (delayMs, call) => {
+          const timer = setTimeout(call, delayMs).unref()
+          return () => clearTimeout(timer)
+        },
+        random: Math.random,
+        reaches: (peerId) => memory !== undefined && network.connectedPeers().includes(peerId),
+        send: (peerId, packet) => network.notify?.(peerId, STANDING_LEASE_PROTOCOL, encodeMessage(packet)),
+      },
+    )
+  }
+
+/**
+ * For programs from before release 0.4.0, whose nodes exchange no lease messages. A write needs only the promise of its own node. Such a
+ * lease excludes no other writer, so it serves no read: each `weak` read goes through Raft.
+ */
+class UnconnectedLeases extends StandingLeases {
+  override basis(): undefined {
+    return undefined
+  }
+
+  override reachesMajority(): boolean {
+    return true
+  }
+
+  override acquire(name: string, { writer }: Terms, untilMs: number): Promise<string> {
+    return super.acquire(name, { writer, voters: [this.config.peerId] }, untilMs)
+  }
+}
