@@ -9,13 +9,13 @@ import { VERSION } from './version.js'
 
 /** What a node reports when it has started. */
 export interface StartedNode {
-  readonly coordinator: Pick<Coordinator, 'admitted' | 'onChanged'>
+  readonly coordinator: Pick<Coordinator, 'admitted' | 'upgradeWait' | 'onChanged'>
   readonly network: Pick<Network, 'peerId' | 'multiaddrs'>
   readonly httpUrl: string | undefined
   readonly logger: Logger
 }
 
-/** Writes `node.json`, where commands find this node. Logs `Node is ready` as soon as the node is a member of its network. */
+/** Writes `node.json`, where commands find this node. Logs `Node is ready` as soon as the node is a member of its network, and not dormant. */
 export const announceStart = async (
   { dataDir, name, advertiseAddress }: NodeConfig['node'],
   { coordinator, network, httpUrl, logger }: StartedNode,
@@ -24,10 +24,12 @@ export const announceStart = async (
   const announcement = { peer_id: network.peerId, pid: process.pid, multiaddrs, http_url: httpUrl }
   await writeFileAtomic(join(dataDir, 'node.json'), `${JSON.stringify(announcement, undefined, 2)}\n`)
   const fields = { name, address: addressForOthers(multiaddrs, advertiseAddress), version: VERSION }
-  if (coordinator.admitted) return logger.info('Node is ready', fields)
-  logger.info('Node has started and asks to be admitted to the network', fields)
+  const isReady = (): boolean => coordinator.admitted && coordinator.upgradeWait === undefined
+  if (isReady()) return logger.info('Node is ready', fields)
+  if (coordinator.admitted) logger.info('Node has started and waits for the upgrade of its network', fields)
+  else logger.info('Node has started and asks to be admitted to the network', fields)
   const stopListening = coordinator.onChanged(() => {
-    if (!coordinator.admitted) return
+    if (!isReady()) return
     stopListening()
     logger.info('Node is ready', fields)
   })

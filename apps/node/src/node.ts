@@ -38,6 +38,7 @@ import {
 } from '@dbcluster/runtime'
 import { ServingProcesses } from '@dbcluster/serving'
 import { createSqlPlanner } from '@dbcluster/sql'
+import { afterDormancy } from './after-dormancy.js'
 import { announceStart } from './announce-start.js'
 import { describeSelf } from './describe-self.js'
 import { metadataOf } from './forget-metadata.js'
@@ -122,7 +123,6 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     },
   })
   onStop(() => replicas.stopAll())
-  onStop(keepQuarantinePurged(dataDir, { retentionMs, logger }))
   const gates: QueryGates = new QueryGates(replicas, (name) => coordinator.ownReplica(name).waitsBecause)
   const sizes = new ReplicaSizes(dataDir)
   const disk = new DiskWatch(dataDir, logger)
@@ -181,7 +181,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
       rqliteVersion: binary.version,
       machine: { measureMachine, measureProcessTree, listeningPorts },
       ports: { total: portPairs, free: (taken) => ports.free(taken) },
-      admissionWait: () => admissionWait(coordinator.roster, network.connectedPeers()),
+      admissionWait: () => coordinator.upgradeWait ?? admissionWait(coordinator.roster, network.connectedPeers()),
     },
     {
       explain: (principal, database, sql) => query.queryPlan(principal, database, sql),
@@ -260,12 +260,19 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => elections.leave())
   onStop(() => coordinator.stopOffering())
   onStop(followRoster(coordinator, network))
-  await backups?.start()
-  onStop(() => backups?.stop())
   const { peerId } = network
   const eraser = new Eraser({ coordinator, network, remains, backups, jobs: query.jobs, peerId, logger })
-  eraser.start()
-  onStop(() => eraser.stop())
+  const startUpkeep = async (): Promise<() => Promise<void>> => {
+    await backups?.start()
+    eraser.start()
+    const stopPurging = keepQuarantinePurged(dataDir, { retentionMs, logger })
+    return async () => {
+      stopPurging()
+      await eraser.stop()
+      await backups?.stop()
+    }
+  }
+  onStop(await afterDormancy(coordinator, startUpkeep, init.onFatal))
   monitor.start()
   onStop(() => monitor.stop())
   const httpUrl = await serving?.start()

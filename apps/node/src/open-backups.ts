@@ -37,7 +37,6 @@ export const openBackups = async ({ node, backup }: NodeConfig, parts: Parts): P
         annotate: (name, entries) => query().annotate(name, entries),
         sqliteVersion: binary.sqliteVersion ?? 'unknown',
         shipsLog: binary.shipsLog !== false,
-        level: () => shared.coordinator.level,
         report: (peerId, payload, signal) =>
           network.request(peerId, HISTORY_REPORT_PROTOCOL, payload, { signal, timeoutMs: REPORT_WITHIN_MS }),
       },

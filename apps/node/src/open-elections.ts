@@ -1,6 +1,6 @@
 import { type Coordinator, peerOfRaftId } from '@dbcluster/coordinator'
 import type { Network } from '@dbcluster/network'
-import { ELECTIONS_LEVEL, type Logger, RAFT_REPORT_PROTOCOL } from '@dbcluster/protocol'
+import { type Logger, RAFT_REPORT_PROTOCOL } from '@dbcluster/protocol'
 import type { QueryGates } from '@dbcluster/query'
 import { Elections, type ElectionsInit } from '@dbcluster/rqlite'
 
@@ -16,7 +16,6 @@ export const openElections = (init: ElectionsInit, { network, logger, later }: P
   const elections = new Elections(init, {
     logger,
     nodeOf: peerOfRaftId,
-    isEnabled: () => later().coordinator.level >= ELECTIONS_LEVEL,
     connectedPeers: () => network.connectedPeers(),
     send: (peerId, payload) => network.notify(peerId, RAFT_REPORT_PROTOCOL, payload),
     isDraining: (peerId) =>

@@ -4,13 +4,11 @@ import {
   type CopyPosition,
   type DatabaseRecord,
   databasesOfKey,
-  ENCRYPTION_LEVEL,
   hasKeyEnded,
   type KeyRecord,
   type NodeRecord,
   type Roster,
   type SettingValues,
-  STORE_IDENTITY_LEVEL,
 } from '@dbcluster/protocol'
 import { Backups } from './backups.js'
 import type { BackupsComponents, BackupsInit, CopiedDatabase } from './backups-components.js'
@@ -114,18 +112,17 @@ export const createNodeBackups = async (
     keys: encryption && (await readBackupKeys(encryption.keyFile, components)),
     isStrict: encryption?.isStrict,
     trustMs: 'directory' in store ? DIRECTORY_KEYS_TRUST_MS : BUCKET_TRUST_MS,
-    mayEncrypt: () => (coordinator.level ?? ENCRYPTION_LEVEL) >= ENCRYPTION_LEVEL,
+  })
+  const known = new KnownStore(encrypted, {
+    dataDir,
+    trustMs: 'directory' in store ? 0 : BUCKET_TRUST_MS,
+    idsOfPeers: () => storesOfPeers(coordinator, peerId),
+    onUsed: (id) => coordinator.announceStore?.(id),
+    logger,
   })
   return new Backups(
     {
-      store: new KnownStore(encrypted, {
-        dataDir,
-        trustMs: 'directory' in store ? 0 : BUCKET_TRUST_MS,
-        isEnabled: () => (coordinator.level ?? 0) >= STORE_IDENTITY_LEVEL,
-        idsOfPeers: () => storesOfPeers(coordinator, peerId),
-        onUsed: (id) => coordinator.announceStore?.(id),
-        logger,
-      }),
+      store: coordinator.level === undefined ? encrypted : known,
       intervalMs,
       keepMs,
       history,

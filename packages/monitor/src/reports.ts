@@ -4,7 +4,6 @@ import {
   DbClusterError,
   decodeMessage,
   encodeMessage,
-  MONITOR_LEVEL,
   type Roster,
 } from '@dbcluster/protocol'
 import { type Static, type TSchema, Type } from '@sinclair/typebox'
@@ -19,7 +18,8 @@ const REPORT_WITHIN_MS = 5_000
 export interface ReportsComponents {
   readonly coordinator: {
     readonly roster: Roster | undefined
-    requireLevel(level: number, feature: string): void
+    /** @deprecated It is not called. */
+    requireLevel?(level: number, feature: string): void
   }
   readonly network: {
     readonly peerId: string
@@ -59,7 +59,7 @@ export class Reports {
 
   /**
    * Lets this node answer requests of one kind.
-   * @returns a function that gathers this kind from all members. It throws `UPGRADE_REQUIRED` while a member runs an older release.
+   * @returns a function that gathers this kind from all members.
    */
   define<S extends TSchema, R>(kind: ReportKind<S, R>): (request: Static<S>) => Promise<Gathered<R>> {
     const checker: Checker<Static<S>> = createChecker(kind.request)
@@ -77,7 +77,6 @@ export class Reports {
 
   async #gather<S extends TSchema, R>(kind: ReportKind<S, R>, request: Static<S>): Promise<Gathered<R>> {
     const { coordinator, network } = this.#components
-    coordinator.requireLevel(MONITOR_LEVEL, 'a report on usage, health or capacity')
     const others = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId).filter((id) => id !== network.peerId)
     const connected = new Set(network.connectedPeers())
     const payload = encodeMessage({ kind: kind.name, request })

@@ -14,7 +14,7 @@ export const PrincipalSchema = Type.Object(
     databases: Type.Optional(Type.Array(Type.String({ maxLength: 128 }), { maxItems: LIMITS.databasesPerKey })),
     /** Whether a missing database is created for it; absent means yes. */
     mayCreate: Type.Optional(Type.Boolean()),
-    /** It ends with this life of its only database. Needs `KEYS_LEVEL`, as `since` does. */
+    /** It ends with this life of its only database. */
     life: Type.Optional(LifeSchema),
     since: Type.Optional(SinceSchema),
     /** Holds the cluster key, and so may manage the API keys of every app. */

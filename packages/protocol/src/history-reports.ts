@@ -1,6 +1,6 @@
 import { type Static, Type } from '@sinclair/typebox'
 
-/** The libp2p protocol on which a node reports what it has stored to the other nodes of a database. It needs `PACKS_LEVEL`. */
+/** The libp2p protocol on which a node reports what it has stored to the other nodes of a database. */
 export const HISTORY_REPORT_PROTOCOL = '/dbcluster/history/1'
 
 /** One request has at most so many reports. */

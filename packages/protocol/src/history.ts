@@ -53,7 +53,7 @@ export type HistoryOperation =
       readonly as: string
       /** When the branch is deleted. @default never */
       readonly expiresAtMs?: number
-      /** Beside `branch_of`. They take the scope `admin`, and need `SIGN_UP_LEVEL`. */
+      /** Beside `branch_of`. They take the scope `admin`. */
       readonly labels?: Readonly<Record<string, string>>
     } & Moment)
 

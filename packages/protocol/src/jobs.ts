@@ -25,7 +25,7 @@ export const JOB_ID_PATTERN = '^[0-9a-f]{32}$'
 
 /** What every operation that begins a job may have. */
 export interface JobRequest {
-  /** The same id gives the same job, so the request can be retried. Needs `JOBS_LEVEL`. @default the node chooses one */
+  /** The same id gives the same job, so the request can be retried. @default the node chooses one */
   readonly job?: string
   /** An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`. */
   readonly repeated?: boolean

@@ -47,7 +47,6 @@ export const KeyGrantSchema = Type.Object(
     createdAtMs: TimestampSchema,
     /** Subject of the credential that made it, for people. */
     createdBy: Type.String({ maxLength: 256 }),
-    /** This field and all below need `KEYS_LEVEL`. */
     name: Type.Optional(KeyNameSchema),
     /** The key ends with this life of its only database. */
     life: Type.Optional(LifeSchema),
@@ -71,7 +70,7 @@ export const KeyRecordSchema = Type.Object(
     grant: Type.Optional(KeyGrantSchema),
     /** Once true it stays true for this key, whatever else is merged. */
     revoked: Type.Boolean(),
-    /** Names that an erasure has taken out of the key's list, sorted. Needs `KEYS_LEVEL`. */
+    /** Names that an erasure has taken out of the key's list, sorted. */
     without: Type.Optional(KeyDatabasesSchema),
     clock: VectorClockSchema,
   },

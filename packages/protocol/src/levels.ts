@@ -17,6 +17,10 @@ export const LEVEL = 5
 /** The level of the last release. A node serves only in a network that has this level at least. */
 export const OLDEST_LEVEL = 4
 
+/** How to upgrade a network that is below {@link OLDEST_LEVEL}. */
+export const UPGRADE_ADVICE =
+  'upgrade the nodes one at a time to 0.4.0 first, or stop all nodes and start the new release on all of them (docs/upgrading.md)'
+
 /** The level from which members ask each other for reports, and forward `peek`. */
 export const MONITOR_LEVEL = 3
 
@@ -88,6 +92,11 @@ export const ANALYSIS_LEVEL = 4
 
 /** The level from which a node invites other machines. */
 export const JOIN_LEVEL = 4
+
+// Nodes of level 4 need the next four constants. They go, with all branches on them, in the release after 0.5.0.
+
+/** The level from which a drained node deletes its quarantine. */
+export const QUARANTINE_LEVEL = 5
 
 /** The level from which nodes ask each other for the outcome of an open transaction. */
 export const OUTCOME_LEVEL = 5

@@ -37,7 +37,7 @@ export const checkDatabaseName = (name: unknown): string =>
         LIMITS.databaseNameChars,
       )
 
-/** Whether a database's name, as the app knows it, needs `SCALE_LEVEL`: older nodes refuse every message that has such a name. */
+/** Whether a database's name, as the app knows it, begins with a digit. Nodes before 0.3.0 refuse such a name. */
 export const beginsWithDigit = (database: string): boolean => database >= '0' && database < ':'
 
 /** The name under which nodes know an app's database, and its directory: `myapp_users`. */

@@ -39,7 +39,7 @@ export interface NetworkStatus {
   readonly level?: number
   /** The sum over the nodes that answer. Absent: nothing is to repair. */
   readonly repairs?: RepairProgress
-  /** Present where the node that was asked is not admitted yet: why, and what to do. */
+  /** Present where the node that was asked is not admitted yet, or waits for the upgrade of its network: why, and what to do. */
   readonly waiting?: { readonly reason: string; readonly advice: string }
 }
 

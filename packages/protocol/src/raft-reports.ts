@@ -1,6 +1,6 @@
 import { type Static, Type } from '@sinclair/typebox'
 
-/** The libp2p protocol on which nodes report on their running replicas. Its packets get no response. It needs `ELECTIONS_LEVEL`. */
+/** The libp2p protocol on which nodes report on their running replicas. Its packets get no response. */
 export const RAFT_REPORT_PROTOCOL = '/dbcluster/raft/1'
 
 const CLOSED = { additionalProperties: false }

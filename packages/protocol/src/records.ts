@@ -41,26 +41,26 @@ export const DecreeSchema = Type.Object(
     replicationFactor: Type.Integer({ minimum: 1, maximum: LIMITS.replicationFactor }),
     foreignKeys: Type.Boolean(),
     rqliteMajor: Type.Integer({ minimum: 1 }),
-    /** The first bootstraps, the others join it. From `SIGN_UP_LEVEL` on, they may be only a majority of `replicationFactor`. */
+    /** The first bootstraps, the others join it. They may be only a majority of `replicationFactor`. */
     replicas: Type.Array(ReplicaAssignmentSchema, { minItems: 1, maxItems: LIMITS.replicationFactor }),
     /** The SQLite file, on the node of the first replica, that the database begins from. Absent: it begins empty. */
     seed: Type.Optional(Type.String({ pattern: SEED_PATTERN })),
-    /** The generation whose settings this one inherits, because it replaces a database. Absent: its own. Needs `SCALE_LEVEL`. */
+    /** The generation whose settings this one inherits, because it replaces a database. Absent: its own. */
     origin: Type.Optional(Type.Integer({ minimum: 1 })),
-    /** The settings that the database has from its first moment. Needs `SCALE_LEVEL`. */
+    /** The settings that the database has from its first moment. */
     settings: Type.Optional(SettingValuesSchema),
-    /** The generation that lived when this one was proposed. Needs `GUARDS_LEVEL`. */
+    /** The generation that lived when this one was proposed. */
     replaces: Type.Optional(Type.Integer({ minimum: 1 })),
-    /** It replaces that generation only if it has no tables, so `protected` does not forbid it. Needs `GUARDS_LEVEL`. */
+    /** It replaces that generation only if it has no tables, so `protected` does not forbid it. */
     ifEmpty: Type.Optional(Type.Literal(true)),
-    /** The databases that earlier generations of this name were copied from, each with the last such generation. Needs `KEYS_LEVEL`. */
+    /** The databases that earlier generations of this name were copied from, each with the last such generation. */
     earlierSources: Type.Optional(
       Type.Array(
         Type.Object({ database: Type.String({ maxLength: 256 }), generation: Type.Integer({ minimum: 1 }) }, closed),
         { minItems: 1, maxItems: LIMITS.earlierSources },
       ),
     ),
-    /** The sign-up that made it: a hash of its arguments, and the id of its call. Needs `SIGN_UP_LEVEL`. */
+    /** The sign-up that made it: a hash of its arguments, and the id of its call. */
     signUp: Type.Optional(Type.Object({ digest: Hex128, call: Hex128 }, closed)),
   },
   closed,
@@ -118,7 +118,7 @@ export const ReplicaStateSchema = Type.Object(
       /** Its directory is missing, emptied, or older than it should be: it counts as dead and is never started again. */
       Type.Literal('lost'),
     ]),
-    /** With `starting`, of a new database: it waits for a place on its node. From `SCALE_LEVEL`. */
+    /** With `starting`, of a new database: it waits for a place on its node. */
     waits: Type.Optional(Type.Literal(true)),
     /** The awake period that this is about; absent: the first. */
     run: Type.Optional(Type.Integer({ minimum: 1 })),
@@ -146,7 +146,7 @@ export const ReplicaStateSchema = Type.Object(
     voters: Type.Optional(Type.Integer({ minimum: 0, maximum: LIMITS.replicationFactor + 1 })),
     /** What it holds while it sleeps, and the end of the log that led to it. */
     content: Type.Optional(Type.Object({ lastIndex: Type.Integer({ minimum: 0 }), ...contentHash }, closed)),
-    /** It moves to another node; with the status `lost`, it has moved. Needs `SCALE_LEVEL`. */
+    /** It moves to another node; with the status `lost`, it has moved. */
     move: Type.Optional(ReplicaMoveSchema),
     /** rqlited's own last words when `failed`. */
     error: Type.Optional(Type.String({ maxLength: 2_000 })),
@@ -164,9 +164,9 @@ export const NodeInfoSchema = Type.Object(
     address: Type.Optional(Type.String({ minLength: 1, maxLength: 253 })),
     multiaddrs: Type.Array(Type.String({ maxLength: 512 }), { maxItems: 16 }),
     maxDatabases: Type.Integer({ minimum: 0 }),
-    /** Its places for awake replicas, `database.max_awake`. Absent: the network is below `SCALE_LEVEL`. */
+    /** Its places for awake replicas, `database.max_awake`. Absent: the node is dormant. */
     maxAwake: Type.Optional(Type.Integer({ minimum: 1 })),
-    /** Replicas that are awake here, about a second ago at most. Absent: the network is below `SCALE_LEVEL`. */
+    /** Replicas that are awake here, about a second ago at most. Absent: the node is dormant. */
     awake: Type.Optional(Type.Integer({ minimum: 0 })),
     /** Replicas placed here, asleep ones and reservations included. */
     databases: Type.Integer({ minimum: 0 }),
@@ -181,7 +181,7 @@ export const NodeInfoSchema = Type.Object(
     draining: Type.Optional(Type.Boolean()),
     /** It goes down in order, and may come back soon. Absent: no. */
     stopping: Type.Optional(Type.Boolean()),
-    /** `node.zone`. This field and the next three need `SCALE_LEVEL`. */
+    /** `node.zone`. */
     zone: Type.Optional(Type.String({ pattern: NODE_NAME_PATTERN })),
     /** Its disk is nearly full: nothing new is placed here. Absent: no. */
     diskLow: Type.Optional(Type.Boolean()),
@@ -189,7 +189,7 @@ export const NodeInfoSchema = Type.Object(
     repairs: Type.Optional(RepairProgressSchema),
     /** Whether its balancer is switched off, waits for its turn, or moves a replica. Absent: it has nothing to move. */
     balancer: Type.Optional(Type.Union([Type.Literal('off'), Type.Literal('waiting'), Type.Literal('moving')])),
-    /** The id of the backup store that it uses. Needs `STORE_IDENTITY_LEVEL`. */
+    /** The id of the backup store that it uses. */
     backupStore: Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' })),
     /** Members of the roster that do not answer it. Absent: all do. */
     misses: Type.Optional(Type.Array(PeerIdSchema, { maxItems: LIMITS.rosterMembers })),
@@ -217,7 +217,7 @@ export const DatabaseRecordSchema = Type.Object(
     placement: Type.Optional(PlacementSchema),
     /** Absent until a setting first changes. */
     settings: Type.Optional(SettingsRecordSchema),
-    /** Nothing may stay of this generation and the earlier ones. `pending` has the nodes that have yet to erase them, sorted. Needs `KEYS_LEVEL`. */
+    /** Nothing may stay of this generation and the earlier ones. `pending` has the nodes that have yet to erase them, sorted. */
     erasure: Type.Optional(
       Type.Object(
         {

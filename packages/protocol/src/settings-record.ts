@@ -44,7 +44,7 @@ export const SettingsRecordSchema = Type.Object(
   },
   closed,
 )
-/** The settings in the record of a database. `settingsOf` of `@dbcluster/metadata` reads them. Needs `SCALE_LEVEL`. */
+/** The settings in the record of a database. `settingsOf` of `@dbcluster/metadata` reads them. */
 export type SettingsRecord = Static<typeof SettingsRecordSchema>
 
 /** Checks {@link SettingValues}. */

@@ -15,7 +15,7 @@ export interface SignUp {
   readonly owner?: string
 }
 
-/** Makes a database, whole or not at all. It can be repeated. Needs `SIGN_UP_LEVEL`. */
+/** Makes a database, whole or not at all. It can be repeated. */
 export interface CreateOperation extends SignUp {
   readonly op: 'create'
   readonly database: string

@@ -29,7 +29,6 @@ const RESULT: RqliteResult = { columns: ['a'], types: ['integer'], rows: [[1]], 
 
 interface FakeReplica {
   readonly leaderId?: string | undefined
-  readonly term?: () => number
   readonly status?: () => Promise<void>
   readonly execute?: () => Promise<unknown>
   readonly prove?: () => Promise<void>
@@ -54,7 +53,7 @@ const fakeReplica = (fake: FakeReplica): HostedReplica & { readonly calls: strin
     isLeader: fake.leaderId === 'raft-here',
     leaderId: fake.leaderId,
     leaderAddress: undefined,
-    term: fake.term?.() ?? 2,
+    term: 2,
     lastLogIndex: 1,
     lastLogTerm: 1,
     commitIndex: 1,
@@ -355,21 +354,16 @@ test('an operation is under way behind its gate until it has ended: its database
 })
 
 describe('a weak read', () => {
-  test('takes one read through Raft per term, shared by all who wait, and one look at Raft for many', async () => {
-    let term = 2
-    const replica = fakeReplica({ leaderId: 'raft-here', term: () => term })
+  test('takes one read through Raft for its lease, shared by all who wait, and polls no more after it', async () => {
+    const replica = fakeReplica({ leaderId: 'raft-here' })
     const { ask } = world({ replicas: { app_users: replica } })
     const count = (call: string): number => replica.calls.filter((one) => one === call).length
     await Promise.all(Array.from({ length: 50 }, () => ask(READ)))
     expect([count('prove'), count('read')]).toEqual([1, 50])
-    // Once in 100 ms: on a slow machine the reads take longer than that.
-    expect(count('status')).toBeLessThan(10)
+    const polls = count('status')
+    expect(polls).toBeLessThan(10)
     await ask(READ)
-    expect(count('prove')).toBe(1)
-    term = 3
-    await new Promise((resolve) => setTimeout(resolve, 160))
-    await ask(READ)
-    expect(count('prove')).toBe(2)
+    expect([count('prove'), count('status')]).toEqual([1, polls])
   })
 
   test('is not served by a leader that cannot prove itself', async () => {

@@ -6,20 +6,21 @@ import {
   nodeLabel,
   type RepairProgress,
 } from '@dbcluster/protocol'
+import { OLDEST_LEVEL, UPGRADE_ADVICE } from '@dbcluster/protocol/internal'
 import { table } from './table.js'
 
 /** The output of `node list`: a table, repairs and moves, and what an operator should do about an unfinished admission or upgrade. */
 export const describeNodes = (status: NetworkStatus): string => {
-  const { waiting, repairs } = status
+  const { waiting, repairs, level = OLDEST_LEVEL } = status
   const nodes = status.nodes.toSorted((a, b) => compareText(a.name, b.name))
-  const admission =
-    waiting && `This node waits to be admitted to the network: ${waiting.reason}.\nWhat to do: ${waiting.advice}.`
+  const state = level < OLDEST_LEVEL && nodes.length > 0 ? 'does not serve yet' : 'waits to be admitted to the network'
+  const admission = waiting && `This node ${state}: ${waiting.reason}.\nWhat to do: ${waiting.advice}.`
   return [
     admission,
     tableOf(nodes),
     repairs && describeRepairs(repairs),
     balancerNote(nodes),
-    upgradeNote(nodes, status.level),
+    waiting === undefined ? upgradeNote(nodes, status.level) : undefined,
   ]
     .filter((part) => part !== undefined)
     .join('\n\n')
@@ -66,5 +67,8 @@ const upgradeNote = (nodes: readonly NodeStatus[], inUse: number | undefined): s
     return `The network has level ${inUse}, and refuses these nodes until you upgrade them: ${below(inUse)}`
   if (newest <= inUse) return undefined
   const stays = `The network stays at level ${inUse} until`
-  return below(newest) === '' ? `${stays} all its nodes are up.` : `${stays} you upgrade these nodes: ${below(newest)}`
+  if (below(newest) === '') return `${stays} all its nodes are up.`
+  if (inUse >= OLDEST_LEVEL || newest <= OLDEST_LEVEL || below(OLDEST_LEVEL) === '')
+    return `${stays} you upgrade these nodes: ${below(newest)}`
+  return `${stays} you upgrade these nodes: ${below(OLDEST_LEVEL)}\nUntil then, nodes of a release after 0.4.0 serve nothing: ${UPGRADE_ADVICE}.`
 }

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path'
 import type { HostPort, NodeConfig, PortRange } from '@dbcluster/config'
 import { createNetPortProbe } from '@dbcluster/ports'
 import { toDbClusterError } from '@dbcluster/protocol'
+import { OLDEST_LEVEL, UPGRADE_ADVICE } from '@dbcluster/protocol/internal'
 import { type CheckResult, readDataLevel } from '@dbcluster/rqlite'
 import { freeBytes, isDataDirectoryLocked } from '@dbcluster/runtime'
 import { formatBytes } from './units.js'
@@ -18,6 +19,13 @@ export const failure = (thrown: unknown): Finding => {
   const { message, hint = 'correct this, and run the command again' } = toDbClusterError(thrown)
   return { status: 'failed', message, hint }
 }
+
+/** The finding for a data directory or a network in which this release would be dormant. */
+export const tooOld = (what: string, level: number): Finding => ({
+  status: 'warning',
+  message: `${what} has level ${level}, and this release serves nothing until its network has level ${OLDEST_LEVEL}`,
+  hint: UPGRADE_ADVICE,
+})
 
 const isOlder = (version: string, than: string): boolean => version.localeCompare(than, 'en', { numeric: true }) < 0
 
@@ -109,7 +117,7 @@ const FREE_WISE_BYTES = 1024 * 1024 * 1024
 
 /** Whether the node can write to its data directory, or create it. @throws DbClusterError `VERSION_TOO_OLD` */
 export const checkDataDirectory = async ({ node: { dataDir } }: NodeConfig): Promise<Finding> => {
-  readDataLevel(dataDir)
+  const level = readDataLevel(dataDir)
   let existing = dataDir
   while (!existsSync(existing)) existing = dirname(existing)
   const written = await checkWritable(existing, 'node.data_dir')
@@ -118,6 +126,7 @@ export const checkDataDirectory = async ({ node: { dataDir } }: NodeConfig): Pro
   const message = `${existing === dataDir ? written.message : `${dataDir} can be created`}; ${formatBytes(free)} are free`
   const hint = 'free some space: replicas stop when less than 16 MiB are free'
   if (free < FREE_WISE_BYTES) return { status: free < FREE_MIN_BYTES ? 'failed' : 'warning', message, hint }
+  if (level < OLDEST_LEVEL && existsSync(join(dataDir, 'metadata'))) return tooOld(dataDir, level)
   return existing === dataDir ? { ...written, message } : { status: 'ok', message }
 }
 

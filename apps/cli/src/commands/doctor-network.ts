@@ -14,9 +14,10 @@ import {
 } from '@dbcluster/backup'
 import { createLibp2pTransport } from '@dbcluster/client/libp2p'
 import type { NodeConfig } from '@dbcluster/config'
-import { isDbClusterError, type Logger, toDbClusterError } from '@dbcluster/protocol'
+import { FIRST_LEVEL, isDbClusterError, type Logger, type NetworkStatus, toDbClusterError } from '@dbcluster/protocol'
+import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import { deriveKey, loadOrCreateKeys, type NetworkKeys, readIdentity, readSecretFile } from '@dbcluster/runtime'
-import { checkWritable, type Finding, failure } from './doctor-machine.js'
+import { checkWritable, type Finding, failure, tooOld } from './doctor-machine.js'
 import { onWarnings } from './warnings.js'
 
 /* The checks of `dbcluster doctor` for what a node shares with others. They contact only what the configuration names. */
@@ -108,16 +109,17 @@ const checkPeer = async (
     connectTimeoutMs: ANSWER_MS,
   })
   const secret = deriveKey(keys.clusterKey, OPERATOR_PURPOSE, 32)
-  const accepts = async (offsetMs: number): Promise<boolean> => {
+  /** Undefined if the peer refuses a token of that time. */
+  const statusAt = async (offsetMs: number): Promise<NetworkStatus | undefined> => {
     const credential = createOperatorToken(secret, 'operator', Date.now() + offsetMs)
     try {
-      await transport.call(
+      const { result } = await transport.call<'networkStatus'>(
         { op: 'networkStatus' },
         { credential, requestId: randomUUID(), timeoutMs: ANSWER_MS, signal },
       )
-      return true
+      return result
     } catch (error) {
-      if (isDbClusterError(error) && error.status === 401) return false
+      if (isDbClusterError(error) && error.status === 401) return undefined
       throw error
     }
   }
@@ -127,8 +129,12 @@ const checkPeer = async (
     hint: 'synchronize the clocks with NTP',
   })
   try {
-    if (await accepts(0)) return (await accepts(-BEHIND_MS)) ? clock('minutes behind') : { status: 'ok', message: peer }
-    if (await accepts(CENTURY_MS)) return clock('more than a minute ahead of')
+    const status = await statusAt(0)
+    const { level = FIRST_LEVEL, nodes = [] } = status ?? {}
+    if (nodes.length > 0 && level < OLDEST_LEVEL) return tooOld(`the network of ${peer}`, level)
+    if (status !== undefined)
+      return (await statusAt(-BEHIND_MS)) ? clock('minutes behind') : { status: 'ok', message: peer }
+    if (await statusAt(CENTURY_MS)) return clock('more than a minute ahead of')
     return {
       status: 'failed',
       message: `${peer} has another cluster key`,

@@ -1,4 +1,5 @@
 import { DbClusterError, type NetworkStatus, type NodeStatus, type RepairProgress } from '@dbcluster/protocol'
+import { QUARANTINE_LEVEL } from '@dbcluster/protocol/internal'
 import { describeRepairs } from './describe-nodes.js'
 import { labelsFrom } from './find-node.js'
 
@@ -8,8 +9,6 @@ const TELL_MS = 60_000
 const GIVE_UP_MS = 15 * 60_000
 /** How many databases to name in one line. */
 const NAMES = 5
-/** The level of the first release whose drained nodes delete their quarantine. */
-const QUARANTINE_LEVEL = 5
 
 /** Compares successive states of the network during a drain, and reports the progress. */
 export class DrainProgress {

@@ -38,13 +38,15 @@ export const addStatusCommand = (program: Command, place: ProcessInit): void => 
 /** The sentence, the nodes, the problems and the warnings. */
 export const describeStatus = (
   { summary, problems, warnings = [] }: Pick<OverviewResult, 'summary' | 'problems' | 'warnings'>,
-  // A node that waits for its admission is among the problems.
-  { waiting: _, ...network }: NetworkStatus,
+  // The problems say why a node waits, also if the level is the reason.
+  { waiting, level, ...network }: NetworkStatus,
   nowMs: number,
 ): string =>
   [
     `${summary}.`,
-    ...(network.nodes.length > 0 ? [describeNodes(network)] : []),
+    ...(network.nodes.length > 0
+      ? [describeNodes(waiting === undefined && level !== undefined ? { ...network, level } : network)]
+      : []),
     ...problems.map((problem) => describeProblem(problem, nowMs)),
     ...warnings.map((warning) => `WARNING: ${warning}`),
   ].join('\n\n')

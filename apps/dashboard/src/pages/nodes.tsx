@@ -57,7 +57,7 @@ export const NodesPage = (): JSX.Element => {
           <>
             {waiting && (
               <Notice tone="warning">
-                <strong>This node is not admitted yet: {waiting.reason}</strong>
+                <strong>This node does not serve yet: {waiting.reason}</strong>
                 <p>
                   <WithCode text={waiting.advice} />
                 </p>

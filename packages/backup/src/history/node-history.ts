@@ -1,4 +1,3 @@
-import { PACKS_LEVEL } from '@dbcluster/protocol'
 import type { BackupsComponents, BackupsInit } from '../backups-components.js'
 import type { BackupCatalog } from '../catalog/backup-catalog.js'
 import { erasePurged } from '../erase-deleted.js'
@@ -60,7 +59,7 @@ export const createNodeHistory = (init: BackupsInit, components: BackupsComponen
     new HistoryWriter({
       ...{ ...shared, source, segments, packs, packer, merger, stateOf, logger, nowMs },
       ...{ intervalMs: history.intervalMs, settingsIntervalMs: init.intervalMs },
-      hasPacks: () => source.report !== undefined && source.level() >= PACKS_LEVEL,
+      hasPacks: () => source.report !== undefined,
       isMember: () => components.network() !== undefined,
     })
   const cleaned = new Map<string, string>()

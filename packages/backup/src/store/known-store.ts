@@ -16,8 +16,6 @@ interface KnownStoreInit {
   readonly dataDir: string
   /** How long a successful comparison holds. */
   readonly trustMs: number
-  /** Whether the level of the network has identities of stores. */
-  readonly isEnabled: () => boolean
   /** The id that each other member reports. Undefined until this node has the records of all members. */
   readonly idsOfPeers: () => readonly string[] | undefined
   /** Gets the id for this node's own report. */
@@ -104,7 +102,7 @@ export class KnownStore implements BackupStore {
   }
 
   async #check(use: 'read' | 'write' | 'poll', signal: AbortSignal): Promise<void> {
-    if (!this.#init.isEnabled() || monotonicMs() < this.#trustedUntilMs) return
+    if (monotonicMs() < this.#trustedUntilMs) return
     // Calls that begin during the comparison of a trusted bucket do not repeat it.
     if (this.#trustedUntilMs > 0) this.#trustedUntilMs = monotonicMs() + this.#init.trustMs
     // A store that hangs fails each caller here, before they would queue.

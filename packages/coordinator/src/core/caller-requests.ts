@@ -26,7 +26,7 @@ export interface DueSeal {
   readonly record: DatabaseRecord
   /** The generation that is to replace it. */
   readonly generation: number
-  /** The network is below `GUARDS_LEVEL`, and knows only the seal that nothing lifts. */
+  /** The decree lacks `ifEmpty`, so the database needs the seal that nothing lifts. */
   readonly isFinal: boolean
 }
 
@@ -51,8 +51,8 @@ export interface CallerRequests {
    * @param about.ifEmpty it replaces a database only after `sealSeed`, and then also a protected one
    * @param about.replacesUpTo the last generation that it may replace, 0 for none; a later one gives `CONFLICT`. Absent: any
    * @param about.foreignKeys absent: as this node is configured
-   * @param about.settings those that it has from its first moment. They need `SCALE_LEVEL`
-   * @param about.signUp goes into the decree. It needs `SIGN_UP_LEVEL`
+   * @param about.settings those that it has from its first moment
+   * @param about.signUp goes into the decree
    */
   seed(
     about: Named & { readonly seed: string; readonly bytes: number; readonly replacesUpTo?: number } & Partial<
@@ -98,7 +98,7 @@ export interface CallerRequests {
   putErasure(about: Named & NonNullable<DatabaseRecord['erasure']>): object
   /**
    * Sets values of a database's settings, and removes those that are null. Answered when a majority and the connected nodes of its
-   * replicas have them. `DATABASE_NOT_FOUND`, `UPGRADE_REQUIRED`, `INVALID_VALUE`, `INSUFFICIENT_NODES`, `OUTCOME_UNKNOWN`
+   * replicas have them. `DATABASE_NOT_FOUND`, `INVALID_VALUE`, `INSUFFICIENT_NODES`, `OUTCOME_UNKNOWN`
    * @param about.life as for `delete`
    */
   changeSettings(about: Named & { readonly change: SettingValues<SettingValue | null>; readonly life?: number }): {

@@ -12,6 +12,7 @@ import {
   type RosterMember,
   recordKey,
 } from '@dbcluster/protocol'
+import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import type { CoordinatorConfig } from './config.js'
 import type { CoordinatorEffect, LogEffect } from './events.js'
 import { AcceptorTable } from './network/consensus/acceptor-table.js'
@@ -117,6 +118,11 @@ export abstract class CoreContext {
   get admitted(): boolean {
     const { peerId, incarnation } = this.self
     return this.members.some((member) => member.peerId === peerId && member.incarnation === incarnation)
+  }
+
+  /** Whether the network is too old for this release, or this node has not learnt its level. `dormancy.ts` lists what it does then. */
+  get isDormant(): boolean {
+    return this.level < OLDEST_LEVEL
   }
 
   /** Whether this node may vote: what it has promised before is on its disk. */

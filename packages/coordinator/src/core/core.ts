@@ -1,5 +1,6 @@
-import { type DatabaseRecord, SCALE_LEVEL } from '@dbcluster/protocol'
+import type { DatabaseRecord } from '@dbcluster/protocol'
 import { type ContextInit, CoreContext } from './context.js'
+import { DORMANT_PARTS, dormantInfo } from './dormancy.js'
 import type { CoordinatorEffect, CoordinatorEvent, Memory } from './events.js'
 import { type Receivers, receive } from './handlers.js'
 import { createParts, type Parts } from './parts.js'
@@ -55,6 +56,7 @@ export class CoordinatorCore extends CoreContext {
   }
 
   protected onDatabaseChanged(record: DatabaseRecord): void {
+    if (this.isDormant) return
     this.parts.replicas.onRecord(record)
     this.parts.repairs.onRecord(record)
     this.parts.expiries.onRecord(record)
@@ -66,7 +68,8 @@ export class CoordinatorCore extends CoreContext {
   #tick(): void {
     for (let rounds = 0; rounds < MAX_ROUNDS; rounds += 1) {
       this.nextMs = Number.POSITIVE_INFINITY
-      for (const part of Object.values(this.parts)) if ('tick' in part) part.tick()
+      const parts = this.isDormant ? DORMANT_PARTS.map((name) => this.parts[name]) : Object.values(this.parts)
+      for (const part of parts) if ('tick' in part) part.tick()
       if (this.nextMs > this.nowMs) return
     }
   }
@@ -76,13 +79,12 @@ export class CoordinatorCore extends CoreContext {
     const { info, isDraining, parts, table } = this
     if (info === undefined) return
     const { missed } = parts.health
-    const { zone: _, diskLow: __, ...ofFirstLevel } = info
     const [repairs, balancer] = [parts.repairs.progress, parts.balancer.state]
-    const own =
-      this.level >= SCALE_LEVEL ? { ...info, ...(repairs && { repairs }), ...(balancer && { balancer }) } : ofFirstLevel
+    const own = this.isDormant
+      ? dormantInfo(info, this.admitted)
+      : { ...info, ...parts.places.info, ...(repairs && { repairs }), ...(balancer && { balancer }) }
     const draining = isDraining ? { draining: true } : {}
     const misses = missed.length > 0 ? { misses: missed } : {}
-    const places = parts.places.info
-    this.share(table.putNodeInfo({ ...own, ...places, databases: parts.replicas.size, ...draining, ...misses }))
+    this.share(table.putNodeInfo({ ...own, databases: parts.replicas.size, ...draining, ...misses }))
   }
 }

@@ -7,9 +7,11 @@ import { forgetting, onDrain, recoveringNetwork, resizing } from './database/rep
 import { onRecover, onSurveyed, recovering } from './database/repair/recovery.js'
 import { onDialled, onLogShortened, onOffer } from './database/repair/replacing.js'
 import { onRaftSeen, onResize, onVoterRemoved } from './database/repair/watching.js'
+import { DORMANT_REQUESTS, ignores } from './dormancy.js'
 import type { CoordinatorEvent } from './events.js'
 import type { HostAnswer, HostQuestion, ReplicaRun } from './host-questions.js'
 import { erasedEntry } from './network/consensus/acceptor-memory.js'
+import { withLevel } from './network/roster/levels.js'
 import type { Parts } from './parts.js'
 import { onActivity, onIdleOrEviction } from './places/evicting.js'
 import { onClaim, onNoted } from './replica/address-claim.js'
@@ -104,16 +106,10 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
   DATABASE_RECOVER_DO: fromMember(toReplica(onRecover)),
 }
 
-const onStarted: EventHandler<'started'> = (
-  { context, membership, replicas, moves, sync, expiries },
-  { info, founder },
-) => {
-  context.info = info
+const onStarted: EventHandler<'started'> = ({ context, membership, levels }, { info, founder }) => {
+  context.info = withLevel(info)
   if (founder) membership.found()
-  replicas.onStarted()
-  moves.onStarted()
-  expiries.onStarted()
-  sync.onSynced()
+  levels.serveIfAble()
 }
 
 const onConnected: EventHandler<'peerConnected'> = ({ context, health, membership, sync, creations }, { peerId }) => {
@@ -229,7 +225,7 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
   started: onStarted,
   ticked: () => {},
   selfChanged: ({ context }, { info }) => {
-    context.info = info
+    context.info = withLevel(info)
   },
   peerConnected: onConnected,
   peerDisconnected: ({ context, levels, replicas }, { peerId }) => {
@@ -240,7 +236,7 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
   },
   peerChecked: ({ health }, { peerId, healthy }) => health.onChecked(peerId, healthy),
   messageReceived: (receivers, { from, message }) => {
-    if (!receivers.levels.accepts(from, message)) return
+    if (!receivers.levels.accepts(from, message) || ignores(receivers.context, message.type)) return
     // An acceptor that refuses a vote sends its roster along: one of us may be behind.
     if (message.type.startsWith('DATABASE_') && 'roster' in message && message.roster !== undefined)
       receivers.membership.adopt(message.roster, from)
@@ -252,6 +248,9 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
     handle(receivers, event)
   },
   asked: (receivers, { askId, request }) => {
+    const { context, levels } = receivers
+    if (context.isDormant && !DORMANT_REQUESTS.has(request.kind))
+      return context.emit({ type: 'answer', askId, result: { ok: false, error: levels.refusal() } })
     const handle = REQUESTS[request.kind] as RequestHandler<CallerRequest['kind']>
     handle(receivers, askId, request)
   },
@@ -264,7 +263,7 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
     isPending ? creations.close(name) : deletions.onSealed(name, clusterId),
   queryHeld: ({ context, replicas }, { name }) => {
     // Where no replica is, the query finds out for itself.
-    if (replicas.get(name) === undefined) context.emit({ type: 'openGate', name, woke: false })
+    if (context.isDormant || replicas.get(name) === undefined) context.emit({ type: 'openGate', name, woke: false })
     else replicas.update(name, onQueryHeld)
   },
 }

@@ -24,13 +24,19 @@ import { Replicas } from './replica/replicas.js'
 /** Builds the parts of a core. A part gets the earlier ones that it uses, and calls later ones only through a callback. */
 export const createParts = (context: CoreContext, memory: Memory) => {
   const health = new Health(context)
-  const levels = new Levels(context)
+  const levels: Levels = new Levels(context, () => {
+    membership.onServing()
+    replicas.onStarted()
+    moves.onStarted()
+    expiries.onStarted()
+    sync.onSynced()
+  })
   const leases = new Leases(context)
   const creations = new Creations(context, { health, leases })
   const deletions = new Deletions(context)
   const endings = new Endings(context, deletions)
   const operating = new Operating(context)
-  const settings = new Settings(context, { levels, endings, creations })
+  const settings = new Settings(context, { endings, creations })
   const expiries = new Expiries(context, { settings, endings })
   const setBack: SetBack = new SetBack(context, memory.counts, {
     hasAwakeReplicas: () => replicas.count('up') > 0,

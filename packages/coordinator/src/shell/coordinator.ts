@@ -9,6 +9,7 @@ import {
   FIRST_LEVEL,
   type KeyRecord,
   METADATA_TOPIC,
+  type NetworkStatus,
   NODE_PROTOCOL,
   type NodeInfo,
   type NodeMessage,
@@ -22,6 +23,7 @@ import type { CallerRequest, CallerRequests, CallerResult } from '../core/caller
 import { type CoordinatorInit, resolveConfig } from '../core/config.js'
 import { CoordinatorCore } from '../core/core.js'
 import type { CoordinatorEvent } from '../core/events.js'
+import { withLevel } from '../core/network/roster/levels.js'
 import type { PlaceCounts } from '../core/places/places.js'
 import type { OwnReplica } from '../core/replica/awake-because.js'
 import { DeprecatedMethods } from '../deprecated.js'
@@ -29,16 +31,7 @@ import type { CoordinatorComponents, EffectOf } from './components.js'
 import { EffectPerformer, type Notification } from './effects.js'
 import { interrupted, isStopping } from './interrupted.js'
 import { loadMemory } from './memory.js'
-import { ValuePool } from './value-pool.js'
-
-/** Messages whose content this node keeps for each name. */
-const KEPT: ReadonlySet<NodeMessage['type']> = new Set([
-  'METADATA_UPDATE',
-  'DATABASE_CREATE_CONFIRM',
-  'NODE_ACCEPTOR_STORE',
-])
-/** The values of about a thousand names. */
-const POOL_LIMIT = 10_000
+import { KEPT, POOL_LIMIT, ValuePool } from './value-pool.js'
 
 /** Makes the coordinator of one node. */
 export const createCoordinator =
@@ -82,7 +75,7 @@ export class Coordinator extends DeprecatedMethods {
   async start({ founder }: { readonly founder: boolean }): Promise<void> {
     const { store, messenger, ports, incarnation, describeSelf } = this.#components
     const memory = await loadMemory(store)
-    const known = readVersion(describeSelf().version).level
+    const known = readVersion(withLevel(describeSelf()).version).level
     if (memory.level !== undefined && memory.level > known)
       throw versionTooOld('the metadata store', memory.level, known)
     const self = { peerId: messenger.peerId, incarnation }
@@ -112,7 +105,7 @@ export class Coordinator extends DeprecatedMethods {
     this.#dispatch({ type: 'selfChanged', info: this.#withStore(this.#components.describeSelf()) })
   }
 
-  /** Publishes the id of the backup store that this node uses. Call it only from `STORE_IDENTITY_LEVEL` on. */
+  /** Publishes the id of the backup store that this node uses. */
   announceStore(id: string): void {
     if (id === this.#backupStore) return
     this.#backupStore = id
@@ -217,6 +210,11 @@ export class Coordinator extends DeprecatedMethods {
     return this.#core?.level ?? FIRST_LEVEL
   }
 
+  /** @internal Why this node is dormant in its network, and what its operator can do. */
+  get upgradeWait(): NetworkStatus['waiting'] {
+    return this.#core?.parts.levels.upgradeWait
+  }
+
   /** Call this before using what a level has added. @throws DbClusterError `UPGRADE_REQUIRED`, which names the nodes to upgrade */
   requireLevel(level: number, feature: string): void {
     if (this.#core === undefined) throw isStopping()
@@ -233,11 +231,11 @@ export class Coordinator extends DeprecatedMethods {
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Fails all waiting callers, because the core has stopped. */
   #withStore(info: NodeInfo): NodeInfo {
     return this.#backupStore === undefined ? info : { ...info, backupStore: this.#backupStore }
   }
 
+  /** Fails all waiting callers, because the core has stopped. */
   #refuseCallers(error: DbClusterError): void {
     for (const { kind, answer } of this.#callers.values()) answer({ ok: false, error: interrupted(kind, error) })
     this.#callers.clear()

@@ -1,3 +1,14 @@
+import type { NodeMessageType } from '@dbcluster/protocol'
+
+/** Messages whose content a node keeps for each name. */
+export const KEPT: ReadonlySet<NodeMessageType> = new Set([
+  'METADATA_UPDATE',
+  'DATABASE_CREATE_CONFIRM',
+  'NODE_ACCEPTOR_STORE',
+])
+/** The values of about a thousand names. */
+export const POOL_LIMIT = 10_000
+
 /** Fields whose objects are often equal: in the record and the vote of one name, or in those of many names. */
 const OFTEN_EQUAL: ReadonlySet<string> = new Set(['decree', 'ballot', 'promised', 'clock', 'content'])
 

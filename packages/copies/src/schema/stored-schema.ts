@@ -48,7 +48,7 @@ export const storedSchema = (
   const dialect = dialectOf(engine, level)
   const planner = refusingSqliteFaults(createSqlPlanner(), () => engine.version)
   // A stored definition holds neither the time of its creation nor random values.
-  const context = { nowMs: 0, randomBytes: (count: number) => new Uint8Array(count), schema, level }
+  const context = { nowMs: 0, randomBytes: (count: number) => new Uint8Array(count), schema }
   const findings: Finding[] = []
   const notes: string[] = []
   const lacking = new LackingFunctions()

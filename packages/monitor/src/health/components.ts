@@ -26,7 +26,7 @@ export interface HealthComponents {
     onPeerDisconnected(listener: () => void): () => void
   }
   readonly reports: Pick<Reports, 'define'>
-  /** Why this node is not admitted. Called only while that is so. */
+  /** Why this node is dormant, or not admitted. Called only while that is so. */
   readonly admissionWait: () => NonNullable<Situation['waiting']>
   /** Of new databases. @default 3 */
   readonly replicationFactor?: number

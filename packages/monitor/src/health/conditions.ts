@@ -15,16 +15,17 @@ const down = ({ members }: Situation): readonly Member[] => members.filter(({ is
 const isAnyDown = (situation: Situation): boolean => down(situation).length > 0
 const namesOf = (databases: readonly DatabaseState[]): readonly string[] => databases.map(({ name }) => name)
 
-/** The only condition that a node evaluates before it is admitted: it may know little of the network. */
+/** The only condition that a node evaluates while it is dormant or not admitted: it may know little of the network. */
 export const NOT_ADMITTED: Condition = {
   name: 'DbclusterNodeNotAdmitted',
   severity: 'warning',
   threshold: 0,
   forMs: 5 * MINUTE_MS,
   appStep: 'Use another node, and tell the operator of the network.',
-  find: ({ self, waiting, names }) => {
+  find: ({ self, waiting, names, members }) => {
     if (waiting === undefined) return []
-    const headline = `${names.label(self)} waits to be admitted to the network`
+    const isListed = members.some(({ peerId }) => peerId === self)
+    const headline = `${names.label(self)} ${isListed ? 'does not serve yet' : 'waits to be admitted to the network'}`
     const nextStep = `${waiting.advice.charAt(0).toUpperCase()}${waiting.advice.slice(1)}.`
     return [{ node: self, headline, summary: `${headline}: ${waiting.reason}.`, nextStep }]
   },

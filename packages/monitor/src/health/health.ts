@@ -105,13 +105,12 @@ export class Health {
 
   /** Evaluates all conditions, and calls the webhook if that is due and this node's job. {@link start} repeats it. */
   async round(): Promise<void> {
-    const { coordinator, nowMs } = this.#components
+    const { nowMs } = this.#components
     const { signal } = this.#ending
     const reports = await this.#survey.gather()
     const situation = this.#survey.situation(reports, this.census)
     const found = this.#finder.findAll(situation, nowMs())
-    // During an upgrade the members cannot agree on who calls. A node that is not admitted reports only on itself.
-    if (this.#webhook === undefined || (coordinator.admitted && !this.#survey.isExchanging)) return
+    if (this.#webhook === undefined) return
     const due = this.#alerts.due(situation, found, nowMs())
     if (due === undefined || signal.aborted || !this.#webhook.isReady || !isCaller(situation.self, reports)) return
     if (!(await this.#webhook.call(due, situation.names.label(situation.self), signal))) return

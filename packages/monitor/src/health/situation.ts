@@ -13,13 +13,13 @@ export interface Vitals {
   /** The file system of the data directory, in bytes. Null: it cannot be read. */
   readonly disk: { readonly free: number; readonly size: number } | null
   readonly backupLateMs: number
-  /** The ids of its backup store, and whether it remembers another one. Absent below `STORE_IDENTITY_LEVEL`. */
+  /** The ids of its backup store, and whether it remembers another one. */
   readonly backupStore?: { readonly ids: readonly string[]; readonly isWrong: boolean }
   /** Absent: the node keeps no history. Without `gapAgeMs`, it has found no gap since its start. */
   readonly history?: { readonly lagMs: number; readonly gapAgeMs?: number }
-  /** One of its JWT issuers has no audience. Nodes of level 3 neither report nor read this. */
+  /** One of its JWT issuers has no audience. */
   readonly acceptsAnyAudience?: boolean
-  /** Databases whose replica on this node is stuck in a write. Nodes of level 3 neither report nor read this. */
+  /** Databases whose replica on this node is stuck in a write. */
   readonly stuckWrites?: readonly string[]
   readonly requests: RequestCounts
 }

@@ -1,4 +1,5 @@
-import { type DatabaseRecord, MONITOR_LEVEL } from '@dbcluster/protocol'
+import type { DatabaseRecord } from '@dbcluster/protocol'
+import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import { type Static, Type } from '@sinclair/typebox'
 import { Census } from '../census.js'
 import { type Alerts, type CallerState, NOTICES_MAX, type Notice, NoticeSchema } from './alerts.js'
@@ -73,10 +74,10 @@ export class Survey {
     })
   }
 
-  /** Whether the members exchange reports with this node. If not, it answers from what it knows by itself. */
-  get isExchanging(): boolean {
+  /** Whether this node is a member, and not dormant. Otherwise it exchanges no reports, and answers from what it knows by itself. */
+  get #isServing(): boolean {
     const { admitted, level } = this.#components.coordinator
-    return admitted && level >= MONITOR_LEVEL
+    return admitted && level >= OLDEST_LEVEL
   }
 
   /** Peer ids of all members. */
@@ -112,7 +113,7 @@ export class Survey {
     const from = this.#components.network.peerId
     const request = { from, isCandidate: caller().isCandidate, notices: alerts.notices }
     // Without reports, one missed health check is too little to call a node down.
-    if (!this.isExchanging) return new Map([[from, { ...(await this.#report(request)), healthy: this.reached() }]])
+    if (!this.#isServing) return new Map([[from, { ...(await this.#report(request)), healthy: this.reached() }]])
     const { reports } = await this.#gatherHealth(request)
     for (const { notices } of reports.values()) alerts.merge(notices)
     this.stuck = stuckNodesOf(reports)
@@ -121,7 +122,7 @@ export class Survey {
 
   /** By peer id: those of these databases that a node leads. */
   async leaders(names: string[]): Promise<ReadonlyMap<string, readonly string[]>> {
-    if (this.isExchanging) return (await this.#gatherLeaders({ names })).reports
+    if (this.#isServing) return (await this.#gatherLeaders({ names })).reports
     return new Map([[this.#components.network.peerId, this.#leading(names)]])
   }
 
@@ -135,7 +136,7 @@ export class Survey {
     const stuck = stuckNodesOf(reports)
     return {
       self: network.peerId,
-      waiting: coordinator.admitted ? undefined : admissionWait(),
+      waiting: this.#isServing ? undefined : admissionWait(),
       hasMajority: members.filter((peerId) => up.has(peerId)).length > members.length / 2,
       members: members.map((peerId) => ({
         peerId,

@@ -1,4 +1,5 @@
 import type { MonitorOperation } from '@dbcluster/protocol'
+import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import { nodeGauges } from '../metrics/node-gauges.js'
 import { REPORT_PROTOCOL, Reports } from '../reports.js'
 import { watchCapacity } from './capacity.js'
@@ -23,7 +24,8 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
   const capacity = watchCapacity(watched, health.census)
   const parts = [usage, health, capacity]
   network.handle(REPORT_PROTOCOL, (incoming) => reports.handle(incoming), {
-    allow: (peerId) => coordinator.trusts(peerId),
+    // Older nodes would count on a dormant node to call the webhook.
+    allow: (peerId) => coordinator.level >= OLDEST_LEVEL && coordinator.trusts(peerId),
   })
   return {
     counter: usage.counter,

@@ -87,7 +87,7 @@ export const CreateAskSchema = Type.Object(
     ...name,
     replicationFactor: Type.Integer({ minimum: 1, maximum: LIMITS.replicationFactor }),
     foreignKeys: Type.Boolean(),
-    /** A majority of the replicas is enough while nodes are away. Needs `SIGN_UP_LEVEL`. */
+    /** A majority of the replicas is enough while nodes are away. */
     onMajority: Type.Optional(Type.Literal(true)),
   },
   closed,
@@ -95,7 +95,7 @@ export const CreateAskSchema = Type.Object(
 
 const ending = { ...name, generation: Type.Integer({ minimum: 1 }), epoch: Type.Integer({ minimum: 1 }) }
 
-/** What an acceptor has promised and accepted on whether a generation ends. Needs `GUARDS_LEVEL`. */
+/** What an acceptor has promised and accepted on whether a generation ends. */
 export const EndStateSchema = Type.Object(
   {
     promised: BallotSchema,
@@ -106,7 +106,7 @@ export const EndStateSchema = Type.Object(
   closed,
 )
 
-/** Paxos on whether a generation ends: phase 1, phase 2 with either value, or the news that `keep` was chosen. Needs `GUARDS_LEVEL`. */
+/** Paxos on whether a generation ends: phase 1, phase 2 with either value, or the news that `keep` was chosen. */
 export const EndProposeSchema = Type.Object(
   {
     type: Type.Literal('DATABASE_END_PROPOSE'),

@@ -39,7 +39,7 @@ export const IdleNotificationSchema = Type.Object(
      * and it is to sleep only if it has been idle for `idleMs`.
      */
     demand: Type.Optional(Type.Literal(true)),
-    /** New queries wait for this long at most, until those in progress have ended. From `SCALE_LEVEL`. */
+    /** New queries wait for this long at most, until those in progress have ended. */
     drainMs: Type.Optional(Type.Integer({ minimum: 1, maximum: 60_000 })),
     /** With `drainMs`: another app has waited long, so open transactions that do not end soon are rolled back. */
     endsTransactions: Type.Optional(Type.Literal(true)),
@@ -53,7 +53,7 @@ export const StaysAwakeSchema = Type.Object(
     type: Type.Literal('DATABASE_STAYS_AWAKE'),
     ...runKey,
     reason: Type.String({ maxLength: 200 }),
-    /** For a node that needs its place: the time since its last query at the sender. From `SCALE_LEVEL`. */
+    /** For a node that needs its place: the time since its last query at the sender. */
     idleMs: Type.Optional(Index),
   },
   closed,

@@ -37,7 +37,7 @@ export const ReplacementConfirmSchema = Type.Object(
     ...attempt,
     assignment: ReplicaAssignmentSchema,
     joins: Type.Boolean(),
-    /** The database woke for this repair. If the newcomer leads afterwards, it ends the run. Needs `SCALE_LEVEL`. */
+    /** The database woke for this repair. If the newcomer leads afterwards, it ends the run. */
     woke: Type.Optional(Type.Literal(true)),
   },
   closed,
@@ -59,7 +59,7 @@ export const ResizeSchema = Type.Object(
   closed,
 )
 
-/** An operator wants this replica of the receiver on another node. Needs `SCALE_LEVEL`. */
+/** An operator wants this replica of the receiver on another node. */
 export const MoveSchema = Type.Object(
   {
     type: Type.Literal('DATABASE_MOVE'),

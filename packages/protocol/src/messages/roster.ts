@@ -83,7 +83,7 @@ const page = {
   readId: Type.String({ maxLength: 64 }),
   /** In the order of their names. */
   entries: Type.Array(AcceptorEntrySchema, { maxItems: 1_000 }),
-  /** The databases with settings in the same range of names, in order. Needs `GUARDS_LEVEL`. */
+  /** The databases with settings in the same range of names, in order. A dormant node sends none. */
   records: Type.Optional(Type.Array(DatabaseRecordSchema, { maxItems: 1_000 })),
   last: Type.Boolean(),
 }

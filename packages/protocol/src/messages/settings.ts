@@ -4,7 +4,7 @@ import { DatabaseRecordSchema } from '../records.js'
 const closed = { additionalProperties: false } as const
 const exchange = { exchangeId: Type.String({ pattern: '^[0-9a-f]{32}$' }), record: DatabaseRecordSchema }
 
-/** The sender has changed the settings in this record. Needs `SCALE_LEVEL`. */
+/** The sender has changed the settings in this record. */
 export const SettingsRequestSchema = Type.Object(
   { type: Type.Literal('DATABASE_SETTINGS_REQUEST'), ...exchange },
   closed,
@@ -15,7 +15,7 @@ export const SettingsResponseSchema = Type.Object(
   {
     type: Type.Literal('DATABASE_SETTINGS_RESPONSE'),
     ...exchange,
-    /** Of the sender's roster. Needs `GUARDS_LEVEL`. */
+    /** Of the sender's roster. */
     epoch: Type.Optional(Type.Integer({ minimum: 1 })),
   },
   closed,

@@ -26,7 +26,7 @@ export interface AdmissionLimits {
 export interface AdminComponents extends DatabaseComponents {
   readonly coordinator: DatabaseComponents['coordinator'] &
     Pick<Coordinator, 'databases' | 'nodes' | 'roster' | 'admitted' | 'key' | 'keys'> &
-    Pick<Coordinator, 'countDatabases' | 'records' | 'requireLevel'>
+    Pick<Coordinator, 'countDatabases' | 'records' | 'requireLevel' | 'upgradeWait'>
   /** Where the coordinator finds the files that databases begin from, as `ID.sqlite`. */
   readonly seedsDirectory: string
   /** The disk space of the replicas here. */

@@ -48,6 +48,7 @@ export const networkStatus = (
   // Other nodes take over the repairs of a node that is down.
   const up = nodes.filter(({ health }) => health !== 'unhealthy')
   const [first, ...others] = up.flatMap(({ peer_id }) => infos.get(peer_id)?.repairs ?? [])
+  if (coordinator.upgradeWait !== undefined) return { nodes, level, waiting: coordinator.upgradeWait }
   if (coordinator.admitted) return { nodes, level, ...(first && { repairs: others.reduce(addProgress, first) }) }
   return { nodes, level, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
 }

@@ -23,7 +23,7 @@ export interface QueryComponents
   extends WithOptional<Omit<NodeComponents, 'coordinator' | 'reader' | 'createLeases'>, Added | 'backups'> {
   readonly coordinator: WithOptional<
     NodeComponents['coordinator'],
-    'level' | 'requireLevel' | 'countDatabases' | 'records'
+    'level' | 'requireLevel' | 'countDatabases' | 'records' | 'upgradeWait'
   >
   readonly reader: WithOptional<NodeComponents['reader'], 'readTogether' | 'applicationId' | 'hiddenRows' | 'views'>
   /** From `openLeaseMemory`. Give it to all nodes of a network, or to none. */

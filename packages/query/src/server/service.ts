@@ -37,6 +37,7 @@ import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
 import type { NodeComponents, QueryNode } from './components.js'
 import { deadlineOf } from './deadline-of.js'
 import { type QueryComponents, withDefaults } from './defaults.js'
+import { isDormant, refuseIfDormant } from './dormancy.js'
 import { failureOf } from './failure.js'
 import { type GrantedLease, type LeaseRequest, ProcessLeases } from './grant-lease.js'
 import { handleData } from './handle-data.js'
@@ -136,7 +137,7 @@ export class QueryService {
    * @returns undefined if there is none. The process then sends the request here, and that response says why
    */
   async grant(request: LeaseRequest, holder?: LeaseHolder): Promise<GrantedLease | undefined> {
-    if (this.#draining) return undefined
+    if (this.#draining || isDormant(this.#node)) return undefined
     return this.#processes.grant(request, holder).catch(() => undefined)
   }
 
@@ -231,6 +232,7 @@ export class QueryService {
       this.#checkCapacity()
       served.principal = await open()
       const context = withDatabase(served as RequestContext)
+      refuseIfDormant(this.#node, context)
       admitted = this.#admission.enter(context)
       const { result, meta } = await handle(this.#node, context)
       const { rate } = admitted

@@ -6,7 +6,7 @@ import type { RqliteResult } from './types.js'
  * log. So each request that creates a table either comes earlier, and then the seal fails, or comes later, and fails itself.
  *
  * A seal names the cluster and the generation that is to replace it. It has no effect once that generation is known to be void.
- * Below `GUARDS_LEVEL`, nodes know only the final seal. Nothing lifts that one, and a node that finds it deletes the database.
+ * Releases before 0.4.0 wrote a final seal. Nothing lifts that one, and a node that finds it deletes the database.
  */
 
 /** The `user_version` of a database with the final seal. Nodes of all releases accept this PRAGMA from a caller. */

@@ -23,8 +23,8 @@ export interface ElectionsInit {
 /** What {@link Elections} need of their node. */
 export interface ElectionsComponents {
   readonly logger: Logger
-  /** Whether the network has `ELECTIONS_LEVEL`. Below it, only Raft's timers start elections. */
-  isEnabled(): boolean
+  /** @deprecated It is not called: nodes start the elections in every network that this release serves. */
+  isEnabled?(): boolean
   connectedPeers(): readonly string[]
   /** Sends a packet on `RAFT_REPORT_PROTOCOL`. It may be lost. */
   send(peerId: string, payload: Uint8Array): void
@@ -87,7 +87,7 @@ export class Elections {
 
   /** Whether a replica that starts now gets long Raft timeouts. */
   get isQuiet(): boolean {
-    return this.#node.quiet && this.#components.isEnabled()
+    return this.#node.quiet
   }
 
   /** Takes a packet on `RAFT_REPORT_PROTOCOL`. Accept it from members only. */
@@ -163,7 +163,6 @@ export class Elections {
   }
 
   #decideAll(): void {
-    if (!this.#components.isEnabled()) return this.#changed.clear()
     const [nowMs, connected] = [this.#node.nowMs(), this.#components.connectedPeers()]
     for (const key of this.#peers.checkContacts(connected, nowMs)) this.#changed.add(key)
     const entries = [...this.#changed].flatMap((key) => this.#entries.get(key) ?? [])

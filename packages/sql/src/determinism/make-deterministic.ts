@@ -11,7 +11,7 @@ import { parse } from '../syntax/parse.js'
 import { namedByText } from '../syntax/queries.js'
 import { mayHaveLimit, withoutLimit } from '../write-limit.js'
 import { completeInsert } from './complete-insert.js'
-import { defineDeterministically, requireDialectLevel } from './define.js'
+import { defineDeterministically } from './define.js'
 import type { KnownSchema } from './known-schema.js'
 import { guardRowids, mayComputeRowid, mentionsLastRowid, refuseLastRowid } from './last-rowid.js'
 import { withRandomRows } from './random-per-row.js'
@@ -63,7 +63,6 @@ const rewritten = (
   asLiterals: boolean,
 ): DeterministicStatement => {
   if (plan.explain || plan.kind === 'pragma-read') return { plan, args, randomBytes: 0 }
-  if (plan.kind === 'ddl') requireDialectLevel(plan.sql, context.level)
   const unlimited = withoutLimit(plan, context.schema)
   if (unlimited !== undefined) {
     const byNumber = typedArguments(plan, args) as SqlArgs

@@ -41,8 +41,8 @@ export interface HistoryComponents {
   readonly sqliteVersion: string
   /** False if this node cannot read or replay the log of its rqlited. It then copies databases as it does without a history. */
   readonly shipsLog: boolean
-  /** The level that all members of the network know. The history begins at `HISTORY_LEVEL`. */
-  level(): number
+  /** @deprecated It is not called: every network that this release serves has a history. */
+  level?(): number
   /** Sends a request on `HISTORY_REPORT_PROTOCOL`, with a time limit. Without it, the node writes no packs. */
   report?(peerId: string, payload: Uint8Array, signal: AbortSignal): Promise<unknown>
 }

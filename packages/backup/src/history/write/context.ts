@@ -37,7 +37,7 @@ export interface WriterContext {
   readonly segments: HistoryStore
   readonly packs: PackStore
   readonly packer: Packer
-  /** Whether all nodes read packs, and report what they store. */
+  /** Whether the nodes write packs, and report what they store. A program may leave `report` out. */
   hasPacks(): boolean
   catalog(): BackupCatalog
   /** The same on all nodes that share this store. */

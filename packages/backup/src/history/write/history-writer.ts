@@ -1,4 +1,4 @@
-import { HISTORY_LEVEL, type HistoryPosition, toDbClusterError } from '@dbcluster/protocol'
+import { type HistoryPosition, toDbClusterError } from '@dbcluster/protocol'
 import type { LifeState } from '../../catalog/retention.js'
 import type { LastBackup, Subject } from '../../schedule/backup-plan.js'
 import type { Merger } from '../packs/merger.js'
@@ -62,10 +62,10 @@ export class HistoryWriter {
     this.#replicas = new Replicas(this.#components)
   }
 
-  /** False while a node of the network cannot read a history, and if this node cannot write one. */
+  /** False before this node knows its network, and if it cannot write a history. */
   get isActive(): boolean {
     const { source, isMember } = this.#components
-    return source.shipsLog && isMember() && source.level() >= HISTORY_LEVEL
+    return source.shipsLog && isMember()
   }
 
   /** @param signal ends all work */

@@ -7,7 +7,7 @@ const PAUSE_INTERVALS = 2 * OVERDUE_INTERVALS
 const PAUSE_FACTOR = 200
 const PAUSE_MAX_MS = 15 * 60_000
 
-/** Lets a follower list the store when the reports of the leader's node stay away. Below `PACKS_LEVEL` there are none. */
+/** Lets a follower list the store when the reports of the leader's node stay away. */
 export class LeaderWatch {
   readonly #tail: LogTail
   readonly #components: TailComponents

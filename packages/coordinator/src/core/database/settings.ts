@@ -1,16 +1,7 @@
 import { effectiveReplicas, LABEL_PREFIX, settingsOf, settingValuesOf } from '@dbcluster/metadata'
-import {
-  type DatabaseRecord,
-  DbClusterError,
-  GUARDS_LEVEL,
-  LIMITS,
-  lifeOf,
-  type NodeMessageOf,
-  SCALE_LEVEL,
-} from '@dbcluster/protocol'
+import { type DatabaseRecord, DbClusterError, LIMITS, lifeOf, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../caller-requests.js'
 import { type CoreContext, Part } from '../context.js'
-import type { Levels } from '../network/roster/levels.js'
 import { refusalToStayAwake } from '../places/shortage.js'
 import type { Creations } from './creation/creations.js'
 import type { Endings } from './creation/endings.js'
@@ -42,7 +33,6 @@ interface Exchange {
 }
 
 interface SettingsComponents {
-  readonly levels: Pick<Levels, 'require'>
   readonly endings: Pick<Endings, 'mayEnd'>
   readonly creations: Pick<Creations, 'awaitsOutcome'>
 }
@@ -74,8 +64,8 @@ export class Settings extends Part {
     this.context.merge([theirs])
     if (this.#mayComeTooLate(theirs.name)) return
     const record = this.context.table.database(theirs.name) ?? theirs
-    const { roster, level } = this.context
-    const epoch = roster !== undefined && level >= GUARDS_LEVEL ? { epoch: roster.epoch } : {}
+    const { roster } = this.context
+    const epoch = roster && { epoch: roster.epoch }
     this.context.send(from, { type: 'DATABASE_SETTINGS_RESPONSE', exchangeId, record, ...epoch })
   }
 
@@ -167,11 +157,6 @@ export class Settings extends Part {
     if (!context.admitted) return context.notAdmitted('change settings')
     const record = context.usable(request.name)
     if (record === undefined) return notFound(request.name)
-    try {
-      this.#components.levels.require(SCALE_LEVEL, 'a setting of one database')
-    } catch (error) {
-      return error as DbClusterError
-    }
     if (!context.isMajorityWithUs(context.connected)) return noMajority(context)
     if (this.#exchanges.size >= CHANGES_MAX)
       return new DbClusterError('OVERLOADED', `${CHANGES_MAX} changes of settings are in progress already`, {

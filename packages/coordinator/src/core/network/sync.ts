@@ -41,7 +41,7 @@ export class Sync extends Part {
 
   /** This node acts on its directories only after it has caught up with a majority. */
   onSynced(): void {
-    if (this.synced) this.#components.onSynced()
+    if (this.synced && !this.context.isDormant) this.#components.onSynced()
   }
 
   /** A majority is another one now. This node may have met the new member before: now they compare their records. */

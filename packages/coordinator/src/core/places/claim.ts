@@ -1,5 +1,5 @@
 import { settingsOf } from '@dbcluster/metadata'
-import { type ReplicaAssignment, type ReplicaState, SCALE_LEVEL } from '@dbcluster/protocol'
+import type { ReplicaAssignment, ReplicaState } from '@dbcluster/protocol'
 import { needsRepair } from '../database/repair/repair-need.js'
 import { keepsPlaceFor } from '../database/repair/repair-wake.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
@@ -54,8 +54,6 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   const needed = record === undefined ? (pass.known?.decree.replicas.length ?? 1) : pass.majority
   const isComplete = isUrgent || elsewhere + 1 >= needed
   const awaited = without.filter(({ state }) => state?.status !== 'lost' && state?.status !== 'failed')
-  // Below this level, the replicas of a new database do not report their places.
-  const isUnordered = record === undefined && pass.context.level < SCALE_LEVEL
   const isStarting = replica.process !== 'ready' || peers.some(({ state }) => state?.status === 'starting')
   const state = stateOf(pass, isComplete)
   const isWanted = state === 'serving' && pinnedBy(pass) !== undefined
@@ -65,7 +63,7 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
     isUrgent,
     isForRepair: isUrgent || needsRepair(hosting, record),
     isPinned: isUrgent || record === undefined || replica.takesName || isWanted,
-    isInOrder: isComplete || isUnordered || awaited.every(({ peerId }) => peerId > pass.context.self.peerId),
+    isInOrder: isComplete || awaited.every(({ peerId }) => peerId > pass.context.self.peerId),
     demand: elsewhere === 0 ? 'new' : elsewhere < needed ? 'needed' : 'spare',
     laggard: isStarting ? 'starting' : awaited.length > 0 ? 'waiting' : undefined,
     wakeCost: Math.min(1 + Math.floor((replica.watch.dataBytes ?? 0) / WAKE_COST_BYTES), WAKE_COST_MAX),

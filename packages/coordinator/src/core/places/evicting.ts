@@ -1,4 +1,4 @@
-import { type NodeMessageOf, SCALE_LEVEL } from '@dbcluster/protocol'
+import type { NodeMessageOf } from '@dbcluster/protocol'
 import type { HostAnswer } from '../host-questions.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { keyOf } from '../replica/replica.js'
@@ -22,8 +22,7 @@ export const evict = (pass: ReconcileContext, eviction: Eviction): void => {
     pass.become({ drainUntilMs: pass.nowMs + STUCK_DRAIN_MS })
     return follow(pass, UNKNOWN_END)
   }
-  // Older nodes know no drain. The database sleeps if no request is in progress at that moment.
-  const drain = eviction.reason === 'busy' && pass.context.level >= SCALE_LEVEL ? drainOf(eviction) : {}
+  const drain = eviction.reason === 'busy' ? drainOf(eviction) : {}
   const idleMs = eviction.reason === 'idle' ? eviction.idleForMs : 1
   for (const { peerId } of pass.placed)
     pass.send(peerId, { type: 'DATABASE_IDLE_NOTIFICATION', ...keyOf(pass.replica), idleMs, demand: true, ...drain })
@@ -60,6 +59,5 @@ export const onActivity = (pass: ReconcileContext, checked: HostAnswer<'checkIdl
 }
 
 const refuse = (pass: ReconcileContext, to: string, { reason, idleMs }: { reason: string; idleMs: number }): void => {
-  const idle = pass.context.level >= SCALE_LEVEL ? { idleMs } : {}
-  pass.send(to, { type: 'DATABASE_STAYS_AWAKE', ...keyOf(pass.replica), reason, ...idle })
+  pass.send(to, { type: 'DATABASE_STAYS_AWAKE', ...keyOf(pass.replica), reason, idleMs })
 }

@@ -1,4 +1,4 @@
-import { type NodeInfo, SCALE_LEVEL } from '@dbcluster/protocol'
+import type { NodeInfo } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../context.js'
 import type { AwakePlaces, LocalReplicas, ReconcileContext } from '../replica/reconcile-context.js'
 import { type Claim, claimOf } from './claim.js'
@@ -56,7 +56,7 @@ export class Places extends Part implements AwakePlaces {
 
   /** For the record of this node. */
   get info(): Pick<NodeInfo, 'maxAwake' | 'awake'> {
-    return this.context.level < SCALE_LEVEL ? {} : { maxAwake: this.#limits.max, awake: this.#published.awake }
+    return { maxAwake: this.#limits.max, awake: this.#published.awake }
   }
 
   get #used(): number {

@@ -1,5 +1,4 @@
 import { settingsOf } from '@dbcluster/metadata'
-import { SCALE_LEVEL } from '@dbcluster/protocol'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { wake, wakeFor } from '../replica/waking.js'
 import { awaitsSeal, hasPlace, peersOf, wantsPlace } from './claim.js'
@@ -36,7 +35,7 @@ export const occupy = (pass: ReconcileContext): void => {
  */
 export const reportWait = (pass: ReconcileContext): boolean => {
   const { replica, known, context } = pass
-  if (known?.established !== false || replica.phase !== 'up' || context.level < SCALE_LEVEL) return false
+  if (known?.established !== false || replica.phase !== 'up') return false
   const own = pass.stateOf(context.self.peerId)
   const isAwaited =
     bootstrapperOf(pass) === context.self.peerId || peersOf(pass).some(({ peerId }) => pass.stateOf(peerId)?.waits)
@@ -49,7 +48,7 @@ export const reportWait = (pass: ReconcileContext): boolean => {
 /** Whether this replica of a new database has nothing to join yet. Its rqlited would try in vain, and give up. */
 export const awaitsBootstrap = (pass: ReconcileContext): boolean => {
   const first = bootstrapperOf(pass)
-  if (first === undefined || first === pass.context.self.peerId || pass.context.level < SCALE_LEVEL) return false
+  if (first === undefined || first === pass.context.self.peerId) return false
   return !hasPlace(pass.stateOf(first), pass.saved.run)
 }
 

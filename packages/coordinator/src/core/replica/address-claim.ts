@@ -1,4 +1,4 @@
-import { type DatabaseRecord, type NodeMessageOf, SCALE_LEVEL } from '@dbcluster/protocol'
+import type { DatabaseRecord, NodeMessageOf } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 import { isSameAddress, usedAddresses } from '../database/addresses.js'
 import type { PortOffer, RaftSeen } from '../host-questions.js'
@@ -17,7 +17,7 @@ const CLAIM_AGAIN_MS = 500
 /** Begins to claim an address. The claim is complete at once where no other node can want that address. */
 export const newClaim = (pass: ReconcileContext, address: PortOffer): AddressClaim => {
   const { context, record } = pass
-  const isContested = context.level >= SCALE_LEVEL && record !== undefined && isShared(context, record, address.host)
+  const isContested = record !== undefined && isShared(context, record, address.host)
   if (!isContested) return { address }
   pass.report({ status: 'starting' })
   return { address, request: { question: pass.freshNumber(), notedBy: new Set([context.self.peerId]), againMs: 0 } }
@@ -72,7 +72,7 @@ export const onNoted = (pass: ReconcileContext, from: string, question: number):
 /** Reports that this replica has forgotten the voters that left, so that their addresses become free. */
 export const confirmPlacement = (pass: ReconcileContext, { commitIndex }: RaftSeen): void => {
   const { record, replica, saved, context } = pass
-  if (record?.placement === undefined || replica.phase !== 'up' || context.level < SCALE_LEVEL) return
+  if (record?.placement === undefined || replica.phase !== 'up') return
   const { epoch, replicas, recovery = 0 } = record.placement
   const seenEpoch = pass.stateOf(context.self.peerId)?.seenEpoch ?? 0
   if (seenEpoch >= epoch || commitIndex < epoch || recovery !== (saved.recovery ?? 0)) return

@@ -1,5 +1,5 @@
 import { backoffMs } from '@dbcluster/base/portable'
-import { type DatabaseRecord, SCALE_LEVEL } from '@dbcluster/protocol'
+import type { DatabaseRecord } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 import { isBarred, isSameAddress, portHistory } from '../database/addresses.js'
 import type { HostAnswer, PortOffer } from '../host-questions.js'
@@ -22,8 +22,8 @@ const UNPIN_PAUSES_MS = { firstMs: 2_000, maxMs: 600_000 } as const
 /** Pause after a search for ports that failed. */
 const SEEK_AGAIN_MS = 500
 
-/** Below this level, records do not keep earlier addresses. */
-const sharesPorts = ({ level, config }: CoreContext): boolean => level >= SCALE_LEVEL && config.portPairs > 0
+/** Whether sleeping replicas give their ports up. */
+const sharesPorts = ({ config }: CoreContext): boolean => config.portPairs > 0
 
 /** After this node's start. Many sleeping replicas may name the same ports. The rqlited of an awake one may still run on its ports. */
 export const resumePorts = (pass: ReconcileContext): void => {

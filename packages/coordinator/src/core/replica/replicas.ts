@@ -35,8 +35,6 @@ export class Replicas extends Part implements LocalReplicas {
   /** Sleeping replicas that were not reconciled since the last {@link onChange}. */
   readonly #stale = new Set<string>()
   #sweepAtMs = 0
-  /** The level of the network when the replicas were last reconciled. It decides whether sleepers keep their ports. */
-  #level: number
   readonly #hosting: Hosting
 
   constructor(
@@ -45,7 +43,6 @@ export class Replicas extends Part implements LocalReplicas {
     components: Omit<Hosting, 'context' | 'replicas'>,
   ) {
     super(context)
-    this.#level = context.level
     this.#hosting = { context, replicas: this, ...components }
     for (const replica of withSurvivors(context, memory.map(foundReplica))) this.#store(replica)
   }
@@ -128,10 +125,6 @@ export class Replicas extends Part implements LocalReplicas {
 
   tick(): void {
     const { context } = this
-    if (this.#level !== context.level) {
-      this.#level = context.level
-      this.onChange()
-    }
     if (context.isDue(this.#deadlines.firstMs))
       for (const name of this.#deadlines.takeDue(context.nowMs)) this.update(name)
     if (this.#stale.size > 0 && context.isDue(this.#sweepAtMs)) this.#sweep()

@@ -1,10 +1,4 @@
-import {
-  type DatabaseRecord,
-  LIMITS,
-  type ReplicaAssignment,
-  type ReplicaState,
-  SCALE_LEVEL,
-} from '@dbcluster/protocol'
+import { type DatabaseRecord, LIMITS, type ReplicaAssignment, type ReplicaState } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 import { forgottenReplicas, isSameAddress, isWarm, type RaftEndpoint, subjectOf } from '../database/addresses.js'
 
@@ -31,7 +25,7 @@ export const report = (context: CoreContext, name: string, { assignment, claim, 
   const recovery = Math.max(state.recovery ?? 0, same?.recovery ?? 0)
   const reported: ReplicaState = {
     ...(isWell && same?.voters !== undefined ? { voters: same.voters } : {}),
-    ...(context.level >= SCALE_LEVEL ? addressHistory(context, record, { assignment, claim }) : {}),
+    ...addressHistory(context, record, { assignment, claim }),
     ...state,
     ...(recovery === 0 ? {} : { recovery }),
     // A placement may have copied an address that the replica has left since.

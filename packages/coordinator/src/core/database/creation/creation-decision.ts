@@ -1,12 +1,5 @@
 import { inheritedOrigin, inheritedSources } from '@dbcluster/metadata'
-import {
-  type Decree,
-  finalName,
-  GUARDS_LEVEL,
-  KEYS_LEVEL,
-  type ReplicaAssignment,
-  SCALE_LEVEL,
-} from '@dbcluster/protocol'
+import { type Decree, finalName, type ReplicaAssignment } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { highestVote, isVoid, voidDecree } from '../../network/consensus/proposal.js'
 import { type Candidate, candidateOf, chooseNodes, totalCrowding } from '../placement/spread.js'
@@ -51,11 +44,10 @@ export const decide = (context: CoreContext, creation: CreationState): Decision 
   const { slot, ballot } = round
   const { rqliteMajor } = context.config
   const fresh = { generation: slot.generation, ballot, clusterId: context.freshId(), ...wanted, rqliteMajor, replicas }
-  const origin = context.level >= SCALE_LEVEL ? inheritedOrigin(context.table.database(creation.name)) : undefined
-  const replaces = context.level >= GUARDS_LEVEL ? slot.after : undefined
+  const origin = inheritedOrigin(context.table.database(creation.name))
+  const replaces = slot.after
   const ifEmpty = replaces !== undefined && seeding?.request.ifEmpty
-  const earlierSources =
-    context.level >= KEYS_LEVEL && inheritedSources(context.table.database(finalName(creation.name)))
+  const earlierSources = inheritedSources(context.table.database(finalName(creation.name)))
   return {
     phase: 'reserving',
     decree: {

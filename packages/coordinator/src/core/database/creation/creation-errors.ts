@@ -1,4 +1,4 @@
-import { DbClusterError, SIGN_UP_LEVEL } from '@dbcluster/protocol'
+import { DbClusterError } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { allPlacesTaken, PLACES_HINT } from '../../places/shortage.js'
 import { chooseMajority, usableOffers } from './creation-decision.js'
@@ -65,8 +65,7 @@ const adviceForRoom = (
 /** Names the setting only where it would have let this creation go ahead. */
 const adviceForMajority = (context: CoreContext, creation: CreationState): string => {
   if (creation.wanted?.onMajority || chooseMajority(context, creation) === undefined) return ''
-  const upgrade = context.level < SIGN_UP_LEVEL ? `, once the network has level ${SIGN_UP_LEVEL}` : ''
-  return `; or set database.create_on_majority, which creates it with fewer replicas and adds the rest when a node returns${upgrade}`
+  return '; or set database.create_on_majority, which creates it with fewer replicas and adds the rest when a node returns'
 }
 
 /** Too few nodes answered to know whether the database was made from the file. */

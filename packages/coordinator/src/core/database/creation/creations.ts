@@ -1,12 +1,5 @@
 import { wantedReplicas } from '@dbcluster/metadata'
-import {
-  type Accepted,
-  type DatabaseRecord,
-  DbClusterError,
-  finalName,
-  type NodeMessageOf,
-  SIGN_UP_LEVEL,
-} from '@dbcluster/protocol'
+import { type Accepted, type DatabaseRecord, DbClusterError, finalName, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../../caller-requests.js'
 import { type CoreContext, Part } from '../../context.js'
 import type { Leases } from '../../network/consensus/leases.js'
@@ -162,8 +155,7 @@ export class Creations extends Part {
 
   /** A caller of this node. If the database is made for it, this node's settings apply. */
   #callerOf(askId: string | undefined): Caller {
-    const { replicationFactor, foreignKeys, creationTimeoutMs, createOnMajority } = this.context.config
-    const onMajority = createOnMajority && this.context.level >= SIGN_UP_LEVEL
+    const { replicationFactor, foreignKeys, creationTimeoutMs, createOnMajority: onMajority } = this.context.config
     const wanted = { replicationFactor, foreignKeys, ...(onMajority && { onMajority }) }
     return { askId, untilMs: this.context.nowMs + creationTimeoutMs, wanted }
   }

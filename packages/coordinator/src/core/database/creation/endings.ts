@@ -1,12 +1,5 @@
 import { refusalIfProtected, settingsOf } from '@dbcluster/metadata'
-import {
-  type Ballot,
-  type DatabaseRecord,
-  DbClusterError,
-  GUARDS_LEVEL,
-  lifeOf,
-  type NodeMessageOf,
-} from '@dbcluster/protocol'
+import { type Ballot, type DatabaseRecord, DbClusterError, lifeOf, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../../caller-requests.js'
 import { type CoreContext, Part } from '../../context.js'
 import { memoryOf } from '../../network/consensus/acceptor-memory.js'
@@ -27,10 +20,7 @@ interface Ending {
   nextRoundMs: number
 }
 
-/**
- * Decides with a majority whether the settings of a database allow its deletion (DESIGN.md, "Guards"). `Deletions` carries it out.
- * Below `GUARDS_LEVEL`, only this node's record decides.
- */
+/** Decides with a majority whether the settings of a database allow its deletion (DESIGN.md, "Guards"). `Deletions` carries it out. */
 export class Endings extends Part {
   readonly #open = new Map<string, Ending>()
   readonly #deletions: Pick<Deletions, 'begin' | 'makeWay' | 'isOpen'>
@@ -49,16 +39,12 @@ export class Endings extends Part {
     const { generation } = record.decree
     if (sealed !== undefined) return this.#deletions.makeWay(name, generation, [askId])
     const untilMs = context.nowMs + context.config.creationTimeoutMs
-    if (context.level >= GUARDS_LEVEL) return void this.#want(name, generation).callers.push({ askId, untilMs, life })
-    const error = this.mayEnd(record) ? undefined : refusalIfProtected(record)
-    if (error === undefined) this.#deletions.begin(name, generation, [askId])
-    else this.#answer(askId, { ok: false, error })
+    this.#want(name, generation).callers.push({ askId, untilMs, life })
   }
 
   /** Ends a generation whose `expires_at` has come, unless the majority knows other settings. */
   expire(name: string, generation: number): void {
-    if (this.context.level >= GUARDS_LEVEL) this.#want(name, generation).expires = true
-    else this.#deletions.begin(name, generation)
+    this.#want(name, generation).expires = true
   }
 
   /** Whether a deletion that has missed the present settings may still succeed with this node's promise or vote. */

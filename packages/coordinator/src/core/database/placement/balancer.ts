@@ -1,6 +1,6 @@
 import { backoffMs } from '@dbcluster/base/portable'
 import { effectiveReplicas } from '@dbcluster/metadata'
-import { type NodeInfo, SCALE_LEVEL } from '@dbcluster/protocol'
+import type { NodeInfo } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../../context.js'
 import type { Hosting } from '../../replica/reconcile-context.js'
 import { nodeCondition } from '../repair/repair-facts.js'
@@ -48,7 +48,7 @@ export class Balancer extends Part {
   tick(): void {
     const { context } = this
     const { balance, balanceIntervalMs } = context.config
-    if (!balance || context.level < SCALE_LEVEL) return
+    if (!balance) return
     if (this.#move !== undefined && this.#view.moves.size === 0) this.#onMoveEnded(this.#move)
     if (this.#move !== undefined || !context.isDue(this.#checkAtMs)) return
     this.#checkAtMs = context.nowMs + balanceIntervalMs

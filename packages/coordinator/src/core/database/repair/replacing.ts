@@ -1,5 +1,5 @@
 import { backoffMs } from '@dbcluster/base/portable'
-import { type NodeMessageOf, type ReplicaAssignment, SCALE_LEVEL } from '@dbcluster/protocol'
+import type { NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
 import type { HostAnswer } from '../../host-questions.js'
 import { Tally } from '../../network/consensus/proposal.js'
 import type { ReconcileContext } from '../../replica/reconcile-context.js'
@@ -91,7 +91,7 @@ export const instruct = (pass: ReconcileContext, joins: boolean): void => {
   pass.watch({ repair: { ...repair, againMs: pass.nowMs + AGAIN_MS } })
   const { name, clusterId } = pass.saved
   const { repairId, newcomer: assignment } = repair
-  const woke = pass.replica.watch.woken?.sleep !== undefined && pass.context.level >= SCALE_LEVEL
+  const woke = pass.replica.watch.woken?.sleep !== undefined
   const message = {
     type: 'NODE_REPLACEMENT_CONFIRM',
     name,

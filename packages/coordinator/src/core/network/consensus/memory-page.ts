@@ -1,13 +1,14 @@
-import { compareText, GUARDS_LEVEL, type NodeMessageOf } from '@dbcluster/protocol'
+import { compareText, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { type AcceptorTable, ENTRIES_PER_PAGE } from './acceptor-table.js'
 
 type Page = Pick<NodeMessageOf<'NODE_ACCEPTOR_PAGE'>, 'entries' | 'records' | 'last'>
 
 /** The votes and the settings of the first names after this one. A node may have the settings of a name without a vote on it. */
-export const pageAfter = ({ table, level }: CoreContext, acceptors: AcceptorTable, after: string): Page => {
+export const pageAfter = ({ table, isDormant }: CoreContext, acceptors: AcceptorTable, after: string): Page => {
   const page = acceptors.page(after)
-  if (level < GUARDS_LEVEL) return page
+  // Nodes before 0.4.0 refuse a page with records.
+  if (isDormant) return page
   const known = table.usableDatabases('', { after, limit: ENTRIES_PER_PAGE + 1 })
   // The page ends with the list that is cut first. Its last name must be on it, with settings or without.
   const ends = [page.last ? undefined : page.entries.at(-1), known[ENTRIES_PER_PAGE]]

@@ -1,12 +1,16 @@
 import {
+  announceVersion,
   DbClusterError,
   FIRST_LEVEL,
+  type NetworkStatus,
+  type NodeInfo,
   type NodeMessage,
   type NodeMessageType,
   readVersion,
   versionTooOld,
 } from '@dbcluster/protocol'
-import { Part } from '../../context.js'
+import { OLDEST_LEVEL, UPGRADE_ADVICE } from '@dbcluster/protocol/internal'
+import { type CoreContext, Part } from '../../context.js'
 
 /** Messages that a node needs to announce its level, and to learn that of the network. */
 const UNCONDITIONAL: ReadonlySet<NodeMessageType> = new Set(['METADATA_UPDATE', 'METADATA_WANT', 'NODE_LEVEL'])
@@ -16,6 +20,12 @@ const ANNOUNCE_WITHIN_MS = 3_000
 
 /** How long the level waits after a member was removed. A node with a new store is removed first, and admitted again afterwards. */
 const READMISSION_MS = 30_000
+
+/** Programs of earlier releases describe their node with an older level, or none. This code works at `OLDEST_LEVEL` at least. */
+export const withLevel = (info: NodeInfo): NodeInfo => {
+  const { version, level } = readVersion(info.version)
+  return level >= OLDEST_LEVEL ? info : { ...info, version: announceVersion(version, OLDEST_LEVEL) }
+}
 
 /**
  * The level of the network: the messages and stored forms that its nodes may use. It rises to the lowest level that the members
@@ -29,19 +39,55 @@ export class Levels extends Part {
   readonly #unannouncedSinceMs = new Map<string, number>()
   /** Connected peers that have sent a message of nodes. Applications and gateways send none. */
   readonly #nodes = new Set<string>()
+  readonly #serve: () => void
   #riseNotBeforeMs = 0
+
+  /** @param serve begins the work on databases. It is called once: at the start, or when the node is no longer dormant */
+  constructor(context: CoreContext, serve: () => void) {
+    super(context)
+    this.#serve = serve
+  }
 
   /** The newest level that this node knows. */
   get #own(): number {
     return readVersion(this.context.info?.version ?? '').level
   }
 
+  /** Why this node is dormant, and what its operator can do. Undefined if it is not dormant, or knows no network. */
+  get upgradeWait(): NetworkStatus['waiting'] {
+    const { isDormant, roster, level } = this.context
+    if (!isDormant || roster === undefined) return undefined
+    const reason = `the network has level ${level}, and this release needs level ${OLDEST_LEVEL}`
+    const behind = this.#behind(OLDEST_LEVEL)
+    if (behind.length === 0) return { reason, advice: `wait: the level rises within ${READMISSION_MS / 1_000} s` }
+    const nodes = behind.map(
+      (id) => `${this.context.labelOf(id)} ${this.context.isLive(id) ? 'is too old' : 'is down'}`,
+    )
+    const forget = '; remove a node that will not come back with `dbcluster node forget`'
+    const areAllUp = behind.every((id) => this.context.isLive(id))
+    return { reason: `${reason}; ${nodes.join(', ')}`, advice: UPGRADE_ADVICE + (areAllUp ? '' : forget) }
+  }
+
+  /** The error of a dormant node. After this code, the SDK of every release tries another node. */
+  refusal(): DbClusterError {
+    const wait = this.upgradeWait
+    if (wait === undefined) return this.context.notAdmitted('serve requests')
+    return new DbClusterError('NOT_ADMITTED', `this node does not serve yet: ${wait.reason}`, { hint: wait.advice })
+  }
+
+  serveIfAble(): void {
+    if (this.context.isDormant) return
+    this.#serve()
+    // The parts that a dormant node leaves out need their first tick.
+    this.context.isDue(this.context.nowMs)
+  }
+
   /** @throws DbClusterError `UPGRADE_REQUIRED` until the network has this level; `NOT_ADMITTED` */
   require(level: number, feature: string): void {
     if (this.context.level >= level) return
+    if (this.context.isDormant) throw this.refusal()
     if (!this.context.admitted) throw this.context.notAdmitted(`use ${feature}`)
-    const behind = this.context.members.filter(({ peerId }) => this.#levelOf(peerId) < level)
-    const nodes = behind.map(({ peerId }) => this.context.labelOf(peerId))
+    const nodes = this.#behind(level).map((peerId) => this.context.labelOf(peerId))
     throw new DbClusterError(
       'UPGRADE_REQUIRED',
       `${feature} needs level ${level}, and the network has level ${this.context.level}`,
@@ -55,7 +101,7 @@ export class Levels extends Part {
   /** Sends this node's record to a peer, and the network's level if the peer knows that message. */
   announce(peerId: string): void {
     const record = this.context.table.node(this.context.self.peerId)
-    if (record === undefined || this.#own === FIRST_LEVEL) return
+    if (record === undefined) return
     this.context.send(peerId, { type: 'METADATA_UPDATE', records: [record] })
     this.#sendLevel(peerId)
   }
@@ -90,12 +136,16 @@ export class Levels extends Part {
     this.#riseNotBeforeMs = this.context.nowMs + READMISSION_MS
   }
 
-  /** Nodes that wait for their admission hold the level back too: they would be locked out. */
   tick(): void {
-    const { admitted, members } = this.context
-    if (!admitted || this.context.level >= this.#own || !this.context.isDue(this.#riseNotBeforeMs)) return
-    const nodes = [...members.map(({ peerId }) => peerId), ...this.#nodes]
-    this.#raise(Math.min(...nodes.map((peerId) => this.#levelOf(peerId))))
+    const { admitted, level } = this.context
+    if (!admitted || level >= this.#own || !this.context.isDue(this.#riseNotBeforeMs)) return
+    this.#raise(Math.min(this.#own, ...this.#behind(this.#own).map((peerId) => this.#levelOf(peerId))))
+  }
+
+  /** The nodes that keep the network below a level. Nodes that wait for their admission count too: they would be locked out. */
+  #behind(level: number): string[] {
+    const nodes = new Set([...this.context.members.map(({ peerId }) => peerId), ...this.#nodes])
+    return [...nodes].filter((peerId) => this.#levelOf(peerId) < level)
   }
 
   #levelOf(peerId: string): number {
@@ -135,6 +185,7 @@ export class Levels extends Part {
       this.#sendLevel(peerId)
       if (announced >= before && announced < level) this.#refuse(peerId)
     }
+    if (before < OLDEST_LEVEL) this.serveIfAble()
   }
 
   /** A refused node gets the level too, so that it can log the reason. */

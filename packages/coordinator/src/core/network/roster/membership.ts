@@ -12,9 +12,11 @@ import { COPY_HOLDS_MS, type RosterChanges } from './roster-changes.js'
 const USUAL_ADMISSION_MS = 5_000
 /** How often the log repeats that this node still waits. */
 const REMIND_MS = 5 * 60_000
+/** Pause between requests to join a network that is too old. Each request keeps a member from other changes of the roster for a moment. */
+const DORMANT_ASK_MS = 10_000
 
 interface MembershipComponents {
-  readonly levels: Pick<Levels, 'announce' | 'onMemberRemoved'>
+  readonly levels: Pick<Levels, 'announce' | 'onMemberRemoved' | 'upgradeWait'>
   readonly sync: Pick<Sync, 'onRoster'>
   readonly rosterChanges: Pick<RosterChanges, 'onRoster' | 'propose' | 'onAnswer' | 'onCopyBy'>
 }
@@ -68,15 +70,20 @@ export class Membership extends Part {
   }
 
   tick(): void {
-    const { nowMs, config, connected, admitted } = this.context
+    const { nowMs, config, connected, admitted, isDormant, roster } = this.context
+    if (!admitted || isDormant) this.#remind()
     if (admitted) return
-    this.#remind()
     const peers = [...connected].sort()
     const next = peers.find((peerId) => peerId > this.#lastAsked) ?? peers[0]
     if (next === undefined || !this.context.isDue(this.#nextAskMs)) return
-    this.#nextAskMs = nowMs + config.retryMs
+    this.#nextAskMs = nowMs + (isDormant && roster !== undefined ? DORMANT_ASK_MS : config.retryMs)
     this.#lastAsked = next
     this.askToJoin(next)
+  }
+
+  /** The level has risen, so a request to join can succeed. */
+  onServing(): void {
+    this.#nextAskMs = 0
   }
 
   askToJoin(peerId: string): void {
@@ -90,7 +97,7 @@ export class Membership extends Part {
     this.#components.levels.announce(from)
     this.context.send(from, { type: 'NODE_ROSTER', roster })
     const known = roster.members.find((member) => member.peerId === from)
-    if (known?.incarnation === message.member.incarnation) return
+    if (this.context.isDormant || known?.incarnation === message.member.incarnation) return
     // What the node was before goes first.
     const next = known === undefined ? withMember(roster, message.member) : withoutMember(roster, from)
     this.#components.rosterChanges.propose(next)
@@ -148,6 +155,9 @@ export class Membership extends Part {
     this.#remindMs ??= nowMs + USUAL_ADMISSION_MS
     if (!this.context.isDue(this.#remindMs)) return
     this.#remindMs = nowMs + REMIND_MS
+    const { upgradeWait } = this.#components.levels
+    if (upgradeWait !== undefined)
+      return this.context.log('error', 'This node serves nothing until its network is upgraded', { ...upgradeWait })
     const wait = admissionWait(roster, [...connected])
     this.context.log('warn', 'This node waits to be admitted to the network', { ...wait })
   }

@@ -64,7 +64,7 @@ export class SetBack extends Part {
     }
     // A node that reaches no majority cannot ask. It starts its replicas all the same: without the others they elect no leader.
     const isAlone = isDue && disk === 'unproven' && !this.context.isMajorityWithUs(connected)
-    if (mayStart || !(disk === 'current' || isAlone)) return
+    if (mayStart || this.context.isDormant || !(disk === 'current' || isAlone)) return
     this.context.mayStart = true
     this.#components.onMayStart()
   }

@@ -1,0 +1,30 @@
+import type { Coordinator } from '@dbcluster/coordinator'
+import { type DbClusterError, toDbClusterError } from '@dbcluster/protocol'
+import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+
+/**
+ * Starts work that a dormant node must not do: now, or when the level of the network has risen.
+ * @param start resolves to a function that stops the work
+ * @param onFailed gets the error of a later start
+ * @returns a function that stops the work, or cancels its start
+ */
+export const afterDormancy = async (
+  coordinator: Pick<Coordinator, 'level' | 'onChanged'>,
+  start: () => Promise<() => Promise<void>>,
+  onFailed: (error: DbClusterError) => void,
+): Promise<() => Promise<void>> => {
+  if (coordinator.level >= OLDEST_LEVEL) return start()
+  let starting: ReturnType<typeof start> | undefined
+  // The node's own record changes when its dormancy ends.
+  const stopListening = coordinator.onChanged(() => {
+    if (coordinator.level < OLDEST_LEVEL) return
+    stopListening()
+    starting = start()
+    starting.catch((error: unknown) => onFailed(toDbClusterError(error)))
+  })
+  return async () => {
+    stopListening()
+    const stop = await starting?.catch(() => undefined)
+    await stop?.()
+  }
+}

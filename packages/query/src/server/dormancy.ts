@@ -1,0 +1,33 @@
+import { DbClusterError, type OperationName } from '@dbcluster/protocol'
+import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+import type { RequestContext } from '../routing/request-context.js'
+import type { QueryNode } from './components.js'
+
+/** With these operations, an operator finds the members that hold the level back, and removes the dead ones. */
+const WHILE_DORMANT: ReadonlySet<OperationName> = new Set([
+  'networkStatus',
+  'overview',
+  'whoami',
+  'forgetNode',
+  'recoverNetwork',
+])
+
+/** Whether the network is too old for this release, or this node has not learnt its level. */
+export const isDormant = ({ coordinator }: Pick<QueryNode, 'coordinator'>): boolean =>
+  (coordinator.level ?? OLDEST_LEVEL) < OLDEST_LEVEL
+
+/**
+ * Code behind this check may use all that `OLDEST_LEVEL` has.
+ * @throws DbClusterError `NOT_ADMITTED` to a client, `NOT_REPLICA` to a node. Each then tries another node, in every release
+ */
+export const refuseIfDormant = (node: Pick<QueryNode, 'coordinator'>, { request, hops }: RequestContext): void => {
+  if (!isDormant(node) || WHILE_DORMANT.has(request.operation.op)) return
+  if (hops === 0) return node.coordinator.requireLevel?.(OLDEST_LEVEL, 'this release')
+  throw new DbClusterError(
+    'NOT_REPLICA',
+    'the request was forwarded to a node whose release is too new for its network',
+    {
+      hint: '`dbcluster status` on that node shows how to finish the upgrade',
+    },
+  )
+}
