@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs'
-import { HISTORY_LEVEL, type HistoryRecord, type HistoryWrite, parsePosition } from '@dbcluster/protocol'
+import { type HistoryRecord, type HistoryWrite, parsePosition } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import type { PageInit } from '../src/history/read/read-page.js'
 import { restorableFrom } from '../src/restorable.js'
@@ -129,7 +129,7 @@ test('a time after the last segment is exact only if the database has confirmed 
 })
 
 test('a lost segment is a gap until the next image, with the same borders in restores and pages', async () => {
-  world.net.level = HISTORY_LEVEL
+  world.net.useReports(false)
   const [, b, c, d] = await writeFour()
   world.store.entries.delete(segmentOf(c))
   const expectGap = async (to: string | null): Promise<void> => {
@@ -146,7 +146,7 @@ test('a lost segment is a gap until the next image, with the same borders in res
 })
 
 test('a damaged segment fails the restores that need it, and no earlier one', async () => {
-  world.net.level = HISTORY_LEVEL
+  world.net.useReports(false)
   const [, b, , d] = await writeFour()
   world.store.entries.get(segmentOf(d))?.fill(0, 12, 20)
   await expect(world.net.restore(d.afterMs)).rejects.toMatchObject({ code: 'BACKUP_DAMAGED' })
@@ -297,7 +297,7 @@ describe('pages', () => {
   })
 
   test('end with a cursor when their time is over, also if nothing matched, and still reach each write', async () => {
-    world.net.level = HISTORY_LEVEL
+    world.net.useReports(false)
     const writes = await writeFour()
     const searched: number[] = []
     const describe = ({ index }: HistoryRecord) => {

@@ -1,4 +1,3 @@
-import { HISTORY_LEVEL, PACKS_LEVEL } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { restorableFrom } from '../src/restorable.js'
 import { DATABASE, HOUR_MS, NETWORK, signal } from './support/backup-node.js'
@@ -160,11 +159,11 @@ test('a pack and a large segment that arrive during a search are no gap', async 
   expect(await search()).toMatchObject({ gaps: [], entries: { length: 4 } })
 })
 
-test('a history goes on over the rise of the level', async () => {
-  world.net.level = HISTORY_LEVEL
+test('a history of segments goes on in packs', async () => {
+  world.net.useReports(false)
   const checks = [await writeBoth(), await writeBoth()]
   expect(world.store.packs()).toEqual([])
-  world.net.level = PACKS_LEVEL
+  world.net.useReports(true)
   checks.push(await writeBoth())
   expect(world.store.packs()).toHaveLength(1)
   for (const check of checks) await check()

@@ -238,24 +238,6 @@ test('a clock that goes back does not stop the shipping', async () => {
   expect(ranges().at(-1)).toMatch(/-5$/)
 })
 
-test('below the level, nodes copy as they do without a history', async () => {
-  const { net } = world
-  net.level = 2
-  net.write()
-  await net.pass(2_000)
-  const content = net.write()
-  net.sleep()
-  await net.pass(MINUTE_MS)
-  expect([ranges(), await images(), world.store.keys('.json').length, await restored()]).toEqual([[], 0, 2, content])
-  net.level = 3
-  net.start(2)
-  await net.pass(MINUTE_MS)
-  expect(await images()).toBe(0)
-  net.read()
-  await net.tick()
-  expect(await images()).toBe(1)
-})
-
 test('a database whose log cannot be read is still copied', async () => {
   const { net } = await begin()
   net.before = (call) => call === 'read' && Promise.reject(new Error('an unknown page'))

@@ -27,14 +27,14 @@ afterEach(() => {
 })
 
 /** The backups of a node without databases. It stores the record of its network. */
-const open = ({ node = 'a', level = LEVEL, store = 'mnt' } = {}): Promise<Backups> => {
+const open = ({ node = 'a', hasLevel = true, store = 'mnt' } = {}): Promise<Backups> => {
   mkdirSync(at(node), { recursive: true })
   const none = () => []
   announced.set(node, undefined)
   const nodes = () => [...announced].map(([peerId, backupStore]) => ({ peerId, info: { value: { backupStore } } }))
   const announceStore = (id: string | undefined) => announced.set(node, id)
   const roster = { networkId: 'b'.repeat(32), members: nodes() }
-  const coordinator = { level, roster, databases: none, nodes, keys: none, announceStore }
+  const coordinator = { ...(hasLevel && { level: LEVEL }), roster, databases: none, nodes, keys: none, announceStore }
   const components = { coordinator, logger, peerId: node, removedReplicas: { list: none } }
   const init = { dataDir: at(node), store: { directory: at(store) }, intervalMs: HOUR_MS, keepMs: KEEP_MS }
   return createNodeBackups(init, components as unknown as NodeBackupsComponents)
@@ -69,9 +69,9 @@ test('nodes that begin together report the same store, and one with a directory 
   expect(a).not.toContain(c?.[0])
 })
 
-test('the store of an earlier release can be read without a write, and gets its identity only at the new level', async () => {
+test('the store of an earlier release can be read without a write, and gets its identity only from a coordinator with a level', async () => {
   cpSync(new URL('fixtures/store-0.1.0', import.meta.url), at('share'), { recursive: true })
-  const early = await open({ level: 3 })
+  const early = await open({ hasLevel: false })
   await write(early)
   expect([early.status().store, readdirSync(at('a'))]).toEqual([undefined, []])
   const backups = await open()

@@ -286,10 +286,10 @@ describe('a deletion', () => {
     expect(errorOf(cluster.node('NodeA').answers.get('delete')).code).toBe('DATABASE_NOT_FOUND')
   })
 
-  test('without a majority has an unknown outcome below level 4', () => {
+  test('that loses its majority after the vote has an unknown outcome', () => {
     const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'])
     cluster.ensure('NodeA', 'app_users')
-    cluster.hold = (letter) => letter.from === 'NodeA' && letter.to !== 'NodeA'
+    cluster.hold = (letter) => letter.message.type === 'DATABASE_DELETE_REQUEST' && letter.to !== letter.from
     cluster.node('NodeA').dispatch({ type: 'asked', askId: 'delete', request: { kind: 'delete', name: 'app_users' } })
     cluster.run()
     cluster.pass(11_000)

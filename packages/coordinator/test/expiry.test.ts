@@ -9,7 +9,6 @@ const SEED = { kind: 'seed', name, seed: '5eed'.repeat(8), bytes: 1 } as const
 
 const networkOf = (config = {}): LocalCluster => {
   const cluster = new LocalCluster()
-  cluster.version = '0.3.0+3'
   for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) }, config)
   cluster.pass(1_000)
   return cluster

@@ -9,9 +9,8 @@ const SEED = { kind: 'seed', name, seed: '5eed'.repeat(8), bytes: 1 } as const
 const PROTECTED = { protected: true } as const
 type Change = CallerRequest<'changeSettings'>['change']
 
-const withDatabase = (version = '0.4.0+4'): LocalCluster => {
+const withDatabase = (): LocalCluster => {
   const cluster = new LocalCluster()
-  cluster.version = version
   for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) })
   cluster.pass(1_000)
   cluster.ensure('NodeA', name)
@@ -140,8 +139,8 @@ test('a deletion at a node that has missed a replacement ends the new database',
   expect(deleted()).toBe('ok')
 })
 
-test('below the level of guards, a protection does not refuse a deletion that is being carried out', () => {
-  const cluster = withDatabase('0.3.0+3')
+test('a protection does not refuse a deletion that is being carried out', () => {
+  const cluster = withDatabase()
   cluster.hold = isA('DATABASE_DELETE_RESPONSE')
   ask(cluster, 'NodeA', DELETE)
   set(cluster, PROTECTED)
@@ -150,8 +149,8 @@ test('below the level of guards, a protection does not refuse a deletion that is
   expect([...generations(cluster), again()]).toEqual([undefined, undefined, undefined, 'ok'])
 })
 
-test('below the level of guards, a node refuses to delete what it knows as protected', () => {
-  const cluster = withDatabase('0.3.0+3')
+test('a node refuses to delete what it knows as protected', () => {
+  const cluster = withDatabase()
   set(cluster, PROTECTED)
   expect(ask(cluster, 'NodeA', DELETE)()).toBe('DATABASE_PROTECTED')
 })

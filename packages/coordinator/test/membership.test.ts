@@ -176,6 +176,7 @@ describe('a roster', () => {
   test('of another network is never taken over', () => {
     const cluster = LocalCluster.of(['NodeA'])
     const foreign = { ...rosterOf(['NodeZ'], 9), networkId: 'f'.repeat(32) }
+    cluster.node('NodeA').knowsLevelOf('NodeZ')
     cluster.deliver({ from: 'NodeZ', to: 'NodeA', message: { type: 'NODE_ROSTER', roster: foreign } })
     expect(membersOf(cluster, 'NodeA')).toEqual(['NodeA'])
     expect(

@@ -12,6 +12,7 @@ test('pages have each vote and each setting once, also where a node has only one
   for (const name of voted) core.acceptors.set(name, blankMemory(name, 1))
   core.table.merge(NAMES.slice(250).map((name) => sleeper(name, 'B')))
   for (const name of guarded) core.table.putSettings(name, { protected: true })
+  core.level = 3
   expect(pageAfter(core, core.acceptors, '')).not.toHaveProperty('records')
   core.level = 4
   let page = pageAfter(core, core.acceptors, '')

@@ -4,13 +4,15 @@ import { INFO, LocalCluster } from './support/local-cluster.js'
 let cluster: LocalCluster
 beforeEach(() => {
   cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'], {})
+  // Until the nodes have compared their records, they greet each other every second.
+  cluster.pass(5_000)
 })
 
 /** Changes something at NodeA. @returns how many messages NodeA sends about it to each node, and to gossip */
 const tellNews = (): Readonly<Record<string, number>> => {
   const node = cluster.node('NodeA')
   const before = node.effects.length
-  node.dispatch({ type: 'selfChanged', info: { ...INFO, version: '0.2.0' } })
+  node.dispatch({ type: 'selfChanged', info: { ...INFO, name: 'renamed' } })
   cluster.pass(1_000)
   const news = node.effects.slice(before)
   const sentTo = (peerId: string): number =>

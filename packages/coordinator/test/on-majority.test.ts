@@ -7,9 +7,8 @@ const ON = { createOnMajority: true }
 const SETTING = 'database.create_on_majority'
 
 /** @param configs one for each node */
-const networkOf = (configs: readonly Partial<CoordinatorInit>[], version = '0.4.0+4'): LocalCluster => {
+const networkOf = (configs: readonly Partial<CoordinatorInit>[]): LocalCluster => {
   const cluster = new LocalCluster()
-  cluster.version = version
   const roster = rosterOf(NODES.slice(0, configs.length))
   for (const [at, { peerId }] of roster.members.entries()) cluster.add(peerId, { ...EMPTY_MEMORY, roster }, configs[at])
   cluster.pass(1_000)
@@ -66,12 +65,6 @@ describe('a creation while a node is down', () => {
     cluster.drop('NodeE')
     cluster.node('NodeC').exhausted = true
     expect(cluster.ensure('NodeA', 'app_users')).toMatchObject(refused(expect.not.stringContaining(SETTING)))
-  })
-
-  test('is refused below level 4', () => {
-    const cluster = networkOf([ON, ON, ON], '0.3.0+3')
-    cluster.drop('NodeC')
-    expect(cluster.ensure('NodeB', 'app_users')).toMatchObject(refused(expect.stringContaining('level 4')))
   })
 })
 

@@ -1,4 +1,4 @@
-import { announceVersion, type DatabaseRecord } from '@dbcluster/protocol'
+import type { DatabaseRecord } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { refusalToStayAwake } from '../src/core/places/shortage.js'
 import { EMPTY_MEMORY, LocalCluster, type LocalNode, rosterOf } from './support/local-cluster.js'
@@ -6,9 +6,8 @@ import { EMPTY_MEMORY, LocalCluster, type LocalNode, rosterOf } from './support/
 const NODE = 'NodeA'
 
 /** One node with so many places, and these databases. Its gate, which they share, is in use. */
-const start = (maxAwake: number, names: readonly string[], level = 3) => {
+const start = (maxAwake: number, names: readonly string[]) => {
   const cluster = new LocalCluster()
-  cluster.version = announceVersion('0.3.0', level)
   const config = { maxAwake, replicationFactor: 1, maxDatabases: maxAwake + 5 }
   const node = cluster.add(NODE, { ...EMPTY_MEMORY, roster: rosterOf([NODE]) }, config)
   cluster.run()
@@ -74,23 +73,12 @@ describe('a creation without a free place', () => {
     cluster.pass(5_000)
     expect(node.answers.get('again')).toMatchObject({ ok: true })
   })
-
-  test('sends no new field below level 3', () => {
-    const { cluster, node } = start(1, ['app_old', 'app_new'], 2)
-    cluster.pass(9_000)
-    expect(started(node)).toEqual(['app_old'])
-    const sent = node
-      .all('send')
-      .filter(({ message }) => message.type !== 'DATABASE_IDLE_NOTIFICATION' || 'drainMs' in message)
-    expect(JSON.stringify([sent, node.all('persist')])).not.toMatch(/"(waits|drainMs|idleMs|maxAwake|awake)"/)
-  })
 })
 
 describe('the replicas of a new database', () => {
   const NODES = ['NodeA', 'NodeB', 'NodeC']
   const startThree = (config = {}, ofFirst = config): LocalCluster => {
     const cluster = new LocalCluster()
-    cluster.version = announceVersion('0.3.0', 3)
     for (const peerId of NODES)
       cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) }, peerId === NODE ? ofFirst : config)
     cluster.pass(5_000)

@@ -1,6 +1,5 @@
-import { announceVersion, SCALE_LEVEL } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
-import { EMPTY_MEMORY, INFO, isA, LocalCluster, type LocalNode, rosterOf } from './support/local-cluster.js'
+import { EMPTY_MEMORY, isA, LocalCluster, type LocalNode, rosterOf } from './support/local-cluster.js'
 
 const NODES = ['NodeA', 'NodeB', 'NodeC']
 const NAME = 'app_users'
@@ -18,10 +17,9 @@ const fallAsleep = (): void => {
 }
 
 /** A database on three nodes of one host, which sleeps. */
-const begin = (level = SCALE_LEVEL): void => {
+const begin = (config = CONFIG): void => {
   cluster = new LocalCluster()
-  cluster.version = level === 1 ? INFO.version : announceVersion('0.3.0')
-  for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES), level }, CONFIG)
+  for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) }, config)
   cluster.pass(1_000)
   cluster.ensure('NodeA', NAME)
   const voters =
@@ -47,8 +45,8 @@ describe('a sleeping replica', () => {
     expect(back.core.parts.replicas.deadlineCount).toBe(0)
   })
 
-  test('keeps its ports while older nodes are in the network', () => {
-    begin(1)
+  test('keeps its ports without the setting portPairs', () => {
+    begin({ ...CONFIG, portPairs: 0 })
     expect(node('NodeB').all('sleepReplica')).toHaveLength(1)
     expect(node('NodeB').all('restPorts')).toEqual([])
   })

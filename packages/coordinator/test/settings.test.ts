@@ -7,9 +7,8 @@ const NODES = ['NodeA', 'NodeB', 'NodeC']
 const name = 'app_users'
 const SEED = { kind: 'seed', name, seed: '5eed'.repeat(8), bytes: 1 } as const
 
-const networkOf = (version = '0.3.0+3', config = {}): LocalCluster => {
+const networkOf = (config = {}): LocalCluster => {
   const cluster = new LocalCluster()
-  cluster.version = version
   for (const peerId of NODES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) }, config)
   cluster.pass(1_000)
   cluster.ensure('NodeA', name)
@@ -37,7 +36,7 @@ const valuesAt = (cluster: LocalCluster, database = name): readonly unknown[] =>
 const everywhere = (values: unknown): readonly unknown[] => NODES.map(() => values)
 
 test('an erasure leaves no label of a creation in the records or the votes of any node', () => {
-  const cluster = networkOf('0.4.0+4')
+  const cluster = networkOf()
   const [erased, settings] = ['app_acme', { 'labels.mail': 'ada@example.org' }]
   const holders = (): readonly boolean[] =>
     [...cluster.nodes.values()].map(({ core }) =>
@@ -61,7 +60,7 @@ test.each<CallerRequest>([
   { kind: 'changeSettings', name, change: { read_only: true }, life: 1 },
   { kind: 'delete', name, life: 1 },
 ])('a $kind for one life does not reach the next owner of the name at a node that has missed it', (request) => {
-  const cluster = networkOf('0.4.0+4', { replicationFactor: 1 })
+  const cluster = networkOf({ replicationFactor: 1 })
   cluster.hold = ({ to }) => to === 'NodeC'
   ask(cluster, 'NodeA', { kind: 'delete', name })
   cluster.pass(3_000)
@@ -91,7 +90,7 @@ describe('a change of settings', () => {
   })
 
   test('is answered only when a majority has it, also if the only replica is on the node that was asked', () => {
-    const cluster = networkOf(undefined, { replicationFactor: 1 })
+    const cluster = networkOf({ replicationFactor: 1 })
     cluster.hold = ({ to }) => to !== 'NodeA'
     const answer = change(cluster, 'NodeA', { read_only: true })
     cluster.pass(3_000)
@@ -138,7 +137,7 @@ describe('a change of settings', () => {
   })
 
   test('keeps databases awake in at most half of the places', () => {
-    const cluster = networkOf(undefined, { maxAwake: 3 })
+    const cluster = networkOf({ maxAwake: 3 })
     cluster.ensure('NodeA', 'app_other', 'other')
     expect(change(cluster, 'NodeA', { hibernation_timeout: 0 })()).toMatchObject({ ok: true })
     const other = ask(cluster, 'NodeB', {
@@ -150,7 +149,7 @@ describe('a change of settings', () => {
   })
 
   test('does not exceed that half when several nodes are asked at once', () => {
-    const cluster = networkOf(undefined, { maxAwake: 5 })
+    const cluster = networkOf({ maxAwake: 5 })
     const names = NODES.map((_, at) => `app_db${at}`)
     for (const one of names) {
       cluster.ensure('NodeA', one, one)
@@ -169,13 +168,6 @@ describe('a change of settings', () => {
       const values = answer?.ok === true ? change : { hibernation_timeout: 5_000 }
       expect(valuesAt(cluster, names[at])).toEqual(everywhere(values))
     }
-  })
-
-  test('is refused below its level, where a replacement gets no new field either', () => {
-    const cluster = networkOf('0.2.0+2')
-    expect(change(cluster, 'NodeA', { max_size: 1 })()).toMatchObject({ error: { code: 'UPGRADE_REQUIRED' } })
-    expect(ask(cluster, 'NodeA', SEED)()).toMatchObject({ ok: true })
-    expect(JSON.stringify(cluster.node('NodeA').core.table.records())).not.toMatch(/origin|settings/)
   })
 })
 

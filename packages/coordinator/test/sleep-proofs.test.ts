@@ -137,6 +137,7 @@ describe('the file of a replica that sleeps holds everything', () => {
     cluster.pass(10_000)
     expect(node('NodeB').core.ownReplica(NAME).stopped).toMatchObject({ run: 1 })
     cluster.hold = ({ from, to }) => /[D]$/.test(from) && /[A]$/.test(to)
+    node('NodeA').knowsLevelOf('NodeB')
     expect(proof('NodeA')).toBe('none')
   })
 })

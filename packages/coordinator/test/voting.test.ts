@@ -39,6 +39,7 @@ const acceptRoster = {
 const acceptor = (): { readonly cluster: LocalCluster; readonly node: LocalNode } => {
   const cluster = new LocalCluster()
   const node = cluster.add('NodeA', { ...EMPTY_MEMORY, roster: rosterOf(['NodeA', 'NodeB'], 2) })
+  node.knowsLevelOf('NodeB')
   const message = { type: 'NODE_COUNT', member: memberOf('NodeA'), count: 0 } as const
   cluster.deliver({ from: 'NodeB', to: 'NodeA', message })
   cluster.run()
@@ -118,6 +119,7 @@ describe('an acceptor votes in its own epoch alone:', () => {
       const roster = rosterOf(['NodeA', 'NodeB'], 2)
       const members = [{ ...memberOf('NodeA'), incarnation: 'eeeeeeeeeeeeeeee' }, memberOf('NodeB')]
       const node = cluster.add('NodeA', { ...EMPTY_MEMORY, roster: { ...roster, members } })
+      node.knowsLevelOf('NodeB')
       say({ cluster, node }, message)
       expect(said(node, answer)).toMatchObject([{ [granted]: false }])
     })

@@ -45,14 +45,11 @@ it('loads a SQLite file in the form that replicas store, and writes it out as it
   expect(workshop.files()).toEqual(['from.sqlite', 'loaded.sqlite', 'out.sqlite'])
 })
 
-it('loads a view with the current time once all nodes can use it, and writes it out as it was written', async () => {
+it('loads a view with the current time, and writes it out as it was written', async () => {
   const { copies, signal } = workshop
   const view = "CREATE VIEW dated AS SELECT name, date('now') > '2020' AS late FROM users"
   const from = workshop.database('from.sqlite', `${NOTES} ${view}`)
   const copy = workshop.path('loaded.sqlite')
-  await expect(copies.loadCopy({ from, to: copy, level: 2 }, { signal })).rejects.toMatchObject({
-    details: { findings: [{ where: 'view "dated"', message: expect.stringContaining('all nodes') }] },
-  })
   await copies.loadCopy({ from, to: copy }, { signal })
   const written = async (format: 'csv' | 'sql'): Promise<string> => {
     const to = workshop.path(`out.${format}`)

@@ -68,13 +68,6 @@ describe('an idle database', () => {
     await pass(10)
     expect(network.leader().raft).toMatchObject({ id: 'n0', isPaused: false })
   })
-
-  test('is left to Raft below the level', async () => {
-    const network = new ModelNetwork()
-    network.isEnabled = false
-    await pass(10)
-    expect([network.sentBytes, network.total('elections')]).toEqual([0, 0])
-  })
 })
 
 describe('a busy leader', () => {

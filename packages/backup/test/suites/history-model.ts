@@ -1,4 +1,4 @@
-import { HISTORY_LEVEL, isDbClusterError, PACKS_LEVEL } from '@dbcluster/protocol'
+import { isDbClusterError } from '@dbcluster/protocol'
 import { parsePurgeKey, purgedIndexOf } from '../../src/catalog/purge-mark.js'
 import { parseSegmentName } from '../../src/history/segment-name.js'
 import { DATABASE, DAY_MS, HISTORY, HOUR_MS, KEEP_MS, NETWORK, signal } from '../support/backup-node.js'
@@ -45,7 +45,7 @@ class Play {
       if (this.#failing > 0 && random(100) < this.#failing) throw storeIsDown()
     }
     Object.assign(this.#store, { before: mayFail, after: mayFail })
-    this.#net.level = random(3) === 0 ? HISTORY_LEVEL : PACKS_LEVEL
+    this.#net.useReports(random(3) > 0)
     const lostOf100 = this.#pick([0, 0, 30])
     this.#net.losesReport = () => random(100) < lostOf100
   }
@@ -78,7 +78,7 @@ class Play {
       write: [12, () => this.#write()],
       writeNeighbour: [6, () => this.#writeNeighbour()],
       sleepNeighbour: [1, () => net.sleep(NEIGHBOUR)],
-      upgrade: [1, () => Object.assign(net, { level: PACKS_LEVEL })],
+      upgrade: [1, () => net.hasReports || net.useReports(true)],
       read: [2, () => net.read(this.#pick([1, 7_000]))],
       tick: [10, () => net.tick()],
       wait: [5, () => this.#wait(this.#pick(PAUSES_MS))],

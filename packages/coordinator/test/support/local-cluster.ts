@@ -19,7 +19,7 @@ export const INFO: NodeInfo = {
   databases: 0,
   rqliteVersion: '8.26.7',
   rqliteMajor: 8,
-  version: '0.1.0',
+  version: '0.4.0+4',
 }
 
 export interface Letter {
@@ -66,6 +66,11 @@ export class LocalNode {
     this.effects.push(...effects)
     for (const effect of effects) this.#perform(effect)
     return effects
+  }
+
+  /** Lets it take messages of a peer whose announcement the test leaves out. */
+  knowsLevelOf(peerId: string): void {
+    this.core.announcedLevels.set(peerId, this.core.level)
   }
 
   /** Every effect of one type so far. */
@@ -173,7 +178,7 @@ export const rosterOf = (peerIds: readonly string[], epoch = 1): Roster => ({
   members: peerIds.map(memberOf),
 })
 
-export const EMPTY_MEMORY: Memory = { acceptors: [], records: [], replicas: [] as readonly LocalReplica[] }
+export const EMPTY_MEMORY: Memory = { level: 4, acceptors: [], records: [], replicas: [] as readonly LocalReplica[] }
 
 /** Cores that speak to each other at once and in order, with a hand on every letter. */
 export class LocalCluster {
@@ -241,8 +246,7 @@ export class LocalCluster {
       acceptors: of('acceptor/'),
       records: of('record/'),
       replicas: of('replica/'),
-      // Release 0.1.0 does not read it.
-      level: this.version === INFO.version ? undefined : before.core.level,
+      level: before.core.level,
     }
     return this.add(peerId, roster === undefined ? memory : { ...memory, roster }, config)
   }

@@ -1,11 +1,11 @@
 import {
   announceVersion,
   type DatabaseRecord,
+  LEVEL,
   type NodeInfo,
   type ReplicaAssignment,
   type ReplicaState,
   recordKey,
-  SCALE_LEVEL,
 } from '@dbcluster/protocol'
 import type { CoordinatorInit } from '../../src/core/config.js'
 import type { LocalReplica } from '../../src/core/events.js'
@@ -13,7 +13,7 @@ import { clusterIdOf, decreeOf } from './decrees.js'
 import { EMPTY_MEMORY, INFO, LocalCluster, memberOf, rosterOf } from './local-cluster.js'
 
 const clusterId = clusterIdOf(1)
-const version = announceVersion('0.3.0', SCALE_LEVEL)
+const version = announceVersion('0.5.0')
 
 /** `AB` means NodeA and NodeB. */
 const peersOf = (letters: string): readonly string[] => [...letters].map((letter) => `Node${letter}`)
@@ -60,7 +60,7 @@ export const startWith = (
         .map((assignment) => ({ name, generation: 1, clusterId, assignment, spawned: true, run: 1, asleep: true })),
     )
     cluster.host = assignmentOf(peerId).host
-    const node = cluster.add(peerId, { ...EMPTY_MEMORY, roster, records, replicas, level: SCALE_LEVEL }, config)
+    const node = cluster.add(peerId, { ...EMPTY_MEMORY, roster, records, replicas, level: LEVEL }, config)
     // A restart reads the disk from these effects.
     const writes = [
       ...records.map((value) => ({ key: `record/${recordKey(value)}`, value })),

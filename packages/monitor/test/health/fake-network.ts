@@ -47,7 +47,7 @@ export const nodeRecord = (peerId: string, info: Partial<NodeInfo> = {}): NodeRe
 /** Nodes `a`, `b`, … with the real `Health` and `Reports`, one shared set of records, and a clock that the test moves. */
 export class FakeNetwork {
   nowMs = 1_000_000
-  level = 3
+  level = 4
   members: readonly string[]
   readonly records = new Map<string, DatabaseRecord>()
   readonly infos = new Map<string, NodeRecord>()
@@ -184,9 +184,6 @@ export class FakeNetwork {
       },
       get level() {
         return level()
-      },
-      requireLevel: (wanted: number) => {
-        if (this.level < wanted) throw new Error('UPGRADE_REQUIRED')
       },
       databases: (prefix: string) =>
         [...this.records.values()].filter(

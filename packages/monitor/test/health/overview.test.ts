@@ -210,11 +210,11 @@ describe('problems', () => {
     })
   })
 
-  test('during an upgrade a node answers from what it knows, and sends nothing', async () => {
+  test('a dormant node reports only why it waits, and sends nothing', async () => {
     start(database('x_one', AWAKE))
     network.level = 2
     network.kill('c')
-    expect(await summaries('a')).toEqual(['db-c is down, so 1 database lacks a replica.'])
+    expect(await summaries('a')).toEqual([expect.stringMatching(/^db-a does not serve yet: /)])
     const { nodes } = await network.node('a').answers.replicaMap({ op: 'replicaMap' }, { principal: OPERATOR })
     expect(nodes.map(({ states }) => states)).toEqual(['a', 'a', 'x'])
     expect(await network.pass(30)).toEqual([])

@@ -151,28 +151,6 @@ describe('the current time', () => {
 
   test('at the end of a view shows as it was written', () =>
     both("CREATE VIEW v AS SELECT date('now')", 'CREATE VIEW w AS SELECT 1, CURRENT_TIME', SCHEMA))
-
-  test.each(["date('now')", "date(coalesce(d, 'now'))", 'date("now")', 'CURRENT_DATE'])(
-    'is refused in a view while older nodes run: %s',
-    (value) => {
-      expect(() => runRewritten(replica, `CREATE VIEW v AS SELECT ${value} FROM t`, { level: 2 })).toThrow('all nodes')
-    },
-  )
-
-  test('while older nodes run, a view fails where a column holds it', () => {
-    const sql = 'CREATE VIEW v AS SELECT date(e) FROM t'
-    runRewritten(replica, sql, { level: 2 })
-    expect(() => replica.rows('SELECT * FROM v')).toThrow('dbcluster volatile time')
-    expect(originalDefinition(String(replica.rows("SELECT sql FROM sqlite_schema WHERE name = 'v'")[0]))).toBe(sql)
-  })
-})
-
-test.each([
-  'CREATE TABLE u (id DEFAULT (uuid()))',
-  'ALTER TABLE t ADD COLUMN more DEFAULT (UUID())',
-  'CREATE INDEX near ON t (libsql_vector_idx(d))',
-])('%s is refused while a leader may run release 0.3.0', (sql) => {
-  expect(() => runRewritten(replica, sql, { level: 3 })).toThrow('needs level 4')
 })
 
 test('what release 0.2.0 has stored works, shows as it was written, and follows its tables', () => {

@@ -1,7 +1,6 @@
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { LEVEL } from '@dbcluster/protocol'
 import type { Backups } from '../../../src/backups.js'
 import type { BackupsComponents, CopiedDatabase, WantedCopy } from '../../../src/backups-components.js'
 import type { RestoreInit } from '../../../src/history/read/planning.js'
@@ -38,7 +37,8 @@ export interface Restored {
 export class HistoryNetwork {
   readonly folder = mkdtempSync(join(tmpdir(), 'dbcluster-history-'))
   nowMs = Date.UTC(2027, 0, 1)
-  level = LEVEL
+  /** Nodes that start without it store segments and no packs, as release 0.3.0 did. */
+  hasReports = true
   sqliteVersion = '3.45.1'
   /** Runs before each read of a log, and before each copy. */
   before: (call: 'read' | 'copy', database: string) => unknown = () => undefined
@@ -222,6 +222,12 @@ export class HistoryNetwork {
     }
   }
 
+  /** Restarts the nodes that are up, with reports or without. */
+  useReports(hasReports: boolean): void {
+    this.hasReports = hasReports
+    for (const id of [...this.nodes.keys()]) this.start(id)
+  }
+
   #logsOf(id: number, holds: RunningNode['holds']): Omit<HistorySource, 'ended' | 'changes'> {
     const living = (name: string) => this.#living().find((one) => one.name === name)
     return {
@@ -245,15 +251,16 @@ export class HistoryNetwork {
             : entry,
         ),
       peersOf: () => ['0', '1', '2'].filter((peerId) => peerId !== String(id)),
-      report: async (peerId, payload) => {
-        const peer = this.nodes.get(Number(peerId))
-        if (peer === undefined || this.losesReport()) throw new Error('the node does not answer')
-        await peer.backups.takeReports(payload)
-      },
+      ...(this.hasReports && {
+        report: async (peerId, payload) => {
+          const peer = this.nodes.get(Number(peerId))
+          if (peer === undefined || this.losesReport()) throw new Error('the node does not answer')
+          await peer.backups.takeReports(payload)
+        },
+      }),
       confirmAsleep: async (name) => (living(name)?.isAsleep === true ? living(name)?.lastIndex : undefined),
       sqliteVersion: this.sqliteVersion,
       shipsLog: true,
-      level: () => this.level,
     }
   }
 

@@ -1,7 +1,5 @@
 /** The SDK, the gateway, the command and a node of the release 01cdc4c, with today's nodes. */
 import { execFile } from 'node:child_process'
-import { cpSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { type Client, createClient } from '@dbcluster/client'
@@ -10,14 +8,12 @@ import {
   type EarlierRelease,
   earlierRelease,
   eventually,
-  findPortRanges,
-  nodeConfigText,
-  PORTS_PER_RANGE,
   startTestCluster,
   type TestCluster,
-  TestNode,
+  type TestNode,
 } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { fourthNode } from '../support/fourth-node.js'
 
 let old: EarlierRelease
 let cluster: TestCluster
@@ -132,20 +128,8 @@ test('its SDK and gateway go on while each node restarts', async () => {
 })
 
 test('its node is named as an incompatible version, and joins when it is upgraded', async () => {
-  const [control, http, raft] = await findPortRanges(3, PORTS_PER_RANGE)
-  if (control === undefined || http === undefined || raft === undefined) throw new Error('no free ports')
-  const { directory, networkKey } = cluster
-  const [dataDir, configFile] = [join(directory, 'node-3'), join(directory, 'node-3.yaml')]
-  cpSync(join(first.dataDir, 'keys'), join(dataDir, 'keys'), {
-    recursive: true,
-    filter: (file) => !file.includes('identity'),
-  })
-  const none = { apiKeys: [], jwtSecret: undefined, jwt: [], rqlitedPath: process.env.DBCLUSTER_RQLITED }
-  writeFileSync(
-    configFile,
-    nodeConfigText({ dataDir, listenPort: control.start, http, raft, bootstrapPeers: first.multiaddrs, ...none }),
-  )
-  const node = new TestNode({ index: 3, directory, dataDir, configFile, sets: [] })
+  const { networkKey } = cluster
+  const node = await fourthNode(cluster)
   await node.start(old.node)
   await eventually('the version is named', () => first.output.includes('A peer runs an incompatible version'))
   expect(first.output + node.output).not.toContain('Network key mismatch suspected')

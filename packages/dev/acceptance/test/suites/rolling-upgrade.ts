@@ -1,4 +1,4 @@
-/** Three nodes of an earlier release are upgraded one at a time, while its SDK and its gateway write (invariant I14). The tests follow one another. */
+/** Three nodes of the last release are upgraded one at a time, while its SDK and its gateway write (invariant I14). The tests follow one another. */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -161,8 +161,8 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
       expect(new Set(rows).size).toBe(rows.length)
       expect(writers.acknowledged.filter((n) => !rows.includes(n))).toEqual([])
     }
-    // The history has gone on in packs, and has no gap. From level 4 on, only a merge makes segments.
-    expect(readdirSync(store)).toEqual(expect.arrayContaining(level < 4 ? ['history', 'packs'] : ['packs']))
+    // The history has gone on in packs, and has no gap.
+    expect(readdirSync(store)).toContain('packs')
     expect(await client.backups.check('busy')).toMatchObject({ damaged: [], gaps: [] })
     const lines = [...cluster.nodes, cluster.gateway].flatMap(({ output }) => output.split('\n'))
     expect(lines.filter((line) => /Ignored an invalid|message was refused|Refused a node|banned/i.test(line))).toEqual(
@@ -171,11 +171,12 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
   })
 }
 
-const rowsOf = async (client: Client, name: string): Promise<readonly number[]> =>
+/** The numbers in the table `rows`, sorted. */
+export const rowsOf = async (client: Client, name: string): Promise<readonly number[]> =>
   (await (await client.database(name)).query<{ n: number }>('SELECT n FROM rows ORDER BY n')).rows.map(({ n }) => n)
 
 /** Imports into an empty database, writes in an open transaction, backs it up, branches, protects, replaces and deletes it. */
-const manage = async (client: Client, name: string): Promise<void> => {
+export const manage = async (client: Client, name: string): Promise<void> => {
   const [database, branch] = [await client.database(name), `${name}-branch`]
   await client.databases.import(name, new Blob(['CREATE TABLE rows (n); INSERT INTO rows VALUES (1);']))
   await database.transaction((open) => open.execute('INSERT INTO rows VALUES (2)'))

@@ -141,8 +141,9 @@ export const createStoredNetwork = async (
     })
     await gateway.start()
     const http = createHttpHelper(() => gateway.url, admin.key)
-    await eventually('all nodes are healthy', async () => {
-      return (await http.request('/v1/network/status')).text.match(/"healthy"/g)?.length === count
+    await eventually('all nodes are healthy, and serve', async () => {
+      const { text } = await http.request('/v1/network/status')
+      return !text.includes('"advice"') && text.match(/"healthy"/g)?.length === count
     })
     return http
   }
