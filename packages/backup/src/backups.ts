@@ -82,7 +82,7 @@ export class Backups {
     this.#keeper = new BackupKeeper(init, { ...components, subjects: () => this.#subjects(), changes, backUp })
   }
 
-  /** Whether this node stores the history: it is switched on, all nodes know it, and the log of its rqlited can be read. */
+  /** Whether this node stores the history: it is switched on, and the log of its rqlited can be read. */
   get keepsHistory(): boolean {
     return this.#activeWriter() !== undefined
   }

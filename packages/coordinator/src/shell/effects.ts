@@ -32,7 +32,7 @@ export interface EffectSinks {
  * come after a write wait for that: no promise leaves this node before it is on disk.
  */
 export class EffectPerformer {
-  readonly #components: PerformerComponents
+  readonly #components: Required<PerformerComponents>
   readonly #sinks: EffectSinks
   readonly #answers: Answers
   #queue: CoordinatorEffect[] = []
@@ -42,9 +42,21 @@ export class EffectPerformer {
   #closed = false
 
   constructor(components: PerformerComponents, sinks: EffectSinks) {
-    this.#components = components
+    const { store, ports, gates, replicas, logger, hashContent = async () => undefined } = components
+    const { onDiskIsOld = ignore, onLevelRose = ignore, onNetworkIsNewer = ignore } = components
+    this.#components = {
+      store,
+      ports,
+      gates,
+      replicas,
+      logger,
+      hashContent,
+      onDiskIsOld,
+      onLevelRose,
+      onNetworkIsNewer,
+    }
     this.#sinks = sinks
-    this.#answers = answersOf(components)
+    this.#answers = answersOf(this.#components)
   }
 
   perform(effects: readonly CoordinatorEffect[]): void {
@@ -121,11 +133,11 @@ export class EffectPerformer {
       case 'startReplica':
         return this.#startReplica(effect)
       case 'diskIsOld':
-        return onDiskIsOld?.()
+        return onDiskIsOld()
       case 'levelRose':
-        return onLevelRose?.(effect.level)
+        return onLevelRose(effect.level)
       case 'networkIsNewer':
-        return onNetworkIsNewer?.(effect.error)
+        return onNetworkIsNewer(effect.error)
       case 'log':
         return logger[effect.level](effect.message, effect.fields)
       case 'closeGate':
@@ -168,6 +180,8 @@ export class EffectPerformer {
   }
 }
 
+const ignore = (): void => undefined
+
 /** How this machine answers each question: at once, or later. */
 type Answers = {
   readonly [T in HostQuestion['type']]: (
@@ -175,7 +189,7 @@ type Answers = {
   ) => HostAnswer<T>['answer'] | PromiseLike<HostAnswer<T>['answer']>
 }
 
-const answersOf = ({ gates, ports, replicas, hashContent }: PerformerComponents): Answers => ({
+const answersOf = ({ gates, ports, replicas, hashContent }: Required<PerformerComponents>): Answers => ({
   leasePorts: ({ leaseKey, history }) => ports.lease(leaseKey, { history }),
   findPorts: ({ leaseKey, preferred, history }) => ports.lease(leaseKey, { preferred, history }),
   checkSnapshot: ({ name }) => replicas.hasVotersInSnapshot?.(name),
@@ -187,7 +201,7 @@ const answersOf = ({ gates, ports, replicas, hashContent }: PerformerComponents)
     return isEmpty ? replicas.view(name) : 'busy'
   },
   sleepReplica: ({ name, run, lastIndex }) => replicas.sleep(name, { run, lastIndex }),
-  hashContent: ({ name }) => hashContent?.(name),
+  hashContent: ({ name }) => hashContent(name),
   lookAtRaft: ({ name, prove }) => (prove ? replicas.proveVoters(name) : replicas.view(name, true)),
   dialReplica: ({ host, raftPort, name }) => replicas.dial(host, raftPort, name),
   shortenLog: ({ name }) => replicas.shortenLog(name),

@@ -16,12 +16,12 @@ import { ReplicaProof } from '../proof/replica-proof.js'
 import type { Hosted } from './hosted.js'
 import { onProcessReplaced } from './on-process-replaced.js'
 import type { Rebuilds } from './rebuilds.js'
-import type { HostedReplicaListener, ReplicaHostComponents } from './replica-host.js'
+import type { HostComponents, HostedReplicaListener } from './replica-host.js'
 import { viewOf } from './view-of.js'
 import { WriteWatch } from './write-watch.js'
 
 /** What a host gives each replica that it runs. */
-export interface HostedInit extends Pick<ReplicaHostComponents, 'logger' | 'releaseFile' | 'elections'> {
+export interface HostedInit extends Pick<HostComponents, 'logger' | 'releaseFile' | 'elections'> {
   readonly binary: RqliteBinary
   readonly decree: Decree
   readonly processes: ProcessHost
@@ -71,7 +71,7 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
   process.onStateChanged(() => watched?.onProcessChanged())
   const about = { file: replicaFiles(directory).database, raftId, clusterId, spec, listener, ordinal, condemned }
   // A lease can stand for long, and may have been taken while the process was stopping.
-  onProcessReplaced(process, () => void init.releaseFile?.(about.file).catch(() => undefined))
+  onProcessReplaced(process, () => void init.releaseFile(about.file).catch(() => undefined))
   onProcessReplaced(process, () => writes.reset())
   const stillLeads = (term: number): Promise<boolean> =>
     viewOf(process.client).then((view) => view?.isLeader === true && view.term === term)

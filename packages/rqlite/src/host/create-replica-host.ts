@@ -1,8 +1,15 @@
+import { createNodeProcessHost } from '../process/node-process-host.js'
 import { ProcessReplicaHost } from './process-replica-host.js'
 import type { ReplicaHostComponents, ReplicaHostInit, ReplicaHostWithLogs } from './replica-host.js'
 
-/** Makes a host. */
+/** Makes a host, with defaults for the components that a program leaves out. */
 export const createReplicaHost =
   (init: ReplicaHostInit) =>
   (components: ReplicaHostComponents): ReplicaHostWithLogs =>
-    new ProcessReplicaHost(init, components)
+    new ProcessReplicaHost(init, {
+      ...components,
+      releaseFile: components.releaseFile ?? (async () => undefined),
+      beforeVotersChange: components.beforeVotersChange ?? (async () => undefined),
+      pace: components.pace ?? (() => ({ turn: async () => undefined })),
+      processes: components.processes ?? createNodeProcessHost(),
+    })

@@ -5,7 +5,6 @@ import type { RaftView } from '../client/types.js'
 import { HostedLogs } from '../history/hosted-logs.js'
 import { votersAtStart } from '../power/voters-at-start.js'
 import { createSystemClock } from '../process/clock.js'
-import { createNodeProcessHost } from '../process/node-process-host.js'
 import type { ProcessHost } from '../process/process-host.js'
 import { replicaFiles } from '../process/replica-files.js'
 import type { ReplicaProcess } from '../process/replica-process.js'
@@ -24,13 +23,13 @@ import { proveVoters } from './prove-voters.js'
 import { purgeReplaced, setAside } from './quarantine.js'
 import { Rebuilds } from './rebuilds.js'
 import type {
+  HostComponents,
   HostedReplica,
   HostedReplicaListener,
   HostedReplicaRequest,
   PlannedStop,
   RemovalReason,
   ReplicaHost,
-  ReplicaHostComponents,
   ReplicaHostInit,
   WhenQuiet,
 } from './replica-host.js'
@@ -52,7 +51,7 @@ import { whenUp } from './when-up.js'
 /** A host whose replicas are processes of this machine. */
 export class ProcessReplicaHost implements ReplicaHost {
   readonly #init: ReplicaHostInit
-  readonly #components: ReplicaHostComponents
+  readonly #components: HostComponents
   readonly #marks: LaunchMarks
   readonly #processes: ProcessHost
   readonly #hosted = new Map<string, Hosted>()
@@ -69,11 +68,11 @@ export class ProcessReplicaHost implements ReplicaHost {
   readonly dial: ReplicaHost['dial'] = async (host, port, name) =>
     (await dial({ host, port }, name === undefined ? undefined : runningHere(this.#hosted, name).spec)) === 'up'
 
-  constructor(init: ReplicaHostInit, components: ReplicaHostComponents) {
+  constructor(init: ReplicaHostInit, components: HostComponents) {
     this.#init = init
     this.#components = components
     this.#marks = new LaunchMarks(init.dataDir)
-    this.#processes = components.processes ?? createNodeProcessHost()
+    this.#processes = components.processes
     const [{ capabilities }, heldAfter] = [init.binary, (name: string) => this.logs.holds.of(name)]
     const onStuck = (name: string): void => this.#rebuilds.onSnapshotStuck(name)
     this.#snapshots = new Snapshots({
@@ -84,14 +83,14 @@ export class ProcessReplicaHost implements ReplicaHost {
       heldAfter,
       onStuck,
     })
-    this.seeds = new Seeds({ ...init, ...components, processes: this.#processes })
+    this.seeds = new Seeds({ ...init, ...components })
     this.#starts = new StartQueue({ limit: init.startsAtOnce })
     const onTight = (): void => this.#snapshots.freeWaysBack(this.#hosted.values())
     const makeRoom = (): Promise<void> => purgeReplaced(init.dataDir, components.logger)
     this.#room = watchRoom(init, { ...components, makeRoom, onTight, onShort: (free) => this.#rebuilds.onShort(free) })
     const parts = { hosted: this.#hosted, turns: this.#turns, snapshots: this.#snapshots, room: this.#room }
     this.#rebuilds = new Rebuilds({ ...init, ...components, ...parts, end: (name) => this.#end(name, true) })
-    this.logs = new HostedLogs(init, { ...components, ...parts, processes: this.#processes })
+    this.logs = new HostedLogs(init, { ...components, ...parts })
   }
 
   start(request: HostedReplicaRequest, listener: HostedReplicaListener): void {
@@ -150,7 +149,7 @@ export class ProcessReplicaHost implements ReplicaHost {
 
   async proveVoters(name: string): Promise<RaftView | undefined> {
     const client = this.#hosted.get(name)?.process.client
-    return client && proveVoters(client, VIEW_LIMIT_MS, (view) => this.#components.beforeVotersChange?.(name, view))
+    return client && proveVoters(client, VIEW_LIMIT_MS, (view) => this.#components.beforeVotersChange(name, view))
   }
 
   async removeVoter(name: string, raftId: string): Promise<void> {
@@ -285,7 +284,7 @@ export class ProcessReplicaHost implements ReplicaHost {
     const hosted = this.#hosted.get(name)
     hosted?.end.abort()
     // Also of a replica that sleeps: its file is read, and the next start may replace it.
-    await this.#components.releaseFile?.(this.file(name))
+    await this.#components.releaseFile(this.file(name))
     if (hosted === undefined) return
     await hosted.process.stop({ kill: isSuspect || hasOpenSnapshot(this.#directory(name)) })
     await Promise.all([hosted.process.client.close(), this.#snapshots.afterStop(subjectOf(hosted))])

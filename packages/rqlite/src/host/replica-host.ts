@@ -62,6 +62,9 @@ export interface ReplicaHostComponents {
   readonly processes?: ProcessHost
 }
 
+/** The components with their defaults. */
+export type HostComponents = ReplicaHostComponents & Required<Omit<ReplicaHostComponents, 'betweenViews' | 'elections'>>
+
 /** A replica that the host should start. */
 export interface HostedReplicaRequest {
   readonly name: string

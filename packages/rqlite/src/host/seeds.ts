@@ -15,8 +15,8 @@ const SEEDS = 'seeds'
 /** What {@link Seeds} work with. */
 export interface SeedsInit extends Omit<LoneStart, 'signal'> {
   readonly dataDir: string
-  /** How fast files are brought to other nodes, and taken from them. @default as fast as they go */
-  readonly pace?: () => SeedPace
+  /** How fast files are brought to other nodes, and taken from them. */
+  readonly pace: () => SeedPace
 }
 
 /** What {@link Seeds.prepareReplica} needs of the start that it belongs to. */
@@ -76,7 +76,7 @@ export class Seeds {
     try {
       if (start.kind === 'join') {
         const file = await beginFirstSnapshot(directory)
-        await receiveSeed(spec, { file, keep, pace: this.#pace(), signal })
+        await receiveSeed(spec, { file, keep, pace: this.#init.pace(), signal })
       } else {
         await this.bytes(seed)
         if (!(await isWrittenBy(this.#init.binary, this.#file(seed)))) {
@@ -118,7 +118,7 @@ export class Seeds {
     signal: AbortSignal,
   ): Promise<void> {
     const file = this.#file(seed)
-    const pace = this.#pace()
+    const pace = this.#init.pace()
     const shares = others.map(() => 0)
     if (others.length > 0) this.#progress.set(seed, shares)
     const sent = others.map((replica, index) => {
@@ -128,10 +128,6 @@ export class Seeds {
       return sendSeed(spec, { file, replica, pace, onProgress, signal })
     })
     await Promise.all(sent).finally(() => this.#progress.delete(seed))
-  }
-
-  #pace(): SeedPace {
-    return this.#init.pace?.() ?? { turn: () => Promise.resolve() }
   }
 
   #file(seed: string): string {

@@ -30,8 +30,8 @@ export interface SnapshotsInit {
   readonly policy: Partial<SnapshotPolicy> | undefined
   /** A snapshot must leave so much of the disk free. @default 16 MiB */
   readonly roomFloorBytes?: number
-  /** Ends the reads of a SQLite file. @default nobody reads */
-  readonly releaseFile?: (path: string) => Promise<unknown>
+  /** Ends the reads of a SQLite file. */
+  readonly releaseFile: (path: string) => Promise<unknown>
   /** @default there are no views */
   readonly betweenViews?: BetweenViews
   /** After which index the history still needs the entries of a replica. @default it needs none */
@@ -224,7 +224,7 @@ export class Snapshots {
   /** Ends long reads where rqlited would wait for them. Their callers get an error that says to retry. */
   async #takeEndingReads(of: SnapshotOf): Promise<void> {
     const { capabilities, releaseFile } = this.#init
-    const endReads = (): void => void releaseFile?.(replicaFiles(of.directory).database).catch(() => undefined)
+    const endReads = (): void => void releaseFile(replicaFiles(of.directory).database).catch(() => undefined)
     const timer = capabilities.snapshotWaitsForReads === true ? setInterval(endReads, READ_GRACE_MS) : undefined
     await takeSnapshot(of).finally(() => clearInterval(timer))
   }
