@@ -58,7 +58,7 @@ describe('a member of a network below the oldest level', () => {
     const { node, ask } = upgrade('NodeA', 'NodeB')
     const [message, hint] = [
       expect.stringMatching(/level 3.*; NodeC is down$/),
-      expect.stringMatching(/0\.4\.0.*node forget/),
+      expect.stringMatching(/^start those nodes.*node forget/),
     ]
     expect(ask({ kind: 'ensure', name })).toMatchObject({ error: { code: 'NOT_ADMITTED', message, hint } })
     expect(node.all('log').filter(({ level }) => level === 'error')).toMatchObject([

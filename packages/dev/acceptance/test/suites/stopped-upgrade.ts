@@ -16,8 +16,8 @@ import { manage, rowsOf, type Upgrade } from './rolling-upgrade.js'
 const NODES = [0, 1, 2]
 const DATABASES = ['asleep', 'awake']
 const THE_WAY = /one at a time to 0\.4\.0 first, or stop all nodes/
-/** What each start of a node writes. */
-const OF_A_START = /^(metadata\/|node\.json|node\.lock|audit\.log)/
+/** What each start of a node writes, and the cached hash of its rqlited. */
+const OF_A_START = /^(metadata\/|node\.json|node\.lock|audit\.log|rqlited-hash\.json)/
 
 /** The files of a data directory, each with its size and the time of its last change. */
 const filesOf = (dataDir: string): readonly string[] =>

@@ -21,6 +21,12 @@ const ANNOUNCE_WITHIN_MS = 3_000
 /** How long the level waits after a member was removed. A node with a new store is removed first, and admitted again afterwards. */
 const READMISSION_MS = 30_000
 
+/** Nodes that a dormant node names in its errors. */
+const NAMED_MAX = 8
+
+const START_ADVICE =
+  'start those nodes with this release, or remove those that will not come back with `dbcluster node forget` (docs/upgrading.md)'
+
 /** Programs of earlier releases describe their node with an older level, or none. This code works at `OLDEST_LEVEL` at least. */
 export const withLevel = (info: NodeInfo): NodeInfo => {
   const { version, level } = readVersion(info.version)
@@ -60,12 +66,12 @@ export class Levels extends Part {
     const reason = `the network has level ${level}, and this release needs level ${OLDEST_LEVEL}`
     const behind = this.#behind(OLDEST_LEVEL)
     if (behind.length === 0) return { reason, advice: `wait: the level rises within ${READMISSION_MS / 1_000} s` }
-    const nodes = behind.map(
-      (id) => `${this.context.labelOf(id)} ${this.context.isLive(id) ? 'is too old' : 'is down'}`,
-    )
-    const forget = '; remove a node that will not come back with `dbcluster node forget`'
-    const areAllUp = behind.every((id) => this.context.isLive(id))
-    return { reason: `${reason}; ${nodes.join(', ')}`, advice: UPGRADE_ADVICE + (areAllUp ? '' : forget) }
+    const isUp = (peerId: string): boolean => this.context.isLive(peerId)
+    const nodes = behind
+      .slice(0, NAMED_MAX)
+      .map((id) => `${this.context.labelOf(id)} ${isUp(id) ? 'is too old' : 'is down'}`)
+    if (behind.length > NAMED_MAX) nodes.push(`and ${behind.length - NAMED_MAX} more`)
+    return { reason: `${reason}; ${nodes.join(', ')}`, advice: behind.some(isUp) ? UPGRADE_ADVICE : START_ADVICE }
   }
 
   /** The error of a dormant node. After this code, the SDK of every release tries another node. */
