@@ -118,15 +118,14 @@ export default {
       from: { path: '^packages/rqlite/src/internals/' },
       to: {
         path: '^packages/rqlite/src/',
-        pathNot: '/(internals/|process/replica-files[.]ts$|arguments/)',
-        dependencyTypesNot: ['type-only'],
+        pathNot: '/internals/',
       },
     },
     {
       name: 'rqlite-formats-stay-in-internals',
       severity: 'error',
       comment: "only internals/ and the checks of its assumptions know rqlited's file names and BoltDB",
-      from: { path: '^packages/rqlite/src/', pathNot: '/(internals/|checks/|process/replica-files[.]ts$)' },
+      from: { path: '^packages/rqlite/src/', pathNot: '/(internals/|checks/)' },
       to: { path: '^packages/rqlite/src/internals/(data-directory|bolt-file)[.]ts$' },
     },
     ...noNode('no-node-in-portable-base', { path: PORTABLE_BASE }),

@@ -1,5 +1,5 @@
 import type { SqlValue } from '@dbcluster/protocol'
-import type { RaftPeer } from './arguments/replica-spec.js'
+import type { RaftPeer } from './internals/raft-peer.js'
 
 /** @deprecated Use {@link RaftPeer}. */
 export type RecoveryPeer = RaftPeer

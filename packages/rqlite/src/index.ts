@@ -1,5 +1,5 @@
-export { hostAndPort, RQLITED_ENVIRONMENT, replicaArguments } from './arguments/replica-arguments.js'
-export type { RaftPeer, ReplicaSpec, ReplicaStart } from './arguments/replica-spec.js'
+export { RQLITED_ENVIRONMENT, replicaArguments } from './arguments/replica-arguments.js'
+export type { ReplicaSpec, ReplicaStart } from './arguments/replica-spec.js'
 export { type ReplicaTiming, TIMING_PROFILES, type TimingProfile, timingOf } from './arguments/timing.js'
 export {
   capabilitiesOf,
@@ -25,9 +25,6 @@ export type {
   ExecuteOptions,
   QueryOptions,
   QueryReply,
-  RaftServer,
-  RaftView,
-  RqliteNode,
   RqliteParameter,
   RqliteResult,
   RqliteStatement,
@@ -49,10 +46,10 @@ export type {
 export { createReplicaHost } from './host/create-replica-host.js'
 export { openDataLevel } from './host/data-level.js'
 export type { ReplicaDirectory } from './host/inspect.js'
-export { keepQuarantinePurged, openWithRoom } from './host/purge-quarantine.js'
-export { purgeQuarantine } from './host/quarantine.js'
-export { Remains, type Remnant } from './host/remains.js'
-export { type RemovedReplica, RemovedReplicas } from './host/removed-replicas.js'
+export { keepQuarantinePurged, openWithRoom } from './host/removal/purge-quarantine.js'
+export { purgeQuarantine } from './host/removal/quarantine.js'
+export { Remains, type Remnant } from './host/removal/quarantined-replicas.js'
+export { type RemovedReplica, RemovedReplicas } from './host/removal/removed-replicas.js'
 export type {
   HostedReplica,
   HostedReplicaListener,
@@ -66,8 +63,12 @@ export type {
   ReplicaPorts,
 } from './host/replica-host.js'
 export { ReplicaSizes } from './host/replica-sizes.js'
-export type { SnapshotPolicy } from './host/snapshot-keeper.js'
+export type { SnapshotPolicy } from './host/snapshots/snapshot-keeper.js'
 export { type CommandStatement, type DecodedCommand, decodeCommand } from './internals/command.js'
+export type { RaftPeer } from './internals/raft-peer.js'
+export { hostAndPort } from './internals/raft-peer.js'
+export type { RaftServer, RaftView, RqliteNode } from './internals/raft-view.js'
+export { writeJsonFile } from './internals/replica-files.js'
 export { ASSERTION_MARKER, assertionSql, isReplicaFault, statementError } from './internals/statement-error.js'
 export { keepVoter, moveVoters } from './internals/voters-on-disk.js'
 export { votersAtStart as votersOnDisk } from './power/voters-at-start.js'
@@ -81,7 +82,6 @@ export { readDataLevel, writeDataLevel } from './process/marked-files.js'
 export { createNodeProcessHost, type NodeProcessHostInit } from './process/node-process-host.js'
 export type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess, SpawnCommand } from './process/process-host.js'
 export { hasRaftState, type RaftStateOnDisk, raftStateOf, readMember } from './process/raft-state.js'
-export { writeJsonFile } from './process/replica-files.js'
 export type { ReplicaProcess, ReplicaProcessState } from './process/replica-process.js'
 export { createSpawnerHost, type SpawnerHost, type SpawnerHostInit } from './process/spawner/create-spawner-host.js'
 export { type SpawnerChannel, serveSpawner } from './process/spawner/serve-spawner.js'

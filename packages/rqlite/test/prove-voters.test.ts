@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import type { RqliteClient } from '../src/client/rqlite-client.js'
-import type { RaftView } from '../src/client/types.js'
 import { proveVoters } from '../src/host/prove-voters.js'
+import type { RaftView } from '../src/internals/raft-view.js'
 
 const viewWith = (ids: readonly string[], lastLogIndex: number): RaftView => {
   const voters = ids.map((id) => ({ id, address: `${id}:1`, voter: true }))

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
-import { keepQuarantinePurged, openWithRoom } from '../src/host/purge-quarantine.js'
+import { keepQuarantinePurged, openWithRoom } from '../src/host/removal/purge-quarantine.js'
 
 const MINUTE_MS = 60_000
 const nothing = (): void => undefined

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
-import { purgeQuarantine, purgeReplaced, setAside } from '../src/host/quarantine.js'
+import { purgeQuarantine, purgeReplaced, setAside } from '../src/host/removal/quarantine.js'
 import { silentLogger } from './support/silent-logger.js'
 
 const DAY_MS = 86_400_000

@@ -10,7 +10,7 @@ import {
   type RqliteClient,
   type RqliteParameter,
 } from '../src/index.js'
-import { replicaFiles } from '../src/process/replica-files.js'
+import { replicaFiles } from '../src/internals/replica-files.js'
 import { createReplicaBench, type ReplicaBench } from './support/replica-bench.js'
 import { binaryUnderTest } from './support/rqlited.js'
 import { testSecurity } from './support/test-security.js'

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import type { ReplicaSpec } from '../src/arguments/replica-spec.js'
-import { securityFiles, writeSecurityFiles } from '../src/security/security-files.js'
+import { securityFiles, writeSecurityFiles } from '../src/arguments/security-files.js'
 import { testSecurity } from './support/test-security.js'
 
 let directory: string

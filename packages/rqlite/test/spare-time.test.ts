@@ -6,7 +6,7 @@ let [idle, user] = [0, 0]
 jest.unstable_mockModule('node:os', () => ({
   cpus: () => [{ times: { idle, user, nice: 0, sys: 0, irq: 0 } }],
 }))
-const { createSpareTime } = await import('../src/host/spare-time.js')
+const { createSpareTime } = await import('../src/host/start/spare-time.js')
 
 test('a machine has time to spare while its processors are idle for a fifth of it', async () => {
   const hasTime = createSpareTime()

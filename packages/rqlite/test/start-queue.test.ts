@@ -1,6 +1,6 @@
 import { setTimeout as pause, setImmediate as turn } from 'node:timers/promises'
 import { describe, expect, test } from '@jest/globals'
-import { StartQueue } from '../src/host/start-queue.js'
+import { StartQueue } from '../src/host/start/start-queue.js'
 import { Turns } from '../src/host/turns.js'
 
 const never = new AbortController().signal

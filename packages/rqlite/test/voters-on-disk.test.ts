@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { recoveryOnDisk } from '../src/host/histories.js'
+import { recoveryOnDisk } from '../src/host/start/lineage.js'
 import { keepVoter } from '../src/internals/voters-on-disk.js'
 import { writeMark } from '../src/power/snapshot-records.js'
 import { votersAtStart } from '../src/power/voters-at-start.js'

@@ -1,7 +1,8 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
-import { securityArguments } from '../security/security-arguments.js'
+import { hostAndPort } from '../internals/raft-peer.js'
 import type { ReplicaSpec, ReplicaStart } from './replica-spec.js'
+import { securityArguments } from './security-arguments.js'
 import { type ReplicaTiming, timingOf } from './timing.js'
 
 /** The only environment that rqlited gets: it reads none of ours, and SQLite's local time is the same everywhere. */
@@ -36,10 +37,6 @@ export const replicaArguments = (binary: RqliteBinary, spec: ReplicaSpec, dataDi
 
 /** So many log entries that rqlited takes no snapshot by itself. */
 const NEVER = String(2 ** 53)
-
-/** `host:port`, with the brackets that an IPv6 address needs. */
-export const hostAndPort = (host: string, port: number): string =>
-  host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 
 /** Nothing listens there: what joins through it stays up, is a member of nothing, and does not bootstrap. */
 const NOBODY = '127.0.0.1:1'

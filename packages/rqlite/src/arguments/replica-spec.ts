@@ -1,3 +1,4 @@
+import type { RaftPeer } from '../internals/raft-peer.js'
 import type { ReplicaSecurity } from '../security/replica-security.js'
 import type { ReplicaTiming, TimingProfile } from './timing.js'
 
@@ -21,13 +22,6 @@ export type ReplicaStart =
   | { readonly kind: 'rejoin'; readonly addresses: readonly string[]; readonly voters?: readonly RaftPeer[] }
   /** A member comes back as the only voter: an operator gives up what the others may have more. */
   | { readonly kind: 'recover' }
-
-/** One voter of a cluster. */
-export interface RaftPeer {
-  readonly id: string
-  /** `host:port` of its Raft port. */
-  readonly address: string
-}
 
 /** One replica of one database on this node. */
 export interface ReplicaSpec {

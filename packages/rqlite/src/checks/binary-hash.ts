@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { readJsonFile, replaceFile } from '../process/replica-files.js'
+import { readJsonFile, replaceFile } from '../internals/replica-files.js'
 
 /** In the data directory. It only saves time: to read and hash an rqlited takes a tenth of a node's start. */
 const RECORD_FILE = 'rqlited-hash.json'

@@ -1,6 +1,7 @@
 import { type Consistency, DbClusterError } from '@dbcluster/protocol'
 import type { RqliteCapabilities } from '../binary/capabilities.js'
 import { isNothingToSnapshot } from '../internals/error-texts.js'
+import type { RaftView, RqliteNode } from '../internals/raft-view.js'
 import { nodesOf, raftViewOf, statementsBegunOf } from '../internals/raft-view.js'
 import { TAKE_WRITE_LOCK } from '../internals/write-lock.js'
 import { basicAuthorization, type ReplicaCredential } from '../security/replica-credential.js'
@@ -15,8 +16,6 @@ import type {
   ExecuteOptions,
   QueryOptions,
   QueryReply,
-  RaftView,
-  RqliteNode,
   RqliteResult,
   RqliteStatement,
   SnapshotOptions,

@@ -2,10 +2,10 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import type { RaftView } from '../client/types.js'
-import { addressOf, dial } from '../host/dial.js'
+import { addressOf, dial } from '../client/dial.js'
+import { raftClientTls } from '../client/raft-tls.js'
+import type { RaftView } from '../internals/raft-view.js'
 import { ENTRIES_OF_TERM_0, RAFT, TIMEOUT_NOW, voteForNobody } from '../internals/raft-wire.js'
-import { raftClientTls } from '../security/raft-tls.js'
 import type { Finding } from './leading.js'
 
 const SEND_LIMIT_MS = 5_000

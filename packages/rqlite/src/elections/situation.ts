@@ -1,5 +1,5 @@
 import type { RaftReport } from '@dbcluster/protocol'
-import type { RaftView } from '../client/types.js'
+import type { RaftView } from '../internals/raft-view.js'
 
 /** Raft's own timeouts where nodes start the elections. They are a last resort. */
 export const QUIET_TIMEOUT_MS = 30 * 60_000

@@ -1,6 +1,7 @@
 import type { RaftReport } from '@dbcluster/protocol'
 import type { RqliteClient } from '../client/rqlite-client.js'
-import type { CallOptions, RaftView } from '../client/types.js'
+import type { CallOptions } from '../client/types.js'
+import type { RaftView } from '../internals/raft-view.js'
 import type { ReplicaProcessState } from '../process/replica-process.js'
 import { Following, hearsLeader } from './following.js'
 import { Leading } from './leading.js'

@@ -2,7 +2,7 @@ import { copyFile, rename, rm, stat } from 'node:fs/promises'
 import { freeBytes, syncPath } from '@dbcluster/base'
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { beginFirstSnapshot } from '../internals/first-snapshot.js'
-import { replicaFiles } from '../process/replica-files.js'
+import { replicaFiles } from '../internals/replica-files.js'
 import { ReplayProcess, type ReplayProcessInit } from './replay-process.js'
 import type { ReplayEntry, ReplayRequest } from './replica-logs.js'
 

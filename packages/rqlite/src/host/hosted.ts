@@ -1,11 +1,11 @@
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import type { RaftView } from '../client/types.js'
 import type { WatchedReplica } from '../elections/watched-replica.js'
+import type { RaftView } from '../internals/raft-view.js'
 import type { ReplicaProcess } from '../process/replica-process.js'
 import type { ReplicaProof } from '../proof/replica-proof.js'
 import type { HostedReplica, HostedReplicaListener } from './replica-host.js'
 import type { RoomWatch } from './room-watch.js'
-import type { SnapshotSubject, Snapshots } from './snapshots.js'
+import type { SnapshotSubject, Snapshots } from './snapshots/snapshots.js'
 import { viewOf } from './view-of.js'
 
 /** Up to where the log of a replica is known to name no other voters than its newest snapshot. */

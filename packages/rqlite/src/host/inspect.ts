@@ -1,7 +1,7 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { readJsonFile, replicaFiles } from '../internals/replica-files.js'
 import { type RaftStateOnDisk, raftStateOf, readMember } from '../process/raft-state.js'
-import { readJsonFile, replicaFiles } from '../process/replica-files.js'
 
 /** A replica's directory as it lies on disk. */
 export interface ReplicaDirectory {

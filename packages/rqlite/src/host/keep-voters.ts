@@ -1,9 +1,9 @@
-import type { RaftPeer } from '../arguments/replica-spec.js'
-import type { RaftView } from '../client/types.js'
 import { hasConfigurationAfter } from '../internals/raft-log.js'
+import type { RaftPeer } from '../internals/raft-peer.js'
+import type { RaftView } from '../internals/raft-view.js'
 import { votersAtStart } from '../power/voters-at-start.js'
 import type { Hosted } from './hosted.js'
-import { isChangeOfMembersLast, type SnapshotSubject, type Snapshots } from './snapshots.js'
+import { isChangeOfMembersLast, type SnapshotSubject, type Snapshots } from './snapshots/snapshots.js'
 import type { Turns } from './turns.js'
 import { VIEW_LIMIT_MS } from './view-of.js'
 

@@ -1,5 +1,5 @@
 import type { RqliteClient } from '../client/rqlite-client.js'
-import type { RaftView } from '../client/types.js'
+import type { RaftView } from '../internals/raft-view.js'
 
 /**
  * The configuration that a cluster has committed, with the log's index at that time: what stood in the log when it was

@@ -1,6 +1,6 @@
 import { freeBytes } from '@dbcluster/base'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
-import { bytesOf } from '../process/replica-files.js'
+import { bytesOf } from '../internals/replica-files.js'
 import type { Verdict } from '../proof/verdict.js'
 import { tellFailure } from './host-errors.js'
 import type { Hosted } from './hosted.js'

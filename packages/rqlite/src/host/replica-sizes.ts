@@ -1,7 +1,7 @@
 import { lstat, open, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { LruMap } from '@dbcluster/base'
-import { type ReplicaFiles, replicaFiles } from '../process/replica-files.js'
+import { type ReplicaFiles, replicaFiles } from '../internals/replica-files.js'
 
 /** How long the size of a directory is good for: what asks for many of them, asks again soon. */
 const DISK_FRESH_MS = 10_000

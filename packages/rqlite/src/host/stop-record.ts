@@ -1,10 +1,10 @@
 import { rm } from 'node:fs/promises'
 import type { StopRecord } from '@dbcluster/protocol'
-import type { RaftView } from '../client/types.js'
 import { raftLogEnd } from '../internals/raft-log.js'
+import type { RaftView } from '../internals/raft-view.js'
+import { replicaFiles } from '../internals/replica-files.js'
 import { syncToDisk } from '../internals/sync-to-disk.js'
 import { readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
-import { replicaFiles } from '../process/replica-files.js'
 
 /**
  * Leaves the record of a replica whose process is gone, if it may leave one; on disk when this resolves, with the database.

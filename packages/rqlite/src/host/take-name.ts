@@ -2,8 +2,8 @@ import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { successorName } from '@dbcluster/protocol'
 import { hasRaftState } from '../process/raft-state.js'
-import { type LaunchMark, launchedMember } from './launch-mark.js'
-import { setAside } from './quarantine.js'
+import { setAside } from './removal/quarantine.js'
+import { type LaunchMark, launchedMember } from './start/launch-mark.js'
 
 /** Whose directory is meant. */
 export interface Owner extends Pick<LaunchMark, 'clusterId'> {

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { RqliteClient } from '../client/rqlite-client.js'
-import type { RaftView } from '../client/types.js'
+import type { RaftView } from '../internals/raft-view.js'
 
 /** An rqlited of this machine that takes longer to tell of itself counts as not answering. */
 export const VIEW_LIMIT_MS = 2_000

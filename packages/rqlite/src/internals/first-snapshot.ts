@@ -2,10 +2,10 @@ import { mkdir, stat, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
 import type { ReplicaAssignment } from '@dbcluster/protocol'
-import { hostAndPort } from '../arguments/replica-arguments.js'
-import { replicaFiles, writeJsonFile } from '../process/replica-files.js'
 import { rqliteFiles } from './data-directory.js'
 import { raftLogFile } from './raft-log.js'
+import { hostAndPort } from './raft-peer.js'
+import { replicaFiles, writeJsonFile } from './replica-files.js'
 
 /** The log entry for which a first snapshot stands. */
 export const FIRST_SNAPSHOT = { term: 1, index: 1 } as const

@@ -1,7 +1,7 @@
 import { access } from 'node:fs/promises'
-import { replicaFiles } from '../process/replica-files.js'
 import { type BoltEntry, BoltFile } from './bolt-file.js'
 import { rqliteFiles } from './data-directory.js'
+import { replicaFiles } from './replica-files.js'
 
 /** The bucket that has the entries, by their indexes. The other one, `conf`, has the term and the vote. */
 export const LOG_BUCKET = 'logs'

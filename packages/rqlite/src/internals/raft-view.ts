@@ -1,5 +1,58 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import type { RaftServer, RaftView, RqliteNode } from '../client/types.js'
+
+/** One member of a Raft cluster. */
+export interface RaftServer {
+  readonly id: string
+  /** `host:port` of its Raft port. */
+  readonly address: string
+  readonly voter: boolean
+}
+
+/** What one rqlited knows about its Raft cluster. Indexes as in the Raft log; all 0 before the first entry. */
+export interface RaftView {
+  readonly raftId: string
+  readonly isLeader: boolean
+  /** Undefined while no leader is known. */
+  readonly leaderId: string | undefined
+  readonly leaderAddress: string | undefined
+  readonly term: number
+  readonly lastLogIndex: number
+  readonly lastLogTerm: number
+  readonly commitIndex: number
+  readonly appliedIndex: number
+  /** The last entry that SQLite has seen. */
+  readonly fsmIndex: number
+  /** The last entry that is in a snapshot; 0 before the first one. */
+  readonly snapshotIndex: number
+  /**
+   * Log index as of which `servers` holds: of the configuration itself where rqlite tells it, else (8 to 10, all that
+   * were looked at) the commit index, which is at least that. Grows only, within one cluster. Use it of a leader, after
+   * a read through Raft; configurations are compared by their members, not by this.
+   */
+  readonly configurationIndex: number
+  /** A candidate that has lost stays one until a higher term, even if it knows the leader. */
+  readonly isCandidate?: boolean
+  /** The database is idle, and the host has answered from its last status. */
+  readonly rests?: boolean
+  /** Raft's heartbeat timeout. */
+  readonly heartbeatMs?: number | undefined
+  /** The time since a follower last heard from its leader; undefined if it never has. */
+  readonly lastContactMs?: number | undefined
+  /** The size of the SQLite database, with the pages that are still in its write-ahead log. */
+  readonly dataBytes?: number
+  readonly servers: readonly RaftServer[]
+  /** The voters among `servers`. */
+  readonly voters: readonly RaftServer[]
+}
+
+/** One member as the leader's node sees it. */
+export interface RqliteNode {
+  readonly id: string
+  readonly address: string
+  readonly voter: boolean
+  readonly leader: boolean
+  readonly reachable: boolean
+}
 
 type Json = Readonly<Record<string, unknown>>
 

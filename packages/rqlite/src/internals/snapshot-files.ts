@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs'
 import { open, readdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { replicaFiles } from '../process/replica-files.js'
 import { absent } from './absent.js'
 import { FULL_NEEDED, type RqliteFiles, rqliteFiles } from './data-directory.js'
+import { replicaFiles } from './replica-files.js'
 
 /** The write and read versions in a SQLite file's header (https://sqlite.org/fileformat2.html#file_format_version_numbers). */
 const VERSIONS_AT = 18

@@ -1,9 +1,9 @@
 import { readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
-import { replicaFiles } from '../process/replica-files.js'
 import { absent } from './absent.js'
 import { rqliteFiles } from './data-directory.js'
+import { replicaFiles } from './replica-files.js'
 
 /**
  * Brings the SQLite file and the snapshots of a stopped replica to the disk. rqlited syncs neither: it rebuilds the file

@@ -1,7 +1,8 @@
 /** The last configuration in the Raft log of a stopped replica. It overrides the voters of an earlier snapshot. */
-import type { RaftPeer } from '../arguments/replica-spec.js'
+
 import { type Packed, pack, Unpacker } from './msgpack.js'
 import { lastConfigurationAfter } from './raft-log.js'
+import type { RaftPeer } from './raft-peer.js'
 import { replaceLogEntry } from './rewrite-raft-log.js'
 
 /** The name of the field that has the configuration, in MessagePack. */

@@ -1,11 +1,11 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
-import type { RaftPeer } from '../arguments/replica-spec.js'
-import { readJsonFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
 import { absent } from './absent.js'
 import { rqliteFiles } from './data-directory.js'
 import { hasConfigurationAfter } from './raft-log.js'
+import type { RaftPeer } from './raft-peer.js'
+import { readJsonFile, replicaFiles, writeJsonFile } from './replica-files.js'
 import { keepVoterInLog, membersInLog } from './voters-in-log.js'
 
 /** What rqlited notes with a snapshot, as far as it is of use here. */

@@ -4,10 +4,10 @@ import { existsSync } from 'node:fs'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import { FIRST_SNAPSHOT_ID } from '../internals/first-snapshot.js'
 import { LiveRaftLog } from '../internals/live-raft-log.js'
+import { removeFile, replicaFiles } from '../internals/replica-files.js'
 import type { SnapshotName } from '../internals/snapshot-files.js'
 import { isSnapshotHalfDone, replaceSnapshots, storedSnapshot } from '../internals/snapshot-store.js'
 import { syncSnapshots } from '../internals/sync-to-disk.js'
-import { removeFile, replicaFiles } from '../process/replica-files.js'
 import { copyPath, dropCopy } from './snapshot-copy.js'
 import {
   isOfThisBoot,

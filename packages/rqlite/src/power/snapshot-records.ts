@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { uptime } from 'node:os'
 import { absent } from '../internals/absent.js'
+import { readJsonFile, removeFile, replicaFiles, writeJsonFile } from '../internals/replica-files.js'
 import type { SnapshotPosition } from '../internals/snapshot-store.js'
-import { readJsonFile, removeFile, replicaFiles, writeJsonFile } from '../process/replica-files.js'
 
 /** A synced state from which the log leads to the present one. */
 export interface WayBack {

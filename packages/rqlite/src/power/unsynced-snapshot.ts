@@ -1,7 +1,8 @@
 /** Syncs the snapshots that rqlited writes. It syncs none of their data itself. */
+
+import { bytesOf, replicaFiles } from '../internals/replica-files.js'
 import { storedSnapshot } from '../internals/snapshot-store.js'
 import { syncSnapshots } from '../internals/sync-to-disk.js'
-import { bytesOf, replicaFiles } from '../process/replica-files.js'
 import { dropCopy } from './snapshot-copy.js'
 import {
   isMarked,

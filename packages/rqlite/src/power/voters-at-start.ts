@@ -1,5 +1,5 @@
-import type { RaftPeer } from '../arguments/replica-spec.js'
 import { hasConfigurationAfter } from '../internals/raft-log.js'
+import type { RaftPeer } from '../internals/raft-peer.js'
 import { votersOnDisk } from '../internals/voters-on-disk.js'
 import { readMark } from './snapshot-records.js'
 

@@ -1,9 +1,9 @@
 /** Decides which earlier state a replica keeps for a power cut, and how much of the log goes with it. */
 import { stat } from 'node:fs/promises'
 import { LiveRaftLog } from '../internals/live-raft-log.js'
+import { bytesOf, replicaFiles } from '../internals/replica-files.js'
 import type { SnapshotName } from '../internals/snapshot-files.js'
 import { snapshotFile, snapshotMeta, storedSnapshot } from '../internals/snapshot-store.js'
-import { bytesOf, replicaFiles } from '../process/replica-files.js'
 import { copiedSnapshot, copySnapshot, keepDatabaseAsCopy } from './snapshot-copy.js'
 import { readMark, readSynced, type WayBack } from './snapshot-records.js'
 import { syncReceived } from './unsynced-snapshot.js'

@@ -3,14 +3,13 @@ import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { timingOf } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
 import { createRqliteClient, type RqliteClient, type RqliteClientInit } from '../client/rqlite-client.js'
-import { watchRenewal } from '../security/watch-renewal.js'
+import { boundLog, lastLogLines, type ReplicaFiles, replicaFiles } from '../internals/replica-files.js'
 import { type Clock, createSystemClock } from './clock.js'
 import { launch } from './launch.js'
 import { createNodeProcessHost } from './node-process-host.js'
 import type { ProcessExit, ProcessHost, RunningProcess } from './process-host.js'
 import { recordMembership } from './raft-state.js'
 import { waitUntilReady, waitUntilUp } from './readiness.js'
-import { boundLog, lastLogLines, type ReplicaFiles, replicaFiles } from './replica-files.js'
 import { type ReplicaProcess, type ReplicaProcessState, type StopOptions, untilPhase } from './replica-process.js'
 import { startError } from './start-error.js'
 import {
@@ -21,6 +20,7 @@ import {
   type SupervisorEvent,
   stepSupervisor,
 } from './supervisor-machine.js'
+import { watchRenewal } from './watch-renewal.js'
 
 export interface ReplicaProcessInit extends Pick<RqliteClientInit, 'onFault' | 'onSealed'> {
   readonly spec: ReplicaSpec

@@ -1,11 +1,12 @@
 import type { Logger } from '@dbcluster/protocol'
 import { RQLITED_ENVIRONMENT, replicaArguments } from '../arguments/replica-arguments.js'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
+import { writeSecurityFiles } from '../arguments/security-files.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
+import { makeReplicaDirectories, type ReplicaFiles, rotateLog } from '../internals/replica-files.js'
 import { requireStartFromSnapshot } from '../internals/snapshot-files.js'
 import { moveVoters } from '../internals/voters-on-disk.js'
 import { settleSnapshot } from '../power/go-back.js'
-import { writeSecurityFiles } from '../security/security-files.js'
 import type { Clock } from './clock.js'
 import type { ProcessHost, RunningProcess } from './process-host.js'
 import {
@@ -16,7 +17,6 @@ import {
   writeProcessRecord,
 } from './process-record.js'
 import { checkStart, hasRaftState } from './raft-state.js'
-import { makeReplicaDirectories, type ReplicaFiles, rotateLog } from './replica-files.js'
 import { stopStrays } from './stop-strays.js'
 
 export interface LaunchContext {

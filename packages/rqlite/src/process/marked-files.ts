@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { FIRST_LEVEL, LEVEL, versionTooOld } from '@dbcluster/protocol'
-import { replaceFile, writeJsonFile } from './replica-files.js'
+import { replaceFile, writeJsonFile } from '../internals/replica-files.js'
 
 const levelFile = (dataDir: string): string => join(dataDir, 'level.json')
 

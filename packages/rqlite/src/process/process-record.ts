@@ -1,9 +1,9 @@
-import { hostAndPort } from '../arguments/replica-arguments.js'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
+import { hostAndPort } from '../internals/raft-peer.js'
+import type { ReplicaFiles } from '../internals/replica-files.js'
 import { NO_SECURITY, securityMark } from '../security/replica-security.js'
 import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from './marked-files.js'
 import type { ProcessIdentity } from './process-host.js'
-import type { ReplicaFiles } from './replica-files.js'
 
 /** `process.json`: which rqlited was started here and as what. Written before the start without a process, then with. */
 export interface ProcessRecord {

@@ -1,8 +1,8 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { hasRaftLog } from '../internals/raft-log.js'
+import { replicaFiles } from '../internals/replica-files.js'
 import { readMarkedFile, writeMarkedFile } from './marked-files.js'
-import { replicaFiles } from './replica-files.js'
 
 /**
  * What is on disk of a replica's membership.

@@ -1,7 +1,7 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { fileRefusalIn, logSaysPortsTaken } from '../internals/error-texts.js'
-import { replicaFiles } from './replica-files.js'
+import { replicaFiles } from '../internals/replica-files.js'
 
 /** Why an rqlited does not run, with its last words. Its details tell whether another program has its ports. */
 export const startError = (

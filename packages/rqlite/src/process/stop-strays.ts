@@ -1,7 +1,7 @@
 import type { Logger } from '@dbcluster/protocol'
+import type { ReplicaFiles } from '../internals/replica-files.js'
 import type { Clock } from './clock.js'
 import type { ProcessHost, RunningProcess } from './process-host.js'
-import type { ReplicaFiles } from './replica-files.js'
 
 /** Time that a stray gets to end by SIGTERM before SIGKILL. */
 const STRAY_GRACE_MS = 3_000

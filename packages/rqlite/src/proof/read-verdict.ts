@@ -1,7 +1,7 @@
 import type { RqliteClient } from '../client/rqlite-client.js'
-import type { RaftView } from '../client/types.js'
 import { lastStatementsOf } from '../internals/command.js'
 import { LiveRaftLog, type RaftEntry } from '../internals/live-raft-log.js'
+import type { RaftView } from '../internals/raft-view.js'
 import { newestSnapshotName, type SnapshotName } from '../internals/snapshot-files.js'
 import { type Claim, claimIn, PROOF_QUERY, type ProofRow, rowsOf, WINDOW } from './proof-table.js'
 import { judge, type Verdict } from './verdict.js'

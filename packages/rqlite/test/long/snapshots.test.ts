@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals'
-import { takeSnapshot } from '../../src/host/take-snapshot.js'
+import { takeSnapshot } from '../../src/host/snapshots/take-snapshot.js'
 import { eventually } from '../support/eventually.js'
 import { createHostBench, type HostBench } from '../support/host-bench.js'
 import { ask, clientOf, directoryOf, isWholeAfterRestart, table, write } from '../support/replica-rows.js'

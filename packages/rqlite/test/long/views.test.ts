@@ -5,7 +5,7 @@ import { freePorts } from '@dbcluster/ports/free-ports'
 import { type Mark, sqliteImage, viewImage } from '@dbcluster/reader/test-pages'
 import { afterEach, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
-import { takeSnapshot } from '../../src/host/take-snapshot.js'
+import { takeSnapshot } from '../../src/host/snapshots/take-snapshot.js'
 import { createReplicaProcess, describeRqlited, findRqlited, type ReplicaProcess } from '../../src/index.js'
 
 const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)

@@ -1,5 +1,5 @@
-import type { ReplicaProcess } from '../process/replica-process.js'
-import type { ReplicaPhase } from '../process/supervisor-machine.js'
+import type { ReplicaProcess } from '../../process/replica-process.js'
+import type { ReplicaPhase } from '../../process/supervisor-machine.js'
 
 /** A process that has not answered by then lets others have their turn. */
 const TURN_LIMIT_MS = 3_000

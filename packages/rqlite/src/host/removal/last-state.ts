@@ -1,12 +1,12 @@
 import type { SettingValues } from '@dbcluster/protocol'
-import type { RaftView } from '../client/types.js'
-import { readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
-import { readMember } from '../process/raft-state.js'
-import { replicaFiles } from '../process/replica-files.js'
-import type { Hosted } from './hosted.js'
-import type { RemovalReason } from './replica-host.js'
-import { readStopRecord } from './stop-record.js'
-import { viewOf } from './view-of.js'
+import type { RaftView } from '../../internals/raft-view.js'
+import { replicaFiles } from '../../internals/replica-files.js'
+import { readMarkedFile, writeMarkedFile } from '../../process/marked-files.js'
+import { readMember } from '../../process/raft-state.js'
+import type { Hosted } from '../hosted.js'
+import type { RemovalReason } from '../replica-host.js'
+import { readStopRecord } from '../stop-record.js'
+import { viewOf } from '../view-of.js'
 
 /** How a replica stood when its database ended. */
 export interface LastState {

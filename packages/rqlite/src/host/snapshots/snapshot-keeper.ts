@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { RqliteClient } from '../client/rqlite-client.js'
-import { isMarked } from '../power/snapshot-records.js'
-import { bytesOf, replicaFiles } from '../process/replica-files.js'
+import type { RqliteClient } from '../../client/rqlite-client.js'
+import { bytesOf, replicaFiles } from '../../internals/replica-files.js'
+import { isMarked } from '../../power/snapshot-records.js'
 import { logBudget } from './log-budget.js'
 
 /** When a replica that runs is due for a snapshot. */

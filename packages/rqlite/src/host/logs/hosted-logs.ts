@@ -1,18 +1,6 @@
 import { join } from 'node:path'
 import { LruMap } from '@dbcluster/base'
-import { recoveryOnDisk } from '../host/histories.js'
-import type { Hosted } from '../host/hosted.js'
-import type { ReplicaHostInit } from '../host/replica-host.js'
-import type { RoomWatch } from '../host/room-watch.js'
-import type { Snapshots } from '../host/snapshots.js'
-import { readStopRecord } from '../host/stop-record.js'
-import type { Turns } from '../host/turns.js'
-import { BoltBusyError } from '../internals/live-bolt-file.js'
-import { readMember } from '../process/raft-state.js'
-import { type AppliedState, appliedStateOf } from './applied-state.js'
-import { LogHolds } from './log-holds.js'
-import { readCommitted, type VerifiedRun } from './read-committed.js'
-import { Replays, type ReplaysInit } from './replays.js'
+import { readCommitted, type VerifiedRun } from '../../history/read-committed.js'
 import type {
   ImageRequest,
   LogRange,
@@ -20,7 +8,19 @@ import type {
   ReplicaImage,
   ReplicaLogRead,
   ReplicaLogs,
-} from './replica-logs.js'
+} from '../../history/replica-logs.js'
+import { BoltBusyError } from '../../internals/live-bolt-file.js'
+import { readMember } from '../../process/raft-state.js'
+import type { Hosted } from '../hosted.js'
+import type { ReplicaHostInit } from '../replica-host.js'
+import type { RoomWatch } from '../room-watch.js'
+import type { Snapshots } from '../snapshots/snapshots.js'
+import { recoveryOnDisk } from '../start/lineage.js'
+import { readStopRecord } from '../stop-record.js'
+import type { Turns } from '../turns.js'
+import { type AppliedState, appliedStateOf } from './applied-state.js'
+import { LogHolds } from './log-holds.js'
+import { Replays, type ReplaysInit } from './replays.js'
 import { takeImage } from './take-image.js'
 
 /** A replica that is not among these reads its log to the end once more. */

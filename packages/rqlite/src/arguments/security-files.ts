@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto'
 import { chmod, mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import { replaceFile } from '../process/replica-files.js'
-import { CERTIFICATE_LIFETIME_MS } from './raft-authority.js'
+import { replaceFile } from '../internals/replica-files.js'
+import { CERTIFICATE_LIFETIME_MS } from '../security/raft-authority.js'
+import type { ReplicaSpec } from './replica-spec.js'
 
 /** What rqlited reads about its own security, in a directory of the replica's. */
 export interface SecurityFiles {

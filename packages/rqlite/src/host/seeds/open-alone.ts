@@ -1,14 +1,14 @@
 import { open, rm } from 'node:fs/promises'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
-import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import type { RqliteBinary } from '../binary/describe-rqlited.js'
-import { fileRefusalIn } from '../internals/error-texts.js'
-import { completeFirstSnapshot } from '../internals/first-snapshot.js'
-import { raftLogFile } from '../internals/raft-log.js'
-import { createReplicaProcess } from '../process/create-replica-process.js'
-import type { ProcessHost } from '../process/process-host.js'
-import { replicaFiles } from '../process/replica-files.js'
-import { standForElection } from './stand-for-election.js'
+import type { ReplicaSpec } from '../../arguments/replica-spec.js'
+import type { RqliteBinary } from '../../binary/describe-rqlited.js'
+import { standForElection } from '../../elections/stand-for-election.js'
+import { fileRefusalIn } from '../../internals/error-texts.js'
+import { completeFirstSnapshot } from '../../internals/first-snapshot.js'
+import { raftLogFile } from '../../internals/raft-log.js'
+import { replicaFiles } from '../../internals/replica-files.js'
+import { createReplicaProcess } from '../../process/create-replica-process.js'
+import type { ProcessHost } from '../../process/process-host.js'
 
 /** What an rqlited is started with that is alone. */
 export interface LoneStart {

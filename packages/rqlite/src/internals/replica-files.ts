@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import { chmod, mkdir, open, rename, rm, stat, truncate, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { replaceDurably, syncPath } from '@dbcluster/base'
-import { absent } from '../internals/absent.js'
-import { rqliteFiles } from '../internals/data-directory.js'
+import { absent } from './absent.js'
+import { rqliteFiles } from './data-directory.js'
 
 /** The directory that rqlited is started with. */
 const DATA = 'rqlite'

@@ -1,5 +1,5 @@
-import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import { raftServerName } from './raft-authority.js'
+import { raftServerName } from '../security/raft-authority.js'
+import type { ReplicaSpec } from './replica-spec.js'
 import { securityFiles } from './security-files.js'
 
 /**

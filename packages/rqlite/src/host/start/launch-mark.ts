@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from '../process/marked-files.js'
-import { removeFile, replicaFiles } from '../process/replica-files.js'
+import { removeFile, replicaFiles } from '../../internals/replica-files.js'
+import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from '../../process/marked-files.js'
 
 /** Where the marks are kept that directories are compared with. No database can have this name. */
 const MARKS = 'marks'

@@ -8,10 +8,10 @@ import { pipeline } from 'node:stream/promises'
 import { setTimeout as pause, setInterval as ticks } from 'node:timers/promises'
 import { freeBytes } from '@dbcluster/base'
 import type { ReplicaAssignment } from '@dbcluster/protocol'
-import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import { lookAgainMs } from '../process/look-again.js'
-import { raftClientTls, raftTls } from '../security/raft-tls.js'
-import { noRoom } from './room-watch.js'
+import type { ReplicaSpec } from '../../arguments/replica-spec.js'
+import { raftClientTls, raftTls } from '../../client/raft-tls.js'
+import { lookAgainMs } from '../../process/look-again.js'
+import { noRoom } from '../room-watch.js'
 
 /** How soon a replica is tried again that does not listen yet. */
 const TRY_AGAIN = { shortestMs: 10, longestMs: 200 } as const

@@ -1,7 +1,8 @@
-import type { RaftPeer, ReplicaStart } from '../arguments/replica-spec.js'
-import { keepVoter, membersOnDisk } from '../internals/voters-on-disk.js'
-import { readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
-import { removeFile, replicaFiles } from '../process/replica-files.js'
+import type { ReplicaStart } from '../../arguments/replica-spec.js'
+import type { RaftPeer } from '../../internals/raft-peer.js'
+import { removeFile, replicaFiles } from '../../internals/replica-files.js'
+import { keepVoter, membersOnDisk } from '../../internals/voters-on-disk.js'
+import { readMarkedFile, writeMarkedFile } from '../../process/marked-files.js'
 import { isOfMember } from './start-of.js'
 
 /** What a start asks of the history that a directory belongs to. */

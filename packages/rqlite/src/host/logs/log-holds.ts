@@ -1,4 +1,4 @@
-import type { ReplicaStart } from '../arguments/replica-spec.js'
+import type { ReplicaStart } from '../../arguments/replica-spec.js'
 
 /** The shipper of a node that has just started needs time to find out what the store has. */
 const UNKNOWN_HOLD_MS = 10 * 60_000

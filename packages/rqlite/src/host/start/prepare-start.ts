@@ -1,14 +1,14 @@
 import type { Logger } from '@dbcluster/protocol'
-import { hostAndPort } from '../arguments/replica-arguments.js'
-import { checkAfterPowerCut, settleSnapshot } from '../power/go-back.js'
-import { syncReceived } from '../power/unsynced-snapshot.js'
-import { keepSleepingFile } from '../power/way-back.js'
-import { prepareHistory } from './histories.js'
+import { hostAndPort } from '../../internals/raft-peer.js'
+import { checkAfterPowerCut, settleSnapshot } from '../../power/go-back.js'
+import { syncReceived } from '../../power/unsynced-snapshot.js'
+import { keepSleepingFile } from '../../power/way-back.js'
+import type { HostedReplicaRequest } from '../replica-host.js'
+import { readStopRecord, removeStopRecord } from '../stop-record.js'
 import type { LaunchMarks } from './launch-mark.js'
-import type { HostedReplicaRequest } from './replica-host.js'
+import { prepareHistory } from './lineage.js'
 import type { Launch } from './replica-spec-of.js'
 import { isOfMember, startOf } from './start-of.js'
-import { readStopRecord, removeStopRecord } from './stop-record.js'
 
 /** What a directory is made ready with. */
 export interface Preparation {

@@ -1,7 +1,7 @@
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import type { Clock } from '../process/clock.js'
-import { CERTIFICATE_LIFETIME_MS } from './raft-authority.js'
-import { certificateEnd } from './security-files.js'
+import { certificateEnd } from '../arguments/security-files.js'
+import { CERTIFICATE_LIFETIME_MS } from '../security/raft-authority.js'
+import type { Clock } from './clock.js'
 
 /**
  * The last part of a certificate's life in which it is renewed, as shares of the whole. Where in it is chosen by chance,

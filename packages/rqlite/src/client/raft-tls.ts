@@ -1,6 +1,6 @@
 import { type ConnectionOptions, createSecureContext, type SecureContext } from 'node:tls'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import { CERTIFICATE_LIFETIME_MS, raftServerName } from './raft-authority.js'
+import { CERTIFICATE_LIFETIME_MS, raftServerName } from '../security/raft-authority.js'
 
 /** What a TLS connection between replicas needs, in the words of Node.js; texts in PEM. */
 export interface RaftTls {

@@ -1,10 +1,10 @@
 import { type BigIntStats, createReadStream, createWriteStream } from 'node:fs'
 import { rm, stat } from 'node:fs/promises'
 import { pipeline } from 'node:stream/promises'
-import { type Hosted, subjectOf } from '../host/hosted.js'
-import type { Snapshots } from '../host/snapshots.js'
-import { VIEW_LIMIT_MS, viewOf } from '../host/view-of.js'
-import { newestSnapshotName } from '../internals/snapshot-files.js'
+import { newestSnapshotName } from '../../internals/snapshot-files.js'
+import { type Hosted, subjectOf } from '../hosted.js'
+import type { Snapshots } from '../snapshots/snapshots.js'
+import { VIEW_LIMIT_MS, viewOf } from '../view-of.js'
 
 const PIECE_BYTES = 1024 * 1024
 

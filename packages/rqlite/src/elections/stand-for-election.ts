@@ -1,10 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ReplicaSpec, ReplicaStart } from '../arguments/replica-spec.js'
 import { timingOf } from '../arguments/timing.js'
+import { type Address, addressOf, dial } from '../client/dial.js'
 import type { RqliteClient } from '../client/rqlite-client.js'
-import { raftPortOf } from '../elections/raft-port.js'
 import { lookAgainMs } from '../process/look-again.js'
-import { type Address, addressOf, dial } from './dial.js'
+import { raftPortOf } from './raft-port.js'
 
 /** The voters must have been seen down within one heartbeat timeout, which is 500 ms at least. */
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const

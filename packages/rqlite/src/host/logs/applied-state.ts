@@ -1,6 +1,6 @@
-import type { Hosted } from '../host/hosted.js'
-import { viewOf } from '../host/view-of.js'
-import { LiveRaftLog } from '../internals/live-raft-log.js'
+import { LiveRaftLog } from '../../internals/live-raft-log.js'
+import type { Hosted } from '../hosted.js'
+import { viewOf } from '../view-of.js'
 
 /** While a log does not grow, a status can only show that a leader has lost its role. */
 const STATUS_AGE_MAX_MS = 10_000

@@ -1,11 +1,11 @@
 import { stat } from 'node:fs/promises'
 import { freeBytes } from '@dbcluster/base'
-import { readCommitted } from '../history/read-committed.js'
-import { LiveRaftLog } from '../internals/live-raft-log.js'
-import { raftLogFile, raftLogSize } from '../internals/raft-log.js'
-import { rewriteRaftLog } from '../internals/rewrite-raft-log.js'
-import { snapshotIndexOnDisk } from '../internals/voters-on-disk.js'
-import { replicaFiles } from '../process/replica-files.js'
+import { readCommitted } from '../../history/read-committed.js'
+import { LiveRaftLog } from '../../internals/live-raft-log.js'
+import { raftLogFile, raftLogSize } from '../../internals/raft-log.js'
+import { replicaFiles } from '../../internals/replica-files.js'
+import { rewriteRaftLog } from '../../internals/rewrite-raft-log.js'
+import { snapshotIndexOnDisk } from '../../internals/voters-on-disk.js'
 
 /**
  * Entries that stay behind a snapshot, for members that were away for a moment: rqlited's own default. With its automatic

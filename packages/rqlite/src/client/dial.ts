@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import { raftClientTls } from '../security/raft-tls.js'
+import { raftClientTls } from './raft-tls.js'
 
 /** Longer than any round trip on which Raft could work. */
 const DIAL_LIMIT_MS = 2_000

@@ -1,10 +1,10 @@
 import { readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Mutex } from '@dbcluster/base'
-import { readMember } from '../process/raft-state.js'
-import { replicaFiles } from '../process/replica-files.js'
+import { replicaFiles } from '../../internals/replica-files.js'
+import { readMember } from '../../process/raft-state.js'
+import { launchedMember } from '../start/launch-mark.js'
 import { readLastState, wasReplaced } from './last-state.js'
-import { launchedMember } from './launch-mark.js'
 import { quarantined } from './quarantine.js'
 
 /** What a directory says about its replica. Each field is absent if it does not say that. */

@@ -1,7 +1,7 @@
 import type { ReplicaAssignment } from '@dbcluster/protocol'
-import type { ReplicaStart } from '../arguments/replica-spec.js'
-import { raftStateOf } from '../process/raft-state.js'
-import type { HostedReplicaRequest } from './replica-host.js'
+import type { ReplicaStart } from '../../arguments/replica-spec.js'
+import { raftStateOf } from '../../process/raft-state.js'
+import type { HostedReplicaRequest } from '../replica-host.js'
 
 /** Whether this start is one of a member, which has a directory to come back with. */
 export const isOfMember = ({ kind }: ReplicaStart): boolean =>

@@ -1,5 +1,5 @@
-import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import type { HostedReplicaRequest } from './replica-host.js'
+import type { ReplicaSpec } from '../../arguments/replica-spec.js'
+import type { HostedReplicaRequest } from '../replica-host.js'
 
 /** How a replica really is to start, after a look at its directory. */
 export type Launch = Required<Pick<ReplicaSpec, 'start' | 'recovery'>>
