@@ -1,5 +1,5 @@
 import { Option } from 'commander'
-import { integerOption } from './commands/options.js'
+import { integerOption } from './terminal/options.js'
 
 /** @deprecated `dev --gateway-port` is `dev --port`. */
 export const gatewayPortOption = (): Option =>

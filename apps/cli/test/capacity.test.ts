@@ -1,9 +1,9 @@
 import type { CapacityPlan, CapacityResult, Headroom } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import { Command } from 'commander'
-import { addCapacityCommand } from '../src/commands/capacity.js'
-import { describeCapacity } from '../src/commands/capacity-text.js'
-import { percentOption, sizeOption } from '../src/commands/options.js'
+import { addCapacityCommand } from '../src/commands/capacity/capacity.js'
+import { describeCapacity } from '../src/commands/capacity/text.js'
+import { percentOption, sizeOption } from '../src/terminal/options.js'
 
 const directory = '/nowhere'
 const LONG = 'A long sentence. '.repeat(10).trim()

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type DataDirectoryLock, lockDataDirectory } from '@dbcluster/runtime'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { chooseDataDir } from '../src/commands/choose-data-dir.js'
+import { chooseDataDir } from '../src/connection/choose-data-dir.js'
 import { announceCluster } from '../src/dev/running-clusters.js'
 
 let home = ''

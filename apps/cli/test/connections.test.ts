@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { Command } from 'commander'
-import { withNetwork } from '../src/commands/key-connection.js'
-import { addKeysCommand } from '../src/commands/keys.js'
-import { withFullName } from '../src/commands/operator-line.js'
+import { addKeysCommand } from '../src/commands/keys/keys.js'
+import { withNetwork } from '../src/connection/key-connection.js'
+import { withFullName } from '../src/connection/operator-line.js'
 
 let directory = ''
 beforeEach(() => {

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { chooseDatabases } from '../src/commands/backup-line.js'
-import { findDatabaseName } from '../src/commands/database-name.js'
+import { chooseDatabases } from '../src/connection/backup-line.js'
+import { findDatabaseName } from '../src/connection/database-name.js'
 
 let home = ''
 beforeAll(() => {

@@ -1,6 +1,6 @@
 import type { DatabaseOverview, InventoryResult } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { describeInventory, lacksReplica } from '../src/commands/db-list.js'
+import { describeInventory, lacksReplica } from '../src/commands/db/list.js'
 
 const NOW_MS = Date.parse('2026-01-02T03:04:05.000Z')
 

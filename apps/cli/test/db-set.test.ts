@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { readPairs, settingPairs } from '../src/commands/db-set.js'
+import { readPairs, settingPairs } from '../src/commands/db/set.js'
 
 test.each([
   [['max_size=10MiB', 'read_only=true', 'protected=false'], { max_size: '10MiB', read_only: true, protected: false }],

@@ -1,6 +1,6 @@
 import type { DatabaseStatusResult, ReplicaStatus } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { describeStatus } from '../src/commands/db-life.js'
+import { describeStatus } from '../src/commands/db/status.js'
 
 const NOW_MS = Date.parse('2026-01-02T03:04:05.000Z')
 

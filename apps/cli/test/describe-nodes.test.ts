@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { describeNodes } from '../src/commands/describe-nodes.js'
+import { describeNodes } from '../src/terminal/describe-nodes.js'
 
 const node = (name: string, level: number): NodeStatus => ({
   peer_id: `12D3KooW${name}`,

@@ -8,15 +8,15 @@ import { createBackupKey } from '@dbcluster/backup'
 import { loadNodeConfig, type NodeConfig } from '@dbcluster/config'
 import { lockDataDirectory } from '@dbcluster/runtime'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
-import { acceptStore } from '../src/commands/backup-accept-store.js'
+import { acceptStore } from '../src/commands/backup/accept-store.js'
 import {
   checkClock,
   checkDataDirectory,
   checkFileDescriptors,
   checkNodeJs,
   checkPorts,
-} from '../src/commands/doctor-machine.js'
-import { checkBackupStore, checkKeys } from '../src/commands/doctor-network.js'
+} from '../src/commands/doctor/machine.js'
+import { checkBackupStore, checkKeys } from '../src/commands/doctor/network.js'
 
 const { signal } = new AbortController()
 

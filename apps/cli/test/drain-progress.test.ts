@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
-import { DrainProgress, quarantineOf } from '../src/commands/drain-progress.js'
+import { DrainProgress, quarantineOf } from '../src/commands/node/drain-progress.js'
 
 const MINUTE_MS = 60_000
 

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { expect, test } from '@jest/globals'
-import { FormulaFinder } from '../src/commands/formula-finder.js'
 import { linesOf } from '../src/shell/lines-of.js'
 import { withPlainFile } from '../src/shell/plain-file.js'
+import { FormulaFinder } from '../src/terminal/formula-finder.js'
 
 test.each([1, 3, 1_000])('formulas of an export are found in parts of %i bytes', (size) => {
   const csv = Buffer.from('"a","b"\r\n-5,"＝1"\r\n"x""=y",""\r\n"""-"," @z""q"\r\n')

@@ -1,6 +1,6 @@
 import type { NodeStatus } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
-import { argumentFor, findNode } from '../src/commands/find-node.js'
+import { argumentFor, findNode } from '../src/connection/find-node.js'
 
 const node = (peer_id: string, name: string): NodeStatus => ({
   peer_id,

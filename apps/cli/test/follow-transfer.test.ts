@@ -1,7 +1,7 @@
 import type { Operation, TransferStatus } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { followTransfer } from '../src/commands/follow-transfer.js'
-import type { AskNetwork } from '../src/commands/key-connection.js'
+import { followTransfer } from '../src/connection/follow-job.js'
+import type { AskNetwork } from '../src/connection/key-connection.js'
 
 const copying: TransferStatus = { transfer: 't1', phase: 'copying', bytes: null }
 

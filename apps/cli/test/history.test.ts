@@ -6,13 +6,13 @@ import {
   parsePosition,
 } from '@dbcluster/protocol'
 import { afterEach, expect, jest, test } from '@jest/globals'
-import { checkBackups } from '../src/commands/backup-check.js'
-import type { BackupLine } from '../src/commands/backup-line.js'
-import { readWords } from '../src/commands/db-history.js'
-import { chooseState } from '../src/commands/db-restore.js'
-import { describeRestored } from '../src/commands/describe-restored.js'
-import { type FetchPage, HistoryFollower, readHistory } from '../src/commands/history-pages.js'
-import { HistoryTable, toSafeJson } from '../src/commands/history-text.js'
+import { checkBackups } from '../src/commands/backup/check.js'
+import { readWords } from '../src/commands/db/history.js'
+import { type FetchPage, HistoryFollower, readHistory } from '../src/commands/db/history-pages.js'
+import { chooseState } from '../src/commands/db/restore.js'
+import type { BackupLine } from '../src/connection/backup-line.js'
+import { describeRestored } from '../src/terminal/describe-restored.js'
+import { HistoryTable, toSafeJson } from '../src/terminal/history-text.js'
 
 afterEach(() => void jest.restoreAllMocks())
 

@@ -1,9 +1,9 @@
 import { DbClusterError, type ListRequest } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import type { AskNetwork } from '../src/commands/key-connection.js'
-import { fetchPages } from '../src/commands/list-pages.js'
-import { filtersOf } from '../src/commands/selector.js'
-import { table } from '../src/commands/table.js'
+import type { AskNetwork } from '../src/connection/key-connection.js'
+import { fetchPages } from '../src/connection/list-pages.js'
+import { filtersOf } from '../src/selection/selector.js'
+import { table } from '../src/terminal/table.js'
 
 const namesFrom = async (answer: (request: ListRequest) => object, request: ListRequest = {}) => {
   const ask = (async (operation: ListRequest) => answer(operation)) as AskNetwork

@@ -5,10 +5,10 @@ import { prepareMigrations } from '@dbcluster/client'
 import { DbClusterError } from '@dbcluster/protocol'
 import { splitStatements } from '@dbcluster/sql'
 import { expect, jest, test } from '@jest/globals'
-import { eachDatabase } from '../src/commands/each-database.js'
-import type { Outcome } from '../src/commands/migrate-each.js'
-import { readMigrationFolder } from '../src/commands/migrate-files.js'
-import { problemLines, summaryLine } from '../src/commands/migrate-report.js'
+import type { Outcome } from '../src/commands/migrate/each.js'
+import { readMigrationFolder } from '../src/commands/migrate/files.js'
+import { problemLines, summaryLine } from '../src/commands/migrate/report.js'
+import { eachDatabase } from '../src/selection/each-database.js'
 
 test('a folder is read as tools write it', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'dbcluster-migrate-'))

@@ -1,5 +1,5 @@
 import { describe, expect, jest, test } from '@jest/globals'
-import { ProgressLine } from '../src/commands/progress-line.js'
+import { ProgressLine } from '../src/terminal/progress-line.js'
 
 /** A terminal that keeps its last line, or a file that must get nothing. */
 const streamOf = (isTTY: boolean) => {

@@ -1,7 +1,7 @@
 import { DbClusterError, type Operation } from '@dbcluster/protocol'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
-import { restoreAll } from '../src/commands/backup-restore-all.js'
-import type { OperatorLine } from '../src/commands/operator-line.js'
+import { restoreAll } from '../src/commands/backup/restore-all.js'
+import type { OperatorLine } from '../src/connection/operator-line.js'
 
 let errors: string
 beforeEach(() => {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { durationOption, readTime } from '../src/commands/time-options.js'
+import { durationOption, readTime } from '../src/terminal/time-options.js'
 
 const NOW = Date.parse('2026-12-17T12:00:00Z')
 

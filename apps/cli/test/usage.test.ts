@@ -1,7 +1,7 @@
 import type { DatabaseSummary } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { describeUsage } from '../src/commands/db-usage.js'
-import { describeRates, ratesBetween, type Sample, sortRates } from '../src/commands/top-rates.js'
+import { describeUsage } from '../src/commands/db/usage.js'
+import { describeRates, ratesBetween, type Sample, sortRates } from '../src/commands/top/rates.js'
 
 const COUNTS = { writes: 0, errors: 0, rows_returned: 0, rows_changed: 0, time_ms: 0, seconds_awake: 0, wakes: 0 }
 

@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { type ConfigSources, loadGatewayConfig, loadNodeConfig } from '@dbcluster/config'
 import { type Command, Option } from 'commander'
 import pc from 'picocolors'
-import { listOption } from './options.js'
+import { listOption } from '../terminal/options.js'
 
 interface CheckOptions {
   readonly kind?: 'node' | 'gateway'

@@ -1,8 +1,8 @@
 import { createLogger, onShutdownSignals } from '@dbcluster/runtime'
 import type { Command } from 'commander'
-import { chooseDataDir, type Workplace } from './choose-data-dir.js'
-import { withNode } from './node-connection.js'
-import { integerOption, nodeOption } from './options.js'
+import { chooseDataDir, type Workplace } from '../connection/choose-data-dir.js'
+import { withNode } from '../connection/node-connection.js'
+import { integerOption, nodeOption } from '../terminal/options.js'
 
 const INTERRUPTED = 130
 

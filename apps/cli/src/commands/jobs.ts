@@ -10,11 +10,11 @@ import {
   LIMITS,
 } from '@dbcluster/protocol'
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { type BackupLine, withBackups } from './backup-line.js'
-import type { ConnectionOptions, ProcessInit } from './key-connection.js'
-import { integerOption, keyOptions } from './options.js'
-import { table } from './table.js'
-import { formatCount } from './units.js'
+import { type BackupLine, withBackups } from '../connection/backup-line.js'
+import type { ConnectionOptions, ProcessInit } from '../connection/key-connection.js'
+import { integerOption, keyOptions } from '../terminal/options.js'
+import { table } from '../terminal/table.js'
+import { formatCount } from '../terminal/units.js'
 
 interface JobsOptions extends ConnectionOptions, JobFilter {
   readonly app?: string

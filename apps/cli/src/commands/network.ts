@@ -1,10 +1,10 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
-import { askUser } from './ask-user.js'
-import type { Workplace } from './choose-data-dir.js'
-import { withOperatorLine } from './operator-line.js'
-import { nodeOption } from './options.js'
-import { table } from './table.js'
+import type { Workplace } from '../connection/choose-data-dir.js'
+import { withOperatorLine } from '../connection/operator-line.js'
+import { askUser } from '../terminal/ask-user.js'
+import { nodeOption } from '../terminal/options.js'
+import { table } from '../terminal/table.js'
 
 /** `dbcluster network`: the network as a whole, for operators. */
 export const addNetworkCommand = (program: Command, place: Workplace): void => {

@@ -15,8 +15,8 @@ export const addRqliteCommand = (program: Command, directory: string): void => {
     .action(async (options: InstallOptions) => {
       const [{ installRqlite }, { runDoctor }, { glibcVersion }] = await Promise.all([
         import('../setup/install-rqlite.js'),
-        import('./doctor-run.js'),
-        import('./doctor-machine.js'),
+        import('./doctor/run.js'),
+        import('./doctor/machine.js'),
       ])
       const passes = async (rqlited: string): Promise<boolean> => {
         await runDoctor({ rqlited, set: [] }, directory)

@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander'
 import type { InitOptions } from '../setup/init.js'
 import type { JoinOptions } from '../setup/join.js'
 import type { SetupPlace } from '../setup/machine.js'
-import { listOption, nodeOption } from './options.js'
+import { listOption, nodeOption } from '../terminal/options.js'
 
 /** `dbcluster init`, `invite` and `join`: from empty machines to a network. Other commands start faster without their code. */
 export const addSetupCommands = (program: Command, place: SetupPlace): void => {

@@ -1,9 +1,9 @@
 import type { NetworkStatus, OverviewResult, Problem } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
-import { describeNodes } from './describe-nodes.js'
-import { type ConnectionOptions, type ProcessInit, withNetwork } from './key-connection.js'
-import { gatewayOption, nodeOption } from './options.js'
-import { formatAge } from './units.js'
+import { type ConnectionOptions, type ProcessInit, withNetwork } from '../connection/key-connection.js'
+import { describeNodes } from '../terminal/describe-nodes.js'
+import { gatewayOption, nodeOption } from '../terminal/options.js'
+import { formatAge } from '../terminal/units.js'
 
 interface StatusOptions extends ConnectionOptions {
   readonly app?: string

@@ -10,7 +10,7 @@ import {
   toDbClusterError,
   toErrorBody,
 } from '@dbcluster/protocol'
-import type { NodeAccess } from '../commands/data-directory.js'
+import type { NodeAccess } from '../connection/data-directory.js'
 import { VERSION } from '../version.js'
 import { checkOrigin, Secret } from './admission.js'
 

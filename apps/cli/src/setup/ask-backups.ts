@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { createBackupKey } from '@dbcluster/backup'
 import type { ParsedSet } from '@dbcluster/config'
 import { DbClusterError } from '@dbcluster/protocol'
-import { askSecret, askUser } from '../commands/ask-user.js'
+import { askSecret, askUser } from '../terminal/ask-user.js'
 import { setting } from './render-config.js'
 import type { Target } from './target.js'
 

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto'
 import { createReadStream, createWriteStream } from 'node:fs'
 import { pipeline } from 'node:stream/promises'
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
-import { ProgressLine } from '../commands/progress-line.js'
-import { formatBytes } from '../commands/units.js'
+import { ProgressLine } from '../terminal/progress-line.js'
+import { formatBytes } from '../terminal/units.js'
 
 /** Of an archive, and of the program in it. */
 export const ARCHIVE_MAX_BYTES = 200_000_000

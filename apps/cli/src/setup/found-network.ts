@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { createApiKey } from '@dbcluster/auth'
 import { DbClusterError } from '@dbcluster/protocol'
 import { onShutdownSignals } from '@dbcluster/runtime'
-import { withOperatorLine } from '../commands/operator-line.js'
+import { withOperatorLine } from '../connection/operator-line.js'
 import type { SetupPlace } from './machine.js'
 import type { Target } from './target.js'
 

@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { DbClusterError } from '@dbcluster/protocol'
 import { howToGetRqlite, RECOMMENDED_RQLITE } from '@dbcluster/rqlite'
-import { untilInterrupted } from '../commands/until-interrupted.js'
+import { untilInterrupted } from '../terminal/until-interrupted.js'
 import { ARCHIVE_MAX_BYTES, download } from './download.js'
 
 /** The options of `dbcluster rqlite install`. */

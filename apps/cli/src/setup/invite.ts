@@ -1,7 +1,7 @@
 import { createSecret, formatToken, hashOf } from '@dbcluster/join'
-import type { Workplace } from '../commands/choose-data-dir.js'
-import { argumentFor } from '../commands/find-node.js'
-import { withOperatorLine } from '../commands/operator-line.js'
+import type { Workplace } from '../connection/choose-data-dir.js'
+import { argumentFor } from '../connection/find-node.js'
+import { withOperatorLine } from '../connection/operator-line.js'
 
 /** `dbcluster invite`. Only the line for the other machine goes to standard output. The node gets only the hash of the secret. */
 export const invite = (

@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { DbClusterError } from '@dbcluster/protocol'
 import { writeFileAtomic } from '@dbcluster/runtime'
-import { SYSTEM_DATA_DIR } from './system-paths.js'
+import { SYSTEM_DATA_DIR } from '../connection/system-paths.js'
 import type { SetupOptions, Target } from './target.js'
 
 const USER = 'dbcluster'

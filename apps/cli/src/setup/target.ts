@@ -3,7 +3,7 @@ import { chmod, mkdir, readdir, readFile, rm } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { DbClusterError, type JoinRole } from '@dbcluster/protocol'
 import { LOCK_FILE, lockDataDirectory, writeFileAtomic } from '@dbcluster/runtime'
-import { configuredDataDir, SYSTEM_DATA_DIR, systemConfigOf } from './system-paths.js'
+import { configuredDataDir, SYSTEM_DATA_DIR, systemConfigOf } from '../connection/system-paths.js'
 
 /** The options that `init` and `join` share. */
 export interface SetupOptions {

@@ -1,5 +1,5 @@
 import type { SqlValue } from '@dbcluster/protocol'
-import { widthOf } from './text-width.js'
+import { widthOf } from '../terminal/text-width.js'
 
 /** Texts are not cut to less than this. */
 const TEXT_MIN_WIDTH = 5

@@ -1,5 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { table } from '../commands/table.js'
+import { table } from '../terminal/table.js'
 import type { CommandContext, DotCommand } from './dot-command.js'
 import { importCsv } from './import-csv.js'
 import { openDatabase } from './open-database.js'

@@ -1,7 +1,7 @@
 import { type DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import { significantTokens } from '@dbcluster/sql'
 import pc from 'picocolors'
-import { widthOf, withoutControls } from './text-width.js'
+import { widthOf, withoutControls } from '../terminal/text-width.js'
 
 /** How much of a line is shown before and after the place of an error. */
 const SHOWN_CHARS = 60

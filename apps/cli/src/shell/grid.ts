@@ -1,7 +1,7 @@
 import type { SqlValue } from '@dbcluster/protocol'
 import pc from 'picocolors'
+import { cutTo, widthOf } from '../terminal/text-width.js'
 import { chooseColumns, type GridColumn } from './column-widths.js'
-import { cutTo, widthOf } from './text-width.js'
 
 /** What stands to the left of a line's cells, between them, and to the right. */
 type Frame = readonly [left: string, between: string, right: string]

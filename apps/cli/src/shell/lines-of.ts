@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer'
 import { piecesOf, sqlSource } from '@dbcluster/copies/files'
 import { DbClusterError } from '@dbcluster/protocol'
-import { inFile, printNotes } from '../commands/import-report.js'
-import type { Screen } from './results.js'
+import { inFile, printNotes } from '../terminal/import-report.js'
+import type { Screen } from '../terminal/screen.js'
 
 /**
  * The lines of a text in UTF-8 that arrives in parts, without their line breaks. `readline` is not for files of SQL: it also breaks

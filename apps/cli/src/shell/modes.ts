@@ -1,8 +1,8 @@
 import { type SqlValue, writeJson } from '@dbcluster/protocol'
 import { quoteIdentifier } from '@dbcluster/sql'
+import { widthOf, withoutControls } from '../terminal/text-width.js'
 import { drawGrid, GRID_STYLES } from './grid.js'
 import { drawQueryPlan } from './query-plan.js'
-import { widthOf, withoutControls } from './text-width.js'
 import { toLiteral, toScriptValue, toShown, toText } from './value-text.js'
 
 /** Rows to print. */

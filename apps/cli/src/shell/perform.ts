@@ -1,7 +1,7 @@
 import type { Database, StatementOutcome, Transaction } from '@dbcluster/client'
 import { DbClusterError } from '@dbcluster/protocol'
 import { foreignKeysPragma, type StatementKind, transactionControl } from '@dbcluster/sql'
-import { formatCount } from '../commands/units.js'
+import { formatCount } from '../terminal/units.js'
 import type { Rows } from './modes.js'
 import { checkStatement } from './waiting-transaction.js'
 import type { WriteKeys } from './write-keys.js'

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip } from 'node:zlib'
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
-import { formatBytes } from '../commands/units.js'
+import { formatBytes } from '../terminal/units.js'
 
 /** How a file begins that is compressed with gzip (RFC 1952). */
 const GZIP = 0x1f8b

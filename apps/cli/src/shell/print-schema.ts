@@ -1,6 +1,6 @@
-import { table } from '../commands/table.js'
+import { table } from '../terminal/table.js'
+import { widthOf } from '../terminal/text-width.js'
 import type { CommandContext } from './dot-command.js'
-import { widthOf } from './text-width.js'
 
 const TABLES = `SELECT name FROM sqlite_schema
   WHERE type IN ('table', 'view') AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name LIKE ? ORDER BY name`

@@ -1,14 +1,7 @@
 import { appendFileSync, writeFileSync } from 'node:fs'
-import { FormulaFinder, formulaWarning } from '../commands/formula-finder.js'
+import { FormulaFinder, formulaWarning } from '../terminal/formula-finder.js'
+import type { Screen } from '../terminal/screen.js'
 import { formatRows, type ModeName, type Rows } from './modes.js'
-
-/** Where text goes. `process.stdout` is one. */
-export interface Screen {
-  write(text: string): unknown
-  readonly isTTY?: boolean | undefined
-  /** Width of a terminal, in cells. */
-  readonly columns?: number | undefined
-}
 
 /** How results are printed; dot commands change it. What is undefined follows from the mode. */
 export interface ResultSettings {

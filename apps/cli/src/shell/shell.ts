@@ -1,10 +1,11 @@
 import type { Client, Database, TableSchema } from '@dbcluster/client'
 import { DbClusterError } from '@dbcluster/protocol'
 import { transactionControl } from '@dbcluster/sql'
-import { formatMs } from '../commands/units.js'
+import type { Screen } from '../terminal/screen.js'
+import { formatMs } from '../terminal/units.js'
 import { OpenTransaction } from './open-transaction.js'
 import { type Outcome, perform, performTogether } from './perform.js'
-import type { Results, Screen } from './results.js'
+import type { Results } from './results.js'
 import { WaitingTransaction } from './waiting-transaction.js'
 import type { WriteKeys } from './write-keys.js'
 

@@ -1,7 +1,7 @@
 import type { StatementOutcome } from '@dbcluster/client'
 import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { significantTokens } from '@dbcluster/sql'
-import type { Screen } from './results.js'
+import type { Screen } from '../terminal/screen.js'
 
 /** Refusals that a key may cause: the network is not upgraded yet, or the database has no room for the key. Nothing was applied. */
 const KEY_REFUSALS: ReadonlySet<string> = new Set(['UPGRADE_REQUIRED', 'INVALID_REQUEST', 'DATABASE_FULL'])

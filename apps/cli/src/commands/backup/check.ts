@@ -1,0 +1,90 @@
+import type { BackupFailure, DamagedBackup, HistoryGap } from '@dbcluster/protocol'
+import type { BackupLine, NamedDatabase } from '../../connection/backup-line.js'
+import { followTransfer } from '../../connection/follow-job.js'
+import { describeGap } from '../../terminal/history-text.js'
+import { ProgressLine } from '../../terminal/progress-line.js'
+import { table } from '../../terminal/table.js'
+import { withoutControls } from '../../terminal/text-width.js'
+import { formatAge, formatBytes } from '../../terminal/units.js'
+
+/** What a check has found about one database. */
+interface Checked {
+  readonly database: string
+  /** Backups that were read. */
+  readonly backups: number
+  /** RFC 3339; null: there is no backup. */
+  readonly last_backup: string | null
+  readonly damaged: readonly DamagedBackup[]
+  /** Nodes that cannot back it up. */
+  readonly failures: readonly BackupFailure[]
+  /** Entries of the history that were replayed. */
+  readonly replayed: number
+  readonly gaps: readonly HistoryGap[]
+}
+
+/** Checks the backups of databases, and prints what it found. @returns whether the result of each is `ok` */
+export const checkBackups = async (
+  line: BackupLine,
+  databases: readonly NamedDatabase[],
+  json: boolean,
+): Promise<boolean> => {
+  const progress = new ProgressLine(process.stderr)
+  const found: Checked[] = []
+  try {
+    for (const one of databases) found.push(await checkOne(line, one, progress))
+  } finally {
+    progress.clear()
+  }
+  process.stdout.write(`${json ? JSON.stringify(found, undefined, 2) : describe(found)}\n`)
+  return found.every((one) => resultOf(one) === 'ok')
+}
+
+const checkOne = async (
+  { ask }: BackupLine,
+  { name, app, database }: NamedDatabase,
+  progress: ProgressLine,
+): Promise<Checked> => {
+  progress.show(`${name}: checking`)
+  const status = await followTransfer(
+    { op: 'checkBackups', database },
+    {
+      ask,
+      app,
+      onProgress: ({ bytes }) => progress.show(`${name}: checking, ${formatBytes(bytes ?? 0)} read`),
+    },
+  )
+  const { checked = 0, damaged = [], failures = [], replayed = 0, gaps = [], backup } = status
+  return { database: name, backups: checked, last_backup: backup?.taken_at ?? null, damaged, failures, replayed, gaps }
+}
+
+const resultOf = ({ last_backup, damaged, failures, gaps }: Checked): string => {
+  const faults = [
+    ...(last_backup === null ? ['NO BACKUP'] : []),
+    ...(damaged.length > 0 ? [`${damaged.length} DAMAGED`] : []),
+    ...(failures.length > 0 ? ['FAILING'] : []),
+    // Nothing can repair a closed gap, so it would fail each check until it is out of the retention.
+    ...(gaps.some(({ to }) => to === null) ? ['OPEN GAP'] : []),
+  ]
+  return faults.length === 0 ? 'ok' : faults.join(', ')
+}
+
+const describe = (found: readonly Checked[]): string => {
+  const rows = found.map((one) => [
+    one.database,
+    String(one.backups),
+    one.last_backup === null ? 'none' : formatAge(Date.now() - Date.parse(one.last_backup)),
+    resultOf(one),
+  ])
+  const reasons = found.flatMap(({ database, damaged, failures, gaps }) => [
+    ...damaged.map(({ taken_at, reason }) => `${database} at ${taken_at}: ${reason}`),
+    ...failures.map(({ node, reason }) => `${database}: node ${node} cannot back it up: ${reason}`),
+    ...gaps.map((gap) => `${database}: ${describeGap(gap)}`),
+  ])
+  const replayed = found.reduce((sum, one) => sum + one.replayed, 0)
+  const total = replayed === 0 ? [] : [`Entries of the history that were replayed: ${replayed.toLocaleString('en')}`]
+  return [
+    table([['DATABASE', 'BACKUPS', 'LAST BACKUP', 'RESULT'], ...rows]),
+    ...reasons.map((line) => withoutControls(line)),
+    ...total,
+  ].join('\n')
+}

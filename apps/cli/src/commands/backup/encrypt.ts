@@ -1,0 +1,61 @@
+import { writeFile } from 'node:fs/promises'
+import { checkStoreIdentity, createBackupKey, encryptAll, openBackupStore, readBackupKeys } from '@dbcluster/backup'
+import { loadNodeConfig } from '@dbcluster/config'
+import { DbClusterError } from '@dbcluster/protocol'
+import { readSecretFile } from '@dbcluster/runtime'
+import { ProgressLine } from '../../terminal/progress-line.js'
+import { formatCount } from '../../terminal/units.js'
+import { untilInterrupted } from '../../terminal/until-interrupted.js'
+import { onWarnings } from '../../terminal/warnings.js'
+
+/** The options of `dbcluster backup encrypt`. */
+export interface EncryptOptions {
+  readonly config?: string
+  readonly set: readonly string[]
+}
+
+/** `dbcluster backup new-key`. @throws DbClusterError `CONFLICT` when the file exists, `INVALID_REQUEST` */
+export const writeNewKey = async (file: string): Promise<void> => {
+  const { id, text } = await createBackupKey()
+  await writeFile(file, text, { flag: 'wx', mode: 0o600, flush: true }).catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code === 'EEXIST')
+      throw new DbClusterError('CONFLICT', `${file} exists`, { hint: 'name a new file: backups may need the old key' })
+    const hint = 'name a file in a directory that exists, and that you may write to'
+    throw new DbClusterError('INVALID_REQUEST', `${file} cannot be written: ${cause.message}`, { hint, cause })
+  })
+  process.stdout.write(
+    `${file} has the new key ${id}.\nKeep a copy away from the nodes and the store: without it, no backup can be restored.\n`,
+  )
+}
+
+/**
+ * `dbcluster backup encrypt`.
+ * @returns whether the store is left with nothing that the first key has not encrypted
+ * @throws DbClusterError `CONFIG_INVALID`, `KEY_MISSING`, `KEY_INVALID`, `BACKUP_STORE_FAILED`, `CANCELLED`
+ */
+export const encryptStore = async (
+  { config: file, set: sets }: EncryptOptions,
+  directory: string,
+): Promise<boolean> => {
+  const { backup, node } = loadNodeConfig({ file, env: process.env, sets, directory }).config
+  if (backup?.encryption === undefined)
+    throw new DbClusterError('CONFIG_INVALID', `the configuration has no ${backup ? 'key' : 'store'} for backups`, {
+      hint: 'give --config with the file of a node that has a store and backup.encryption_key_file',
+    })
+  const components = { readSecretFile, logger: onWarnings((message) => process.stderr.write(`${message}\n`)) }
+  const keys = await readBackupKeys(backup.encryption.keyFile, components)
+  const store = await openBackupStore(backup.store, components)
+  const progress = new ProgressLine(process.stderr)
+  const onProgress = (done: number, all: number): void => progress.show(`${done} of ${formatCount(all, 'object')}`)
+  const { rewritten, damaged, keptVersions } = await untilInterrupted(async (signal) => {
+    await checkStoreIdentity(store, node.dataDir, signal)
+    return encryptAll(store, keys, { signal, onProgress })
+  }).finally(() => progress.clear())
+  process.stdout.write(`${store.place}: encrypted ${formatCount(rewritten, 'object')} with the key ${keys[0].id}\n`)
+  for (const key of damaged) process.stderr.write(`${key} is damaged, and stays as it is\n`)
+  if (keptVersions > 0)
+    process.stderr.write(
+      `The bucket keeps ${formatCount(keptVersions, 'old version')}. Repeat this when their lock has ended.\n`,
+    )
+  return damaged.length + keptVersions === 0
+}

@@ -1,0 +1,195 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { runJob } from '@dbcluster/client'
+import {
+  internalName,
+  LIMITS,
+  type Moment,
+  type RestoredNetwork,
+  splitInternalName,
+  type TransferStatus,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import type { OperatorLine } from '../../connection/operator-line.js'
+import { momentOf } from '../../selection/moment.js'
+import { describeRestored } from '../../terminal/describe-restored.js'
+import { printNotes } from '../../terminal/import-report.js'
+import { ProgressLine } from '../../terminal/progress-line.js'
+import { formatCount } from '../../terminal/units.js'
+import { untilInterrupted } from '../../terminal/until-interrupted.js'
+import { RestoreQueue } from './restore-queue.js'
+
+/** Half of the jobs that a node admits. */
+const AT_ONCE = 8
+/** The shortest time between two polls for requested names, and between two requests for a free slot. */
+const POLL_MS = 500
+/** A restore waits 10 minutes for other jobs to free a slot. */
+const SLOT_POLLS_MAX = 1_200
+
+/** Which state `backup restore-all` brings back. */
+export interface RestoreAllOptions {
+  /** Id of the network, where the store has several. */
+  readonly network?: string
+  /** Milliseconds since 1970. @default the last state of each database */
+  readonly at?: number
+}
+
+type Database = RestoredNetwork['databases'][number]
+
+interface Run extends Pick<OperatorLine, 'ask'> {
+  readonly source: Moment & { readonly network: string }
+  /** The ids of restores that an interrupted command has left running, by the name of their database. */
+  readonly running: ReadonlyMap<string, string>
+  readonly signal: AbortSignal
+}
+
+/** The databases that were not restored. */
+type Failures = Record<'missing' | 'taken', string[]>
+
+/**
+ * Brings back the API keys and all databases of a network that is gone. The nodes reserve the names first, and know which databases
+ * are restored, so the command can be repeated.
+ * @returns whether all databases are there, and from the backup
+ */
+export const restoreAll = async ({ ask }: OperatorLine, { network, at }: RestoreAllOptions): Promise<boolean> => {
+  // First, so that a job that ends meanwhile is in one of the two responses.
+  const running = await runningRestores(ask)
+  const found = await ask({ op: 'restoreNetwork', ...(network === undefined ? {} : { network }) })
+  printStart(found, at)
+  const source = { network: found.network, ...momentOf({ at }) }
+  const { missing, taken } = await untilInterrupted((signal) =>
+    restoreEach(found.databases, { ask, source, running, signal }),
+  )
+  // This only tidies up: a reservation has no effect on a database that is restored or has tables.
+  await ask({ op: 'reservations', release: taken }).catch(() => undefined)
+  if (taken.length > 0)
+    process.stderr.write(
+      `\nNot from the backup: ${formatCount(taken.length, 'database')}. To replace one: dbcluster db restore NAME --network ${found.network} --replace\nWith --as OTHER in place of --replace, you keep both.\n`,
+    )
+  if (missing.length > 0)
+    process.stderr.write(
+      `\nMissing: ${formatCount(missing.length, 'database')}. Run the command again to retry. A name stays reserved until it is restored, or you give it up: dbcluster backup release NAME\n`,
+    )
+  if (missing.length > 0 && at !== undefined)
+    process.stderr.write('Those that have no state of that time need another --at, or none for their last state.\n')
+  return missing.length + taken.length === 0
+}
+
+const printStart = (
+  { network, taken_at, keys, databases, reserved }: RestoredNetwork,
+  at: number | undefined,
+): void => {
+  process.stdout.write(
+    `Network ${network}, as it was at ${taken_at}: API keys ${keys}, databases ${databases.length}\n`,
+  )
+  if (reserved !== true)
+    process.stderr.write(
+      'Nodes before 0.4.0 reserve no names. Keep applications stopped until this command has ended.\n',
+    )
+  if (at === undefined) return
+  const time = new Date(at).toISOString()
+  process.stdout.write(
+    `The databases get their content of ${time}. API keys and the list of databases do not go back.\n`,
+  )
+}
+
+/** None in a network that cannot list its jobs. */
+const runningRestores = async (ask: Run['ask']): Promise<Run['running']> => {
+  const list = await ask({ op: 'jobs', state: 'running', limit: LIMITS.jobsListed }).catch(() => undefined)
+  const restores = (list?.jobs ?? []).filter(({ kind, database, source }) => kind === 'restore' && source === database)
+  return new Map(restores.map(({ app, database, job }) => [internalName(app, database), job]))
+}
+
+/** Restores several databases at once, and first those that applications wait for. @throws DbClusterError `CANCELLED` */
+const restoreEach = async (all: readonly Database[], run: Run): Promise<Failures> => {
+  const { ask, signal } = run
+  const databases = new Map(all.map((one) => [one.database, one]))
+  const queue = new RestoreQueue(databases.keys())
+  const progress = new ProgressLine(process.stderr)
+  const failures: Failures = { missing: [], taken: [] }
+  let [ended, nextPollMs, polled] = [0, 0, Promise.resolve()]
+  queue.prefer(run.running.keys())
+
+  const next = async (): Promise<Database | undefined> => {
+    if (performance.now() >= nextPollMs) {
+      nextPollMs = performance.now() + POLL_MS
+      // Only the order depends on the response.
+      polled = ask({ op: 'reservations' }).then(
+        ({ requested }) => queue.prefer(requested),
+        () => undefined,
+      )
+    }
+    await polled
+    return signal.aborted ? undefined : databases.get(queue.take() ?? '')
+  }
+  const work = async (): Promise<void> => {
+    for (let one = await next(); one !== undefined; one = await next()) {
+      const { database: name } = one
+      progress.show(`${ended} of ${formatCount(all.length, 'database')}`)
+      try {
+        const { text, notes } = await restoreOne(one, run).finally(() => progress.clear())
+        printNotes(process.stderr, name, notes)
+        process.stdout.write(`${name}: ${text}\n`)
+      } catch (thrown) {
+        const { code, message } = toDbClusterError(thrown)
+        failures[code === 'CONFLICT' && (await hasTables(ask, name)) ? 'taken' : 'missing'].push(name)
+        process.stderr.write(`${name}: ${message}\n`)
+      }
+      ended += 1
+      queue.end(name)
+    }
+  }
+  await Promise.all(Array.from({ length: AT_ONCE }, work))
+  if (signal.aborted) process.stderr.write('\nThe other names stay reserved. Run the command again to restore them.\n')
+  signal.throwIfAborted()
+  return failures
+}
+
+/** False where that cannot be learnt: the database then counts as missing. */
+const hasTables = async (ask: Run['ask'], name: string): Promise<boolean> => {
+  const { app, database } = splitInternalName(name)
+  return ask<'schema'>({ op: 'schema', database }, app).then(
+    ({ tables }) => tables.length > 0,
+    () => false,
+  )
+}
+
+/** Restores a database unless that is done, and gives it its replication factor. @returns what to print */
+const restoreOne = async (
+  { database: name, replication_factor: wanted, restored }: Database,
+  run: Run,
+): Promise<{ readonly text: string; readonly notes: readonly string[] }> => {
+  const { app, database } = splitInternalName(name)
+  const done = restored === undefined ? await runRestore(name, run) : undefined
+  const text = done === undefined ? 'is restored already' : `holds what it held ${describeRestored(done)}`
+  const notes = done?.notes ?? []
+  const { replication_factor: factor } = restored ?? (await run.ask<'status'>({ op: 'status', database }, app))
+  // An operator may have added replicas since an earlier run.
+  if (factor === wanted || (restored !== undefined && factor > wanted)) return { text, notes }
+  return run.ask({ op: 'setReplication', database, replicationFactor: wanted }, app).then(
+    () => ({ text, notes }),
+    (error: unknown) => ({ text: `${text}, on ${factor} nodes: ${toDbClusterError(error).message}`, notes }),
+  )
+}
+
+const runRestore = async (name: string, { ask, source, running, signal }: Run): Promise<TransferStatus> => {
+  const { app, database } = splitInternalName(name)
+  const follow = (job?: string): Promise<TransferStatus> =>
+    runJob(
+      async (step, stepSignal) => {
+        stepSignal?.throwIfAborted()
+        return ask(step, app)
+      },
+      { op: 'restore', database, as: database, ...source },
+      { signal, job },
+    )
+  const earlier = running.has(name) ? await follow(running.get(name)).catch(() => undefined) : undefined
+  if (earlier !== undefined) return earlier
+  for (let polls = 0; ; polls += 1) {
+    try {
+      return await follow()
+    } catch (error) {
+      if (toDbClusterError(error).code !== 'CONCURRENCY_LIMITED' || polls === SLOT_POLLS_MAX) throw error
+      await pause(POLL_MS)
+    }
+  }
+}

@@ -1,0 +1,66 @@
+import { DbClusterError, type Scope } from '@dbcluster/protocol'
+import { type Command, Option } from 'commander'
+import { withDatabase } from '../../connection/database-connection.js'
+import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import { databaseOptions } from '../../terminal/options.js'
+import { readPairs, withTexts } from './set.js'
+
+interface CreateOptions extends ConnectionOptions {
+  readonly app?: string
+  readonly from?: string
+  readonly owner?: string
+  readonly keyScope?: Scope
+  readonly json?: true
+}
+
+const HELP = `
+The database appears with all its rows, labels and settings, or not at all. The same command can be repeated.
+\`dbcluster db set --help\` lists the settings.
+
+Example:
+  dbcluster db create acme --app myapp --from template --owner user-17 max_size=1GiB labels.plan=pro`
+
+/** `dbcluster db create`. */
+export const addCreateCommand = (db: Command, init: ProcessInit): void => {
+  databaseOptions(db.command('create'))
+    .description('make a database, empty or from a template')
+    .argument('<name>', 'name of the new database, such as acme')
+    .argument('[settings...]', 'KEY=VALUE, as for db set')
+    .option('--from <template>', 'the database of the same app whose rows it begins with')
+    .option('--owner <id>', 'whose database it is; the same name with another owner is refused')
+    .addOption(
+      new Option('--key-scope <scope>', 'also make an API key of this scope, which ends with the database').choices([
+        'read',
+        'write',
+        'admin',
+      ]),
+    )
+    .option('--json', 'as JSON')
+    .addHelpText('after', HELP)
+    .action(
+      (
+        given: string,
+        pairs: readonly string[],
+        { from: template, owner, keyScope, json, ...options }: CreateOptions,
+      ) => {
+        const { labels: named, ...settings } = readPairs(pairs)
+        const labels = withTexts(named)
+        const key = keyScope && { scope: keyScope }
+        return withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
+          // An operator may write the app in front of both names.
+          const prefix = given.slice(0, -name.length)
+          const from = template?.startsWith(prefix) ? template.slice(prefix.length) : template
+          const { database: _, ...result } = await client.databases.create(name, { from, owner, labels, settings, key })
+          const outcome = result.created ? `${name} is created` : `${name} was created before, and is left as it is`
+          const text = result.key ? `${outcome}\nIts key, which is shown only now: ${result.key.key}` : outcome
+          process.stdout.write(`${json ? JSON.stringify({ database: name, ...result }, undefined, 2) : text}\n`)
+          if (key !== undefined && result.key === undefined) throw noKey(name)
+        })
+      },
+    )
+}
+
+const noKey = (name: string): DbClusterError =>
+  new DbClusterError('CONFLICT', `no key was made: without --owner, ${name} may be another customer's database`, {
+    hint: 'if it is yours, make the key with `dbcluster keys create`',
+  })

@@ -1,0 +1,64 @@
+import type { Command } from 'commander'
+import type { ProcessInit } from '../../connection/key-connection.js'
+import { withOperatorLine } from '../../connection/operator-line.js'
+import { integerOption, nodeOption } from '../../terminal/options.js'
+import { addBranchCommand } from './branch.js'
+import { addCreateCommand } from './create.js'
+import { addDeleteCommand } from './delete.js'
+import { addDiffCommand } from './diff.js'
+import { addFileCommands } from './files.js'
+import { addHistoryCommand } from './history.js'
+import { addListCommand } from './list.js'
+import { addMoveCommand } from './move.js'
+import { addPromoteCommand } from './promote.js'
+import { addQueryCommand } from './query.js'
+import { addRecoverCommand } from './recover.js'
+import { addRestoreCommand } from './restore.js'
+import { addSetCommand } from './set.js'
+import { addShellCommand } from './shell.js'
+import { addLifeCommands } from './status.js'
+import { addUsageCommand } from './usage.js'
+import { addWatchCommand } from './watch.js'
+
+interface DataOption {
+  readonly dataDir?: string
+}
+
+/** `dbcluster db`: works with databases, and manages them for operators. */
+export const addDbCommand = (program: Command, place: ProcessInit): void => {
+  const db = program.command('db').description('use and manage databases')
+
+  addShellCommand(db, place)
+  addQueryCommand(db, place)
+  addCreateCommand(db, place)
+  addWatchCommand(db, place)
+  addFileCommands(db, place)
+  addListCommand(db, place)
+  addUsageCommand(db, place)
+  addLifeCommands(db, place)
+  addSetCommand(db, place)
+  addHistoryCommand(db, place)
+  addRestoreCommand(db, place)
+  addBranchCommand(db, place)
+  addDiffCommand(db, place)
+  addPromoteCommand(db, place)
+  addDeleteCommand(db, place)
+
+  db.command('set-replication')
+    .description('change how many replicas a database has')
+    .argument('<name>', 'app and name of the database, such as myapp_users')
+    .argument('<replicas>', 'new number of replicas', integerOption(1, 15))
+    .addOption(nodeOption())
+    .action((name: string, replicationFactor: number, { dataDir }: DataOption) =>
+      withOperatorLine({ ...place, dataDir }, async (line) => {
+        const { app, database } = await line.findName(name)
+        await line.ask({ op: 'setReplication', database, replicationFactor }, app)
+        process.stdout.write(
+          `${name} gets ${replicationFactor} ${replicationFactor === 1 ? 'replica' : 'replicas'}; \`dbcluster db status ${name}\` shows the progress\n`,
+        )
+      }),
+    )
+
+  addMoveCommand(db, place)
+  addRecoverCommand(db, place)
+}

@@ -1,0 +1,87 @@
+import type { Client } from '@dbcluster/client'
+import { DbClusterError } from '@dbcluster/protocol'
+import type { Command } from 'commander'
+import { withDatabase } from '../../connection/database-connection.js'
+import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import { changeEach } from '../../selection/each-database.js'
+import { hasFilters, type SelectorOptions, selectorOptions } from '../../selection/selector.js'
+import { withTargets } from '../../selection/targets.js'
+import { askUser } from '../../terminal/ask-user.js'
+import { databaseOptions } from '../../terminal/options.js'
+
+interface DeleteOptions extends ConnectionOptions, SelectorOptions {
+  readonly app?: string
+  readonly yes?: true
+  readonly erase?: true
+}
+
+/** `dbcluster db delete`. */
+export const addDeleteCommand = (db: Command, init: ProcessInit): void => {
+  selectorOptions(databaseOptions(db.command('delete')))
+    .description('delete a database, or many, on all nodes; asks first')
+    .argument('[name]', 'name of the database, such as users; none with --match or --label')
+    .option('--erase', 'also remove its backups, its history and its name in keys; works for a deleted database too')
+    .option('--yes', 'do not ask')
+    .action((given: string | undefined, { yes, erase, ...options }: DeleteOptions) => {
+      if (given !== undefined && !hasFilters(options))
+        return withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
+          if (yes !== true)
+            await confirm(
+              name,
+              `Type the name of the database to ${erase ? 'erase it for good, with all backups' : 'delete it'}`,
+            )
+          process.stdout.write(`${await deleteOne(client, name, { given, erase })}\n`)
+        })
+      return withTargets(given === undefined ? [] : [given], { ...init, ...options }, async (client, names) => {
+        if (yes !== true) {
+          process.stderr.write(`${names.join('\n')}\n`)
+          await confirm(
+            String(names.length),
+            `Type the number of these databases to ${erase ? 'erase them for good, with all backups' : 'delete them'}`,
+          )
+        }
+        const app = options.url === undefined && options.app === undefined ? `${(await client.whoami()).app}_` : ''
+        await changeEach(names, (name) => deleteOne(client, name, { given: app + name, erase }))
+      })
+    })
+}
+
+/**
+ * Deletes or erases one database. It sets the exit code if a node has yet to erase it.
+ * @param how `given` is the name that other commands take
+ * @returns the outcome, to print
+ */
+const deleteOne = async (
+  client: Client,
+  name: string,
+  { given, erase }: { readonly given: string; readonly erase?: boolean | undefined },
+): Promise<string> => {
+  if (erase !== true) {
+    const { keys } = await client.databases.deleteAndListKeys(name)
+    const ids = keys.map((key) => (key.name === undefined ? key.id : `${key.id} (${key.name})`)).join(', ')
+    if (ids !== '')
+      process.stderr.write(`These keys still open the name ${name}; \`dbcluster keys revoke\` ends one: ${ids}\n`)
+    return `${name} is deleted; for 7 days, \`dbcluster db restore ${given}\` brings it back`
+  }
+  const { keys, copies, pending_nodes, notes } = await client.databases.erase(name)
+  const lines = [
+    pending_nodes.length === 0 ? `${name} is erased` : `${name} is deleted, and not yet erased on all nodes`,
+    ...(keys.length === 0 ? [] : [`Keys that have lost the name: ${keys.join(', ')}`]),
+    ...copies.map(
+      ({ database, deleted }) =>
+        `${deleted ? 'The backups of the deleted copy' : 'The copy'} ${database} still ${deleted ? 'have' : 'has'} its rows`,
+    ),
+    ...notes,
+  ]
+  if (pending_nodes.length > 0) process.exitCode = 1
+  return lines.join('\n')
+}
+
+/** @throws DbClusterError `CANCELLED` */
+const confirm = async (answer: string, question: string): Promise<void> => {
+  const typed = await askUser(`${question} (${answer}): `)
+  if (typed === answer) return
+  throw new DbClusterError('CANCELLED', `${JSON.stringify(typed)} is not ${answer}: nothing was done`, {
+    hint: 'in a script, --yes answers the question',
+  })
+}

@@ -1,0 +1,210 @@
+import {
+  type DatabaseOverview,
+  type InventoryResult,
+  isDbClusterError,
+  LIMITS,
+  type ListFilters,
+  type ListRequest,
+} from '@dbcluster/protocol'
+import { type Command, Option } from 'commander'
+import { type LabelOf, labelsFrom } from '../../connection/find-node.js'
+import {
+  type AskNetwork,
+  type ConnectionOptions,
+  type ProcessInit,
+  withNetwork,
+} from '../../connection/key-connection.js'
+import { fetchPages } from '../../connection/list-pages.js'
+import { namesInMap, noteCopies } from '../../selection/left-out-copies.js'
+import { type FilterOptions, filterOptions, filtersOf } from '../../selection/selector.js'
+import { gatewayOption, integerOption, nodeOption } from '../../terminal/options.js'
+import { ProgressLine } from '../../terminal/progress-line.js'
+import { table } from '../../terminal/table.js'
+import { formatAge, formatBytes } from '../../terminal/units.js'
+import { alignRight, formatDuration, formatNumber } from '../../terminal/usage-figures.js'
+
+interface ListOptions extends ConnectionOptions, FilterOptions {
+  readonly limit?: number
+  readonly cursor?: string
+  readonly app?: string
+  readonly unhealthy?: true
+  readonly sort?: keyof typeof SORTS
+  readonly json?: true
+}
+
+/** A database in the list. It has its usage if the list is sorted by that. */
+interface Listed extends DatabaseOverview {
+  /** Reads and writes. */
+  readonly requests?: number
+  readonly time_ms?: number
+}
+
+/** The size is that of the largest replica, because every node needs that much room. */
+const sizeOf = ({ replicas }: DatabaseOverview): number | undefined => {
+  const sizes = replicas.flatMap(({ size_bytes }) => size_bytes ?? [])
+  return sizes.length === 0 ? undefined : Math.max(...sizes)
+}
+
+const SORTS = {
+  name: (): number => 0,
+  size: (one: Listed): number => sizeOf(one) ?? 0,
+  requests: (one: Listed): number => one.requests ?? 0,
+  time: (one: Listed): number => one.time_ms ?? 0,
+} as const
+
+const CREDENTIAL = 'an API key of the application'
+
+/** Requests for a status that an application sends at the same time. */
+const STATUSES_AT_ONCE = 8
+
+/** `dbcluster db list`. */
+export const addListCommand = (db: Command, place: ProcessInit): void => {
+  filterOptions(db.command('list'))
+    .description(
+      'every database of the network, or with --url those of one app: health, size on disk, last query, and why it is awake',
+    )
+    .addOption(new Option('--app <name>', 'only databases of this app').conflicts('url'))
+    .option('--unhealthy', 'only databases with a replica that is missing, still starts, or is stuck in a write')
+    .addOption(new Option('--sort <order>', 'the largest first (default: by name)').choices(Object.keys(SORTS)))
+    .option('--limit <count>', 'only the first databases (default: all)', integerOption(1, LIMITS.databasesPerPage))
+    .addOption(
+      new Option('--cursor <cursor>', 'go on where a list with --limit ended').conflicts(['sort', 'unhealthy']),
+    )
+    .addOption(nodeOption())
+    .addOption(gatewayOption(CREDENTIAL))
+    .option('--json', 'as JSON, with each replica')
+    .action((options: ListOptions) =>
+      withNetwork({ ...place, dataDir: options.dataDir, url: options.url, needs: CREDENTIAL }, async (ask) => {
+        const inventory = await fetchList(ask, options)
+        await noteCopies(filtersOf(options), namesInMap(ask, options.url !== undefined))
+        if (options.json === true) return void process.stdout.write(`${JSON.stringify(inventory, undefined, 2)}\n`)
+        const labelOf = labelsFrom((await ask<'networkStatus'>({ op: 'networkStatus' })).nodes)
+        process.stdout.write(`${describeInventory(inventory, { labelOf, nowMs: Date.now() })}\n`)
+        if (inventory.next_cursor) process.stderr.write(`There are more: add --cursor ${inventory.next_cursor}\n`)
+      }),
+    )
+}
+
+const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<InventoryResult> => {
+  const { url, unhealthy, sort = 'name', limit, cursor } = options
+  const filters = filtersOf(options)
+  // The command applies --unhealthy and the other orders itself, so it needs all databases for the first few.
+  const isOnePage = limit !== undefined && sort === 'name' && unhealthy !== true
+  const request = { ...filters, ...(isOnePage && { limit }), ...(cursor !== undefined && { cursor }) }
+  const pages = await (url === undefined
+    ? fetchPages<'inventory'>(ask, { op: 'inventory', ...request })
+    : inventoryOfApp(ask, request))
+  const usage = sort === 'requests' || sort === 'time' ? await usageByName(ask, filters, url) : undefined
+  const databases = pages
+    .flatMap((page) => page.databases)
+    .filter((one) => unhealthy !== true || lacksReplica(one))
+    .map((one): Listed => ({ ...one, ...(usage && (usage.get(one.database) ?? { requests: 0, time_ms: 0 })) }))
+    .sort((a, b) => SORTS[sort](b) - SORTS[sort](a))
+    .slice(0, limit)
+  const silent_nodes = [...new Set(pages.flatMap((page) => page.silent_nodes))].sort()
+  return { databases, silent_nodes, ...(isOnePage && { next_cursor: pages[0]?.next_cursor ?? null }) }
+}
+
+/** A replica that still starts counts as lacking: operators wait for an empty list before they restart the next node. */
+export const lacksReplica = ({ replicas_up, replication_factor, replicas }: DatabaseOverview): boolean =>
+  replicas_up < replication_factor || replicas.some(({ write_stuck }) => write_stuck)
+
+/** Only operators get an inventory. An application asks for the status of each database, which wakes none of them. */
+const inventoryOfApp = async (ask: AskNetwork, request: ListRequest): Promise<readonly InventoryResult[]> => {
+  const pages = await fetchPages<'list'>(ask, { op: 'list', ...request })
+  const names = pages.flatMap((page) => page.databases)
+  const statusOf = (database: string): Promise<DatabaseOverview | []> =>
+    ask<'status'>({ op: 'status', database }).catch((error: unknown): [] => {
+      if (isDbClusterError(error) && error.code === 'DATABASE_NOT_FOUND') return []
+      throw error
+    })
+  const progress = new ProgressLine(process.stderr)
+  const databases: DatabaseOverview[] = []
+  try {
+    for (let at = 0; at < names.length; at += STATUSES_AT_ONCE) {
+      progress.show(`${at} of ${names.length} databases`)
+      databases.push(...(await Promise.all(names.slice(at, at + STATUSES_AT_ONCE).map(statusOf))).flat())
+    }
+  } finally {
+    progress.clear()
+  }
+  const silent = databases.flatMap(({ replicas }) => replicas.filter(({ status }) => status === 'unreachable'))
+  return [
+    { databases, silent_nodes: silent.map(({ peer_id }) => peer_id), next_cursor: pages.at(-1)?.next_cursor ?? null },
+  ]
+}
+
+/** The usage of the databases, under the names that the list has: full ones for an operator. */
+const usageByName = async (
+  ask: AskNetwork,
+  filters: ListFilters,
+  url: string | undefined,
+): Promise<ReadonlyMap<string, Pick<Listed, 'requests' | 'time_ms'>>> =>
+  new Map(
+    (await fetchPages<'databases'>(ask, { op: 'databases', ...filters }))
+      .flatMap((page) => page.databases)
+      .map(({ app, database, reads, writes, time_ms }) => [
+        url === undefined ? `${app}_${database}` : database,
+        { requests: reads + writes, time_ms },
+      ]),
+  )
+
+/** A table of the databases, and a line with the nodes that did not answer. */
+export const describeInventory = (
+  { databases, silent_nodes }: InventoryResult & { readonly databases: readonly Listed[] },
+  { labelOf, nowMs }: { readonly labelOf: LabelOf; readonly nowMs: number },
+): string => {
+  const listed: readonly Listed[] = databases
+  const usage = listed.some(({ requests }) => requests !== undefined) ? ['REQUESTS', 'TIME'] : []
+  const hasLabels = listed.some(({ labels }) => labels !== undefined)
+  const header = [
+    'DATABASE',
+    'STATUS',
+    'HEALTH',
+    ...(hasLabels ? ['LABELS'] : []),
+    ...usage,
+    'SIZE',
+    'LAST QUERY',
+    'AWAKE BECAUSE',
+  ]
+  const rows = listed.map((one) => [
+    one.database,
+    one.status,
+    one.summary,
+    ...(hasLabels ? [describeLabels(one)] : []),
+    ...describeCounts(one),
+    ...describeActivity(one, nowMs),
+  ])
+  const list = table(
+    alignRight(
+      [header, ...rows],
+      usage.map((title) => header.indexOf(title)),
+    ),
+  )
+  if (silent_nodes.length === 0) return list
+  return `${list}\n\nThese nodes did not answer, so sizes and last queries may be missing: ${silent_nodes.map(labelOf).join(', ')}`
+}
+
+const describeLabels = ({ labels = {} }: Listed): string =>
+  Object.entries(labels)
+    .map((label) => label.join('='))
+    .join(',') || '-'
+
+const describeCounts = ({ requests, time_ms = 0 }: Listed): readonly string[] =>
+  requests === undefined ? [] : [formatNumber(requests), formatDuration(time_ms)]
+
+const describeActivity = (one: DatabaseOverview, nowMs: number): readonly string[] => {
+  const { replicas, awake_because } = one
+  const size = sizeOf(one)
+  const last = replicas.reduce((a, b) => ((b.last_query ?? '') > (a.last_query ?? '') ? b : a), NO_QUERY)
+  return [
+    size === undefined ? '-' : formatBytes(size),
+    last.last_query === null ? '-' : `${formatAge(nowMs - Date.parse(last.last_query))} (${last.last_operation})`,
+    awake_because ?? '-',
+  ]
+}
+
+const NO_QUERY: Pick<DatabaseOverview['replicas'][number], 'last_query' | 'last_operation'> = {
+  last_query: null,
+  last_operation: null,
+}

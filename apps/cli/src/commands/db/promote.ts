@@ -1,0 +1,45 @@
+import { toDbClusterError } from '@dbcluster/protocol'
+import type { Command } from 'commander'
+import { withBackups } from '../../connection/backup-line.js'
+import { showTransfer } from '../../connection/follow-job.js'
+import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import { findTarget } from '../../selection/moment.js'
+import { confirmName } from '../../terminal/ask-user.js'
+import { describeRestored, KEPT_IN_QUARANTINE } from '../../terminal/describe-restored.js'
+import { databaseOptions } from '../../terminal/options.js'
+import { describeDiff } from './diff.js'
+
+interface PromoteOptions extends ConnectionOptions {
+  readonly app?: string
+  readonly yes?: true
+  readonly json?: true
+}
+
+/** `dbcluster db promote`. */
+export const addPromoteCommand = (db: Command, init: ProcessInit): void => {
+  databaseOptions(db.command('promote'))
+    .description('replace a database with what another one holds now; asks first')
+    .argument('<branch>', 'the database whose rows are taken, such as pr-17; it stays as it is')
+    .argument('<target>', 'the database that is replaced, such as shop; it keeps its limits and labels')
+    .option('--yes', 'do not ask')
+    .option('--json', 'print JSON')
+    .action((branch: string, target: string, options: PromoteOptions) =>
+      withBackups({ ...init, ...options }, async (line) => {
+        const { app, database } = await line.findName(branch)
+        const as = await findTarget(line, target, { app, database })
+        const consequences = `${target} will hold what ${branch} holds now. Its own rows are not merged.\n${KEPT_IN_QUARANTINE}`
+        if (options.yes !== true) {
+          // A target that cannot be read may be the reason for the promotion.
+          const diff = await line
+            .ask<'diff'>({ op: 'diff', database, from: as }, app)
+            .then(describeDiff, (error: unknown) => `The schemas were not compared: ${toDbClusterError(error).message}`)
+          await confirmName(target, `${diff}\n\n${consequences}`)
+        }
+        const done = await showTransfer({ op: 'promote', database, as }, { ask: line.ask, app, name: target })
+        const text = options.json
+          ? JSON.stringify(done)
+          : `${target} holds what ${branch} held ${describeRestored(done)}`
+        process.stdout.write(`${text}\n`)
+      }),
+    )
+}

@@ -1,0 +1,130 @@
+import { fstatSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import type { Database } from '@dbcluster/client'
+import { isDbClusterError } from '@dbcluster/protocol'
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import { type DatabasePlace, withDatabase } from '../../connection/database-connection.js'
+import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import { hasSeveralUrls } from '../../connection/urls.js'
+import { History } from '../../shell/history.js'
+import { runInteractive } from '../../shell/interactive.js'
+import { linesOf, linesOfFile } from '../../shell/lines-of.js'
+import { MODE_NAMES, type ModeName } from '../../shell/modes.js'
+import { openDatabase } from '../../shell/open-database.js'
+import { Results } from '../../shell/results.js'
+import { SessionInput } from '../../shell/session-input.js'
+import { Shell } from '../../shell/shell.js'
+import { WriteKeys } from '../../shell/write-keys.js'
+import { askUser } from '../../terminal/ask-user.js'
+import { databaseOptions } from '../../terminal/options.js'
+
+interface ShellOptions extends ConnectionOptions {
+  readonly app?: string
+  readonly mode?: ModeName
+  readonly json?: true
+  readonly headers?: true
+  readonly create?: true
+  readonly idempotencyKey?: string
+  /** `--no-bail` */
+  readonly bail: boolean
+}
+
+/** Leaves room for the number of the write in a key of 256 characters. */
+const KEY_MAX_CHARS = 200
+
+/** All writes are applied, but the output lacks the rows of a repeated one. */
+const LOST_ROWS_EXIT_CODE = 2
+
+/** `dbcluster db shell`: SQL that is typed, given as arguments, or read from a pipe. */
+export const addShellCommand = (db: Command, init: ProcessInit): void => {
+  databaseOptions(db.command('shell'))
+    .description('run SQL: typed at a prompt, given as arguments, or from a pipe')
+    .argument('<name>', 'name of the database, such as users')
+    .argument('[sql...]', 'statements and dot commands; without them, a prompt')
+    .addOption(
+      new Option('--mode <mode>', 'how to print rows (default: box on a terminal, else list)').choices(MODE_NAMES),
+    )
+    .option('--json', 'the same as --mode json')
+    .option('--headers', 'begin list, tabs and csv with the names of the columns')
+    .option('--create', 'create the database if it is missing')
+    .option('--no-bail', 'go on after a statement that fails')
+    .option(
+      '--idempotency-key <key>',
+      'apply each write once, even if the same statements run again within an hour',
+      keyOption,
+    )
+    .action(async (name: string, sql: readonly string[], options: ShellOptions) => {
+      // Files in dot commands are named from where the command was typed.
+      process.chdir(init.directory)
+      process.exitCode = await withDatabase(name, { ...init, ...options }, (place) => runShell(place, sql, options))
+    })
+}
+
+const keyOption = (key: string): string => {
+  if (key !== '' && key.length <= KEY_MAX_CHARS) return key
+  throw new InvalidArgumentError(`Expected 1 to ${KEY_MAX_CHARS} characters.`)
+}
+
+/** @returns the exit code */
+const runShell = async (place: DatabasePlace, sql: readonly string[], options: ShellOptions): Promise<number> => {
+  const { stdin, stdout, stderr } = process
+  const interactive = sql.length === 0 && stdin.isTTY && stdout.isTTY
+  // With several URLs, a write has to outlive the loss of one.
+  const keys = new WriteKeys(options.idempotencyKey ?? hasSeveralUrls(options.url), stderr)
+  if (interactive) keys.refuse('the prompt')
+  const database = await open(place, options.create === true, interactive)
+  const mode = options.json === true ? 'json' : (options.mode ?? (stdout.isTTY ? 'box' : 'list'))
+  const results = new Results(stdout, { mode, headers: options.headers })
+  const shell = new Shell({
+    client: place.client,
+    database,
+    keys,
+    results,
+    notes: stderr,
+    interactive,
+    bail: options.bail,
+  })
+  const succeeded = interactive ? await converse(shell) : await runAll(shell, sql)
+  if (!(await shell.close()) || !succeeded) return 1
+  return keys.hasLostRows && !interactive ? LOST_ROWS_EXIT_CODE : 0
+}
+
+/** Asks a person before it creates a database. */
+const open = async ({ client, name }: DatabasePlace, create: boolean, interactive: boolean): Promise<Database> => {
+  if (create) return await client.database(name)
+  try {
+    return await openDatabase(client, name, '; --create creates it')
+  } catch (error) {
+    const isMissing = isDbClusterError(error) && error.code === 'DATABASE_NOT_FOUND'
+    if (!isMissing || !interactive) throw error
+    if (!/^y/i.test(await askUser(`There is no database ${name}. Create it? [y/N] `))) throw error
+    return await client.database(name)
+  }
+}
+
+const converse = async (shell: Shell): Promise<boolean> => {
+  process.stdout.write(
+    `Database ${shell.database.name}. Statements end with ";". Type .help for help, Ctrl-D to end.\n`,
+  )
+  const history = new History(join(homedir(), '.dbcluster_history'))
+  await runInteractive({ shell, input: process.stdin, output: process.stdout, history })
+  return true
+}
+
+const runAll = async (shell: Shell, sql: readonly string[]): Promise<boolean> => {
+  const { signal } = new AbortController()
+  if (sql.length === 0) {
+    const name = 'standard input'
+    // The encoding of a file is found first. The statements of a pipe run as they arrive.
+    const lines = fstatSync(0).isFile() ? linesOfFile('/dev/stdin', name, shell.notes) : linesOf(process.stdin, name)
+    return await new SessionInput(shell, name).takeAll(lines, signal)
+  }
+  let succeeded = true
+  for (const text of sql) {
+    succeeded =
+      (await new SessionInput(shell).takeAll(linesOf([Buffer.from(text)], 'the argument'), signal)) && succeeded
+    if (shell.isOver || (!succeeded && shell.bail)) break
+  }
+  return succeeded
+}

@@ -1,0 +1,199 @@
+import { existsSync } from 'node:fs'
+import { mkdtemp, open, rm, stat } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import type { HostPort, NodeConfig, PortRange } from '@dbcluster/config'
+import { createNetPortProbe } from '@dbcluster/ports'
+import { toDbClusterError } from '@dbcluster/protocol'
+import { OLDEST_LEVEL, UPGRADE_ADVICE } from '@dbcluster/protocol/internal'
+import { type CheckResult, readDataLevel } from '@dbcluster/rqlite'
+import { freeBytes, isDataDirectoryLocked } from '@dbcluster/runtime'
+import { formatBytes } from '../../terminal/units.js'
+
+/* The checks of `dbcluster doctor` that look only at this machine. */
+
+/** What a check found. */
+export type Finding = Omit<CheckResult, 'name' | 'status'> & { readonly status: CheckResult['status'] | 'skipped' }
+
+/** The finding of a check that threw. */
+export const failure = (thrown: unknown): Finding => {
+  const { message, hint = 'correct this, and run the command again' } = toDbClusterError(thrown)
+  return { status: 'failed', message, hint }
+}
+
+/** The finding for a data directory or a network in which this release would be dormant. */
+export const tooOld = (what: string, level: number): Finding => ({
+  status: 'warning',
+  message: `${what} has level ${level}, and this release serves nothing until its network has level ${OLDEST_LEVEL}`,
+  hint: UPGRADE_ADVICE,
+})
+
+const isOlder = (version: string, than: string): boolean => version.localeCompare(than, 'en', { numeric: true }) < 0
+
+/** @param version such as `22.12.0` */
+export const checkNodeJs = (version: string): Finding => {
+  const hint = 'install Node.js 22 or 24'
+  if (isOlder(version, '20.19')) return { status: 'failed', message: `Node.js ${version} is older than 20.19`, hint }
+  if (isOlder(version, '22'))
+    return { status: 'warning', message: `Node.js ${version} works, but gets no security fixes`, hint }
+  return { status: 'ok', message: `Node.js ${version}` }
+}
+
+/** The parts of Node.js's diagnostic report that are used here. */
+interface SystemReport {
+  readonly header: { readonly glibcVersionRuntime?: string }
+  readonly userLimits?: { readonly open_files?: { readonly soft: number | 'unlimited' } }
+}
+
+/** Call it before any socket is open: the report looks up the name of each. */
+const systemReport = (): SystemReport => process.report.getReport() as SystemReport
+
+/** Undefined on a system without glibc. */
+export const glibcVersion = (): string | undefined => systemReport().header.glibcVersionRuntime
+
+/** Loads SQLite's native binding, which other commands do without. */
+export const loadReader = (): Promise<typeof import('@dbcluster/reader')> => import('@dbcluster/reader')
+
+/** Whether SQLite's binding loads, with which a node reads its databases. */
+export const checkLibc = async (): Promise<Finding> => {
+  const glibc = glibcVersion()
+  const system = `${process.platform}-${process.arch}${glibc === undefined ? '' : ` with glibc ${glibc}`}`
+  try {
+    await loadReader()
+    return { status: 'ok', message: `SQLite's binding loads on ${system}` }
+  } catch (error) {
+    const isOld = glibc !== undefined && isOlder(glibc, '2.29')
+    return {
+      status: 'failed',
+      message: `SQLite's binding does not load on ${system}, so rqlited cannot be checked: ${(error as Error).message}`,
+      hint: isOld
+        ? "use a system with glibc 2.34 or newer, such as Debian 12, which rqlite's release needs too"
+        : 'install dbcluster again, on this machine',
+    }
+  }
+}
+
+/** Only awake replicas take ports and files. */
+const awakeMaxOf = ({ maxAwake, maxDatabases }: NodeConfig['database']): number => Math.min(maxAwake, maxDatabases)
+
+/** A node has up to 32 connections to each of its replicas, and three files of each open. */
+const FILES_PER_DATABASE = 40
+const FILES_BESIDE = 500
+
+/** Node.js has raised its soft limit to the hard one, as it does in a node. */
+export const checkFileDescriptors = (config: NodeConfig | undefined): Finding => {
+  const limit = systemReport().userLimits?.open_files?.soft
+  if (limit === undefined || config === undefined)
+    return { status: 'skipped', message: 'the limit or the need is not known' }
+  const { node, database, http } = config
+  const ofNode = node.maxConnections + FILES_PER_DATABASE * awakeMaxOf(database)
+  const needed = FILES_BESIDE + Math.max(ofNode, http?.maxConnections ?? 0)
+  const message = `a process may open ${limit} files, and a busy node needs up to ${needed}`
+  if (limit === 'unlimited' || limit >= needed) return { status: 'ok', message }
+  return {
+    status: 'warning',
+    message,
+    hint: 'raise the hard limit: LimitNOFILE= in the systemd unit, `ulimit -Hn` elsewhere',
+  }
+}
+
+/** No correct clock shows an earlier time: this program did not exist yet. */
+const EARLIEST_MS = Date.UTC(2026, 0)
+const CLOCK_SLACK_MS = 60_000
+
+/** Finds a clock that was never set, or was set back. The check `peers` compares it with those of other nodes. */
+export const checkClock = async (config: NodeConfig | undefined): Promise<Finding> => {
+  const nowMs = Date.now()
+  const message = `it is ${new Date(nowMs).toISOString()}`
+  const hint = 'synchronize the clock with NTP: certificates, tokens and the times of backups depend on it'
+  if (nowMs < EARLIEST_MS) return { status: 'failed', message: `${message}, which cannot be right`, hint }
+  const started = config && (await stat(join(config.node.dataDir, 'node.json')).catch(() => undefined))
+  if (started === undefined || started.mtimeMs < nowMs + CLOCK_SLACK_MS) return { status: 'ok', message }
+  return { status: 'warning', message: `${message}, but the node last started at ${started.mtime.toISOString()}`, hint }
+}
+
+/** Replicas start only with this much free space. */
+const FREE_MIN_BYTES = 32 * 1024 * 1024
+const FREE_WISE_BYTES = 1024 * 1024 * 1024
+
+/** Whether the node can write to its data directory, or create it. @throws DbClusterError `VERSION_TOO_OLD` */
+export const checkDataDirectory = async ({ node: { dataDir } }: NodeConfig): Promise<Finding> => {
+  const level = readDataLevel(dataDir)
+  let existing = dataDir
+  while (!existsSync(existing)) existing = dirname(existing)
+  const written = await checkWritable(existing, 'node.data_dir')
+  if (written.status === 'failed') return written
+  const free = await freeBytes(existing)
+  const message = `${existing === dataDir ? written.message : `${dataDir} can be created`}; ${formatBytes(free)} are free`
+  const hint = 'free some space: replicas stop when less than 16 MiB are free'
+  if (free < FREE_WISE_BYTES) return { status: free < FREE_MIN_BYTES ? 'failed' : 'warning', message, hint }
+  if (level < OLDEST_LEVEL && existsSync(join(dataDir, 'metadata'))) return tooOld(dataDir, level)
+  return existing === dataDir ? { ...written, message } : { status: 'ok', message }
+}
+
+/** Writes and syncs a file, and leaves nothing behind. @param key of the configuration that names the directory */
+export const checkWritable = async (directory: string, key: string): Promise<Finding> => {
+  try {
+    const probe = await mkdtemp(join(directory, '.doctor-'))
+    try {
+      const file = await open(join(probe, 'probe'), 'w')
+      await file
+        .writeFile('probe')
+        .then(() => file.sync())
+        .finally(() => file.close())
+    } finally {
+      await rm(probe, { recursive: true, force: true })
+    }
+  } catch (error) {
+    const hint = `let the user of the node write there, mount its disk, or correct ${key}`
+    return { status: 'failed', message: `${directory} cannot be written: ${(error as Error).message}`, hint }
+  }
+  const { uid } = await stat(directory)
+  if (process.getuid?.() !== 0 || uid === 0) return { status: 'ok', message: `${directory} can be written` }
+  return {
+    status: 'warning',
+    message: `root can write ${directory}, but it belongs to user ${uid}`,
+    hint: 'run this command as the user of the node',
+  }
+}
+
+/** Binds each port for a moment. That could take a port from a running node, so then nothing is tried. */
+export const checkPorts = async ({ node, database, http, metrics }: NodeConfig): Promise<Finding> => {
+  if (await isDataDirectoryLocked(node.dataDir))
+    return { status: 'skipped', message: 'the node runs, and uses its ports' }
+  const listeners: readonly (readonly [key: string, at: HostPort | undefined])[] = [
+    ...node.listenAddresses.map((address) => ['node.listen_addresses', hostPortOf(address)] as const),
+    ['http.listen', http?.listen],
+    ['metrics.listen', metrics.listen],
+  ]
+  const taken: string[] = []
+  for (const [key, at] of listeners)
+    if (at !== undefined && !(await createNetPortProbe(at.host)(at.port))) taken.push(`${at.host}:${at.port} (${key})`)
+  if (taken.length > 0) {
+    const hint =
+      'stop the program that listens there (`ss -ltnp` names it), or configure a free port of an address of this machine'
+    return { status: 'failed', message: `the node cannot listen on ${taken.join(', ')}`, hint }
+  }
+  const needed = awakeMaxOf(database)
+  const forHttp = await countFree('127.0.0.1', database.httpPorts, needed)
+  const forRaft = await countFree(node.advertiseAddress, database.raftPorts, needed)
+  const room = Math.min(forHttp, forRaft)
+  if (room >= needed) return { status: 'ok', message: `its ports are free, also for ${room} awake replicas` }
+  return {
+    status: room === 0 ? 'failed' : 'warning',
+    message: `for ${needed} awake replicas, ${forHttp} HTTP ports are free on 127.0.0.1 and ${forRaft} Raft ports on ${node.advertiseAddress}`,
+    hint: 'move or widen database.port_range_*, and check that node.advertise_address is an address of this machine',
+  }
+}
+
+/** Of `/ip4/HOST/tcp/PORT`. */
+const hostPortOf = (multiaddr: string): HostPort => {
+  const [, , host = '', , port] = multiaddr.split('/')
+  return { host, port: Number(port) }
+}
+
+const countFree = async (host: string, { start, end }: PortRange, enough: number): Promise<number> => {
+  const isFree = createNetPortProbe(host)
+  let count = 0
+  for (let port = start; port <= end && count < enough; port += 1) if (await isFree(port)) count += 1
+  return count
+}

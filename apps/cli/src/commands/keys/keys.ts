@@ -1,0 +1,153 @@
+import { createHash } from 'node:crypto'
+import { join, resolve } from 'node:path'
+import { createApiKey } from '@dbcluster/auth'
+import { DbClusterError, type Logger } from '@dbcluster/protocol'
+import {
+  createLogger,
+  loadOrCreateKeys,
+  ROTATION_STEPS,
+  type RotationStep,
+  readIdentity,
+  rotateKey,
+} from '@dbcluster/runtime'
+import { Argument, type Command, Option } from 'commander'
+import { stringify } from 'yaml'
+import { chooseDataDir } from '../../connection/choose-data-dir.js'
+import type { ProcessInit } from '../../connection/key-connection.js'
+import { keysDirOption } from '../../deprecated.js'
+import { filesOption, listOption, nodeOption } from '../../terminal/options.js'
+import { addApiKeyCommands } from './api-keys.js'
+
+interface DataOption {
+  readonly dataDir: string
+  readonly dir?: string
+}
+
+/** Hexadecimal digits of a fingerprint: enough to compare two copies by eye, useless to guess a key. */
+const FINGERPRINT_DIGITS = 16
+
+/** What the operator does after each step on one node. */
+const AFTERWARDS = {
+  prepare:
+    'Copy that file (mode 0600) to the same place on every other node, and restart the nodes one after the other: they\n' +
+    'accept both keys then. After all have restarted, go on with `switch`.',
+  switch:
+    'Restart this node, then switch and restart the next one. With the network key: give the new one to gateways and\n' +
+    'applications too, any time before `finish`.',
+  finish: 'Restart this node, then finish and restart the next one.',
+} as const satisfies Record<RotationStep, string>
+
+interface ApiOptions {
+  readonly app: string
+  readonly scope: 'read' | 'write' | 'admin'
+  readonly database: readonly string[]
+}
+
+/** `dbcluster keys`: the secrets of a network, and API keys. */
+export const addKeysCommand = (program: Command, place: ProcessInit): void => {
+  const keys = program.command('keys').description('create and show API keys and the keys of the network')
+  const logger = createLogger({ level: 'warn' })
+  addApiKeyCommands(keys, place)
+  const files = (dataDir: string, dir = join(dataDir, 'keys')) => ({
+    networkKeyFile: resolve(place.directory, dir, 'network.key'),
+    clusterKeyFile: resolve(place.directory, dir, 'cluster.key'),
+    identityFile: resolve(place.directory, dir, 'identity.key'),
+  })
+
+  keys
+    .command('make')
+    .description('create the network key and the cluster key of a new network; existing keys stay')
+    .addOption(filesOption())
+    .addOption(keysDirOption())
+    .action(async ({ dataDir, dir }: DataOption) => {
+      const { networkKeyFile, clusterKeyFile } = files(dataDir, dir)
+      await loadOrCreateKeys({ networkKeyFile, clusterKeyFile, bootstrapPeers: [], firstStart: true, logger })
+      process.stdout.write(
+        `${networkKeyFile}\n${clusterKeyFile}\n\n` +
+          'Copy both files to every node of the network (data_dir/keys, mode 0600), and the network key to gateways and\n' +
+          'to applications that use libp2p. A process that has both can act as a node.\n',
+      )
+    })
+
+  keys
+    .command('show')
+    .description("show the fingerprints of a node's keys, and its peer id")
+    .addOption(nodeOption())
+    .addOption(keysDirOption())
+    .action(async ({ dataDir, dir }: Partial<DataOption>) => {
+      process.stdout.write(await describeKeys(files(dir ?? (await chooseDataDir(place, dataDir)), dir), logger))
+    })
+
+  keys
+    .command('rotate')
+    .description('exchange a key in three steps, each on all nodes before the next: prepare, switch, finish')
+    .addArgument(new Argument('<key>', 'which key').choices(['network', 'cluster']))
+    .addArgument(new Argument('<step>', 'which step').choices([...ROTATION_STEPS]))
+    .addOption(nodeOption())
+    .addOption(keysDirOption())
+    .action(async (which: 'network' | 'cluster', step: RotationStep, { dataDir, dir }: Partial<DataOption>) => {
+      const { networkKeyFile, clusterKeyFile } = files(dir ?? (await chooseDataDir(place, dataDir)), dir)
+      const file = which === 'network' ? networkKeyFile : clusterKeyFile
+      process.stdout.write(`${await rotateKey({ which, file, step, logger })}\n${AFTERWARDS[step]}\n`)
+    })
+
+  keys
+    .command('api')
+    .description('print an API key and its entry for auth.api_keys in the configuration; create needs no entry')
+    .requiredOption('--app <name>', 'the app that the key belongs to')
+    .addOption(
+      new Option('--scope <scope>', 'what the key may do').choices(['read', 'write', 'admin']).default('write'),
+    )
+    .option(
+      '--database <name>',
+      'a database that the key may use; may be repeated (default: all of the app)',
+      listOption,
+      [],
+    )
+    .action(({ app, scope, database }: ApiOptions) => {
+      const restricted = database.length === 0 ? {} : { databases: database }
+      const { key, record } = createApiKey({ app, scope, ...restricted })
+      process.stdout.write(
+        `# For the application; it is shown this once.\n# ${key}\n\n` +
+          `# For the configuration of every node.\n${stringify({ auth: { api_keys: [record] } })}`,
+      )
+    })
+}
+
+interface KeyFiles {
+  readonly networkKeyFile: string
+  readonly clusterKeyFile: string
+  readonly identityFile: string
+}
+
+const fingerprint = (key: Uint8Array): string =>
+  createHash('sha256').update(key).digest('hex').slice(0, FINGERPRINT_DIGITS)
+
+const describeKeys = async (
+  { networkKeyFile, clusterKeyFile, identityFile }: KeyFiles,
+  logger: Logger,
+): Promise<string> => {
+  const { networkKey, clusterKey, acceptedNetworkKeys, acceptedClusterKeys } = await loadOrCreateKeys({
+    networkKeyFile,
+    clusterKeyFile,
+    bootstrapPeers: [],
+    firstStart: false,
+    logger,
+  }).catch((error: unknown) => {
+    if (!(error instanceof DbClusterError) || error.code !== 'KEY_MISSING') throw error
+    throw new DbClusterError('KEY_MISSING', `not both keys of a network are in ${join(networkKeyFile, '..')}`, {
+      hint: 'copy them from a node of the network, or make new ones with `dbcluster keys make`',
+      details: error.details ?? {},
+      cause: error,
+    })
+  })
+  const identity = await readIdentity(identityFile, logger)
+  const accepted = (keys: readonly Uint8Array[]): string =>
+    keys.map((key) => `\n             accepted too: fingerprint ${fingerprint(key)}`).join('')
+  return [
+    `network key  ${networkKeyFile}  fingerprint ${fingerprint(networkKey)}${accepted(acceptedNetworkKeys)}`,
+    `cluster key  ${clusterKeyFile}  fingerprint ${fingerprint(clusterKey)}${accepted(acceptedClusterKeys)}`,
+    `peer id      ${identity?.peerId ?? 'none yet: the node makes its identity at its first start'}`,
+    '',
+  ].join('\n')
+}

@@ -1,0 +1,154 @@
+import type { Migrations } from '@dbcluster/client'
+import { toErrorBody } from '@dbcluster/protocol'
+import pc from 'picocolors'
+import { listed } from '../../terminal/listed.js'
+import { withoutControls } from '../../terminal/text-width.js'
+import type { Outcome } from './each.js'
+
+/** What a run has found or done. */
+export interface Run {
+  readonly outcomes: readonly Outcome[]
+  /** Databases that it did not begin, because too many had failed, or as `unfinished` says. */
+  readonly notTried: readonly string[]
+  /** Why new databases may still be behind. */
+  readonly unfinished?: string
+}
+
+/** Characters of a statement that a dry run shows. */
+const SHOWN_CHARS = 100
+
+/** A number with its noun: `1 database`, `1,000 databases`. */
+export const counted = (count: number, noun: string): string =>
+  `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`
+
+/** What a run has changed in one database; undefined if nothing. */
+export const outcomeLine = ({ database, applied, recorded }: Outcome): string | undefined => {
+  const parts = [...part('recorded', recorded), ...part('applied', applied)]
+  return parts.length === 0 ? undefined : `${database}: ${parts.join('; ')}`
+}
+
+/** Whether a run has changed a database. */
+export const hasChanged = ({ applied, recorded }: Outcome): boolean => applied.length + recorded.length > 0
+
+/** Whether a run would change a database. */
+export const isBehind = ({ status, error }: Outcome): boolean =>
+  error === undefined && status !== undefined && status.pending.length + status.toRecord.length > 0
+
+/** The databases that a run would change, grouped by what it would do. */
+export const pendingLines = ({ outcomes }: Run): readonly string[] =>
+  grouped(outcomes.filter(isBehind), ({ status }) =>
+    [...part('to record', status?.toRecord ?? []), ...part('pending', status?.pending ?? [])].join('; '),
+  ).flatMap(({ text, names }) => [text, `  in ${counted(names.length, 'database')}: ${listed(names)}`])
+
+/** The statements that a run would send to at least one database. */
+export const statementLines = ({ outcomes }: Run, { list }: Migrations): readonly string[] => {
+  const pending = new Set(outcomes.filter(isBehind).flatMap(({ status }) => status?.pending ?? []))
+  return list
+    .filter(({ name }) => pending.has(name))
+    .flatMap(({ file, statements, foreignKeys, keysDependOnSchema }) => [
+      `${withoutControls(file)}: ${counted(statements.length, 'statement')}${foreignKeys ? '' : ', with foreign keys off'}${keysDependOnSchema ? ' if one refers to a dropped table' : ''}`,
+      ...statements.map(({ sql, line }) => {
+        const text = sql.replace(/\s+/g, ' ')
+        const shown = text.length > SHOWN_CHARS ? `${text.slice(0, SHOWN_CHARS)}…` : text
+        return `${String(line).padStart(6)}  ${withoutControls(shown)}`
+      }),
+    ])
+}
+
+/** The failures, with all databases that have the same one; and the migrations that only databases have. */
+export const problemLines = ({ outcomes, notTried, unfinished }: Run): readonly string[] => {
+  const failed = outcomes.filter(({ error }) => error !== undefined)
+  const ahead = outcomes.filter(({ error, missing }) => error === undefined && missing.length > 0)
+  const noted = outcomes.flatMap((outcome) => outcome.notes?.map((note) => ({ ...outcome, notes: [note] })) ?? [])
+  return [
+    ...grouped(noted, ({ notes }) => `Note: ${notes?.[0]}`).flatMap(({ text, names }) => [
+      withoutControls(text),
+      `  in ${counted(names.length, 'database')}: ${listed(names)}`,
+    ]),
+    ...grouped(ahead, ({ missing }) => `Note: the folder lacks ${listed(missing)}`).flatMap(({ text, names }) => [
+      text,
+      `  applied in ${counted(names.length, 'database')}: ${listed(names)}`,
+    ]),
+    ...grouped(failed, ({ error }) => `${error?.message} (${error?.code})`).flatMap(({ text, names, first }) => [
+      pc.red(withoutControls(text)),
+      `  in ${counted(names.length, 'database')}: ${listed(names)}`,
+      ...(first.error?.hint === undefined ? [] : [`  ${pc.bold('What to do:')} ${withoutControls(first.error.hint)}`]),
+    ]),
+    ...(unfinished === undefined ? [] : [`${withoutControls(unfinished)}. Run the command again.`]),
+    ...(notTried.length === 0 || unfinished !== undefined
+      ? []
+      : [
+          `Stopped after ${counted(failed.length, 'failure')}. Remove their cause and run the command again; a higher --max-failures goes past them.`,
+        ]),
+  ]
+}
+
+/** The counts of a run, in one line. */
+export const summaryLine = (run: Run): string => {
+  const { databases, migrated, pending, up_to_date, failed, not_tried } = countsOf(run)
+  const parts = Object.entries({ migrated, pending, 'up to date': up_to_date, failed, 'not tried': not_tried })
+    .filter(([, count]) => count > 0)
+    .map(([what, count]) => `${count.toLocaleString('en-US')} ${what}`)
+  return `${counted(databases, 'database')}: ${parts.join(', ')}`
+}
+
+/** A run as `--json` prints it. */
+export const runAsJson = (run: Run) => ({
+  counts: countsOf(run),
+  unfinished: run.unfinished,
+  databases: [
+    ...run.outcomes.map((outcome) => {
+      const { database, applied, recorded, missing, notes, status, error } = outcome
+      const lists =
+        status === undefined
+          ? { applied, recorded }
+          : {
+              pending: status.pending,
+              to_record: status.toRecord,
+              changed: status.changed,
+              out_of_order: status.outOfOrder,
+            }
+      return {
+        database,
+        state: stateOf(outcome),
+        ...lists,
+        missing,
+        notes,
+        ...(error && { error: toErrorBody(error) }),
+      }
+    }),
+    ...run.notTried.map((database) => ({ database, state: 'not_tried' })),
+  ],
+})
+
+const stateOf = (outcome: Outcome): 'failed' | 'migrated' | 'pending' | 'up_to_date' => {
+  if (outcome.error !== undefined) return 'failed'
+  if (hasChanged(outcome)) return 'migrated'
+  return isBehind(outcome) ? 'pending' : 'up_to_date'
+}
+
+const countsOf = ({ outcomes, notTried }: Run) => {
+  const counts = { migrated: 0, pending: 0, up_to_date: 0, failed: 0 }
+  for (const outcome of outcomes) counts[stateOf(outcome)]++
+  return { databases: outcomes.length + notTried.length, ...counts, not_tried: notTried.length }
+}
+
+const part = (what: string, names: readonly string[]): readonly string[] =>
+  names.length === 0 ? [] : [`${what} ${listed(names)}`]
+
+interface Group {
+  readonly text: string
+  readonly first: Outcome
+  readonly names: string[]
+}
+
+const grouped = (outcomes: readonly Outcome[], textOf: (outcome: Outcome) => string): readonly Group[] => {
+  const groups = new Map<string, Group>()
+  for (const outcome of outcomes) {
+    const text = textOf(outcome)
+    const group = groups.get(text) ?? { text, first: outcome, names: [] }
+    group.names.push(outcome.database)
+    groups.set(text, group)
+  }
+  return [...groups.values()]
+}

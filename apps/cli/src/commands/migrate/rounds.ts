@@ -1,0 +1,105 @@
+import type { Client, JobInfo } from '@dbcluster/client'
+import { LIMITS, type ListFilters, toDbClusterError } from '@dbcluster/protocol'
+import { namesOf } from '../../selection/targets.js'
+import { listed } from '../../terminal/listed.js'
+import type { Outcome } from './each.js'
+import { counted, hasChanged, type Run } from './report.js'
+
+/** The selection of a run, and the ways to work on it. */
+export interface Rounds {
+  readonly client: Client
+  readonly filters: ListFilters
+  /** Migrates databases. After too many failures, it returns fewer outcomes than it got names. */
+  readonly migrate: (names: readonly string[]) => Promise<readonly Outcome[]>
+  readonly note: (text: string) => void
+}
+
+/** New databases keep arriving behind if their template is not selected. */
+const ROUNDS_MAX = 10
+const POLL_MS = 250
+/** The longest wait for the sign-ups and branches that run. */
+const WAIT_MAX_MS = 600_000
+/** The time that they get if the credential cannot list them. A sign-up usually takes about a second. */
+const UNSEEN_MS = 10_000
+
+/**
+ * Migrates the selected databases, templates first, and then those that have appeared meanwhile. It ends with a round that changes
+ * nothing. Every later sign-up copies a template that has all files.
+ */
+export const migrateInRounds = async (names: readonly string[], rounds: Rounds): Promise<Run> => {
+  const { client, filters, migrate, note } = rounds
+  const outcomes = new Map<string, Outcome>()
+  const end = (left: readonly string[], unfinished?: string): Run => ({
+    outcomes: [...outcomes.keys()].sort().map((name) => outcomes.get(name) as Outcome),
+    notTried: left,
+    ...(unfinished && { unfinished }),
+  })
+  /** @returns the databases that it has changed */
+  const work = async (batch: readonly string[]): Promise<readonly string[]> => {
+    const done = await migrate(batch)
+    for (const outcome of done) outcomes.set(outcome.database, outcome)
+    return done.filter(hasChanged).map(({ database }) => database)
+  }
+  const isTemplate = await findTemplates(rounds)
+  for (let [round, todo] = [1, names]; ; round++) {
+    const templates = await work(todo.filter(isTemplate))
+    const unseenUntilMs = templates.length === 0 ? 0 : performance.now() + UNSEEN_MS
+    const changed = new Set([...templates, ...(await work(todo.filter((name) => !isTemplate(name))))])
+    const left = todo.filter((name) => !outcomes.has(name))
+    // An earlier run may have changed a template, and ended before the sign-ups from its old state did.
+    const sources = round === 1 ? new Set(todo) : changed
+    if (left.length > 0 || sources.size === 0) return end(left)
+    try {
+      const { running, isComplete } = await waitForCopies(rounds, sources)
+      if (running.length > 0) return end(running, `${listed(running)}: still being made from an earlier state`)
+      if (!isComplete && unseenUntilMs > performance.now()) {
+        note(
+          'Waiting some seconds for sign-ups that may have begun. To wait for their end, use an admin key while all nodes are up',
+        )
+        await pause(unseenUntilMs - performance.now())
+      }
+      todo = (await namesOf(client, filters)).filter((name) => !outcomes.has(name))
+    } catch (error) {
+      return end([], `The search for new databases failed: ${toDbClusterError(error).message}`)
+    }
+    if (round === ROUNDS_MAX && todo.length > 0)
+      return end(todo, 'New databases keep arriving without the files. Select their template too')
+  }
+}
+
+/** No database is marked as a template. A wrong guess costs only a further round. */
+const findTemplates = async ({ client, filters }: Rounds): Promise<(name: string) => boolean> => {
+  const recent = await client.jobs.list({ limit: LIMITS.jobsListed }).catch(() => undefined)
+  const sources = recent?.jobs.flatMap(({ kind, source }) => (kind === 'create' && source) || []) ?? []
+  const known = new Set([...(filters.match ?? []), ...sources])
+  return (name) => known.has(name) || name.includes('template')
+}
+
+/**
+ * Waits for the sign-ups and branches that may have copied one of `sources` before it changed. They are in no list yet.
+ * @returns the databases that are still being made, and whether all jobs could be seen
+ */
+const waitForCopies = async (
+  { client, note }: Rounds,
+  sources: ReadonlySet<string>,
+): Promise<{ readonly running: readonly string[]; readonly isComplete: boolean }> => {
+  const untilMs = performance.now() + WAIT_MAX_MS
+  let awaited: readonly JobInfo[] | undefined
+  for (;;) {
+    const list = await client.jobs.list({ state: 'running', limit: LIMITS.jobsListed }).catch((error: unknown) => {
+      const { code } = toDbClusterError(error)
+      // Nodes that list no jobs have no sign-ups either.
+      if (code === 'UPGRADE_REQUIRED') return { jobs: [], unreachable: [] }
+      if (code === 'FORBIDDEN') return undefined
+      throw error
+    })
+    const copies = list?.jobs.filter(({ state, source = '' }) => state === 'running' && sources.has(source)) ?? []
+    if (awaited === undefined && copies.length > 0) note(`Waiting for ${counted(copies.length, 'database')} being made`)
+    awaited = awaited?.filter(({ job }) => copies.some((one) => one.job === job)) ?? copies
+    if (awaited.length === 0 || performance.now() > untilMs)
+      return { running: awaited.map(({ database }) => database), isComplete: list?.unreachable.length === 0 }
+    await pause(POLL_MS)
+  }
+}
+
+const pause = (delayMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, delayMs))

@@ -1,0 +1,141 @@
+import { DbClusterError, type NetworkStatus, type NodeStatus, type RepairProgress } from '@dbcluster/protocol'
+import { QUARANTINE_LEVEL } from '@dbcluster/protocol/internal'
+import { labelsFrom } from '../../connection/find-node.js'
+import { describeRepairs } from '../../terminal/describe-nodes.js'
+
+/** How often to report that a drain makes no progress, with the replicas that stay and what to do. */
+const TELL_MS = 60_000
+/** How long to wait for a drain without progress. Copying a large database takes less. */
+const GIVE_UP_MS = 15 * 60_000
+/** How many databases to name in one line. */
+const NAMES = 5
+
+/** Compares successive states of the network during a drain, and reports the progress. */
+export class DrainProgress {
+  readonly #peerId: string
+  #left: number
+  #movedMs: number
+  #toldMs: number
+  #wasDraining = false
+
+  /** @param about - replicas at the beginning, and the time in milliseconds, by any clock that only goes forward */
+  constructor(peerId: string, about: { readonly databases: number; readonly nowMs: number }) {
+    this.#peerId = peerId
+    this.#left = about.databases
+    this.#movedMs = about.nowMs
+    this.#toldMs = about.nowMs
+  }
+
+  /** Whether the node has no replicas left. */
+  get isEmpty(): boolean {
+    return this.#left === 0
+  }
+
+  /**
+   * @returns lines for the operator
+   * @throws DbClusterError `CONFLICT` when an operator undid the drain, `TIMEOUT` when nothing moved for 15 minutes
+   */
+  look(nodes: readonly NodeStatus[], nowMs: number, repairs?: RepairProgress): readonly string[] {
+    const queue = repairs === undefined ? [] : [`  ${describeRepairs(repairs)}`]
+    const node = nodes.find((one) => one.peer_id === this.#peerId)
+    if (node?.draining === true) this.#wasDraining = true
+    else if (node !== undefined && this.#wasDraining) throw undone(node, nodes)
+    // A node that is missing from the status has not moved its replicas.
+    const left = node?.databases ?? this.#left
+    if (left !== this.#left) {
+      this.#left = left
+      this.#movedMs = nowMs
+      this.#toldMs = nowMs
+      return [`${replicas(left)} left${namesOf(node)}`, ...(left === 0 ? [] : queue)]
+    }
+    if (left === 0) return []
+    const stillMs = nowMs - this.#movedMs
+    if (stillMs >= GIVE_UP_MS) throw stuck(this.#peerId, left, nodes)
+    if (nowMs - this.#toldMs < TELL_MS) return []
+    this.#toldMs = nowMs
+    const minutes = Math.round(stillMs / 60_000)
+    return [
+      `${replicas(left)} left for ${minutes} min now${namesOf(node)}`,
+      ...queue,
+      `  ${adviceFor(this.#peerId, nodes)}`,
+    ]
+  }
+}
+
+/**
+ * What is left on a drained node without replicas.
+ * @returns undefined while it has more to delete
+ * @throws DbClusterError `CONFLICT` when an operator undid the drain, `TIMEOUT` after 15 minutes
+ */
+export const quarantineOf = (
+  { nodes, level = 1 }: NetworkStatus,
+  peerId: string,
+  waitedMs: number,
+): string | undefined => {
+  const node = nodes.find((one) => one.peer_id === peerId)
+  const { waiting, kept = [] } = node?.quarantine ?? {}
+  if (waiting === 0 && kept.length === 0) return 'It is empty.'
+  if (waiting === 0)
+    return `It has no replicas. Its data_dir/quarantine may have the only copy of rows of ${kept.join(', ')}: save what you need.`
+  if (waiting === undefined && level < QUARANTINE_LEVEL)
+    return 'It has no replicas. Before release 0.5.0, their rows stay in its data_dir/quarantine.'
+  // Another node learns of a new drain a moment later.
+  if (node !== undefined && node.draining !== true && waitedMs >= TELL_MS) throw undone(node, nodes)
+  if (waitedMs < GIVE_UP_MS) return undefined
+  throw new DbClusterError(
+    'TIMEOUT',
+    `${labelsFrom(nodes)(peerId)} has no replicas, but has not emptied its quarantine`,
+    {
+      hint: 'see that it is up, and that `dbcluster db list --unhealthy` shows no database. The drain itself goes on: run the command again to watch it',
+    },
+  )
+}
+
+/** `1 replica`, `2 replicas` */
+export const replicas = (count: number): string => (count === 1 ? '1 replica' : `${count} replicas`)
+
+const namesOf = (node: NodeStatus | undefined): string => {
+  const names = node?.leaving ?? []
+  if (names.length === 0) return ''
+  const more = (node?.databases ?? 0) - Math.min(NAMES, names.length)
+  return `: ${names.slice(0, NAMES).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
+}
+
+/** Why the drain makes no progress, as far as the status of the nodes shows it, and what an operator can do. */
+const adviceFor = (peerId: string, nodes: readonly NodeStatus[]): string => {
+  const own = nodes.find((node) => node.peer_id === peerId)
+  if (own === undefined || own.health !== 'healthy')
+    return `${labelsFrom(nodes)(peerId)} does not answer: look at that node first`
+  const others = nodes.filter((node) => node !== own)
+  const refusals = others.flatMap((node) => {
+    const why = refusalOf(node)
+    return why === undefined ? [] : [`${labelsFrom(nodes)(node.peer_id)} ${why}`]
+  })
+  const those = refusals.length === 0 ? '' : ` (${refusals.join(', ')})`
+  if (refusals.length === others.length)
+    return `No other node takes replicas${those}: add a node, or make room with database.max_databases`
+  return `A replica goes only to a node that has none of the same database${those}: add a node, or lower the number of replicas with \`dbcluster db set-replication\`. The node of the database's leader logs "A failed node is not replaced" with the reason`
+}
+
+const refusalOf = ({ health, draining, databases, max_databases, disk_low }: NodeStatus): string | undefined => {
+  if (health !== 'healthy') return `is ${health}`
+  if (draining === true) return 'is being drained too'
+  if (disk_low === true) return 'has a nearly full disk'
+  return databases >= max_databases ? `is full with ${databases}/${max_databases}` : undefined
+}
+
+const undone = (node: NodeStatus, nodes: readonly NodeStatus[]): DbClusterError =>
+  new DbClusterError(
+    'CONFLICT',
+    `${labelsFrom(nodes)(node.peer_id)} takes replicas again, and has ${node.databases}: an operator undid its drain`,
+    { hint: 'drain it again to empty it' },
+  )
+
+const stuck = (peerId: string, left: number, nodes: readonly NodeStatus[]): DbClusterError =>
+  new DbClusterError(
+    'TIMEOUT',
+    `nothing was moved off ${labelsFrom(nodes)(peerId)} for ${GIVE_UP_MS / 60_000} minutes; ${left} stay`,
+    {
+      hint: `${adviceFor(peerId, nodes)}. The drain itself goes on: run the command again to watch it, or end it with --undo`,
+    },
+  )

@@ -1,0 +1,55 @@
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { DbClusterError } from '@dbcluster/protocol'
+import type { ClusterFile } from '../dev/cluster.js'
+import { ownerOf } from '../dev/leftovers.js'
+import { runningClusters } from '../dev/running-clusters.js'
+import { configuredDataDir } from './system-paths.js'
+
+/** Where a command was typed, and where it finds the clusters of `npm start`. */
+export interface Workplace {
+  /** Relative paths count from here. */
+  readonly directory: string
+  /** The folder of `announceCluster`. */
+  readonly clustersFolder: string
+  /** The configuration of this machine's service. */
+  readonly serviceConfig?: string
+}
+
+/**
+ * The data directory of the node that a command asks: the one that `--data-dir` names, else `./data` if that has
+ * keys, else that of the one cluster that `npm start` runs, else that of the service.
+ * @throws DbClusterError `NODE_UNREACHABLE` if there is none of them, `INVALID_REQUEST` if several clusters run
+ */
+export const chooseDataDir = async (
+  { directory, clustersFolder, serviceConfig }: Workplace,
+  given: string | undefined,
+): Promise<string> => {
+  const usual = resolve(directory, given ?? 'data')
+  if (given !== undefined || existsSync(join(usual, 'keys'))) return usual
+  const clusters = await runningClusters(clustersFolder)
+  const dataDirs = await Promise.all(clusters.map(runningNode))
+  const [only] = dataDirs
+  if (only === undefined) {
+    const ofService = serviceConfig && configuredDataDir(serviceConfig)
+    if (ofService) return ofService
+    throw new DbClusterError(
+      'NODE_UNREACHABLE',
+      `found no node: there are no keys in ${usual}, and no \`npm start\` runs`,
+      {
+        hint: 'run the command as root, or name the data directory of a node on this machine, such as --data-dir /var/lib/dbcluster',
+      },
+    )
+  }
+  if (dataDirs.length === 1) return only
+  throw new DbClusterError('INVALID_REQUEST', `\`npm start\` runs ${dataDirs.length} clusters on this machine`, {
+    hint: `choose one of them:\n${dataDirs.map((dataDir) => `  --data-dir ${dataDir}`).join('\n')}`,
+  })
+}
+
+/** The data directory of the first node that runs; of the first node if none does, so that the error names it. */
+const runningNode = async ({ nodes }: ClusterFile): Promise<string> => {
+  const dataDirs = nodes.map(({ data_dir }) => data_dir)
+  for (const dataDir of dataDirs) if ((await ownerOf(dataDir)) !== undefined) return dataDir
+  return dataDirs[0] ?? ''
+}

@@ -1,0 +1,42 @@
+import { DbClusterError, type NodeStatus, nodeLabel } from '@dbcluster/protocol'
+import { table } from '../terminal/table.js'
+import type { OperatorLine } from './operator-line.js'
+
+/** What to print for the node with a peer id. */
+export type LabelOf = (peerId: string) => string
+
+/** Labels with the names that nodes have in the status of the network. */
+export const labelsFrom = (nodes: readonly NodeStatus[]): LabelOf => {
+  const names = new Map(nodes.map(({ peer_id, name }) => [peer_id, name]))
+  return (peerId) => nodeLabel(peerId, names.get(peerId))
+}
+
+/** The same for commands that have not asked for the status yet. */
+export const askForLabels = async (line: OperatorLine): Promise<LabelOf> =>
+  labelsFrom((await line.ask({ op: 'networkStatus' })).nodes)
+
+/** How to write a node on the command line: its name if no other node has the same, else its peer id. */
+export const argumentFor = (node: NodeStatus, nodes: readonly NodeStatus[]): string =>
+  node.name !== '' && nodes.filter(({ name }) => name === node.name).length === 1 ? node.name : node.peer_id
+
+/**
+ * Finds the node that an operator means by a name, a peer id, or the beginning of a peer id.
+ * @throws DbClusterError `NODE_NOT_FOUND`, or `INVALID_REQUEST` when several match; both list the candidates
+ */
+export const findNode = (nodes: readonly NodeStatus[], given: string): NodeStatus => {
+  const named = nodes.filter(({ name }) => name === given)
+  const matches = named.length > 0 ? named : nodes.filter(({ peer_id }) => peer_id.startsWith(given))
+  const [node] = matches
+  if (node === undefined) {
+    throw new DbClusterError('NODE_NOT_FOUND', `no node of this network has the name or peer id ${given}`, {
+      hint: `use one of these names, or the beginning of a peer id; forgotten nodes are not listed\n${list(nodes)}`,
+    })
+  }
+  if (matches.length === 1) return node
+  throw new DbClusterError('INVALID_REQUEST', `${matches.length} nodes match ${JSON.stringify(given)}`, {
+    hint: `use the peer id of one of them, or enough of its beginning\n${list(matches)}`,
+  })
+}
+
+const list = (nodes: readonly NodeStatus[]): string =>
+  table(nodes.map(({ name, address, peer_id }) => ['', name, address, peer_id]))

@@ -1,0 +1,45 @@
+import { type OperationOf, runJob } from '@dbcluster/client'
+import type { JobKind, TransferStatus } from '@dbcluster/protocol'
+import { printNotes } from '../terminal/import-report.js'
+import { ProgressLine } from '../terminal/progress-line.js'
+import { untilInterrupted } from '../terminal/until-interrupted.js'
+import type { AskNetwork } from './key-connection.js'
+
+/** How a job is followed. */
+export interface FollowInit {
+  readonly ask: AskNetwork
+  readonly app: string
+  /** Called about once a second. */
+  readonly onProgress: (status: TransferStatus) => void
+}
+
+/**
+ * Begins a job, and waits until it is done. Ctrl+C cancels it.
+ * @throws DbClusterError why it failed; `CANCELLED`
+ */
+export const followTransfer = (
+  operation: OperationOf<JobKind>,
+  { ask, app, onProgress }: FollowInit,
+): Promise<TransferStatus> =>
+  untilInterrupted((signal) =>
+    runJob(
+      async (step, stepSignal) => {
+        stepSignal?.throwIfAborted()
+        return ask(step, app)
+      },
+      operation,
+      { signal, onProgress },
+    ),
+  )
+
+/** Like {@link followTransfer}. It shows the progress, and then the notes, on standard error under `name`. */
+export const showTransfer = async (
+  operation: OperationOf<JobKind>,
+  { name, ...init }: Omit<FollowInit, 'onProgress'> & { readonly name: string },
+): Promise<TransferStatus> => {
+  const progress = new ProgressLine(process.stderr)
+  const onProgress = (status: TransferStatus): void => progress.showStatus(name, status)
+  const done = await followTransfer(operation, { ...init, onProgress }).finally(() => progress.clear())
+  printNotes(process.stderr, name, done.notes ?? [])
+  return done
+}

@@ -1,0 +1,91 @@
+import { type DbClusterError, toDbClusterError } from '@dbcluster/protocol'
+import { ProgressLine } from '../terminal/progress-line.js'
+
+/** How the databases are gone through. */
+export interface EachInit<T> {
+  readonly concurrency: number
+  /** After this many failures, no further database is begun. */
+  readonly maxFailures: number
+  readonly onOutcome: (outcome: T) => void
+}
+
+/** Works on some databases at a time. @returns the outcomes of those that it has begun, in the order of `names` */
+export const eachDatabase = async <T extends { readonly error?: DbClusterError }>(
+  names: readonly string[],
+  { concurrency, maxFailures, onOutcome }: EachInit<T>,
+  work: (name: string) => Promise<T>,
+): Promise<readonly T[]> => {
+  const outcomes: T[] = []
+  let next = 0
+  let failures = 0
+  const worker = async (): Promise<void> => {
+    while (next < names.length && failures < maxFailures) {
+      const at = next++
+      const outcome = await work(names[at] as string)
+      outcomes[at] = outcome
+      if (outcome.error !== undefined) failures++
+      onOutcome(outcome)
+    }
+  }
+  // A closed pipe ends the command at once, and that must not look like success (invariant I15).
+  const onExit = (): void => {
+    const done = outcomes.filter(Boolean).length
+    if (done === names.length) return
+    process.stderr.write(`Stopped after ${done} of ${names.length} databases. Run the command again for the others\n`)
+    process.exitCode ||= 1
+  }
+  process.once('exit', onExit)
+  try {
+    await Promise.all(Array.from({ length: concurrency }, worker))
+    return outcomes
+  } finally {
+    process.off('exit', onExit)
+  }
+}
+
+/** Below the four jobs that a node runs for one application. */
+const CHANGES_AT_ONCE = 3
+
+/**
+ * Changes each database, and prints a line for it. A failure stops no other, and sets the exit code.
+ * @param change returns the line
+ */
+export const changeEach = async (
+  names: readonly string[],
+  change: (name: string) => Promise<string>,
+): Promise<void> => {
+  const progress = new ProgressLine(process.stderr)
+  let done = 0
+  const onOutcome = ({ line, error }: { readonly line: string; readonly error?: DbClusterError }): void => {
+    progress.clear()
+    ;(error === undefined ? process.stdout : process.stderr).write(`${line}\n`)
+    progress.show(`${++done} of ${names.length} databases`)
+  }
+  const outcomes = await eachDatabase(
+    names,
+    { concurrency: CHANGES_AT_ONCE, maxFailures: names.length, onOutcome },
+    (name) =>
+      change(name).then(
+        (line) => ({ line }),
+        (thrown: unknown) => {
+          const error = toDbClusterError(thrown)
+          return { line: `${name}: ${error.message}`, error }
+        },
+      ),
+  )
+  progress.clear()
+  reportFailures(
+    outcomes.flatMap(({ error }) => error ?? []),
+    names.length,
+  )
+}
+
+/** Says how many databases have failed, with the advice of each kind of failure, and sets the exit code. */
+export const reportFailures = (errors: readonly DbClusterError[], total: number): void => {
+  if (errors.length === 0) return
+  const hints = new Map(
+    errors.flatMap(({ code, hint }) => (hint === undefined ? [] : [[code, `What to do: ${hint}\n`]])),
+  )
+  process.stderr.write(`${errors.length} of ${total} databases failed\n${[...hints.values()].join('')}`)
+  process.exitCode = 1
+}

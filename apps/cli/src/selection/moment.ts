@@ -1,0 +1,54 @@
+import { DbClusterError, type Moment, parsePosition } from '@dbcluster/protocol'
+import { type Command, InvalidArgumentError, Option } from 'commander'
+import type { BackupLine } from '../connection/backup-line.js'
+import type { DatabaseName } from '../connection/database-name.js'
+import { timeOption } from '../terminal/time-options.js'
+
+/** How the command line selects a past state. */
+export interface MomentOptions {
+  readonly at?: number | undefined
+  readonly before?: string | undefined
+}
+
+/** `--at`. @param otherwise what the command takes without it */
+export const atOption = (otherwise: string): Option =>
+  timeOption(
+    '--at <time>',
+    `the state at this time, such as 2026-12-17T16:30Z, now, or 10m for 10 minutes ago (default: ${otherwise})`,
+  )
+
+/** Adds `--at` and `--before`. @param otherwise what the command takes without them */
+export const momentOptions = (command: Command, otherwise: string): Command =>
+  command
+    .addOption(atOption(otherwise))
+    .addOption(
+      new Option('--before <position>', 'the state just before this write of `db history`, such as 1.0.5812')
+        .argParser(positionOption)
+        .conflicts('at'),
+    )
+
+/** The fields of an operation. */
+export const momentOf = ({ at, before }: MomentOptions): Moment => ({
+  ...(at !== undefined && { atMs: at }),
+  ...(before !== undefined && { before }),
+})
+
+/** The app's name for a database that is made from another one. @throws DbClusterError `INVALID_NAME`, `INVALID_REQUEST` */
+export const findTarget = async (line: BackupLine, given: string, source: DatabaseName): Promise<string> => {
+  // A full name has an underscore. A name without one belongs to the app of the source.
+  if (!given.includes('_')) return given
+  const { app, database } = await line.findName(given)
+  if (app === source.app) return database
+  throw new DbClusterError('INVALID_REQUEST', `${given} belongs to another app than ${source.app}_${source.database}`, {
+    hint: `choose a name that begins with ${source.app}_`,
+  })
+}
+
+const positionOption = (text: string): string => {
+  try {
+    parsePosition(text)
+    return text
+  } catch {
+    throw new InvalidArgumentError('Expected a position as `dbcluster db history` shows it, such as 1.0.5812.')
+  }
+}

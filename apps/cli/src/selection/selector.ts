@@ -1,0 +1,57 @@
+import { LISTED_STATUSES, type ListFilters, parseLabelFilters } from '@dbcluster/protocol'
+import { type Command, Option } from 'commander'
+import { listOption } from '../terminal/options.js'
+
+/** The values of {@link selectorOptions}. */
+export interface SelectorOptions extends Pick<ListFilters, 'match' | 'exclude' | 'copies' | 'prefix'> {
+  readonly label?: readonly string[]
+}
+
+/** The values of {@link filterOptions}. */
+export interface FilterOptions extends SelectorOptions, Pick<ListFilters, 'pattern' | 'status'> {}
+
+const repeated = (text: string, earlier: readonly string[] = []): readonly string[] => listOption(text, earlier)
+
+/** Adds the options by which every command selects databases. */
+export const selectorOptions = (command: Command): Command =>
+  command
+    .option(
+      '--match <pattern>',
+      "a name, or a pattern such as 'tenant-*'; ? is one character; may be repeated",
+      repeated,
+    )
+    .option('--exclude <pattern>', 'leave out the databases that match this; may be repeated', repeated)
+    .option('--copies', 'a pattern of --match selects restored copies beside other databases too')
+    .option('--label <key=value>', 'only databases with this label; may be repeated', repeated)
+    .option('--prefix <text>', 'only databases whose name begins with this')
+
+/** Adds the selector, and the further options of lists. */
+export const filterOptions = (command: Command): Command =>
+  selectorOptions(command)
+    .option('--pattern <pattern>', 'as one --match with --copies')
+    .addOption(new Option('--status <status>', 'only databases with this status').choices(LISTED_STATUSES))
+
+/** The filters of a selector: only those that the user gave. @throws DbClusterError `INVALID_VALUE` */
+export const selectorOf = ({ match, exclude, copies, label, prefix }: SelectorOptions): ListFilters => ({
+  ...(match && { match }),
+  ...(exclude && { exclude }),
+  ...(match && copies && { copies }),
+  ...(label && { labels: parseLabelFilters(label) }),
+  ...(prefix !== undefined && { prefix }),
+})
+
+/** The fields of a list operation: only those that the user gave. @throws DbClusterError `INVALID_VALUE` */
+export const filtersOf = ({
+  app,
+  pattern,
+  status,
+  ...selector
+}: FilterOptions & { readonly app?: string }): ListFilters & { readonly app?: string } => ({
+  ...(app !== undefined && { app }),
+  ...selectorOf(selector),
+  ...(pattern !== undefined && { pattern }),
+  ...(status !== undefined && { status }),
+})
+
+/** Whether a command line selects databases by filters. */
+export const hasFilters = (options: SelectorOptions): boolean => Object.keys(selectorOf(options)).length > 0

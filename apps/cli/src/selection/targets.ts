@@ -1,0 +1,135 @@
+import { dirname } from 'node:path'
+import type { Client } from '@dbcluster/client'
+import { checkDatabaseName, DbClusterError, isDbClusterError, isPattern, type ListFilters } from '@dbcluster/protocol'
+import { chooseDataDir } from '../connection/choose-data-dir.js'
+import { type DatabaseConnectionInit, withDatabase } from '../connection/database-connection.js'
+import { findDatabaseName } from '../connection/database-name.js'
+import { readPlan } from '../dev/plan.js'
+import { noteCopies } from './left-out-copies.js'
+import { hasFilters, type SelectorOptions, selectorOf } from './selector.js'
+
+type Init = DatabaseConnectionInit & SelectorOptions
+
+/**
+ * Connects for one task on the databases that a command line names or selects. They belong to one application.
+ * @param names in place of filters
+ * @param task gets the application's names for them. Those that were given in `names` may not exist. It also gets the filters as the application writes them
+ * @throws DbClusterError `INVALID_REQUEST`, `INVALID_NAME`; `DATABASE_NOT_FOUND` if the filters select none, or a name in `--match` is
+ * missing; and what `withDatabase` throws
+ */
+export const withTargets = async <T>(
+  names: readonly string[],
+  init: Init,
+  task: (client: Client, names: readonly string[], filters: ListFilters) => Promise<T>,
+): Promise<T> => {
+  if (hasFilters(init) === names.length > 0) {
+    throw new DbClusterError(
+      'INVALID_REQUEST',
+      names.length > 0 ? `${names[0]} is named beside --match or --label` : 'no database is named',
+      {
+        hint: "give names, or filters: --match 'tenant-*' with its quotes, or --label plan=pro. --match '*' selects all",
+      },
+    )
+  }
+  // A script's variable that is not set must not select every database.
+  if (init.prefix === '')
+    throw new DbClusterError('INVALID_REQUEST', '--prefix is empty', { hint: "to select all, write --match '*'" })
+  const given = { names, filters: selectorOf(init) }
+  const isAppKnown = init.url !== undefined || init.app !== undefined
+  const { app, dataDir, ...own } = isAppKnown ? { ...init, ...given } : await findApp(given, init)
+  return await withDatabase('', { ...init, app, dataDir }, async ({ client }) =>
+    task(
+      client,
+      names.length === 0 ? await select(client, own.filters) : [...new Set(own.names.map(checkDatabaseName))],
+      own.filters,
+    ),
+  )
+}
+
+/** An operator writes the application before a name or a pattern, as in `myapp_tenant-*`. In a cluster of `npm start`, that is optional. */
+const findApp = async (
+  { names, filters }: { readonly names: readonly string[]; readonly filters: ListFilters },
+  init: DatabaseConnectionInit,
+) => {
+  const dataDir = await chooseDataDir(init, init.dataDir)
+  const found = await Promise.all(names.map((name) => findDatabaseName(dataDir, name)))
+  const { match, exclude, prefix } = filters
+  const app =
+    found[0]?.app ?? (await readPlan(dirname(dataDir)))?.app ?? /^([^_*?]+)_/.exec(match?.[0] ?? prefix ?? '')?.[1]
+  if (app === undefined || found.some((name) => name.app !== app)) {
+    throw new DbClusterError('INVALID_REQUEST', 'the databases must belong to one application', {
+      hint: 'name it with --app',
+    })
+  }
+  const withoutApp = (text: string): string => (text.startsWith(`${app}_`) ? text.slice(app.length + 1) : text)
+  const own = {
+    ...(match && { match: match.map(withoutApp) }),
+    ...(exclude && { exclude: exclude.map(withoutApp) }),
+    ...(prefix !== undefined && { prefix: withoutApp(prefix) }),
+  }
+  return { app, dataDir, filters: { ...filters, ...own }, names: found.map(({ database }) => database) }
+}
+
+const select = async (client: Client, filters: ListFilters): Promise<readonly string[]> => {
+  const names = await namesOf(client, filters)
+  const { match = [], exclude = [], labels = {}, prefix } = filters
+  // Another filter may have left out a name that exists.
+  const absent = match.filter((one) => !isPattern(one) && !names.includes(one))
+  const existing = absent.length === 0 ? [] : await namesOf(client, { match: absent })
+  const missing = absent.find((one) => !existing.includes(one))
+  if (missing === undefined) await noteCopies(filters, (wider) => namesOf(client, wider), names)
+  if (names.length > 0 && missing === undefined) return await checkExclusions(client, filters, names)
+  const wanted = [
+    ...(match.length === 0 ? [] : [match.join(' or ')]),
+    ...(prefix === undefined ? [] : [`${prefix}*`]),
+    ...Object.entries(labels).map((label) => label.join('=')),
+    ...exclude.map((one) => `not ${one}`),
+  ]
+  throw new DbClusterError(
+    'DATABASE_NOT_FOUND',
+    `no database of the application matches ${missing ?? wanted.join(' and ')}`,
+    {
+      hint: '`dbcluster db list` shows the databases; a pattern is a whole name, with * for any characters',
+    },
+  )
+}
+
+/**
+ * `db list` shows names with their application. Copied into `--exclude` beside `--app` or `--url`, such a name would spare nothing.
+ * @returns `names`
+ */
+const checkExclusions = async (
+  client: Client,
+  filters: ListFilters,
+  names: readonly string[],
+): Promise<readonly string[]> => {
+  const suspects = filters.exclude?.filter((one) => one.includes('_')) ?? []
+  if (suspects.length === 0) return names
+  const prefix = `${(await client.whoami()).app}_`
+  for (const given of suspects.filter((one) => one.startsWith(prefix) && one !== prefix)) {
+    const own = given.slice(prefix.length)
+    const meant = await namesOf(client, { match: [own], copies: true })
+    const isLiteral = (await namesOf(client, { match: [given], copies: true })).length > 0
+    const spared = isLiteral ? undefined : meant.find((name) => names.includes(name))
+    if (spared !== undefined)
+      throw new DbClusterError('INVALID_REQUEST', `--exclude ${given} does not leave out ${spared}`, {
+        hint: `write it without the application: --exclude '${own}'`,
+      })
+  }
+  return names
+}
+
+/** The databases that filters select. */
+export const namesOf = async (client: Client, filters: ListFilters): Promise<readonly string[]> => {
+  const names: string[] = []
+  try {
+    for await (const name of client.databases.iterate(filters)) names.push(name)
+    return names
+  } catch (error) {
+    const { match: [pattern, ...more] = [], copies: _, ...others } = filters
+    const isTooOld = isDbClusterError(error) && error.code === 'UPGRADE_REQUIRED'
+    if (!isTooOld || pattern === undefined || more.length > 0) throw error
+    // Release 0.3.0 takes one pattern, and marks no copies.
+    return await namesOf(client, { ...others, pattern })
+  }
+}

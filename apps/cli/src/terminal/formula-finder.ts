@@ -1,0 +1,54 @@
+import { isFormula, type SqlValue } from '@dbcluster/protocol'
+import { withoutControls } from './text-width.js'
+import { formatCount } from './units.js'
+
+/** Characters of a text that decide whether it is a formula. */
+const START_CHARS = 64
+
+/** The warning about what a finder has found. */
+export const describeFormulas = ({ count, first }: FormulaFinder): string =>
+  `a spreadsheet would compute ${formatCount(count, 'text')} as a formula, such as ${JSON.stringify(first)}`
+
+/** The warning for the CSV of a query, with a line break. */
+export const formulaWarning = (finder: FormulaFinder): string =>
+  `CSV: ${withoutControls(describeFormulas(finder))}; import such columns as text\n`
+
+/** Finds the texts that a spreadsheet would compute in plain CSV. */
+export class FormulaFinder {
+  readonly #decoder = new TextDecoder()
+  #isInText = false
+  /** Whether the last character closed a text. A quote behind it is a doubled one. */
+  #hasJustClosed = false
+  /** The beginning of the text that is being read; undefined once it has been judged. */
+  #start: string | undefined
+  count = 0
+  first: string | undefined
+
+  /** Takes the values of a result. */
+  addRows(rows: readonly (readonly SqlValue[])[]): void {
+    for (const row of rows) for (const value of row) if (typeof value === 'string') this.#judge(value)
+  }
+
+  /** Takes the next part of an export. Each text stands in quotes there. */
+  add(part: Uint8Array): void {
+    for (const [at, piece] of this.#decoder.decode(part, { stream: true }).split('"').entries()) {
+      if (at > 0) this.#passQuote()
+      if (piece === '') continue
+      this.#hasJustClosed = false
+      if (this.#start !== undefined && this.#start.length < START_CHARS) this.#start += piece.slice(0, START_CHARS)
+    }
+  }
+
+  #judge(text: string): void {
+    if (!isFormula(text)) return
+    this.count += 1
+    this.first ??= text.slice(0, START_CHARS)
+  }
+
+  #passQuote(): void {
+    if (this.#start !== undefined) this.#judge(this.#start)
+    this.#start = this.#isInText || this.#hasJustClosed ? undefined : ''
+    this.#hasJustClosed = this.#isInText
+    this.#isInText = !this.#isInText
+  }
+}

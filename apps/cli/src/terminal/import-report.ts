@@ -1,0 +1,25 @@
+import { DbClusterError, isDbClusterError, type OrphanRows } from '@dbcluster/protocol'
+import { withoutControls } from './text-width.js'
+import { formatCount } from './units.js'
+
+/** Prints the notes about a file, each in a line with the file's name. */
+export const printNotes = (screen: { write(text: string): unknown }, file: string, notes: readonly string[]): void => {
+  for (const note of notes) screen.write(`${withoutControls(`${file}: ${note}`)}\n`)
+}
+
+/** A note about rows whose foreign key has no parent. */
+export const describeOrphans = ({ table, parent, rows }: OrphanRows): string =>
+  `${formatCount(rows, 'orphan row')} kept in ${table}, without a parent row in ${parent}; PRAGMA foreign_key_check lists them`
+
+/**
+ * Adds the name of a file to an error about its content. Nodes do not know the name.
+ * @param place `last` keeps the beginning of the message, which scripts around `db import` match
+ */
+export const inFile = (file: string, thrown: unknown, place: 'first' | 'last' = 'first'): unknown => {
+  if (!isDbClusterError(thrown) || thrown.message.includes(file)) return thrown
+  const { code, message, hint, details } = thrown
+  if (details?.line === undefined && code !== 'FILE_INVALID') return thrown
+  const text =
+    place === 'last' ? `${message} (in ${file})` : `${file}${details?.line === undefined ? ':' : ','} ${message}`
+  return new DbClusterError(code, text, { hint, details, cause: thrown })
+}

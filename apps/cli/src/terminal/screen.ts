@@ -1,0 +1,7 @@
+/** Where text goes. `process.stdout` is one. */
+export interface Screen {
+  write(text: string): unknown
+  readonly isTTY?: boolean | undefined
+  /** Width of a terminal, in cells. */
+  readonly columns?: number | undefined
+}
