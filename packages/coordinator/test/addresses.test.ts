@@ -1,6 +1,6 @@
 import type { DatabaseRecord, ReplicaState } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
-import { portHistory } from '../src/core/database/addresses.js'
+import { portHistory } from '../src/core/network/addresses.js'
 import { clusterIdOf, decreeOf, offerOf } from './support/decrees.js'
 
 const at = (peerId: string, raftPort: number) => ({ ...offerOf(peerId), raftPort })

@@ -1,6 +1,6 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
-import { refusalToStayAwake } from '../src/core/places/shortage.js'
+import { refusalToStayAwake } from '../src/core/database/place-shortage.js'
 import { EMPTY_MEMORY, LocalCluster, type LocalNode, rosterOf } from './support/local-cluster.js'
 
 const NODE = 'NodeA'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { planRepair, type VoterCondition, type VoterStanding } from '../src/core/database/repair/repair-plan.js'
+import { planRepair, type VoterCondition, type VoterStanding } from '../src/core/database/placement/repair-plan.js'
 
 const voter = (
   raftId: string,

@@ -1,6 +1,6 @@
 import type { DatabaseRecord, ReplicaState } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { standingsOf } from '../src/core/database/repair/repair-facts.js'
+import { standingsOf } from '../src/core/database/placement/repair-facts.js'
 import { memberOf } from './support/local-cluster.js'
 import { recordAt, start } from './support/repaired.js'
 

@@ -2,11 +2,11 @@ import { effectiveReplicas, LABEL_PREFIX, settingsOf, settingValuesOf } from '@d
 import { type DatabaseRecord, DbClusterError, LIMITS, lifeOf, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../caller-requests.js'
 import { type CoreContext, Part } from '../context.js'
-import { refusalToStayAwake } from '../places/shortage.js'
 import type { Creations } from './creation/creations.js'
 import type { Endings } from './creation/endings.js'
 import { refusalToReplace } from './creation/seeding.js'
-import { notFound } from './repair/operating.js'
+import { notFound } from './operating.js'
+import { refusalToStayAwake } from './place-shortage.js'
 
 /** How long a change waits for connected members that hold no replica of the database. */
 const OTHERS_MS = 2_000

@@ -1,9 +1,9 @@
 import type { NodeMessageOf } from '@dbcluster/protocol'
 import type { HostAnswer } from '../host-questions.js'
+import { pinnedBy } from '../replica/place-claim.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { keyOf } from '../replica/replica.js'
 import { close, follow, mayClose, onIdle, onIdleChecked, UNKNOWN_END } from '../replica/sleeping.js'
-import { pinnedBy } from './claim.js'
 import type { Eviction } from './policy.js'
 
 /*

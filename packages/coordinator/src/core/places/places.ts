@@ -1,10 +1,10 @@
 import type { NodeInfo } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../context.js'
+import { type Claim, claimOf } from '../replica/place-claim.js'
+import { occupy } from '../replica/place-seeking.js'
 import type { AwakePlaces, LocalReplicas, ReconcileContext } from '../replica/reconcile-context.js'
-import { type Claim, claimOf } from './claim.js'
 import { evict } from './evicting.js'
 import { type Entry, type Eviction, limitsOf, nextGrant, type PlaceLimits, planEvictions } from './policy.js'
-import { occupy } from './seeking.js'
 
 /** While replicas wait, the policy runs at least this often, because its decisions depend on the time. */
 const PLAN_EVERY_MS = 100

@@ -1,5 +1,5 @@
 import { compareText } from '@dbcluster/protocol'
-import type { Claim } from './claim.js'
+import type { Claim } from '../replica/place-claim.js'
 
 /*
  * Decides which replicas get a place on this node, and which give theirs up. DESIGN.md, "Places", says why this cannot deadlock.

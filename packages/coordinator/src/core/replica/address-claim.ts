@@ -1,7 +1,7 @@
 import type { DatabaseRecord, NodeMessageOf } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
-import { isSameAddress, usedAddresses } from '../database/addresses.js'
 import type { PortOffer, RaftSeen } from '../host-questions.js'
+import { isSameAddress, usedAddresses } from '../network/addresses.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import type { AddressClaim } from './replica.js'
 

@@ -1,10 +1,12 @@
 import { settingsOf } from '@dbcluster/metadata'
 import type { StopRecord } from '@dbcluster/protocol'
-import type { NetworkView } from '../database/repair/repair-facts.js'
-import { staysAwakeFor } from '../database/repair/repair-wake.js'
-import { placeWait } from '../places/shortage.js'
+import type { CoreContext } from '../context.js'
+import { allPlacesTaken, nodesOf } from '../database/place-shortage.js'
+import type { NetworkView } from '../database/placement/repair-facts.js'
 import type { Hosting } from './reconcile-context.js'
+import { staysAwakeFor } from './repair-wake.js'
 import type { Replica } from './replica.js'
+import { runOf } from './replica.js'
 
 /** What a node knows of its own replica of a database, beside its record. */
 export interface OwnReplica {
@@ -49,4 +51,19 @@ const awakeBecause = (view: NetworkView, replica: Replica | undefined): string |
   if (hibernationTimeoutMs === 0) return 'hibernation_timeout is 0'
   if (!replica.isIdle) return `it was used or woken less than ${hibernationTimeoutMs / 1_000} s ago`
   return replica.refusal === undefined ? undefined : `it could not fall asleep: ${replica.refusal}`
+}
+
+/** Which nodes have no place for a database that is to wake; undefined if that is not what it waits for. */
+const placeWait = (context: CoreContext, { saved, wish, phase, hasPlace, failures }: Replica): string | undefined => {
+  const record = context.usable(saved.name)
+  if (record === undefined || (phase !== 'up' && wish === undefined)) return undefined
+  const isFull = (peerId: string): boolean => {
+    if (peerId === context.self.peerId) return !hasPlace && failures === 0
+    const state = record.replicas[peerId]?.value
+    const { awake = 0, maxAwake = Number.POSITIVE_INFINITY } = context.table.node(peerId)?.info.value ?? {}
+    const sleeps = state?.status === 'stopped' && runOf(state) < (wish?.run ?? saved.run)
+    return sleeps && context.isLive(peerId) && awake >= maxAwake - 1
+  }
+  const full = nodesOf(record).filter(isFull)
+  return full.length === 0 ? undefined : allPlacesTaken(context, full)
 }

@@ -1,10 +1,10 @@
 import type { DeclineReason, NodeMessageOf } from '@dbcluster/protocol'
-import { majorsOf, standingsOf } from '../database/repair/repair-facts.js'
-import { noteRepairWake } from '../database/repair/repair-wake.js'
+import { majorsOf, standingsOf } from '../database/placement/repair-facts.js'
 import { declineReason } from './decline-reason.js'
 import { remove } from './leaving.js'
 import { discard, join } from './newcomers.js'
 import type { Hosting, LocalReplicas } from './reconcile-context.js'
+import { noteRepairWake } from './repair-wake.js'
 import { newReplica, vacant } from './replica.js'
 
 /*

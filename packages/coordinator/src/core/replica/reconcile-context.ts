@@ -10,12 +10,12 @@ import {
 } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 import type { Creations } from '../database/creation/creations.js'
-import type { Watch } from '../database/repair/watch.js'
 import type { CoordinatorEffect, LocalReplica, LogEffect } from '../events.js'
 import type { Leases } from '../network/consensus/leases.js'
 import type { Health } from '../network/health.js'
 import type { Sync } from '../network/sync.js'
 import { NEVER, type Replica, type ReplicaKey, type Report, runOf } from './replica.js'
+import type { Watch } from './watch.js'
 
 /** The replicas of this node, as rules and handlers see them. */
 export interface LocalReplicas {

@@ -1,7 +1,7 @@
 import type { DatabaseRecord, ReplicaAssignment, ReplicaState, StopRecord } from '@dbcluster/protocol'
-import { UNWATCHED, type Watch } from '../database/repair/watch.js'
 import type { CoordinatorEffect, LocalReplica } from '../events.js'
 import type { PortOffer, ReplicaRun } from '../host-questions.js'
+import { UNWATCHED, type Watch } from './watch.js'
 
 /** In place of a time: not by itself. */
 export const NEVER = Number.POSITIVE_INFINITY

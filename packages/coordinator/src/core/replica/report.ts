@@ -1,6 +1,6 @@
 import { type DatabaseRecord, LIMITS, type ReplicaAssignment, type ReplicaState } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
-import { forgottenReplicas, isSameAddress, isWarm, type RaftEndpoint, subjectOf } from '../database/addresses.js'
+import { forgottenReplicas, isSameAddress, isWarm, type RaftEndpoint, subjectOf } from '../network/addresses.js'
 
 /** What a node says about its replica. */
 type OwnState = Omit<ReplicaState, 'claim'> & {

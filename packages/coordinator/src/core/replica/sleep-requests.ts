@@ -1,7 +1,7 @@
 import { settingsOf } from '@dbcluster/metadata'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { CallerRequest } from '../caller-requests.js'
-import { notFound, type Steps } from '../database/repair/operating.js'
+import { notFound, type Steps } from '../database/operating.js'
 import type { Hosting, ReconcileContext } from './reconcile-context.js'
 import { keyOf, runOf } from './replica.js'
 

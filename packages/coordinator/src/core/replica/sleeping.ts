@@ -1,7 +1,7 @@
 import type { NodeMessageOf } from '@dbcluster/protocol'
-import { idleAfterRepair, staysAwakeFor } from '../database/repair/repair-wake.js'
 import type { HostAnswer, RaftSeen } from '../host-questions.js'
 import type { ReconcileContext } from './reconcile-context.js'
+import { idleAfterRepair, staysAwakeFor } from './repair-wake.js'
 import { keyOf, NEVER, NEW_RUN, type RunEnd, runOf } from './replica.js'
 import { bringUp, reopen, wake } from './waking.js'
 

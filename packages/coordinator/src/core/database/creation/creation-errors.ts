@@ -1,6 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
-import { allPlacesTaken, PLACES_HINT } from '../../places/shortage.js'
+import { allPlacesTaken, PLACES_HINT } from '../place-shortage.js'
 import { chooseMajority, usableOffers } from './creation-decision.js'
 import type { CreationState } from './creation-state.js'
 import { nextGeneration, nodesWithoutPlace, otherSeeder } from './generations.js'

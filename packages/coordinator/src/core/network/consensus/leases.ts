@@ -1,7 +1,7 @@
 import type { DeclineReason, Decree, NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
 import { Part } from '../../context.js'
-import { isBarred, portHistory } from '../../database/addresses.js'
 import type { HostAnswer } from '../../host-questions.js'
+import { isBarred, portHistory } from '../addresses.js'
 import type { Slot } from './acceptor.js'
 import { isVoid } from './proposal.js'
 

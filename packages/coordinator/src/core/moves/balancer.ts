@@ -1,10 +1,10 @@
 import { backoffMs } from '@dbcluster/base/portable'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { NodeInfo } from '@dbcluster/protocol'
-import { type CoreContext, Part } from '../../context.js'
-import type { Hosting } from '../../replica/reconcile-context.js'
-import { nodeCondition } from '../repair/repair-facts.js'
+import { type CoreContext, Part } from '../context.js'
+import { nodeCondition } from '../database/placement/repair-facts.js'
 import { isIdle } from '../repair/repair-queue.js'
+import type { Hosting } from '../replica/reconcile-context.js'
 import type { Moves } from './moves.js'
 import { type BalancingMove, fillOf, nextMove, searchKey } from './next-move.js'
 

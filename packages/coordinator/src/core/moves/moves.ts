@@ -1,8 +1,8 @@
 import { effectiveReplicas, pendingMove, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, NodeMessageOf, ReplicaMove, ReplicaState } from '@dbcluster/protocol'
-import { type CoreContext, Part } from '../../context.js'
-import type { Hosting } from '../../replica/reconcile-context.js'
-import { nodeCondition } from '../repair/repair-facts.js'
+import { type CoreContext, Part } from '../context.js'
+import { nodeCondition } from '../database/placement/repair-facts.js'
+import type { Hosting } from '../replica/reconcile-context.js'
 
 /** A move is given up after this time. The time in which the new replica copies the data does not count. */
 const LIMIT_MS = 90_000

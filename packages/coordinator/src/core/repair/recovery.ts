@@ -1,12 +1,12 @@
 import { effectiveReplicas } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError, type NodeMessageOf } from '@dbcluster/protocol'
-import type { CallerRequest } from '../../caller-requests.js'
-import type { HostAnswer } from '../../host-questions.js'
-import { ownReplica } from '../../replica/awake-because.js'
-import type { Hosting, ReconcileContext } from '../../replica/reconcile-context.js'
-import { type Replica, runOf } from '../../replica/replica.js'
-import { wake } from '../../replica/waking.js'
-import { notFound, type Steps, type Survivor } from './operating.js'
+import type { CallerRequest } from '../caller-requests.js'
+import { notFound, type Steps, type Survivor } from '../database/operating.js'
+import type { HostAnswer } from '../host-questions.js'
+import { ownReplica } from '../replica/awake-because.js'
+import type { Hosting, ReconcileContext } from '../replica/reconcile-context.js'
+import { type Replica, runOf } from '../replica/replica.js'
+import { wake } from '../replica/waking.js'
 
 /*
  * Recovery of a database that lost its majority for good. Only an operator starts it. Of the remaining replicas,

@@ -1,6 +1,6 @@
 import { DbClusterError, type NodeMessageOf } from '@dbcluster/protocol'
-import type { CallerRequests } from '../../caller-requests.js'
-import { Part } from '../../context.js'
+import type { CallerRequests } from '../caller-requests.js'
+import { Part } from '../context.js'
 
 /** How often this node goes on with the requests, and asks other nodes again. */
 const AGAIN_MS = 100

@@ -1,11 +1,11 @@
 import { effectiveReplicas, pendingMove, wantedReplicas } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
-import type { CallerRequest } from '../../caller-requests.js'
-import { notFound, type Steps } from '../repair/operating.js'
-import { majorsOf, type NetworkView, standingsOf } from '../repair/repair-facts.js'
-import { byId, type VoterStanding } from '../repair/repair-plan.js'
-import { refusalOf } from './refusal.js'
-import { candidateOf, worstPlacedFirst } from './spread.js'
+import type { CallerRequest } from '../caller-requests.js'
+import { notFound, type Steps } from '../database/operating.js'
+import { refusalOf } from '../database/placement/refusal.js'
+import { majorsOf, type NetworkView, standingsOf } from '../database/placement/repair-facts.js'
+import { byId, type VoterStanding } from '../database/placement/repair-plan.js'
+import { candidateOf, worstPlacedFirst } from '../database/placement/spread.js'
 
 /** How long the node with the replica has to accept the move. */
 const LIMIT_MS = 10_000

@@ -1,6 +1,6 @@
 import type { ReplicaAssignment } from '@dbcluster/protocol'
-import type { Tally } from '../../network/consensus/proposal.js'
-import type { Site } from '../placement/spread.js'
+import type { Site } from '../database/placement/spread.js'
+import type { Tally } from '../network/consensus/proposal.js'
 
 /** One attempt to bring in one newcomer. */
 export interface Repair {

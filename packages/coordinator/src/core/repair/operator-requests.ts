@@ -1,11 +1,11 @@
 import { effectiveReplicas, wantedReplicas } from '@dbcluster/metadata'
 import { DbClusterError } from '@dbcluster/protocol'
-import type { CallerRequest } from '../../caller-requests.js'
-import type { CoreContext } from '../../context.js'
-import type { Membership } from '../../network/roster/membership.js'
-import { withoutMember } from '../../network/roster/next-roster.js'
-import type { RosterChanges } from '../../network/roster/roster-changes.js'
-import { type Answer, notFound, type Steps } from './operating.js'
+import type { CallerRequest } from '../caller-requests.js'
+import type { CoreContext } from '../context.js'
+import { type Answer, notFound, type Steps } from '../database/operating.js'
+import type { Membership } from '../network/roster/membership.js'
+import { withoutMember } from '../network/roster/next-roster.js'
+import type { RosterChanges } from '../network/roster/roster-changes.js'
 
 /** How long a request may take. */
 const LIMIT_MS = 15_000

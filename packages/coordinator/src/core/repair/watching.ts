@@ -1,16 +1,22 @@
 import { canonicalText, wantedReplicas } from '@dbcluster/metadata'
 import type { NodeMessageOf } from '@dbcluster/protocol'
-import type { HostAnswer, RaftSeen } from '../../host-questions.js'
-import { confirmPlacement } from '../../replica/address-claim.js'
-import type { ReconcileContext } from '../../replica/reconcile-context.js'
-import { keyOf } from '../../replica/replica.js'
-import { onLeaderless } from '../../replica/starting.js'
-import { onQueryHeld } from '../../replica/waking.js'
-import { replicasKnown } from '../addresses.js'
-import { nodesUp, peerOfRaftId, standingsOf } from './repair-facts.js'
-import { byId, planRepair, type RepairFacts, type RepairMove, type VoterStanding } from './repair-plan.js'
+import { nodesUp, peerOfRaftId, standingsOf } from '../database/placement/repair-facts.js'
+import {
+  byId,
+  planRepair,
+  type RepairFacts,
+  type RepairMove,
+  type VoterStanding,
+} from '../database/placement/repair-plan.js'
+import type { HostAnswer, RaftSeen } from '../host-questions.js'
+import { replicasKnown } from '../network/addresses.js'
+import { confirmPlacement } from '../replica/address-claim.js'
+import type { ReconcileContext } from '../replica/reconcile-context.js'
+import { keyOf } from '../replica/replica.js'
+import { onLeaderless } from '../replica/starting.js'
+import { onQueryHeld } from '../replica/waking.js'
+import { UNWATCHED } from '../replica/watch.js'
 import { abandonRepair, cancel, hasJoined, instruct, seekNewcomer } from './replacing.js'
-import { UNWATCHED } from './watch.js'
 
 /*
  * The node whose rqlited leads a database maintains the members of its cluster. It polls Raft's committed configuration, makes

@@ -1,5 +1,5 @@
 import { compareText } from '@dbcluster/protocol'
-import { type Candidate, worstPlacedFirst } from '../placement/spread.js'
+import { type Candidate, worstPlacedFirst } from './spread.js'
 
 /**
  * - `sound`: its node is well.

@@ -1,7 +1,7 @@
 import { settingsOf } from '@dbcluster/metadata'
-import type { ReconcileContext } from '../replica/reconcile-context.js'
-import { wake, wakeFor } from '../replica/waking.js'
-import { awaitsSeal, hasPlace, peersOf, wantsPlace } from './claim.js'
+import { awaitsSeal, hasPlace, peersOf, wantsPlace } from './place-claim.js'
+import type { ReconcileContext } from './reconcile-context.js'
+import { wake, wakeFor } from './waking.js'
 
 /*
  * How a replica gets a place. A sleeper waits for it asleep, so its file can still be read, and a wake that no query waits for any more

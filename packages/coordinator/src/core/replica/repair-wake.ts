@@ -1,7 +1,7 @@
-import type { ReconcileContext } from '../../replica/reconcile-context.js'
-import type { Replica } from '../../replica/replica.js'
-import type { NetworkView } from './repair-facts.js'
-import { needOf, needsRepair } from './repair-need.js'
+import type { NetworkView } from '../database/placement/repair-facts.js'
+import { needOf, needsRepair } from '../database/placement/repair-need.js'
+import type { ReconcileContext } from './reconcile-context.js'
+import type { Replica } from './replica.js'
 
 /*
  * A database that wakes while it needs a repair is repaired at once, and then sleeps again. The request to wake does not say why: each node

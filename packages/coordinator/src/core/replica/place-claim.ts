@@ -1,9 +1,9 @@
 import { settingsOf } from '@dbcluster/metadata'
 import type { ReplicaAssignment, ReplicaState } from '@dbcluster/protocol'
-import { needsRepair } from '../database/repair/repair-need.js'
-import { keepsPlaceFor } from '../database/repair/repair-wake.js'
-import type { ReconcileContext } from '../replica/reconcile-context.js'
-import { isRecovering, runOf } from '../replica/replica.js'
+import { needsRepair } from '../database/placement/repair-need.js'
+import type { ReconcileContext } from './reconcile-context.js'
+import { keepsPlaceFor } from './repair-wake.js'
+import { isRecovering, runOf } from './replica.js'
 
 /** rqlite 8 rewrites the whole file at each start. So each such part of a database adds 1 to the cost of its wake. */
 const WAKE_COST_BYTES = 25 * 1024 * 1024

@@ -2,8 +2,8 @@ import { effectiveReplicas, pendingMove, wantedReplicas } from '@dbcluster/metad
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import type { Health } from '../../network/health.js'
-import { candidateOf } from '../placement/spread.js'
 import type { VoterCondition, VoterStanding } from './repair-plan.js'
+import { candidateOf } from './spread.js'
 
 /** What this node knows of the other nodes. */
 export interface NetworkView {

@@ -1,7 +1,7 @@
 import { wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
-import { refusalOf } from '../placement/refusal.js'
+import { refusalOf } from './refusal.js'
 import { candidates, majorsOf, moveTarget, type NetworkView, nodesUp, standingsOf } from './repair-facts.js'
 import { planRepair, type VoterStanding } from './repair-plan.js'
 

@@ -3,11 +3,11 @@ import { type CoreContext, Part } from '../context.js'
 import { Deadlines } from '../deadlines.js'
 import type { LocalReplica } from '../events.js'
 import { withSurvivors } from '../places/survivors.js'
-import { adopt } from './arriving.js'
+import { adopt } from '../replica/arriving.js'
+import { type Hosting, type LocalReplicas, ReconcileContext } from '../replica/reconcile-context.js'
+import { foundReplica, type Replica, type ReplicaKey } from '../replica/replica.js'
+import { report } from '../replica/report.js'
 import { reconcile } from './reconcile.js'
-import { type Hosting, type LocalReplicas, ReconcileContext } from './reconcile-context.js'
-import { foundReplica, type Replica, type ReplicaKey } from './replica.js'
-import { report } from './report.js'
 
 /** Sleeping replicas that one step reconciles after a change that concerns them all. So many take a few milliseconds. */
 const SLEEPERS_PER_STEP = 200

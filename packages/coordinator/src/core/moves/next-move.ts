@@ -1,11 +1,11 @@
 import { pendingMove, wantedReplicas } from '@dbcluster/metadata'
 import type { NodeInfo } from '@dbcluster/protocol'
-import type { CoreContext } from '../../context.js'
-import type { Hosting } from '../../replica/reconcile-context.js'
-import type { Replica } from '../../replica/replica.js'
-import { standingsOf } from '../repair/repair-facts.js'
-import { refusalOf } from './refusal.js'
-import { type Candidate, candidateOf, chooseNodes, crowding } from './spread.js'
+import type { CoreContext } from '../context.js'
+import { refusalOf } from '../database/placement/refusal.js'
+import { standingsOf } from '../database/placement/repair-facts.js'
+import { type Candidate, candidateOf, chooseNodes, crowding } from '../database/placement/spread.js'
+import type { Hosting } from '../replica/reconcile-context.js'
+import type { Replica } from '../replica/replica.js'
 
 /** Two nodes differ little if their loads are within this share of the higher one. */
 const TOLERANCE = 0.05

@@ -1,14 +1,14 @@
 import { backoffMs } from '@dbcluster/base/portable'
 import type { NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
-import type { HostAnswer } from '../../host-questions.js'
-import { Tally } from '../../network/consensus/proposal.js'
-import type { ReconcileContext } from '../../replica/reconcile-context.js'
-import { keyOf } from '../../replica/replica.js'
-import { candidateOf, chooseNodes, crowding } from '../placement/spread.js'
-import { candidates, majorsOf } from './repair-facts.js'
-import type { RepairFacts, VoterStanding } from './repair-plan.js'
-import { pollSoon } from './repair-wake.js'
-import type { Repair } from './watch.js'
+import { candidates, majorsOf } from '../database/placement/repair-facts.js'
+import type { RepairFacts, VoterStanding } from '../database/placement/repair-plan.js'
+import { candidateOf, chooseNodes, crowding } from '../database/placement/spread.js'
+import type { HostAnswer } from '../host-questions.js'
+import { Tally } from '../network/consensus/proposal.js'
+import type { ReconcileContext } from '../replica/reconcile-context.js'
+import { pollSoon } from '../replica/repair-wake.js'
+import { keyOf } from '../replica/replica.js'
+import type { Repair } from '../replica/watch.js'
 
 /*
  * The node that decides brings newcomers in. It asks other nodes for room, chooses one, has it start rqlited, and lets that join.

@@ -1,7 +1,6 @@
 import { effectiveReplicas, settingsOf } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
-import { type Replica, runOf } from '../replica/replica.js'
 
 /*
  * What users read when places are short.
@@ -16,24 +15,6 @@ export const allPlacesTaken = (context: CoreContext, peerIds: readonly string[])
     (peerId) => `${context.labelOf(peerId)} (database.max_awake: ${maxAwakeOf(context, peerId)})`,
   )
   return `all places for awake databases are in use on ${nodes.join(', ')}`
-}
-
-/** Which nodes have no place for a database that is to wake; undefined if that is not what it waits for. */
-export const placeWait = (
-  context: CoreContext,
-  { saved, wish, phase, hasPlace, failures }: Replica,
-): string | undefined => {
-  const record = context.usable(saved.name)
-  if (record === undefined || (phase !== 'up' && wish === undefined)) return undefined
-  const isFull = (peerId: string): boolean => {
-    if (peerId === context.self.peerId) return !hasPlace && failures === 0
-    const state = record.replicas[peerId]?.value
-    const { awake = 0, maxAwake = Number.POSITIVE_INFINITY } = context.table.node(peerId)?.info.value ?? {}
-    const sleeps = state?.status === 'stopped' && runOf(state) < (wish?.run ?? saved.run)
-    return sleeps && context.isLive(peerId) && awake >= maxAwake - 1
-  }
-  const full = nodesOf(record).filter(isFull)
-  return full.length === 0 ? undefined : allPlacesTaken(context, full)
 }
 
 /** Refuses `hibernation_timeout: 0` for a database if such databases would take more than half of the places on one of its nodes. */
@@ -60,7 +41,8 @@ export const refusalToStayAwake = (context: CoreContext, record: DatabaseRecord)
 const staysAwake = (record: DatabaseRecord): boolean =>
   record.settings !== undefined && !record.deleted && settingsOf(record).hibernationTimeoutMs === 0
 
-const nodesOf = (record: DatabaseRecord): readonly string[] => effectiveReplicas(record).map(({ peerId }) => peerId)
+export const nodesOf = (record: DatabaseRecord): readonly string[] =>
+  effectiveReplicas(record).map(({ peerId }) => peerId)
 
 /** A node that has not published its limit yet is taken to have ours. */
 const maxAwakeOf = ({ table, config }: CoreContext, peerId: string): number =>
