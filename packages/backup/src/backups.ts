@@ -17,14 +17,14 @@ import type { HistoryReader } from './history/read/history-reader.js'
 import type { Purged } from './history/write/enforce-purge.js'
 import { FirstImages, type MakeDatabase, type Seed } from './history/write/first-images.js'
 import type { HistoryWriter } from './history/write/history-writer.js'
-import { type PurgeOptions, purgeDatabase } from './history/write/purge.js'
 import { NetworkBackups } from './network/network-backups.js'
 import { BackupKeeper } from './schedule/backup-keeper.js'
 import type { Subject } from './schedule/backup-plan.js'
-import { Copier, replicaMayLack } from './schedule/copier.js'
-import { runUpkeep } from './schedule/upkeep.js'
 import { KnownStore } from './store/known-store.js'
 import { probeStore } from './store/probe-store.js'
+import { Copier, replicaMayLack } from './tasks/copier.js'
+import { type PurgeOptions, purgeDatabase } from './tasks/purge.js'
+import { runUpkeep } from './tasks/upkeep.js'
 
 /** How long the last backup of a database that was deleted or replaced is kept at least. */
 const KEEP_LAST_MS = 7 * 86_400_000

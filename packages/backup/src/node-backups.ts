@@ -18,11 +18,11 @@ import type { HistoryComponents } from './history/write/components.js'
 import type { HistorySource } from './history/write/context.js'
 import type { OwnNetwork } from './network/network-backups.js'
 import type { NetworkContent } from './network/network-record.js'
+import { openBackupStore, readBackupKeys, type StoreComponents, type StoreSettings } from './open-store.js'
 import type { Subject } from './schedule/backup-plan.js'
 import { type MetadataChange, MetadataFollower } from './schedule/metadata-follower.js'
 import { subjectsOf } from './schedule/subjects-of.js'
 import { KnownStore } from './store/known-store.js'
-import { openBackupStore, readBackupKeys, type StoreComponents, type StoreSettings } from './store/open-store.js'
 
 /** A share can be unmounted at any moment. A bucket cannot, and each request to it has a price. */
 const BUCKET_TRUST_MS = 60_000

@@ -1,7 +1,6 @@
 import type { ContentHash, ImportSettings } from '@dbcluster/protocol'
 import type { Engine } from '@dbcluster/sql'
-import type { Rehearsal, RehearsalInit } from './load/rehearse.js'
-import type { CopyFormat, LoadedCopy, LoadProgress } from './process/jobs.js'
+import type { CopyFormat, LoadedCopy, LoadProgress, Rehearsal, RehearsalInit } from './jobs.js'
 import { runJob } from './process/run-job.js'
 import { SpareProcess } from './process/spare-process.js'
 

@@ -1,6 +1,7 @@
 import { describe, expect, jest, test } from '@jest/globals'
 import fc from 'fast-check'
 import { BOUNDS } from '../src/bounds.js'
+import { redialDelayMs } from '../src/connections/redialer.js'
 import { formatSwarmKey, generateIdentity, generateNetworkKey, parseSwarmKey, peerIdOf } from '../src/index.js'
 import { Listeners } from '../src/listeners.js'
 import { AddressBook, parsePeerAddress } from '../src/peers/address-book.js'
@@ -11,7 +12,6 @@ import {
   judgeUnanswered,
   nextHealth,
 } from '../src/peers/health.js'
-import { redialDelayMs } from '../src/peers/redialer.js'
 import { createParts, createTestLogger, until } from './helpers/hosts.js'
 
 describe('health', () => {

@@ -1,7 +1,7 @@
 import { closeSync, constants, copyFileSync, existsSync, openSync, rmSync, statSync } from 'node:fs'
 import { DbClusterError } from '@dbcluster/protocol'
+import type { JobContext, Jobs } from '../jobs.js'
 import { firstValue, openDatabase } from '../open-database.js'
-import type { JobContext, Jobs } from '../process/jobs.js'
 import { copyChangedBlocks } from './copy-changed-blocks.js'
 import { copyLog } from './copy-log.js'
 import { endOfRequest } from './end-of-request.js'

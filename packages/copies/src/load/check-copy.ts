@@ -1,5 +1,5 @@
+import type { JobResults, Jobs } from '../jobs.js'
 import { openCopy } from '../open-database.js'
-import type { JobResults, Jobs } from '../process/jobs.js'
 import { refuseDamage } from './check-content.js'
 
 /** Checks a copy without changing it. Runs in a process of its own. */

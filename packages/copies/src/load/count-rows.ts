@@ -1,6 +1,6 @@
 import { quoteIdentifier } from '@dbcluster/sql'
+import type { JobResults, Jobs } from '../jobs.js'
 import { type Database, firstValue, openCopy, rowsOf } from '../open-database.js'
-import type { JobResults, Jobs } from '../process/jobs.js'
 
 const HIDDEN_BYTES =
   "SELECT total(pgsize) FROM temp.dbstat WHERE name IN (SELECT name FROM sqlite_schema WHERE tbl_name GLOB '_dbcluster_*')"

@@ -1,7 +1,7 @@
 import { renameSync } from 'node:fs'
 import { isOlder, isVectorIndex, OLDEST_ENGINE, originalDefinition } from '@dbcluster/sql'
+import type { JobContext, JobResults, Jobs } from '../jobs.js'
 import { openDatabase } from '../open-database.js'
-import type { JobContext, JobResults, Jobs } from '../process/jobs.js'
 import { importedApplicationId, keepApplicationId } from '../schema/application-id.js'
 import { computedIndexes, computedIndexesOf } from '../schema/computed-indexes.js'
 import { dropInternalTables } from '../schema/internal-tables.js'

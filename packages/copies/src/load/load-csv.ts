@@ -1,8 +1,8 @@
 import type { ImportSettings, SqlValue } from '@dbcluster/protocol'
 import { planStatement, quoteIdentifier } from '@dbcluster/sql'
 import { createTableFor, readCsv } from '../csv/read-csv.js'
+import type { JobContext } from '../jobs.js'
 import { openDatabase } from '../open-database.js'
-import type { JobContext } from '../process/jobs.js'
 import type { OnNote } from '../text/line-error.js'
 
 /** Rows between two reports of progress. */

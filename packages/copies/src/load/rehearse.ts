@@ -1,25 +1,6 @@
 import { messageOf } from '../failure-of.js'
+import type { Rehearsal, RehearsalInit } from '../jobs.js'
 import { type Database, openDatabase } from '../open-database.js'
-
-/** Statements that are tried on a copy. */
-export interface RehearsalInit {
-  readonly copy: string
-  readonly statements: readonly string[]
-  /** Whether foreign keys count. @default false */
-  readonly foreignKeys?: boolean
-  /** Whether the statements after a failed one run too. @default false */
-  readonly goesOn?: boolean
-  /** What the rows of all statements may have together. @default any size */
-  readonly limits?: { readonly rowsMax: number; readonly bytesMax: number }
-}
-
-/** The outcome of a rehearsal. */
-export interface Rehearsal {
-  /** The first statement that failed, and what SQLite said. Absent: none did. */
-  readonly failed?: { readonly at: number; readonly message: string }
-  /** The rehearsal stopped, because the results exceeded the limits. */
-  readonly isTooLarge?: true
-}
 
 /** Runs statements on a copy, which must be discarded afterwards. Runs in its own process. */
 export const rehearse = ({

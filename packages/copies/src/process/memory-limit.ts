@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises'
 import { DbClusterError } from '@dbcluster/protocol'
-import type { Job } from './jobs.js'
+import type { Job } from '../jobs.js'
 
 const MIB = 1024 * 1024
 const BASE_BYTES = 192 * MIB

@@ -3,13 +3,13 @@ import type { Duplex } from 'node:stream'
 import { Channel, endWithParent, startWatchdog, streamPort } from '@dbcluster/base'
 import { copyDatabase } from '../copy/copy-database.js'
 import { failureOf } from '../failure-of.js'
+import type { Job, JobContext, JobMethods, JobParentMethods, JobResults, JobType, LoadProgress } from '../jobs.js'
 import { checkCopy } from '../load/check-copy.js'
 import { countCopy } from '../load/count-rows.js'
 import { loadCopy } from '../load/load-copy.js'
 import { rehearse } from '../load/rehearse.js'
 import { hashContent } from '../write/hash-content.js'
 import { writeOut } from '../write/write-out.js'
-import type { Job, JobContext, JobMethods, JobParentMethods, JobResults, JobType, LoadProgress } from './jobs.js'
 
 /** The whole program of a process that runs jobs. Its parent ends it. */
 export const serveCopies = (stream: Duplex): void => {

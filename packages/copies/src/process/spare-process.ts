@@ -1,5 +1,5 @@
 import type { Child } from '@dbcluster/base'
-import type { JobMethods, JobParentMethods } from './jobs.js'
+import type { JobMethods, JobParentMethods } from '../jobs.js'
 
 /** How long a process waits for the next job. */
 const WAIT_MS = 10_000

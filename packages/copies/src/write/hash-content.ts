@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
+import type { JobResults, Jobs } from '../jobs.js'
 import { firstValue, openDatabase } from '../open-database.js'
-import type { JobResults, Jobs } from '../process/jobs.js'
 import { writeSqlText } from './write-sql-text.js'
 
 /** The hash of what a database holds as SQL text: the order of pages in its file does not count. Runs in a process of its own. */

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs'
 import { addLibsqlFunctions } from '@dbcluster/reader'
+import type { JobContext, JobResults, Jobs } from '../jobs.js'
 import { openDatabase } from '../open-database.js'
-import type { JobContext, JobResults, Jobs } from '../process/jobs.js'
 import { Output } from './output.js'
 import { writeCsv } from './write-csv.js'
 import { writeSqlText } from './write-sql-text.js'

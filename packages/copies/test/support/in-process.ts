@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ImportSettings } from '@dbcluster/protocol'
 import type { Engine } from '@dbcluster/sql'
+import type { JobResults } from '../../src/jobs.js'
 import { loadCopy } from '../../src/load/load-copy.js'
 import { openDatabase, rowsOf } from '../../src/open-database.js'
-import type { JobResults } from '../../src/process/jobs.js'
 import { writeOut } from '../../src/write/write-out.js'
 
 /** Runs jobs in this process: tables of many small cases need no process for each. */

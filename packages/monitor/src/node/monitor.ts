@@ -1,9 +1,9 @@
 import type { MonitorOperation } from '@dbcluster/protocol'
 import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
-import { nodeGauges } from '../metrics/node-gauges.js'
 import { REPORT_PROTOCOL, Reports } from '../reports.js'
 import { watchCapacity } from './capacity.js'
 import { stuckWritesOf, watchHealth } from './health.js'
+import { nodeGauges } from './node-gauges.js'
 import type { MonitorComponents, MonitorPart } from './part.js'
 import { hostedActivity, type UsagePart, type UsageSources, watchUsage } from './usage.js'
 

@@ -1,7 +1,7 @@
 import type { DatabaseRecord, ReplicaState } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import { Census } from '../../src/census.js'
-import { nodeGauges } from '../../src/metrics/node-gauges.js'
+import { nodeGauges } from '../../src/node/node-gauges.js'
 
 const clusterId = 'c'.repeat(32)
 

@@ -5,8 +5,8 @@ import type { Admission } from '../admission/admission.js'
 import type { NetworkConfig } from '../config.js'
 import { Listeners } from '../listeners.js'
 import type { IncomingMessage, MessageHandler, NetworkCounts } from '../network.js'
+import { Authors } from '../peers/authors.js'
 import type { Violations } from '../peers/violations.js'
-import { Authors } from './authors.js'
 import { ENVELOPE_BYTES, openEnvelope, sealEnvelope } from './envelope.js'
 
 /** The parts of the host that {@link Gossip} uses. */

@@ -4,8 +4,8 @@ import { toMemberKey } from '../../src/admission/member-keys.js'
 import { BOUNDS } from '../../src/bounds.js'
 import { encodeFrame, FRAME, type Frame } from '../../src/frames/frame.js'
 import { FrameDecoder } from '../../src/frames/frame-decoder.js'
-import { Authors } from '../../src/gossip/authors.js'
 import { ENVELOPE_BYTES, openEnvelope, sealEnvelope } from '../../src/gossip/envelope.js'
+import { Authors } from '../../src/peers/authors.js'
 
 const bytes = fc.uint8Array({ maxLength: 300 })
 

@@ -8,12 +8,13 @@ import { type PlanLimits, planStatement, type StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
 import { childrenOf, operandsOf } from '../syntax/node.js'
 import { parse } from '../syntax/parse.js'
+import { asStored } from '../syntax/stored-text.js'
 import { alterationOf, columnsOf } from '../syntax/table-definition.js'
 import { isVectorIndex } from '../vectors/vector-index.js'
 import { changeOf, columnIn, obstacleTo, type TableColumn } from './column-change.js'
 import { conversionOf } from './conversion.js'
 import { checkDefinitions, type Refusal, refuseIf, refuseLosses } from './failures.js'
-import { asStored, foreignColumnIn, replaceText, withColumn } from './table-text.js'
+import { foreignColumnIn, replaceText, withColumn } from './table-text.js'
 
 /** Each ALTER COLUMN sends the text of its table several times. This limits them together, for one request. */
 const REQUEST_MAX_CHARS = 16 * 2 ** 20

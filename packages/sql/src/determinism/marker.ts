@@ -1,8 +1,8 @@
-import { withoutRewrites } from '../dialect/stored-form.js'
 import { asciiLower, nameOf, quoteString } from '../identifier.js'
 import { significantTokens } from '../lexer.js'
 import { applyEdits } from '../syntax/edits.js'
 import { tryParse } from '../syntax/parse.js'
+import { withoutRewrites } from '../syntax/stored-form.js'
 import type { Token } from '../token.js'
 import type { SchemaRow } from './schema-row.js'
 

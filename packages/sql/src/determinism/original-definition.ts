@@ -1,4 +1,4 @@
-import { withoutRewrites } from '../dialect/stored-form.js'
+import { withoutRewrites } from '../syntax/stored-form.js'
 import { withoutGuards } from './guards.js'
 import { restoreDefaults } from './marker.js'
 

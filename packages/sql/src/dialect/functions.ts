@@ -1,7 +1,7 @@
 import type { SqlArgument } from '@dbcluster/protocol'
 import { child, operandsOf } from '../syntax/node.js'
+import { joined, sql } from '../syntax/rewrites.js'
 import type { Tree } from '../syntax/tree.js'
-import { foldVector } from '../vectors/vector-constants.js'
 import { INDEX_FUNCTION, storedKey, vectorIndexOf } from '../vectors/vector-index.js'
 import { foldConstant } from './constants.js'
 import type { Expression } from './expressions.js'
@@ -9,9 +9,9 @@ import { withoutMathFunction } from './math.js'
 import { missingFunction } from './missing-functions.js'
 import { INDEX_MAX, refuseEscapedQuote, rewriteLike } from './operators.js'
 import { isIndexed, type Place } from './places.js'
-import { joined, sql } from './rewrites.js'
 import type { Statement } from './statement.js'
 import { rewriteTime, TIME_FUNCTION } from './times.js'
+import { foldVector } from './vector-constants.js'
 
 type Rule = (statement: Statement, call: Expression, place: Place) => void
 

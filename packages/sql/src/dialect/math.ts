@@ -1,6 +1,6 @@
+import { sql, type Template } from '../syntax/rewrites.js'
 import { failure } from './errors.js'
 import type { Expression } from './expressions.js'
-import { sql, type Template } from './rewrites.js'
 import type { Statement } from './statement.js'
 
 /** The math functions give NULL for a blob, and for a text that is not a number. The CAST lends the comparison its affinity. */

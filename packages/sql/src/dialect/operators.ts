@@ -1,8 +1,8 @@
 import { isWhole, type SqlArgument } from '@dbcluster/protocol'
+import { joined, sql } from '../syntax/rewrites.js'
 import type { Tree } from '../syntax/tree.js'
 import type { Expression } from './expressions.js'
 import { isIndexed, type Place } from './places.js'
-import { joined, sql } from './rewrites.js'
 import type { Statement } from './statement.js'
 
 /** Functions whose result is never a blob or a REAL. */

@@ -1,8 +1,8 @@
+import { sql } from '../syntax/rewrites.js'
 import type { Tree } from '../syntax/tree.js'
 import type { Expression } from './expressions.js'
 import { GIVES_TEXT } from './operators.js'
 import type { Place } from './places.js'
-import { sql } from './rewrites.js'
 import type { Statement } from './statement.js'
 
 /*

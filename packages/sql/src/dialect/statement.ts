@@ -4,11 +4,11 @@ import { RANDOM_FUNCTIONS } from '../determinism/volatile-names.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { refusal } from '../refusals.js'
+import { Rewrites, type Template } from '../syntax/rewrites.js'
 import type { Tree } from '../syntax/tree.js'
 import type { TokenRange } from '../token.js'
 import { type Engine, isOlder, unsupported } from './engine.js'
 import type { Expression } from './expressions.js'
-import { Rewrites, type Template } from './rewrites.js'
 
 /** Computes one value on the SQLite that answers reads. @throws what SQLite says */
 export type Evaluate = (query: string) => unknown

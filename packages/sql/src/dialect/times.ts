@@ -1,9 +1,9 @@
 import { quoteString } from '../identifier.js'
+import { joined, sql, type Template } from '../syntax/rewrites.js'
 import type { Tree } from '../syntax/tree.js'
 import { failure } from './errors.js'
 import type { Expression } from './expressions.js'
 import { isIndexed, type Place } from './places.js'
-import { joined, sql, type Template } from './rewrites.js'
 import type { Statement } from './statement.js'
 
 /** The date and time functions (https://sqlite.org/lang_datefunc.html). */

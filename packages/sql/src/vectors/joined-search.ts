@@ -1,9 +1,9 @@
 import type { Scopes } from '../determinism/scopes.js'
-import { type Rewrites, sql, type Template } from '../dialect/rewrites.js'
 import { quoteIdentifier } from '../identifier.js'
 import { refusal } from '../refusals.js'
 import { child, childrenOf, descendants, type Node, operandsOf } from '../syntax/node.js'
 import { hasKeyword, isStar, sharesColumns, starTablesOf } from '../syntax/queries.js'
+import { type Rewrites, sql, type Template } from '../syntax/rewrites.js'
 
 /*
  * A subquery in FROM cannot name the tables before it, but a table-valued function can. So the search stands in ON, and gives its keys

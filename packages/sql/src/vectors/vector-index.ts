@@ -1,11 +1,11 @@
 import { VECTOR_DIMENSIONS_MAX } from '@dbcluster/base/portable'
 import { DbClusterError, VECTOR_SPELLING_LEVEL } from '@dbcluster/protocol'
 import type { KnownSchema } from '../determinism/known-schema.js'
-import { sql, type Template } from '../dialect/rewrites.js'
-import { withoutRewrites } from '../dialect/stored-form.js'
 import { refusal } from '../refusals.js'
 import { child, type Node, operandsOf } from '../syntax/node.js'
 import { tryParse } from '../syntax/parse.js'
+import { sql, type Template } from '../syntax/rewrites.js'
+import { withoutRewrites } from '../syntax/stored-form.js'
 import { tableUnder } from '../syntax/table-definition.js'
 import type { Tree } from '../syntax/tree.js'
 

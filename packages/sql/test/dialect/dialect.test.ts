@@ -1,5 +1,4 @@
 import { describe, expect, test } from '@jest/globals'
-import { withoutRewrites } from '../../src/dialect/stored-form.js'
 import {
   announceBuild,
   commonEngine,
@@ -11,6 +10,7 @@ import {
   READER_ENGINE,
   readBuild,
 } from '../../src/index.js'
+import { withoutRewrites } from '../../src/syntax/stored-form.js'
 import { withCode } from '../support/with-code.js'
 import { dialectOf, openReader } from './reader.js'
 

@@ -1,8 +1,8 @@
 import { isDbClusterError } from '@dbcluster/protocol'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import fc from 'fast-check'
-import { withoutRewrites } from '../../src/dialect/stored-form.js'
 import { planStatement } from '../../src/index.js'
+import { withoutRewrites } from '../../src/syntax/stored-form.js'
 import { dialectOf, openReader } from '../dialect/reader.js'
 import { type Rqlited, startRqlited } from '../support/rqlited.js'
 

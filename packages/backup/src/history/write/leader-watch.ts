@@ -1,4 +1,4 @@
-import { Attempts } from './attempts.js'
+import { Attempts } from '../../schedule/attempts.js'
 import { type LogTail, OVERDUE_INTERVALS, SILENCE_MAX_INDEXES, type Standing, type TailComponents } from './log-tail.js'
 
 /** A follower checks at most once in so many intervals. */

@@ -1,6 +1,6 @@
 import { toDbClusterError } from '@dbcluster/protocol'
+import { Attempts } from '../../schedule/attempts.js'
 import type { Subject } from '../../schedule/backup-plan.js'
-import { Attempts } from './attempts.js'
 import { type ImageRules, isImageDue } from './image-plan.js'
 import type { Images } from './images.js'
 import { LeaderWatch } from './leader-watch.js'

@@ -1,14 +1,14 @@
 import type { SqlArgument } from '@dbcluster/protocol'
-import { expressionWithArguments, spend } from '../dialect/constants.js'
-import type { Expression } from '../dialect/expressions.js'
-import { MATH_FUNCTION } from '../dialect/missing-functions.js'
-import type { Statement } from '../dialect/statement.js'
 import { refusal } from '../refusals.js'
 import { type Node, operandsOf, walk } from '../syntax/node.js'
 import type { Tree } from '../syntax/tree.js'
+import { bytesOf } from '../vectors/vector-arguments.js'
+import { NULL_VECTOR, wrongVectorIn } from '../vectors/vector-index.js'
 import { literalOf } from '../with-literals.js'
-import { bytesOf } from './vector-arguments.js'
-import { NULL_VECTOR, wrongVectorIn } from './vector-index.js'
+import { expressionWithArguments, spend } from './constants.js'
+import type { Expression } from './expressions.js'
+import { MATH_FUNCTION } from './missing-functions.js'
+import type { Statement } from './statement.js'
 
 /** The node's own process computes a constant, so each function must take time in proportion to its arguments. */
 const LINEAR = /^(?:abs|coalesce|concat|ifnull|iif|json|json_array|length|lower|nullif|round|substr(?:ing)?|upper)$/

@@ -8,7 +8,7 @@ import type { Copy } from '../catalog/copy.js'
 import { inOrder, standingOf } from '../catalog/copy-order.js'
 import { isPurged, lastPurgeOf } from '../catalog/purge-mark.js'
 import type { HistoryWriter } from '../history/write/history-writer.js'
-import { type LastBackup, restAfter, type Subject } from './backup-plan.js'
+import { type LastBackup, restAfter, type Subject } from '../schedule/backup-plan.js'
 
 /** The settings of a {@link Copier}. */
 export interface CopierConfig {

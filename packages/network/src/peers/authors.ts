@@ -1,4 +1,4 @@
-import { PeerMap } from '../peers/peer-map.js'
+import { PeerMap } from './peer-map.js'
 import { ReplayWindow } from './replay-window.js'
 
 /** Runs of one author that are told apart; of the oldest beyond it, messages count as replayed. */

@@ -1,14 +1,21 @@
 import { BOUNDS } from '../bounds.js'
 import type { NetworkConfig } from '../config.js'
+import type { Connections } from '../connections/connections.js'
+import type { Redialer } from '../connections/redialer.js'
+import type { SilenceWatcher } from '../connections/silence-watcher.js'
 import type { Listeners } from '../listeners.js'
 import type { PeerHealth } from '../network.js'
-import type { Protocols } from '../requests/protocols.js'
-import type { Requests } from '../requests/requests.js'
-import type { Connections } from './connections.js'
-import { checkTimeoutMs, type HealthEvent, judgeUnanswered, nextHealth, RecentDelay, UNKNOWN_HEALTH } from './health.js'
-import { PeerMap } from './peer-map.js'
-import type { Redialer } from './redialer.js'
-import type { SilenceWatcher } from './silence-watcher.js'
+import {
+  checkTimeoutMs,
+  type HealthEvent,
+  judgeUnanswered,
+  nextHealth,
+  RecentDelay,
+  UNKNOWN_HEALTH,
+} from '../peers/health.js'
+import { PeerMap } from '../peers/peer-map.js'
+import type { Protocols } from './protocols.js'
+import type { Requests } from './requests.js'
 
 /** Every node answers on it, applications too. */
 const HEALTH_PROTOCOL = '/dbcluster/health/1'

@@ -1,6 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import type { Source } from '../syntax/source.js'
 import type { TokenRange } from '../token.js'
+import type { Source } from './source.js'
 import { storedPiece } from './stored-form.js'
 
 /** New text, with parts of the statement in it. */

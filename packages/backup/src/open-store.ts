@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
-import { type BackupKeys, parseBackupKeys } from '../encryption/backup-keys.js'
-import type { S3Config } from '../s3/s3-config.js'
-import { S3Store } from '../s3/s3-store.js'
-import type { BackupStore } from './backup-store.js'
-import { DirectoryStore } from './directory-store.js'
+import { type BackupKeys, parseBackupKeys } from './encryption/backup-keys.js'
+import type { S3Config } from './s3/s3-config.js'
+import { S3Store } from './s3/s3-store.js'
+import type { BackupStore } from './store/backup-store.js'
+import { DirectoryStore } from './store/directory-store.js'
 
 /** A bucket whose secret is given, or is in a file. */
 interface BucketSettings extends Omit<S3Config, 'secretAccessKey'> {

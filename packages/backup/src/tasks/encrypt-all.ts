@@ -3,14 +3,14 @@ import { BackupCatalog } from '../catalog/backup-catalog.js'
 import { DATABASES } from '../catalog/backup-name.js'
 import { readListing } from '../catalog/listing.js'
 import { purgeKeyOf } from '../catalog/purge-mark.js'
+import { DecryptionError, decrypt, peek } from '../encryption/age.js'
+import type { BackupKey, BackupKeys } from '../encryption/backup-keys.js'
+import { EncryptedStore, KEY_MARKS, keyMarkOf } from '../encryption/encrypted-store.js'
 import { HistoryStore } from '../history/history-store.js'
 import { enforcePurge } from '../history/write/enforce-purge.js'
 import { type BackupStore, deleteAllIn } from '../store/backup-store.js'
 import { fetchAhead } from '../store/fetch-ahead.js'
 import { Marks } from '../store/marks.js'
-import { DecryptionError, decrypt, peek } from './age.js'
-import type { BackupKey, BackupKeys } from './backup-keys.js'
-import { EncryptedStore, KEY_MARKS, keyMarkOf } from './encrypted-store.js'
 
 /** The folders whose entries have content of a network. */
 const FOLDERS = ['databases', 'history', 'packs', 'networks'] as const

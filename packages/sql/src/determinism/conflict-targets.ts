@@ -1,14 +1,14 @@
-import type { KnownSchema } from '../determinism/known-schema.js'
-import type { SchemaRow } from '../determinism/schema-row.js'
 import { asciiLower } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
 import { applyEdits, type Edit } from '../syntax/edits.js'
 import { child, childrenOf, type Node } from '../syntax/node.js'
 import { parse, tryParse } from '../syntax/parse.js'
 import { Source } from '../syntax/source.js'
+import { hasRewrites, withoutRewrites } from '../syntax/stored-form.js'
 import type { Tree } from '../syntax/tree.js'
 import type { TokenRange } from '../token.js'
-import { hasRewrites, withoutRewrites } from './stored-form.js'
+import type { KnownSchema } from './known-schema.js'
+import type { SchemaRow } from './schema-row.js'
 
 /*
  * SQLite finds the index of an upsert by comparing expressions. The stored form of an index depends on the release and the rqlited

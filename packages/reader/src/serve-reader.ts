@@ -1,14 +1,14 @@
 import type { Duplex } from 'node:stream'
 import { Channel, type NoMethods, startWatchdog, streamPort, type Watched } from '@dbcluster/base'
-import { readFailure } from '../connection.js'
-import { readSchemaCopy } from '../read-schema-copy.js'
-import { readTogether } from '../read-together.js'
-import { type Times, timed } from '../times.js'
-import type { ReadJob, ReadsJob } from '../types.js'
-import { VIEWS } from '../views/messages.js'
-import { serveViews } from '../views/serve-views.js'
-import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './messages.js'
-import { OpenFiles } from './open-files.js'
+import { readFailure } from './connection.js'
+import { type ReaderMethods, type ReadResponse, SLOW_READ_MS } from './process/messages.js'
+import { OpenFiles } from './process/open-files.js'
+import { readSchemaCopy } from './read-schema-copy.js'
+import { readTogether } from './read-together.js'
+import { type Times, timed } from './times.js'
+import type { ReadJob, ReadsJob } from './types.js'
+import { VIEWS } from './views/messages.js'
+import { serveViews } from './views/serve-views.js'
 
 /** A process ends when its memory has grown by more. The largest result needs about half of it. */
 const GROWTH_MAX_BYTES = 200 * 1024 * 1024

@@ -2,9 +2,9 @@ import type { ConnectionGater, MultiaddrConnection } from '@libp2p/interface'
 import { BOUNDS } from '../bounds.js'
 import type { NetworkConfig } from '../config.js'
 import type { NetworkCounts } from '../network.js'
+import type { Violations } from '../peers/violations.js'
 import type { Connections } from './connections.js'
 import type { Redialer } from './redialer.js'
-import type { Violations } from './violations.js'
 
 /** The parts of the host that {@link ConnectionLimit} uses. */
 export interface ConnectionLimitParts {

@@ -3,9 +3,9 @@ import { databaseHealth, toldCondition } from '@dbcluster/metadata'
 import { LEVEL } from '@dbcluster/protocol'
 import { type Census, namesOf } from '../census.js'
 import { roomOf } from '../health/room.js'
-import type { Watched } from '../node/part.js'
-import { DATABASE_LABELS_MAX } from './database-labels.js'
-import type { DatabasesHealth, NodeGauges } from './register-gauges.js'
+import { DATABASE_LABELS_MAX } from '../metrics/database-labels.js'
+import type { DatabasesHealth, NodeGauges } from '../metrics/register-gauges.js'
+import type { Watched } from './part.js'
 
 /** What the gauges of one node are read from. */
 export interface GaugeSources extends Pick<Watched, 'backups' | 'version' | 'rqliteVersion'> {

@@ -1,7 +1,7 @@
 import type { Logger } from '@dbcluster/protocol'
 import type { NetworkConfig } from '../config.js'
 import type { NetworkCounts } from '../network.js'
-import type { Connections } from '../peers/connections.js'
+import type { Connections } from './connections.js'
 
 /** The part of the bound that may pass between two counts: a count visits each stream. */
 const COUNT_EVERY = 1 / 16

@@ -1,13 +1,13 @@
 import type { HistoryPosition } from '@dbcluster/protocol'
-import type { BackupsComponents } from '../../backups-components.js'
-import { purgeKeyOf } from '../../catalog/purge-mark.js'
-import { erasePurged } from '../../erase-deleted.js'
-import { type Copier, replicaMayLack } from '../../schedule/copier.js'
-import { Marks } from '../../store/marks.js'
-import type { Merger } from '../packs/merger.js'
-import { noticeKeyOf } from '../packs/pack-name.js'
-import { enforcePurge, type Purged, type Stores } from './enforce-purge.js'
-import type { HistoryWriter } from './history-writer.js'
+import type { BackupsComponents } from '../backups-components.js'
+import { purgeKeyOf } from '../catalog/purge-mark.js'
+import { erasePurged } from '../erase-deleted.js'
+import type { Merger } from '../history/packs/merger.js'
+import { noticeKeyOf } from '../history/packs/pack-name.js'
+import { enforcePurge, type Purged, type Stores } from '../history/write/enforce-purge.js'
+import type { HistoryWriter } from '../history/write/history-writer.js'
+import { Marks } from '../store/marks.js'
+import { type Copier, replicaMayLack } from './copier.js'
 
 /** What a purge works with. */
 interface PurgeComponents extends Stores, Pick<BackupsComponents, 'stateOf' | 'generationOf' | 'nowMs'> {

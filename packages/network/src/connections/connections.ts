@@ -5,8 +5,8 @@ import type { Admission } from '../admission/admission.js'
 import { BOUNDS } from '../bounds.js'
 import type { Gossip } from '../gossip/gossip.js'
 import type { Listeners } from '../listeners.js'
-import type { AddressBook } from './address-book.js'
-import { bareAddress } from './address-book.js'
+import type { AddressBook } from '../peers/address-book.js'
+import { bareAddress } from '../peers/address-book.js'
 
 type Patience = 'shared' | 'each'
 

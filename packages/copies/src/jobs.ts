@@ -1,6 +1,5 @@
 import type { ContentHash, ImportReport, ImportSettings } from '@dbcluster/protocol'
 import type { Engine } from '@dbcluster/sql'
-import type { Rehearsal, RehearsalInit } from '../load/rehearse.js'
 
 /**
  * - `sqlite`: a SQLite file
@@ -25,6 +24,26 @@ export interface LoadedCopy extends ImportReport {
   readonly computedIndexes?: readonly string[]
   /** What the tables of the nodes take, such as that of the idempotency keys. Only on request. */
   readonly hiddenBytes?: number
+}
+
+/** Statements that are tried on a copy. */
+export interface RehearsalInit {
+  readonly copy: string
+  readonly statements: readonly string[]
+  /** Whether foreign keys count. @default false */
+  readonly foreignKeys?: boolean
+  /** Whether the statements after a failed one run too. @default false */
+  readonly goesOn?: boolean
+  /** What the rows of all statements may have together. @default any size */
+  readonly limits?: { readonly rowsMax: number; readonly bytesMax: number }
+}
+
+/** The outcome of a rehearsal. */
+export interface Rehearsal {
+  /** The first statement that failed, and what SQLite said. Absent: none did. */
+  readonly failed?: { readonly at: number; readonly message: string }
+  /** The rehearsal stopped, because the results exceeded the limits. */
+  readonly isTooLarge?: true
 }
 
 /** The input of each kind of job. */
