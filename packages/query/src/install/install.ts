@@ -7,7 +7,6 @@ import {
   BINDING_LEVEL,
   internalName,
   type JobInfo,
-  SCALE_LEVEL,
   type SettingValues,
   type TransferStatus,
   toDbClusterError,
@@ -24,7 +23,7 @@ import type { RequestContext } from '../routing/request-context.js'
 import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
 import { hasTables, runOwn, seedDatabase, seedIfEmpty } from './empty-target.js'
 import { awaitDecision, INSTALLED, seedOf } from './outcome.js'
-import { type InstallPlan, type InstallRequest, planInstall, RESTORED_FROM, type Situation } from './plan.js'
+import { type InstallPlan, type InstallRequest, planInstall, type Situation } from './plan.js'
 import type { Fetched, Source } from './sources/source.js'
 
 /** What a file is installed with. */
@@ -118,7 +117,7 @@ export class Install {
     const { replaces, foreignKeys, settings } = await this.#planFile({ ...fetched, usedBytes }, ahead, signal)
     if (settings.integer_arguments !== undefined)
       coordinator.requireLevel(BINDING_LEVEL, 'a database with the setting integer_arguments')
-    const { first, later } = splitSettings({ ...settings, ...this.#lineage() }, coordinator.level)
+    const { first, later } = splitSettings({ ...settings, ...this.#lineage() })
     const request: CallerRequest<'seed'> = {
       kind: 'seed',
       name: this.#name,
@@ -250,10 +249,8 @@ const leftUndone = (name: string, indexes: readonly string[], later: SettingValu
   ),
 ]
 
-/** Settings go into the decree if the network knows that field. A timeout of 0 follows later, because the nodes may have no place for it. */
-const splitSettings = (settings: SettingValues, level = SCALE_LEVEL): Record<'first' | 'later', SettingValues> => {
-  const { [RESTORED_FROM]: _, ...ofSource } = settings
-  if (level < SCALE_LEVEL) return { first: {}, later: ofSource }
+/** Settings go into the decree. A timeout of 0 follows later, because the nodes may have no place for it. */
+const splitSettings = (settings: SettingValues): Record<'first' | 'later', SettingValues> => {
   const { hibernation_timeout, ...first } = settings
   return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }
 }

@@ -13,8 +13,7 @@ const WHILE_DORMANT: ReadonlySet<OperationName> = new Set([
 ])
 
 /** Whether the network is too old for this release, or this node has not learnt its level. */
-export const isDormant = ({ coordinator }: Pick<QueryNode, 'coordinator'>): boolean =>
-  (coordinator.level ?? OLDEST_LEVEL) < OLDEST_LEVEL
+export const isDormant = ({ coordinator }: Pick<QueryNode, 'coordinator'>): boolean => coordinator.level < OLDEST_LEVEL
 
 /**
  * Code behind this check may use all that `OLDEST_LEVEL` has.
@@ -22,7 +21,7 @@ export const isDormant = ({ coordinator }: Pick<QueryNode, 'coordinator'>): bool
  */
 export const refuseIfDormant = (node: Pick<QueryNode, 'coordinator'>, { request, hops }: RequestContext): void => {
   if (!isDormant(node) || WHILE_DORMANT.has(request.operation.op)) return
-  if (hops === 0) return node.coordinator.requireLevel?.(OLDEST_LEVEL, 'this release')
+  if (hops === 0) return node.coordinator.requireLevel(OLDEST_LEVEL, 'this release')
   throw new DbClusterError(
     'NOT_REPLICA',
     'the request was forwarded to a node whose release is too new for its network',
