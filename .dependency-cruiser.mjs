@@ -23,9 +23,13 @@ const LAYERS = {
   coordinator: { imports: ['protocol', 'metadata'], types: ['network', 'rqlite'] },
   copies: { imports: ['protocol', 'reader', 'sql'] },
   monitor: { imports: ['protocol', 'metadata', 'sql'] },
+  // These three are private, and bundled into query.
+  replica: { imports: ['protocol', 'sql', 'metadata', 'reader', 'rqlite'], types: ['coordinator', 'copies'] },
+  admin: { imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'monitor', 'rqlite', 'replica'] },
+  jobs: { imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'rqlite', 'replica', 'admin'] },
   query: {
-    imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'monitor', 'reader', 'rqlite'],
-    types: ['network', 'copies'],
+    imports: ['protocol', 'auth', 'sql', 'metadata', 'monitor', 'reader', 'replica', 'admin', 'jobs'],
+    types: ['rqlite'],
   },
   // L3
   gateway: { imports: ['protocol', 'client', 'libsql', 'sql'] },
@@ -83,9 +87,6 @@ const noNode = (name, from) =>
     from,
     to,
   }))
-
-/** The folders of `packages/query/src`, from the top down. */
-const QUERY_FOLDERS = ['server', 'live', 'jobs', 'install', 'admin', 'routing', 'database']
 
 export default {
   forbidden: [
@@ -168,17 +169,6 @@ export default {
       from: { path: '^(packages|apps)/' },
       to: { circular: true },
     },
-    ...QUERY_FOLDERS.slice(1).map((folder, at) => ({
-      name: `query-${folder}-imports-down`,
-      severity: 'error',
-      comment: `imports in query point down: ${QUERY_FOLDERS.join(', ')}`,
-      from: { path: `^packages/query/src/${folder}/` },
-      to: {
-        path: `^packages/query/src/(${QUERY_FOLDERS.slice(0, at + 1).join('|')}|index|deprecated)[/.]`,
-        // The types of what the runner gives to its jobs.
-        pathNot: '/jobs/work[.]ts$',
-      },
-    })),
     {
       name: 'resolvable',
       severity: 'error',
@@ -197,9 +187,13 @@ export default {
       name: 'no-dev-dependency-in-src',
       severity: 'error',
       comment:
-        'what a published package runs is a dependency; apps and base are bundled, and types may come from devDependencies',
+        'what a published package runs is a dependency; apps and private packages are bundled, and types may come from devDependencies',
       from: { path: '^(packages|packages/dev)/[^/]+/src/', pathNot: '[.]test[.]ts$' },
-      to: { pathNot: '^packages/base/', dependencyTypes: ['npm-dev'], dependencyTypesNot: ['type-only'] },
+      to: {
+        pathNot: anyOf(['base', 'replica', 'admin', 'jobs']),
+        dependencyTypes: ['npm-dev'],
+        dependencyTypesNot: ['type-only'],
+      },
     },
   ],
   options: {

@@ -580,6 +580,58 @@ importers:
         specifier: 'catalog:'
         version: 7.1.2
 
+  packages/admin:
+    dependencies:
+      '@dbcluster/auth':
+        specifier: workspace:*
+        version: link:../auth
+      '@dbcluster/backup':
+        specifier: workspace:*
+        version: link:../backup
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
+      '@dbcluster/coordinator':
+        specifier: workspace:*
+        version: link:../coordinator
+      '@dbcluster/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@dbcluster/monitor':
+        specifier: workspace:*
+        version: link:../monitor
+      '@dbcluster/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@dbcluster/replica':
+        specifier: workspace:*
+        version: link:../replica
+      '@dbcluster/rqlite':
+        specifier: workspace:*
+        version: link:../rqlite
+      '@dbcluster/sql':
+        specifier: workspace:*
+        version: link:../sql
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2
+      '@swc/core':
+        specifier: 'catalog:'
+        version: 1.16.22
+      '@swc/jest':
+        specifier: 'catalog:'
+        version: 0.2.39(@swc/core@1.16.22)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      jest:
+        specifier: 'catalog:'
+        version: 30.5.2(@types/node@20.19.43)
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
   packages/auth:
     dependencies:
       '@dbcluster/protocol':
@@ -1219,6 +1271,58 @@ importers:
         specifier: 'catalog:'
         version: 7.1.2
 
+  packages/jobs:
+    dependencies:
+      '@dbcluster/admin':
+        specifier: workspace:*
+        version: link:../admin
+      '@dbcluster/auth':
+        specifier: workspace:*
+        version: link:../auth
+      '@dbcluster/backup':
+        specifier: workspace:*
+        version: link:../backup
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
+      '@dbcluster/coordinator':
+        specifier: workspace:*
+        version: link:../coordinator
+      '@dbcluster/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@dbcluster/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@dbcluster/replica':
+        specifier: workspace:*
+        version: link:../replica
+      '@dbcluster/rqlite':
+        specifier: workspace:*
+        version: link:../rqlite
+      '@dbcluster/sql':
+        specifier: workspace:*
+        version: link:../sql
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2
+      '@swc/core':
+        specifier: 'catalog:'
+        version: 1.16.22
+      '@swc/jest':
+        specifier: 'catalog:'
+        version: 0.2.39(@swc/core@1.16.22)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      jest:
+        specifier: 'catalog:'
+        version: 30.5.2(@types/node@20.19.43)
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
   packages/join:
     dependencies:
       '@dbcluster/base':
@@ -1580,15 +1684,24 @@ importers:
         specifier: 'catalog:'
         version: 9.3.5
     devDependencies:
+      '@dbcluster/admin':
+        specifier: workspace:*
+        version: link:../admin
       '@dbcluster/base':
         specifier: workspace:*
         version: link:../base
       '@dbcluster/client':
         specifier: workspace:*
         version: link:../client
+      '@dbcluster/jobs':
+        specifier: workspace:*
+        version: link:../jobs
       '@dbcluster/ports':
         specifier: workspace:*
         version: link:../ports
+      '@dbcluster/replica':
+        specifier: workspace:*
+        version: link:../replica
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2
@@ -1656,6 +1769,52 @@ importers:
       tsup:
         specifier: 'catalog:'
         version: 8.5.1(@swc/core@1.16.22)(jiti@2.7.0)(typescript@7.1.2)(yaml@2.9.1)
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+
+  packages/replica:
+    dependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../base
+      '@dbcluster/coordinator':
+        specifier: workspace:*
+        version: link:../coordinator
+      '@dbcluster/copies':
+        specifier: workspace:*
+        version: link:../copies
+      '@dbcluster/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@dbcluster/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@dbcluster/reader':
+        specifier: workspace:*
+        version: link:../reader
+      '@dbcluster/rqlite':
+        specifier: workspace:*
+        version: link:../rqlite
+      '@dbcluster/sql':
+        specifier: workspace:*
+        version: link:../sql
+    devDependencies:
+      '@jest/globals':
+        specifier: 'catalog:'
+        version: 30.5.2
+      '@swc/core':
+        specifier: 'catalog:'
+        version: 1.16.22
+      '@swc/jest':
+        specifier: 'catalog:'
+        version: 0.2.39(@swc/core@1.16.22)
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      jest:
+        specifier: 'catalog:'
+        version: 30.5.2(@types/node@20.19.43)
       typescript:
         specifier: 'catalog:'
         version: 7.1.2

@@ -1,36 +1,36 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
-import { dirname, join, relative, resolve } from 'node:path'
+import { dirname, join, relative, resolve, sep } from 'node:path'
 
-/** An import of the private package `base`, or a relative import, in a file of types. */
-const IMPORT = /(?<=(?:from |import\()['"])(?:@dbcluster\/base(?:\/([\w-]+))?|(\.[^'"]*)\.js)(?=['"])/g
+/** An import of a private package, or a relative import, in a file of types. */
+const IMPORT =
+  /(?<=(?:from |import\()['"])(?:@dbcluster\/(base|replica|admin|jobs)(?:\/([\w-]+))?|(\.[^'"]*)\.js)(?=['"])/g
 
 /**
- * `@dbcluster/base` is not published, and tsup bundles only its code. This copies the types that the package in `folder`
- * imports from it to `dist/base`, and points the imports there.
+ * tsup bundles only the code of a private package. This copies the types that the package in `folder` imports from one to `dist/NAME`,
+ * and points the imports there.
  */
-const bundleBaseTypes = (folder) => {
-  const [dist, copies] = [join(folder, 'dist'), join(folder, 'dist/base')]
-  const originals = join(folder, 'node_modules/@dbcluster/base/dist')
+const bundlePrivateTypes = (folder) => {
+  const dist = join(folder, 'dist')
   const copy = (path) => {
     const file = `${path}.d.ts`
     if (existsSync(file)) return
-    // With `#private`, the copies of one class in two packages would be incompatible types.
-    const text = readFileSync(join(originals, relative(copies, file)), 'utf8').replace(/^ *#private;\n/gm, '')
+    const original = join(folder, '..', relative(dist, file).replace(sep, '/dist/'))
     mkdirSync(dirname(file), { recursive: true })
-    writeFileSync(file, text)
-    for (const [, , local] of text.matchAll(IMPORT)) if (local !== undefined) copy(resolve(dirname(file), local))
+    // With `#private`, the copies of one class in two packages would be incompatible types.
+    writeFileSync(file, readFileSync(original, 'utf8').replace(/^ *#private;\n/gm, ''))
+    followImports(file)
   }
-  for (const name of readdirSync(dist, { recursive: true }).filter((one) => one.endsWith('.d.ts'))) {
-    const file = join(dist, name)
-    const text = readFileSync(file, 'utf8').replace(IMPORT, (specifier, entry = 'index', local) => {
-      if (local !== undefined) return specifier
-      copy(join(copies, entry))
-      return `./${relative(dirname(file), join(copies, entry))}.js`.replace('./../', '../')
+  const followImports = (file) => {
+    const text = readFileSync(file, 'utf8').replace(IMPORT, (...[, name, entry = 'index', local]) => {
+      const path = local === undefined ? join(dist, name, entry) : resolve(dirname(file), local)
+      copy(path)
+      return `./${relative(dirname(file), path)}.js`.replace('./../', '../')
     })
     writeFileSync(file, text)
   }
+  for (const name of readdirSync(dist, { recursive: true })) if (name.endsWith('.d.ts')) followImports(join(dist, name))
 }
 
 /**
@@ -56,7 +56,7 @@ export const writeTypes = () => {
     JSON.stringify({ extends: join(folder, 'tsconfig.json'), include: [join(folder, 'src')], compilerOptions }),
   )
   execFileSync(join(folder, 'node_modules/.bin/tsc'), ['-p', config], { stdio: 'inherit' })
-  bundleBaseTypes(folder)
+  bundlePrivateTypes(folder)
 }
 
 /** The one way packages here are built: ESM and types for Node 20, one file per entry, source maps beside it. */

@@ -12,7 +12,7 @@ export const LEASE_PACKET_MESSAGES = 256
 const id = Type.String({ maxLength: 100 })
 const lease = { name, id }
 
-/** Messages from one node to another. `packages/query/SPEC.md` has their rules. */
+/** Messages from one node to another. `packages/replica/SPEC.md` has their rules. */
 export const LeasePacketSchema = Type.Object(
   {
     /** Random, and new at each start of the sender. */

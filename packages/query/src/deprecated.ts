@@ -1,13 +1,17 @@
+import type { AdmissionLimits } from '@dbcluster/admin'
+import { Throttle } from '@dbcluster/jobs'
 import { type JsonRows, LIMITS } from '@dbcluster/protocol'
 import type { Caller, FileReader, ReadJob } from '@dbcluster/reader'
+import {
+  checkFreeSpace,
+  FairScheduler,
+  type LocalReplicas,
+  QueryGates,
+  type QueryLimits,
+  read,
+  readOne,
+} from '@dbcluster/replica'
 import type { HostedReplica } from '@dbcluster/rqlite'
-import type { AdmissionLimits } from './admin/components.js'
-import type { LocalReplicas, QueryLimits } from './database/components.js'
-import { checkFreeSpace } from './database/disk.js'
-import { FairScheduler } from './database/fair-scheduler.js'
-import { QueryGates } from './database/gates.js'
-import { read, readOne } from './database/reads/read.js'
-import { Throttle } from './jobs/files/throttle.js'
 import type { QueryComponents } from './server/defaults.js'
 import type { GrantedLease, LeaseRequest } from './server/grant-lease.js'
 import { QueryService } from './server/service.js'

@@ -1,12 +1,16 @@
+export type { AdmissionLimits } from '@dbcluster/admin'
 export { Deadline, monotonicMs } from '@dbcluster/base'
-export type { AdmissionLimits } from './admin/components.js'
-export type { LocalReplicas, QueryLimits, QueryNetwork } from './database/components.js'
-export { checkFreeSpace } from './database/disk.js'
-export { FairScheduler } from './database/fair-scheduler.js'
-export { type DatabaseActivity, QueryGates } from './database/gates.js'
-export type { LeaseHolder } from './database/leases/lease-holders.js'
-export { type LeaseMemory, openLeaseMemory } from './database/leases/lease-memory.js'
-export { readStatement } from './database/reads/read-statement.js'
+export { Eraser, type EraserComponents, Throttle, withBytes } from '@dbcluster/jobs'
+export type { LeaseHolder, LocalReplicas, QueryLimits, QueryNetwork } from '@dbcluster/replica'
+export {
+  checkFreeSpace,
+  type DatabaseActivity,
+  FairScheduler,
+  type LeaseMemory,
+  openLeaseMemory,
+  QueryGates,
+  readStatement,
+} from '@dbcluster/replica'
 export {
   checkRoom,
   createQueryGates,
@@ -20,9 +24,6 @@ export {
   Pace,
   readRows,
 } from './deprecated.js'
-export { Eraser, type EraserComponents } from './erasure/eraser.js'
-export { withBytes } from './jobs/files/part-file.js'
-export { Throttle } from './jobs/files/throttle.js'
 export type { QueryComponents } from './server/defaults.js'
 export type { GrantedLease, LeaseRenewal, LeaseReport, LeaseRequest } from './server/grant-lease.js'
 export { type ConcurrencyLimit, InProgress } from './server/in-progress.js'

@@ -1,6 +1,6 @@
 import type { InteractResult, OperationResults, RowsResult, WriteResult } from '@dbcluster/protocol'
+import { READ_VERSION } from '@dbcluster/replica'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { READ_VERSION } from '../src/database/writes/data-version.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, recordOf, type World } from './support/world.js'
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import type { InteractResult, Operation, RowsResult } from '@dbcluster/protocol'
+import { raiseVersion } from '@dbcluster/replica'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { raiseVersion } from '../src/database/writes/data-version.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, recordOf, type World } from './support/world.js'
 

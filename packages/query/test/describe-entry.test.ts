@@ -1,11 +1,9 @@
+import { describeEntry } from '@dbcluster/admin'
 import { DbClusterError, type EntryOutcome, type HistoryRecord, type SqlValue } from '@dbcluster/protocol'
+import { Notebook, withNote, writeUnits } from '@dbcluster/replica'
 import type { RqliteResult } from '@dbcluster/rqlite'
 import { planStatement } from '@dbcluster/sql'
 import { describe, expect, test } from '@jest/globals'
-import { describeEntry } from '../src/admin/history/describe-entry.js'
-import { withNote } from '../src/database/notes/note.js'
-import { Notebook } from '../src/database/notes/notebook.js'
-import { writeUnits } from '../src/database/writes/write-units.js'
 import { entryOf } from './support/noted.js'
 
 const VERSION = { sql: 'PRAGMA application_id=1' }

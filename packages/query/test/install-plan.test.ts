@@ -1,7 +1,7 @@
+import { type InstallRequest, planInstall, type Situation } from '@dbcluster/jobs'
 import { MetadataTable } from '@dbcluster/metadata'
 import { type DatabaseRecord, type SettingValues, toDbClusterError } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
-import { type InstallRequest, planInstall, type Situation } from '../src/install/plan.js'
 import { recordOf } from './support/world.js'
 
 const NOW_MS = 1_000

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { CallerRequest } from '@dbcluster/coordinator'
+import { JobRunner, KINDS, seedOf } from '@dbcluster/jobs'
 import {
   type DatabaseRecord,
   DbClusterError,
@@ -18,9 +19,6 @@ import {
   type TransferStatus,
 } from '@dbcluster/protocol'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
-import { seedOf } from '../src/install/outcome.js'
-import { KINDS } from '../src/jobs/kinds.js'
-import { JobRunner } from '../src/jobs/runner.js'
 import { createWorld, HERE, recordOf, type World, type WorldInit } from './support/world.js'
 
 const STOPPED: StopRecord = { clusterId: 'c'.repeat(32), run: 3, lastIndex: 7, lastTerm: 2, voters: [] }

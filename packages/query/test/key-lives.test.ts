@@ -1,13 +1,17 @@
 import { randomBytes } from 'node:crypto'
+import {
+  type AdminComponents,
+  createToken,
+  type KeyOperation,
+  keysNaming,
+  manageKeys,
+  ownPastOf,
+} from '@dbcluster/admin'
 import { createApiKey, createAuthenticator } from '@dbcluster/auth'
 import { actorOf, MetadataTable } from '@dbcluster/metadata'
 import { type KeyInfo, LIMITS, type Principal, type TokenInfo } from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
 import { expect, test } from '@jest/globals'
-import type { AdminComponents } from '../src/admin/components.js'
-import { createToken } from '../src/admin/create-token.js'
-import { type KeyOperation, keysNaming, manageKeys } from '../src/admin/keys.js'
-import { ownPastOf } from '../src/admin/own-past.js'
-import type { RequestContext } from '../src/routing/request-context.js'
 import { recordOf } from './support/world.js'
 
 const ADMIN: Principal = { app: 'shop', scope: 'admin', subject: 'test' }

@@ -1,9 +1,7 @@
 import { monotonicMs } from '@dbcluster/base'
 import { DbClusterError, type Operation } from '@dbcluster/protocol'
+import { IN_USE, LEASE_MS, PAYS_AFTER, QUIET_MS } from '@dbcluster/replica'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
-import { PAYS_AFTER, QUIET_MS } from '../src/database/leases/grant-policy.js'
-import { LEASE_MS } from '../src/database/leases/read-lease.js'
-import { IN_USE } from '../src/database/leases/replica-leases.js'
 import { elapse, LEASE_REQUEST, leasedNodes, NAME, PERIOD_MS, READ, VOTERS } from './support/leased-nodes.js'
 
 /** The clock stands still unless a test moves it, so a busy machine ends no lease. */

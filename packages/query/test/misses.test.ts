@@ -1,9 +1,7 @@
 import type { Operation, RowsResult } from '@dbcluster/protocol'
+import { FileVersions, RunningReplica, writeUnits } from '@dbcluster/replica'
 import { planStatement } from '@dbcluster/sql'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { FileVersions } from '../src/database/leases/file-versions.js'
-import { RunningReplica } from '../src/database/leases/running-replica.js'
-import { writeUnits } from '../src/database/writes/write-units.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, recordOf, testReader, type World } from './support/world.js'
 

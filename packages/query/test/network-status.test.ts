@@ -1,6 +1,6 @@
+import { networkStatus } from '@dbcluster/admin'
 import type { NodeRecord, RosterMember } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
-import { networkStatus } from '../src/admin/network-status.js'
 import { createWorld, HERE } from './support/world.js'
 
 const member = (peerId: string): RosterMember => ({ peerId, incarnation: 'a'.repeat(16) })

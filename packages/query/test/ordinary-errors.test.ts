@@ -1,9 +1,8 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import { ReadFailure } from '@dbcluster/reader'
+import { read, writeUnits } from '@dbcluster/replica'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { read } from '../src/database/reads/read.js'
-import { writeUnits } from '../src/database/writes/write-units.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { createWorld, recordOf, type World } from './support/world.js'
 

@@ -1,3 +1,4 @@
+import { readChange } from '@dbcluster/admin'
 import { actorOf, MetadataTable } from '@dbcluster/metadata'
 import {
   DbClusterError,
@@ -7,9 +8,8 @@ import {
   type SettingValues,
   type StatementResult,
 } from '@dbcluster/protocol'
+import { USED_BYTES } from '@dbcluster/replica'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import { readChange } from '../src/admin/read-change.js'
-import { USED_BYTES } from '../src/database/writes/size-limit.js'
 import { startReplica, type TestReplica } from './support/rqlited.js'
 import { CREDENTIAL, createWorld, HERE, recordOf, type World } from './support/world.js'
 

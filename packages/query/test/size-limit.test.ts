@@ -1,7 +1,6 @@
+import { limitGroup, SizeWatch, sizeLimitOf } from '@dbcluster/replica'
 import type { StatementPlan } from '@dbcluster/sql'
 import { expect, test } from '@jest/globals'
-import { sizeLimitOf } from '../src/database/restrictions.js'
-import { limitGroup, SizeWatch } from '../src/database/writes/size-limit.js'
 import { recordOf } from './support/world.js'
 
 const record = recordOf('app_users')

@@ -1,13 +1,16 @@
 import type { Deadline } from '@dbcluster/base'
 import { DATA_VERSION_PROTOCOL, decodeMessage, encodeMessage, LIMITS } from '@dbcluster/protocol'
-import type { Changes } from '../database/changes.js'
-import type { DatabaseComponents } from '../database/components.js'
-import { notLeader } from '../database/failures.js'
-import type { HeldLease, ReadLease } from '../database/leases/read-lease.js'
-import type { LocalDatabase } from '../database/local-database.js'
-import type { LocalDatabases } from '../database/local-databases.js'
-import { historyKeyOf } from '../database/placement.js'
-import { fileInUse } from '../database/reads/read.js'
+import {
+  type Changes,
+  type DatabaseComponents,
+  fileInUse,
+  type HeldLease,
+  historyKeyOf,
+  type LocalDatabase,
+  type LocalDatabases,
+  notLeader,
+  type ReadLease,
+} from '@dbcluster/replica'
 
 /** Nobody recalls a lease that does not stand, so it is taken again after this time. That happens while a voter's node is unknown. */
 const WITHOUT_RECALL_MS = 1_000

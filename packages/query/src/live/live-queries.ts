@@ -1,3 +1,4 @@
+import { type AdminComponents, notFound } from '@dbcluster/admin'
 import { authorize } from '@dbcluster/auth'
 import { Deadline, holderOf, LruMap, Shares } from '@dbcluster/base'
 import {
@@ -20,12 +21,8 @@ import {
   type WatchChange,
   type WatchOperation,
 } from '@dbcluster/protocol'
-import type { AdminComponents } from '../admin/components.js'
-import { notFound } from '../admin/create-database.js'
-import type { LocalDatabases } from '../database/local-databases.js'
-import { historyKeyOf } from '../database/placement.js'
+import { historyKeyOf, type LocalDatabases, type RequestContext } from '@dbcluster/replica'
 import { isAsleepRefusal } from '../routing/peek.js'
-import type { RequestContext } from '../routing/request-context.js'
 import { deletedMeanwhile } from '../routing/retry-policy.js'
 import { DataVersions } from './data-versions.js'
 import { type LiveQuery, liveQueryOf, type Peek } from './live-query.js'

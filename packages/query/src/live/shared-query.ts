@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { Deadline, type LruMap } from '@dbcluster/base'
 import { type DbClusterError, LIMITS, toDbClusterError, type WatchChange } from '@dbcluster/protocol'
-import type { RequestContext } from '../routing/request-context.js'
+import type { RequestContext } from '@dbcluster/replica'
 import type { LiveQuery, Peek } from './live-query.js'
 
 /** A query runs at most ten times a second. */

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { Deadline } from '@dbcluster/base'
 import { type DbClusterError, LIMITS, toDbClusterError } from '@dbcluster/protocol'
-import { fileInUse } from '../database/reads/read.js'
+import { fileInUse } from '@dbcluster/replica'
 import { PATIENCE_MS, pauseAfterMs, unavailable } from '../routing/retry-policy.js'
 import type { DataVersions } from './data-versions.js'
 import type { LiveQuery } from './live-query.js'

@@ -1,8 +1,6 @@
 import type { Deadline } from '@dbcluster/base'
-import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError } from '@dbcluster/protocol'
 import type { Leadership } from '@dbcluster/rqlite'
-import type { QueryNetwork } from '../database/components.js'
-import { holdersOf } from '../database/placement.js'
 
 /** Pauses between attempts while a cluster elects a leader: about its election time, then longer. */
 const PAUSES_MS = [20, 40, 80, 160, 250] as const
@@ -50,28 +48,6 @@ export const deletedMeanwhile = (name: string): DbClusterError =>
   new DbClusterError('DATABASE_NOT_FOUND', `${name} was deleted while this request waited`, {
     hint: 'nothing was applied',
   })
-
-/** The error for a database whose majority this node cannot reach; undefined if it reaches one. */
-export const majorityGone = (
-  network: QueryNetwork,
-  record: DatabaseRecord,
-  cause: DbClusterError,
-): DbClusterError | undefined => {
-  const { name } = record
-  const reached = new Set([network.peerId, ...network.connectedPeers()])
-  const placed = holdersOf(record)
-  const missing = placed.filter((peerId) => !reached.has(peerId))
-  if (missing.length < placed.length / 2) return undefined
-  return new DbClusterError(
-    'DATABASE_UNAVAILABLE',
-    `${name} is unavailable: ${missing.length} of the ${placed.length} nodes that hold it cannot be reached from here`,
-    {
-      hint: `nothing was applied. Bring one of the missing nodes back; if their data is lost for good, see "dbcluster db recover ${name}"`,
-      details: { ...cause.details, lastCode: cause.code, missing_nodes: missing },
-      cause,
-    },
-  )
-}
 
 /** Refuses a request that would have to go to a node that does not answer. The router retries it. */
 export const throwNoLeader = (name: string): never => {

@@ -8,17 +8,22 @@ import {
   needsLeader,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import type { DatabaseComponents } from '../database/components.js'
-import { mayRetry } from '../database/failures.js'
-import type { LocalDatabases } from '../database/local-databases.js'
-import type { DataRequest, Operations } from '../database/operations.js'
-import { holdersOf, nodeOf } from '../database/placement.js'
-import { forward, reachedOf } from './forwarder.js'
+import {
+  type DatabaseComponents,
+  forward,
+  holdersOf,
+  type LocalDatabases,
+  majorityGone,
+  mayRetry,
+  nodeOf,
+  type Route,
+  type Routed,
+  type Routing,
+  reachedOf,
+} from '@dbcluster/replica'
 import { cannotPeek, isAsleepRefusal, isPeek } from './peek.js'
-import type { RequestContext } from './request-context.js'
 import {
   deletedMeanwhile,
-  majorityGone,
   PATIENCE_MS,
   pauseAfterMs,
   pauseBeforeRetry,
@@ -30,30 +35,12 @@ const REMEMBERED_LEADERS_MAX = 10_000
 /** Reads that leave nothing behind on a node, so that another node may take over. */
 const STATELESS: ReadonlySet<string> = new Set(['query', 'schema', 'batch', 'transaction'])
 
-/** The result of a request, and the node that produced it. */
-export interface Routed {
-  readonly result: unknown
-  readonly servedBy: string
-  readonly attempts: number
-  /** How long the request waited for the database to wake; 0 if it was awake. */
-  readonly wokeMs: number
-}
-
-/** What this node does with a request if its own replica can serve it. */
-export type LocalWork = Pick<Operations, 'readFile' | 'run'>
-
-/** A request for the rows or the schema of a database. */
-export interface Route extends DataRequest {
-  readonly context: RequestContext
-  readonly local: LocalWork
-}
-
 type Served = Omit<Routed, 'attempts'>
 
 const changesNothing = ({ readOnly, operation }: Route): boolean => readOnly || !mayChange(operation)
 
 /** Brings a request to a replica that may serve it: the one here, or the leader. Only the node that the client reached retries. */
-export class Router {
+export class Router implements Routing {
   readonly #components: Pick<DatabaseComponents, 'coordinator' | 'network' | 'gates'>
   readonly #databases: LocalDatabases
   readonly #leaders = new LruMap<string>(REMEMBERED_LEADERS_MAX)
@@ -63,12 +50,10 @@ export class Router {
     this.#databases = databases
   }
 
-  /** The other node that last served this database. It is usually the leader's. */
   rememberedLeader(name: string): string | undefined {
     return this.#leaders.get(name)
   }
 
-  /** @throws DbClusterError the replica's error; `NO_LEADER` or `DATABASE_UNAVAILABLE` if no replica could serve */
   async route(first: Route): Promise<Routed> {
     const { deadline } = first
     const { name } = first.record

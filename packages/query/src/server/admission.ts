@@ -1,8 +1,7 @@
+import type { AdmissionLimits } from '@dbcluster/admin'
 import { holderOf, Shares } from '@dbcluster/base'
 import { DbClusterError, type RateState } from '@dbcluster/protocol'
-import type { AdmissionLimits } from '../admin/components.js'
-import { callerOf } from '../database/fair-scheduler.js'
-import type { RequestContext } from '../routing/request-context.js'
+import { callerOf, type RequestContext } from '@dbcluster/replica'
 import { type ConcurrencyLimit, InProgress, tooMany } from './in-progress.js'
 import { RateLimiter } from './rate-limiter.js'
 

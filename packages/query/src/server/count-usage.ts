@@ -11,10 +11,9 @@ import {
   type StatementResult,
   type WriteResult,
 } from '@dbcluster/protocol'
+import type { CheckedStatement, RequestContext } from '@dbcluster/replica'
 import { isRead, quoteIdentifier, type StatementPlan, startOfStatement, transactionControl } from '@dbcluster/sql'
-import type { CheckedStatement } from '../database/check-statements.js'
 import { isPeek } from '../routing/peek.js'
-import type { RequestContext } from '../routing/request-context.js'
 import type { NodeComponents } from './components.js'
 
 type Usage = NodeComponents['usage']

@@ -1,5 +1,5 @@
 import { DbClusterError, LEVEL } from '@dbcluster/protocol'
-import type { LeaseMemory } from '../database/leases/lease-memory.js'
+import type { LeaseMemory } from '@dbcluster/replica'
 import type { NodeComponents } from './components.js'
 import { nodeLeases } from './node-leases.js'
 

@@ -1,6 +1,6 @@
 import { DbClusterError, type OperationName } from '@dbcluster/protocol'
 import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
-import type { RequestContext } from '../routing/request-context.js'
+import type { RequestContext } from '@dbcluster/replica'
 import type { QueryNode } from './components.js'
 
 /** With these operations, an operator finds the members that hold the level back, and removes the dead ones. */

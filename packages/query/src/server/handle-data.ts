@@ -1,3 +1,4 @@
+import { ensureDatabase, notFound, notKnownYet } from '@dbcluster/admin'
 import { authorize } from '@dbcluster/auth'
 import { settingsOf } from '@dbcluster/metadata'
 import {
@@ -11,14 +12,16 @@ import {
   type ResultMeta,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import {
+  atStatement,
+  type CheckedOperation,
+  checkStatements,
+  checkWritable,
+  type RequestContext,
+  withIntegerArguments,
+} from '@dbcluster/replica'
 import { checkInTransaction, isRead, plannerWithoutForeignKeys, transactionControl } from '@dbcluster/sql'
-import { ensureDatabase, notFound, notKnownYet } from '../admin/create-database.js'
-import { type CheckedOperation, checkStatements } from '../database/check-statements.js'
-import { atStatement } from '../database/failures.js'
-import { withIntegerArguments } from '../database/integer-arguments.js'
-import { checkWritable } from '../database/restrictions.js'
 import { isPeek } from '../routing/peek.js'
-import type { RequestContext } from '../routing/request-context.js'
 import type { QueryNode } from './components.js'
 import { meterOf } from './count-usage.js'
 

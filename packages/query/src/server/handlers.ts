@@ -1,4 +1,36 @@
+import {
+  answerNetworkStatus,
+  callMonitor,
+  changeReservations,
+  changeSettings,
+  createToken,
+  databaseStatus,
+  deleteDatabase,
+  ensureDatabase,
+  existing,
+  inventory,
+  invite,
+  listBackups,
+  listBackupsOf,
+  listDatabases,
+  listHistory,
+  listJobs,
+  locate,
+  manageKeys,
+  moveReplica,
+  notFound,
+  notKnownYet,
+  operateDatabase,
+  operateNode,
+  restoreNetwork,
+  settingsResult,
+  shipEnded,
+  shipHistory,
+  sleepOrWake,
+  whoami,
+} from '@dbcluster/admin'
 import { authorize, checkLife } from '@dbcluster/auth'
+import { beginJob, checkUnreserved, previewRestore, serveTransfer, signUp } from '@dbcluster/jobs'
 import {
   DbClusterError,
   internalName,
@@ -13,30 +45,7 @@ import {
   stateOfKeyLife,
 } from '@dbcluster/protocol'
 import { levelFor, OLDEST_LEVEL } from '@dbcluster/protocol/internal'
-import { restoreNetwork } from '../admin/backups.js'
-import { changeReservations } from '../admin/change-reservations.js'
-import { ensureDatabase, existing, notFound, notKnownYet } from '../admin/create-database.js'
-import { createToken } from '../admin/create-token.js'
-import { deleteDatabase } from '../admin/delete-database.js'
-import { listHistory } from '../admin/history/list-history.js'
-import { shipEnded, shipHistory } from '../admin/history/ship-history.js'
-import { manageKeys } from '../admin/keys.js'
-import { listBackups, listBackupsOf } from '../admin/list-backups.js'
-import { listJobs } from '../admin/list-jobs.js'
-import { listDatabases } from '../admin/lists.js'
-import { locate } from '../admin/locate.js'
-import { callMonitor, whoami } from '../admin/monitor.js'
-import { moveReplica } from '../admin/move-replica.js'
-import { answerNetworkStatus } from '../admin/network-status.js'
-import { invite, operateDatabase, operateNode } from '../admin/operate.js'
-import { changeSettings, settingsResult } from '../admin/settings.js'
-import { databaseStatus, inventory, sleepOrWake } from '../admin/status.js'
-import { checkUnreserved } from '../install/check-unreserved.js'
-import { previewRestore } from '../install/sources/past.js'
-import { beginJob } from '../jobs/begin-job.js'
-import { serveTransfer } from '../jobs/serve-transfer.js'
-import { signUp } from '../jobs/sign-up.js'
-import type { RequestContext } from '../routing/request-context.js'
+import type { RequestContext } from '@dbcluster/replica'
 import type { QueryNode } from './components.js'
 import { type Handled, handleData } from './handle-data.js'
 import { schemaDiff } from './schema-diff.js'

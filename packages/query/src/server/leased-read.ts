@@ -7,12 +7,18 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import type { Caller, FileReader } from '@dbcluster/reader'
+import {
+  answerRead,
+  type CheckedStatement,
+  checkStatements,
+  type HeldLease,
+  levelOf,
+  type ReadContext,
+  type ReadOperation,
+  read,
+  withIntegerArguments,
+} from '@dbcluster/replica'
 import { plannerWithoutForeignKeys, type SqlPlanner } from '@dbcluster/sql'
-import { type CheckedStatement, checkStatements } from '../database/check-statements.js'
-import { withIntegerArguments } from '../database/integer-arguments.js'
-import type { HeldLease } from '../database/leases/read-lease.js'
-import { answerRead, levelOf, type ReadOperation } from '../database/reads/answer-read.js'
-import { type ReadContext, read } from '../database/reads/read.js'
 import { isPeek } from '../routing/peek.js'
 import type { NodeComponents } from './components.js'
 import { Meter } from './count-usage.js'

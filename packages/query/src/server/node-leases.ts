@@ -1,10 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import { monotonicMs } from '@dbcluster/base'
 import { encodeMessage, STANDING_LEASE_PROTOCOL } from '@dbcluster/protocol'
-import type { DatabaseComponents, QueryNetwork } from '../database/components.js'
-import type { Terms } from '../database/leases/core/types.js'
-import type { LeaseMemory } from '../database/leases/lease-memory.js'
-import { StandingLeases } from '../database/leases/standing-leases.js'
+import {
+  type DatabaseComponents,
+  type LeaseMemory,
+  type QueryNetwork,
+  StandingLeases,
+  type Terms,
+} from '@dbcluster/replica'
 
 /** Gives the leases of a node its clock and its network. */
 export const nodeLeases =

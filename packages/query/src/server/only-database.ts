@@ -1,5 +1,5 @@
 import { DbClusterError, ONLY_DATABASE, type Principal } from '@dbcluster/protocol'
-import type { RequestContext } from '../routing/request-context.js'
+import type { RequestContext } from '@dbcluster/replica'
 
 /**
  * The name of the database. A request may leave it out if its credential is for one database only.

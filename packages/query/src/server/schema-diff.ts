@@ -1,6 +1,6 @@
+import { compareSchemas, type Definition } from '@dbcluster/admin'
 import type { DiffOperation, RowsResult, SchemaDiff } from '@dbcluster/protocol'
-import { compareSchemas, type Definition } from '../admin/compare-schemas.js'
-import type { RequestContext } from '../routing/request-context.js'
+import type { RequestContext } from '@dbcluster/replica'
 
 /**
  * Without what SQLite and the nodes keep for themselves, such as the tables behind a full-text index. SQLite knows those only by their

@@ -1,5 +1,7 @@
 import { join } from 'node:path'
+import { AuditTrail, type Call, type CopiedState, type CopyOptions, copyWhole, ReservedNames } from '@dbcluster/admin'
 import { Mutex } from '@dbcluster/base'
+import { JobRunner, withBytes } from '@dbcluster/jobs'
 import {
   type CancelSignal,
   type ClientRequest,
@@ -19,19 +21,16 @@ import {
   toDbClusterError,
   toErrorBody,
 } from '@dbcluster/protocol'
-import { AuditTrail, type Call } from '../admin/audit-trail.js'
-import { type CopiedState, type CopyOptions, copyWhole } from '../admin/copy-whole.js'
-import { ReservedNames } from '../admin/reserved-names.js'
-import type { LocalReplicas } from '../database/components.js'
-import type { DatabaseActivity } from '../database/gates.js'
-import type { LeaseHolder } from '../database/leases/lease-holders.js'
-import { LocalDatabases } from '../database/local-databases.js'
-import { Operations } from '../database/operations.js'
-import { withBytes } from '../jobs/files/part-file.js'
-import { JobRunner } from '../jobs/runner.js'
+import {
+  type DatabaseActivity,
+  type LeaseHolder,
+  LocalDatabases,
+  type LocalReplicas,
+  Operations,
+  type RequestContext,
+  withOwnTimes,
+} from '@dbcluster/replica'
 import { LiveQueries } from '../live/live-queries.js'
-import { withOwnTimes } from '../routing/own-times.js'
-import type { RequestContext } from '../routing/request-context.js'
 import { Router } from '../routing/router.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
 import type { NodeComponents, QueryNode } from './components.js'

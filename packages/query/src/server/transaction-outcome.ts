@@ -1,8 +1,6 @@
+import { existing } from '@dbcluster/admin'
 import type { OutcomeOperation, OutcomeResult } from '@dbcluster/protocol'
-import { existing } from '../admin/create-database.js'
-import { holdersOf } from '../database/placement.js'
-import { forward, reachedOf } from '../routing/forwarder.js'
-import type { RequestContext } from '../routing/request-context.js'
+import { forward, holdersOf, type RequestContext, reachedOf } from '@dbcluster/replica'
 import type { QueryNode } from './components.js'
 
 const UNKNOWN: OutcomeResult = { outcome: 'unknown' }

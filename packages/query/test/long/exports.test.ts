@@ -1,9 +1,9 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { LIMITS, nodeOfTransfer, type Operation, type TransferStatus, transferId } from '@dbcluster/protocol'
+import { copyFile } from '@dbcluster/replica'
 import type { HostedReplica } from '@dbcluster/rqlite'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { copyFile } from '../../src/database/copy-file.js'
 import { startReplica, type TestReplica } from '../support/rqlited.js'
 import { createWorld, HERE, raftIdOf, recordOf, type World, type WorldInit } from '../support/world.js'
 

@@ -1,10 +1,8 @@
+import { type DescribeOptions, describeEntry } from '@dbcluster/admin'
 import { Deadline } from '@dbcluster/base'
 import type { DataOperation, HistoryWrite, LogEntry } from '@dbcluster/protocol'
+import { checkStatements, LocalDatabases, Operations } from '@dbcluster/replica'
 import type { HostedReplica, RqliteParameter, RqliteStatement } from '@dbcluster/rqlite'
-import { type DescribeOptions, describeEntry } from '../../src/admin/history/describe-entry.js'
-import { checkStatements } from '../../src/database/check-statements.js'
-import { LocalDatabases } from '../../src/database/local-databases.js'
-import { Operations } from '../../src/database/operations.js'
 import { dialectOfNetwork } from '../../src/server/planner-of-network.js'
 import { createWorld, recordOf, testReader } from './world.js'
 

@@ -1,0 +1,126 @@
+import { parseApiKey } from '@dbcluster/auth'
+import {
+  type AuditAction,
+  type AuditEntry,
+  type AuditLog,
+  type ClientResponse,
+  isJobFailure,
+  OPERATIONS,
+  type Operation,
+  type SettingsChange,
+} from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+
+/** What is known about a request when it ends. Parts that could not be decoded are absent. */
+export type Call = Pick<RequestContext, 'from' | 'hops'> & Partial<RequestContext>
+
+/** Refusals that are logged per second. Further ones are only counted. */
+const REFUSALS_PER_SECOND = 20
+
+const REFUSALS: ReadonlySet<string> = new Set(['UNAUTHENTICATED', 'FORBIDDEN'])
+
+/** Writes requests to the audit log. Only the node that the client reached does so. */
+export class AuditTrail {
+  readonly #log: AuditLog
+  readonly #nowMs: () => number
+  #second = 0
+  #refusals = 0
+  #suppressed = 0
+
+  constructor(log: AuditLog, nowMs: () => number) {
+    this.#log = log
+    this.#nowMs = nowMs
+  }
+
+  /** Records a request that has ended. If it has begun a job, the runner records the outcome instead. */
+  answered(call: Call, response: ClientResponse): void {
+    if (call.hops > 0 || (!response.ok && isJobFailure(response.error))) return
+    const action = call.request === undefined ? undefined : actionOf(call.request.operation)
+    const code = response.ok ? undefined : response.error.code
+    if (code !== undefined && REFUSALS.has(code)) return this.#refused(call, action ?? 'access', code)
+    if (action === undefined || (response.ok && 'job' in (response.result as object))) return
+    const key = response.ok ? (response.result as { readonly key?: { readonly id: string } }).key?.id : undefined
+    this.#log.record({ ...aboutCall(call), action, outcome: code === undefined ? 'done' : 'failed', code, key })
+  }
+
+  /** Records the creation of a database, or the failed attempt. */
+  creation(call: Call, code?: string): void {
+    this.#log.record({ ...aboutCall(call), action: 'createDatabase', outcome: outcomeOf(code), code })
+  }
+
+  #refused(call: Call, action: AuditAction, code: string): void {
+    const second = Math.floor(this.#nowMs() / 1_000)
+    if (second !== this.#second) [this.#second, this.#refusals] = [second, 0]
+    this.#refusals += 1
+    if (this.#refusals > REFUSALS_PER_SECOND) {
+      this.#suppressed += 1
+      return
+    }
+    const suppressed = this.#suppressed === 0 ? undefined : this.#suppressed
+    this.#suppressed = 0
+    this.#log.record({ ...aboutCall(call), action, outcome: 'refused', code, suppressed })
+  }
+}
+
+/** Other requests for reservations are polls, or a part of `restoreNetwork`. */
+const actionOf = (operation: Operation): AuditAction | undefined => {
+  if (operation.op !== 'reservations') return OPERATIONS[operation.op].audit
+  return operation.release?.length ? 'releaseNames' : undefined
+}
+
+type About = Omit<AuditEntry, 'action' | 'outcome' | 'code' | 'suppressed'>
+
+/** The outcome of work that makes a database, or of a job. @param code of its error */
+export const outcomeOf = (code: string | undefined): AuditEntry['outcome'] =>
+  code === undefined ? 'done' : code === 'QUOTA_EXCEEDED' ? 'refused' : 'failed'
+
+/** Who has requested what. */
+export const aboutCall = ({ from, request, principal }: Call): About => {
+  const operation = request?.operation
+  return {
+    operation: operation?.op,
+    app: principal?.app,
+    subject: principal?.subject ?? claimedKey(request?.credential),
+    database:
+      operation !== undefined && 'database' in operation ? operation.database.slice(0, DATABASE_MAX_CHARS) : undefined,
+    as: operation !== undefined && 'as' in operation ? operation.as.slice(0, DATABASE_MAX_CHARS) : undefined,
+    key: operation !== undefined && 'id' in operation ? operation.id : undefined,
+    node: operation !== undefined && 'peerId' in operation ? operation.peerId : undefined,
+    settings: operation?.op === 'changeSettings' ? describeChange(operation) : undefined,
+    names: operation?.op === 'reservations' ? operation.release?.toString().slice(0, CHANGE_MAX_CHARS) : undefined,
+    requestId: request?.requestId,
+    from,
+  }
+}
+
+/** A longer name is invalid, and its request was refused. */
+const DATABASE_MAX_CHARS = 80
+
+/** The labels of a request are not checked yet, and may be many. */
+const CHANGE_MAX_CHARS = 1_500
+
+/** The texts of labels may be tenants' data, so only their keys are logged. */
+const describeChange = ({
+  hibernation_timeout,
+  max_size,
+  read_only,
+  integer_arguments,
+  protected: isProtected,
+  expires_at,
+  labels,
+}: SettingsChange): string =>
+  JSON.stringify({
+    hibernation_timeout,
+    max_size,
+    read_only,
+    integer_arguments,
+    protected: isProtected,
+    expires_at,
+    labels: labels && Object.keys(labels),
+  }).slice(0, CHANGE_MAX_CHARS)
+
+/** The id part of a key is no secret. It shows which key has leaked or was mistyped. */
+const claimedKey = (credential: string | undefined): string | undefined => {
+  const id = credential === undefined ? undefined : parseApiKey(credential)?.id
+  return id === undefined ? undefined : `unproven key:${id}`
+}

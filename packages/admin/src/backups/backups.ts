@@ -1,0 +1,49 @@
+import { DbClusterError, type OperationResults } from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+import type { StoreComponents } from '../components.js'
+import { lastGeneration } from '../databases/reserved-names.js'
+import { restoreKeys } from '../keys/restore-keys.js'
+import { isRestoredFrom } from '../seed-network.js'
+import { changeReservations, type ReservationComponents } from './change-reservations.js'
+
+/** @throws DbClusterError `BACKUPS_OFF` */
+export const backupsOf = ({ backups }: Pick<StoreComponents, 'backups'>): NonNullable<StoreComponents['backups']> => {
+  if (backups !== undefined) return backups
+  throw new DbClusterError('BACKUPS_OFF', 'this node has no store for backups', {
+    hint: 'set backup.directory or backup.s3_bucket in the configuration of every node',
+  })
+}
+
+/**
+ * Reserves the names of a network that is gone, and then takes over its API keys. It can be repeated: a key that is known here stays as it is.
+ * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_NOT_FOUND`, `CONFLICT` if the store has several other networks, `NOT_ADMITTED`; the
+ * errors of {@link changeReservations}
+ */
+export const restoreNetwork = async (
+  node: StoreComponents & ReservationComponents,
+  context: RequestContext,
+  wanted: string | undefined,
+): Promise<OperationResults['restoreNetwork']> => {
+  const { deadline } = context
+  const { network, takenAtMs, content } = await backupsOf(node).networks.find(wanted, deadline.signal)
+  const databases = content.databases.map(({ name, ...settings }) => {
+    const record = node.coordinator.database(name)
+    const isRestored = record !== undefined && isRestoredFrom(record, network)
+    const restored = isRestored && {
+      replication_factor: record.placement?.replicationFactor ?? record.decree.replicationFactor,
+    }
+    return { database: name, ...settings, ...(restored && { restored }) }
+  })
+  const reserve = databases
+    .filter(({ restored }) => restored === undefined)
+    .map(({ database: name }) => ({ name, generation: lastGeneration(node.coordinator, name) }))
+  if (reserve.length > 0) await changeReservations(node, context, { reserve })
+  await restoreKeys(node, context, { network, keys: content.keys })
+  return {
+    network,
+    taken_at: new Date(takenAtMs).toISOString(),
+    keys: content.keys.length,
+    reserved: true,
+    databases,
+  }
+}

@@ -1,0 +1,129 @@
+import { dirname } from 'node:path'
+import { Deadline } from '@dbcluster/base'
+import { type CopyPosition, toDbClusterError } from '@dbcluster/protocol'
+import {
+  type CopyTarget,
+  checkFreeSpace,
+  copyFile,
+  hasHistory,
+  historyOf,
+  type LocalDatabases,
+  sizeOf,
+} from '@dbcluster/replica'
+import type { AdminComponents } from '../components.js'
+
+/** What a replica is copied with. */
+export interface CopyComponents
+  extends Pick<AdminComponents, 'coordinator' | 'copies' | 'gates' | 'logs' | 'replicas'> {
+  readonly databases: LocalDatabases
+}
+
+/** How a database was when it was copied. */
+export interface CopiedState {
+  /** The awake period after which it slept; absent: it was awake. */
+  readonly asleepSinceRun?: number
+  /** The copy holds at least this much. Absent where the caller knew that the replica is complete. */
+  readonly position?: CopyPosition
+  /** The copy is exactly the state at its position. */
+  readonly isImage?: true
+}
+
+/** How a copy is made. */
+export interface CopyOptions extends CopyTarget {
+  /** Whether the running replica is known to have everything. @default only if it leads, and has applied its log */
+  readonly isComplete?: boolean
+  /** Whether the copy must be exactly the state at an index. A running replica takes a snapshot for that. @default false */
+  readonly asImage?: boolean | undefined
+}
+
+const LEADER_LIMIT_MS = 5_000
+
+/**
+ * Copies a database to a new file if the replica on this node has everything: because it leads, or because the database sleeps. It
+ * wakes no database, and keeps none awake.
+ * @returns undefined if another node has to do it, or if the database fell asleep or woke meanwhile
+ * @throws DbClusterError `DISK_FULL`, and why the copy failed
+ */
+export const copyWhole = async (
+  node: CopyComponents,
+  name: string,
+  options: CopyOptions,
+): Promise<CopiedState | undefined> => {
+  const { coordinator, replicas } = node
+  const record = coordinator.record(name)
+  if (record === undefined) return undefined
+  const before = historyOf(record)
+  const copyRunning = options.asImage === true ? takeImage : copyAwake
+  const copied = await (replicas.get(name) === undefined ? copyAsleep : copyRunning)(node, name, options)
+  // The copy may be of the database that has replaced this one, or of another history of it.
+  if (copied === undefined || !hasHistory(coordinator.record(name), before)) return undefined
+  const { index, ...state } = copied
+  if (index === undefined) return state
+  return {
+    ...state,
+    position: { recovery: before.recovery, index },
+    ...(options.asImage === true && { isImage: true }),
+  }
+}
+
+/** A copy, and up to where its replica had applied the Raft log. */
+type Copied = Pick<CopiedState, 'asleepSinceRun'> & { readonly index: number | undefined }
+
+const copyAsleep = async (
+  { copies, coordinator, databases }: CopyComponents,
+  name: string,
+  options: CopyOptions,
+): Promise<Copied | undefined> => {
+  if (coordinator.ownReplica(name).stopped === undefined) return undefined
+  return databases.get(name).whileAsleep('strong', async ({ file: { path }, stopped }, ending) => {
+    await copyFile(copies, { path, ending }, options)
+    return { asleepSinceRun: stopped.run, index: stopped.lastIndex }
+  })
+}
+
+const takeImage = async (node: CopyComponents, name: string, options: CopyOptions): Promise<Copied | undefined> => {
+  const { replicas, logs } = node
+  const { to, signal, files = 1 } = options
+  const applied = options.isComplete === true ? 0 : await appliedByLeader(node, name)
+  if (applied === undefined) return undefined
+  const incarnation = replicas.get(name)?.incarnation
+  await checkFreeSpace(dirname(to), files * (await sizeOf(replicas.file(name))))
+  const image = await logs?.takeImage(name, { to, signal })
+  // An rqlited that has just started has not applied its whole log yet.
+  return image && replicas.get(name)?.incarnation === incarnation ? { index: image.index } : undefined
+}
+
+const copyAwake = async (node: CopyComponents, name: string, options: CopyOptions): Promise<Copied | undefined> => {
+  const { copies, replicas } = node
+  const incarnation = replicas.get(name)?.incarnation
+  const index = options.isComplete === true ? undefined : await appliedByLeader(node, name)
+  if (options.isComplete !== true && index === undefined) return undefined
+  try {
+    await replicas.readFile(name, (path, ending) => copyFile(copies, { path, ending, betweenRequests: true }, options))
+    // An rqlited that has just started has not applied its whole log yet.
+    return replicas.get(name)?.incarnation === incarnation ? { index } : undefined
+  } catch (error) {
+    if (['DATABASE_UNAVAILABLE', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined
+    throw error
+  }
+}
+
+/**
+ * Waits until the replica here has applied all that was acknowledged. To lead is not enough: a new leader may still replay its log.
+ * @returns the applied index; undefined if the replica does not lead, or is falling asleep
+ */
+export const appliedByLeader = async (
+  { gates, databases }: CopyComponents,
+  name: string,
+): Promise<number | undefined> => {
+  const replica = databases.running(name)
+  if (replica === undefined) return undefined
+  const deadline = new Deadline(LEADER_LIMIT_MS)
+  const view = await replica.viewNow(deadline).finally(() => deadline.end())
+  // The read through Raft adds an entry to the log, which must not grow while the replicas stop.
+  if (view?.raft.isLeader !== true || gates.isClosed(name)) return undefined
+  return replica.appliedIndex().catch((error: unknown) => {
+    if (['NOT_LEADER', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined
+    throw error
+  })
+}

@@ -1,0 +1,130 @@
+import { type Backup, hasHadTable, type Restorable, restorableFrom } from '@dbcluster/backup'
+import { type BackupInfo, type DatabaseRecord, internalName, type OperationResults } from '@dbcluster/protocol'
+import { holdersOf, peerAnswers, type RequestContext } from '@dbcluster/replica'
+import type { AdminComponents } from '../components.js'
+import { firstGenerationOf, ownPastOf } from './own-past.js'
+
+/** Where a node finds the copies of a database. */
+export type RestorableComponents = Pick<AdminComponents, 'backups' | 'coordinator' | 'network' | 'removedReplicas'>
+
+/** Time limit for other nodes to list their quarantine. */
+const ANSWER_WITHIN_MS = 5_000
+/** Time limit for the replicas of a deleted database to reach the quarantine. A replica that was lost never does. */
+const REMOVAL_WITHIN_MS = 10_000
+const REMOVAL_POLL_MS = 200
+
+interface Found {
+  readonly name: string
+  readonly stored: readonly Backup[]
+  readonly quarantined: readonly BackupInfo[]
+}
+
+/**
+ * The copies that a database can be restored from, oldest first: backups in the store, and replicas in quarantine. For a forwarded
+ * request, a node reports only its own quarantine.
+ * @throws DbClusterError `BACKUP_STORE_FAILED`
+ */
+export const restorableOf = async (
+  node: RestorableComponents,
+  context: RequestContext,
+  database: string,
+): Promise<readonly Restorable[]> => usable(node, context, await find(node, context, database))
+
+/**
+ * The same, for a restore. A deletion or replacement is confirmed before the old replicas have stopped, and only they have the last
+ * writes. So it waits for them.
+ */
+export const restorableOnceRemoved = async (
+  node: RestorableComponents,
+  context: RequestContext,
+  database: string,
+): Promise<readonly Restorable[]> => {
+  const { deadline, hops } = context
+  const spareMs = Math.max(deadline.leftMs() - REMOVAL_WITHIN_MS, deadline.leftMs() / 2)
+  for (;;) {
+    // Read first: a replica that is removed during the search may be missing from its result.
+    const record = node.coordinator.record(internalName(context.principal.app, database))
+    const found = await find(node, context, database)
+    const isFirstOwn = record?.decree.generation === firstGenerationOf(context.principal, database) && !record?.deleted
+    if (hops > 0 || isFirstOwn || !isBeingRemoved(node, record, found) || deadline.leftMs() <= spareMs)
+      return usable(node, context, found)
+    await deadline.pause(REMOVAL_POLL_MS)
+  }
+}
+
+const isBeingRemoved = (
+  { coordinator, network }: RestorableComponents,
+  record: DatabaseRecord | undefined,
+  { stored, quarantined }: Found,
+): boolean => {
+  if (record?.established !== true) return false
+  const ended = record.decree.generation - (record.deleted ? 0 : 1)
+  const backups = stored.filter((one) => one.generation === ended && one.network === coordinator.roster?.networkId)
+  if (ended === 0 || backups.some(({ isFinal }) => isFinal)) return false
+  const done = new Set(quarantined.filter((one) => one.generation === ended).map((one) => one.quarantine?.peer_id))
+  const reached = new Set([network.peerId, ...network.connectedPeers()])
+  const awaited = record.deleted ? holdersOf(record) : formerHolders(record, backups.length > 0)
+  return awaited.some((peerId) => reached.has(peerId) && !done.has(peerId))
+}
+
+/**
+ * The nodes whose last report is about an earlier database of the name. Those without a new replica never report again, so they count only
+ * while the store awaits the last copy.
+ */
+const formerHolders = (record: DatabaseRecord, awaitsLastCopy: boolean): readonly string[] =>
+  Object.entries(record.replicas)
+    .filter(([, { value }]) => value.clusterId !== record.decree.clusterId && value.status !== 'lost')
+    .map(([peerId]) => peerId)
+    .filter((peerId) => awaitsLastCopy || holdersOf(record).includes(peerId))
+
+const find = async (node: RestorableComponents, context: RequestContext, database: string): Promise<Found> => {
+  const name = internalName(context.principal.app, database)
+  const [own, stored = [], others] = await Promise.all([
+    inQuarantine(node, name),
+    context.hops > 0 ? [] : node.backups?.list(name, context.deadline.signal),
+    inOtherQuarantines(node, context, database),
+  ])
+  const isOwn = ownPastOf(node, context.principal, database)
+  return { name, stored: stored.filter(isOwn), quarantined: [...others, ...own].filter(isOwn) }
+}
+
+const usable = async (
+  { backups, coordinator }: RestorableComponents,
+  { deadline, hops }: RequestContext,
+  { name, stored, quarantined: all }: Found,
+): Promise<readonly Restorable[]> => {
+  const quarantined = backups === undefined || hops > 0 ? all : await backups.unpurged(name, all, deadline.signal)
+  return restorableFrom({ stored, quarantined, network: coordinator.roster?.networkId })
+}
+
+const inQuarantine = async (
+  { removedReplicas, network }: RestorableComponents,
+  wanted: string,
+): Promise<readonly BackupInfo[]> =>
+  Promise.all(
+    (await removedReplicas.list())
+      .filter(({ name }) => name === wanted)
+      .map(async ({ generation, rank, position, removedAtMs, bytes, file }) => ({
+        taken_at: new Date(removedAtMs).toISOString(),
+        stored_bytes: bytes,
+        generation,
+        ...(position && { position }),
+        // A file that cannot be read must not hide the other copies.
+        ...((await hasHadTable(file).catch(() => true)) ? {} : { empty: true as const }),
+        quarantine: { peer_id: network.peerId, rank },
+      })),
+  )
+
+const inOtherQuarantines = async (
+  { coordinator, network }: RestorableComponents,
+  context: RequestContext,
+  database: string,
+): Promise<readonly BackupInfo[]> => {
+  const members = new Set((coordinator.roster?.members ?? []).map(({ peerId }) => peerId))
+  const others = network.connectedPeers().filter((peerId) => members.has(peerId))
+  const answers = await peerAnswers<OperationResults['backupsOf']>(network, others, context, {
+    operation: { op: 'backupsOf', database },
+    timeoutMs: ANSWER_WITHIN_MS,
+  })
+  return [...answers.values()].flatMap(({ backups }) => backups)
+}

@@ -1,0 +1,56 @@
+import type { Authenticator } from '@dbcluster/auth'
+import type { Backups } from '@dbcluster/backup'
+import type { Coordinator } from '@dbcluster/coordinator'
+import type { Answers } from '@dbcluster/monitor'
+import type { InviteResult, JoinRole, Logger } from '@dbcluster/protocol'
+import type { DatabaseComponents } from '@dbcluster/replica'
+import type { Remains, RemovedReplicas, ReplicaLogs, ReplicaSizes } from '@dbcluster/rqlite'
+
+/** How much of a node one credential, and one database, may take: the section `limits` of its configuration. */
+export interface AdmissionLimits {
+  /** Requests per second of one credential on this node; 0: no limit. */
+  readonly keyRatePerSecond: number
+  /** Requests of one credential that this node works on at once. */
+  readonly keyConcurrency: number
+  /** Requests per second to one database on this node; 0: no limit. */
+  readonly databaseRatePerSecond: number
+  /** Requests to one database that this node works on at once. */
+  readonly databaseConcurrency: number
+  /** Databases of one app; 0: no limit. */
+  readonly databasesPerApp: number
+  /** Size of a file that becomes a database. */
+  readonly importMaxBytes: number
+}
+
+/** What a node needs to manage keys, nodes, backups and whole databases. */
+export interface AdminComponents extends DatabaseComponents {
+  readonly coordinator: DatabaseComponents['coordinator'] &
+    Pick<Coordinator, 'databases' | 'nodes' | 'roster' | 'admitted' | 'key' | 'keys'> &
+    Pick<Coordinator, 'countDatabases' | 'records' | 'requireLevel' | 'upgradeWait'>
+  /** Where the coordinator finds the files that databases begin from, as `ID.sqlite`. */
+  readonly seedsDirectory: string
+  /** The disk space of the replicas here. */
+  readonly sizes: Pick<ReplicaSizes, 'of'>
+  /** Replicas in this node's quarantine whose databases were deleted or replaced, the oldest first. */
+  readonly removedReplicas: Pick<RemovedReplicas, 'list'>
+  /** All of this node's quarantine. Without it, the status of a drain says nothing of that. */
+  readonly remains: Pick<Remains, 'list'> | undefined
+  /** Takes images of replicas, and replays histories. Undefined if the node cannot read the log of its rqlited. */
+  readonly logs: Pick<ReplicaLogs, 'takeImage' | 'replay'> | undefined
+  /** Of this node's rqlited. A restore warns if a history was written with another one. */
+  readonly sqliteVersion: string | undefined
+  /** Undefined if the node has no store for backups. */
+  readonly backups: Backups | undefined
+  /** Answers requests for usage, health and capacity. */
+  readonly monitor: Answers
+  /** Stores invitations for other machines. */
+  readonly inviter: { invite(role: JoinRole, hash: string): Promise<InviteResult> }
+  readonly logger: Logger
+  readonly authenticator: Authenticator
+  readonly admission: AdmissionLimits
+  /** The time, in milliseconds since 1970. */
+  nowMs(): number
+}
+
+/** What a node needs to work with the backup store. */
+export type StoreComponents = Pick<AdminComponents, 'backups' | 'coordinator' | 'logger' | 'network'>

@@ -1,0 +1,68 @@
+import type { EnsuredDatabase } from '@dbcluster/coordinator'
+import { DbClusterError, internalName, type JobInfo, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+import type { AuditTrail } from '../audit-trail.js'
+import type { AdminComponents } from '../components.js'
+import { notFound } from '../find-database.js'
+import type { JobListComponents } from '../list-jobs.js'
+
+type QuotaComponents = Pick<AdminComponents, 'admission' | 'coordinator'>
+
+/** The database of this name. A missing one is created, if the principal may. @throws DbClusterError `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED` */
+export const ensureDatabase = async (
+  node: QuotaComponents & JobListComponents & { readonly trail: AuditTrail },
+  context: RequestContext,
+  database: string,
+): Promise<EnsuredDatabase> => {
+  const { coordinator, trail } = node
+  const name = internalName(context.principal.app, database)
+  const record = coordinator.database(name)
+  if (record !== undefined) return { record, created: false }
+  checkMayCreate(context, database)
+  try {
+    checkQuota(context.principal.app, quotaOf(node, name, node.jobs.all()))
+    const made = await context.deadline.wait(coordinator.ask({ kind: 'ensure', name }))
+    if (made.created) trail.creation(context)
+    return made
+  } catch (error) {
+    trail.creation(context, toDbClusterError(error).code)
+    throw error
+  }
+}
+
+/** @throws DbClusterError `DATABASE_NOT_FOUND` when the credential may not create databases */
+export const checkMayCreate = ({ principal }: Pick<RequestContext, 'principal'>, database: string): void => {
+  if (principal.mayCreate !== false) return
+  throw notFound(database, 'the credential may not create it: use one that may, once')
+}
+
+/** How many databases an app may have, 0 for any number, and how many it has or is about to get. */
+export type Quota = Readonly<Record<'limit' | 'used', number>>
+
+/**
+ * The quota for a new database. Creations by a first request do not count until they are complete, so an app can exceed it by those.
+ * @param jobs the running ones among them hold a place for each other name that they create
+ */
+export const quotaOf = ({ coordinator, admission }: QuotaComponents, name: string, jobs: readonly JobInfo[]): Quota => {
+  const { app } = splitInternalName(name)
+  const pending = jobs
+    .filter(
+      (job) =>
+        job.state === 'running' &&
+        job.app === app &&
+        (job.kind === 'import' || job.kind === 'create' || job.source !== undefined),
+    )
+    .map(({ database }) => internalName(app, database))
+    .filter((other) => other !== name && coordinator.database(other) === undefined)
+  const count = coordinator.countDatabases(app)
+  return { limit: admission.databasesPerApp, used: count + new Set(pending).size }
+}
+
+/** @throws DbClusterError `QUOTA_EXCEEDED` */
+export const checkQuota = (app: string, { limit, used }: Quota): void => {
+  if (limit === 0 || used < limit) return
+  throw new DbClusterError('QUOTA_EXCEEDED', `the app ${app} has ${limit} databases, which is its limit`, {
+    hint: 'delete a database that you do not need, or raise limits.databases_per_app on the nodes',
+    details: { limit },
+  })
+}

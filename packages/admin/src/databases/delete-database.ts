@@ -1,0 +1,22 @@
+import type { DeleteResult } from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+import { existing } from '../find-database.js'
+import { type KeyListComponents, keysNaming } from '../keys/keys.js'
+
+/**
+ * Deletes a database, and names the keys that still open its name to a caller who may list keys.
+ * @throws DbClusterError `DATABASE_NOT_FOUND`, and the errors of the request `delete`
+ */
+export const deleteDatabase = async (
+  node: KeyListComponents,
+  context: RequestContext,
+  { database }: { readonly database: string },
+): Promise<DeleteResult> => {
+  const { app, databases, life } = context.principal
+  const { name } = existing(node, context, database)
+  await node.coordinator.ask({ kind: 'delete', name, ...(life !== undefined && { life }) })
+  const keys = (databases === undefined ? keysNaming(node, app, database) : [])
+    .filter(({ outlasts }) => outlasts)
+    .map(({ recordId: _, outlasts: __, ...key }) => key)
+  return keys.length === 0 ? { deleted: true } : { deleted: true, keys }
+}

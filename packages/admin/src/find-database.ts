@@ -1,0 +1,37 @@
+import { type DatabaseRecord, DbClusterError, internalName } from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+import type { AdminComponents } from './components.js'
+
+const CREATED_BY =
+  'exec, query, transaction, schema and create-table create it on first access; list shows what is there'
+
+/** @throws DbClusterError `DATABASE_NOT_FOUND` */
+export const existing = (
+  { coordinator }: Pick<AdminComponents, 'coordinator'>,
+  { principal }: RequestContext,
+  database: string,
+): DatabaseRecord => {
+  const record = coordinator.database(internalName(principal.app, database))
+  if (record === undefined) throw notFound(database)
+  return record
+}
+
+/** A deleted database has a history too. @throws DbClusterError `DATABASE_NOT_FOUND` if no database has ever had the name */
+export const checkHasExisted = (
+  { coordinator }: Pick<AdminComponents, 'coordinator'>,
+  name: string,
+  database: string,
+): void => {
+  if (coordinator.record(name) !== undefined) return
+  throw notFound(
+    database,
+    '`dbcluster db list` shows the databases, and `dbcluster backup list --deleted` the deleted ones',
+  )
+}
+
+/** For a forwarded request. The node that sent it knows the database, and this one will in a moment. */
+export const notKnownYet = (name: string): DbClusterError =>
+  new DbClusterError('NOT_REPLICA', `this node does not know ${name} yet`)
+
+export const notFound = (database: string, hint: string = CREATED_BY): DbClusterError =>
+  new DbClusterError('DATABASE_NOT_FOUND', `there is no database ${JSON.stringify(database)}`, { hint })

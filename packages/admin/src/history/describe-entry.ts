@@ -1,0 +1,107 @@
+import { fingerprintOf } from '@dbcluster/monitor/usage'
+import type { EntryOutcome, HistoryRecord, HistoryWrite } from '@dbcluster/protocol'
+import { noteIn, WRONG_GUESS } from '@dbcluster/replica'
+import { type CommandStatement, decodeCommand } from '@dbcluster/rqlite'
+import { type FoundWrite, showValues } from './show-values.js'
+import { unnotedWrites } from './unnoted-writes.js'
+
+/** Writes that are shown for one entry, and the characters of their texts and arguments. The last write may exceed the characters. */
+const ENTRY_MAX_WRITES = 1_000
+const ENTRY_MAX_CHARS = 512 * 1024
+
+/** What to show of an entry. */
+export interface DescribeOptions {
+  /** Whether literals, arguments and comments are shown. Without them, a statement is its fingerprint. @default false */
+  readonly values?: boolean | undefined
+  /** Only writes whose shown text has this part, whatever its case, spacing and quotes of names. The limits of an entry apply to those. @default all */
+  readonly match?: string | undefined
+  /** Only writes that are known to have changed at least this many rows. @default all */
+  readonly minRows?: number | undefined
+}
+
+type Fate = Pick<HistoryWrite, 'outcome' | 'rows' | 'error'>
+
+const UNKNOWN: Fate = { outcome: 'unknown', rows: null }
+const ROLLED_BACK: Fate = { outcome: 'rolled_back', rows: null }
+
+/**
+ * The callers' writes in one entry of a history, in the order in which they ran. Reads, trials and the node's own statements are left
+ * out. Beyond 1,000 writes or 512 Ki characters, one last item such as `… 9000 more statements` stands for the rest.
+ * @throws DbClusterError `INVALID_VALUE` if the entry holds no command of rqlite
+ */
+export const describeEntry = (record: HistoryRecord, options: DescribeOptions = {}): readonly HistoryWrite[] => {
+  const match = searchForm(options.match ?? '')
+  const show = options.values === true ? showValues : hideValues()
+  const shown: HistoryWrite[] = []
+  const rest: Omit<HistoryWrite, 'sql'>[] = []
+  let chars = 0
+  for (const [index, write] of writesOf(record).entries()) {
+    const { caller = null } = write
+    const fate = fateOf(record.outcome, index)
+    if ((fate.rows ?? 0) < (options.minRows ?? 0)) continue
+    const isFull = shown.length >= ENTRY_MAX_WRITES || chars >= ENTRY_MAX_CHARS
+    const text = isFull && match === '' ? undefined : show(write, fate)
+    if (text !== undefined && match !== '' && !searchForm(text.sql).includes(match)) continue
+    if (isFull || text === undefined) rest.push({ caller, ...fate })
+    else {
+      shown.push({ caller, ...text, ...fate })
+      chars += Object.values(text.args ?? []).reduce((sum, { length }) => sum + length, text.sql.length)
+    }
+  }
+  return rest.length === 0 ? shown : [...shown, summaryOf(rest)]
+}
+
+/** Tools quote names, and fingerprints have their own spaces around signs. */
+const searchForm = (text: string): string =>
+  text
+    .toLowerCase()
+    .replace(/["`[\]]/g, '')
+    .replace(/\s+/g, ' ')
+    .replace(/ ?([(),=<>!+*/|-]) ?/g, '$1')
+
+const writesOf = ({ command, outcome }: HistoryRecord): readonly (FoundWrite & { readonly caller?: string })[] => {
+  const statements = decodeCommand(command)?.statements ?? []
+  const note = noteIn(statements)
+  if (note === undefined) return unnotedWrites(statements)
+  // A later entry has the same statements, each with its own outcome.
+  if (note.isGroup && outcome?.isRolledBack === true) return []
+  return note.writes.map(({ at, before, after, ...noted }) => {
+    const { sql, args } = statements[at] as CommandStatement
+    return { sql: sql.slice(before, sql.length - after), args, ...noted }
+  })
+}
+
+const fateOf = (outcome: EntryOutcome | undefined, index: number): Fate => {
+  const result = outcome?.results[index]
+  if (result === WRONG_GUESS) return ROLLED_BACK
+  if (result === 'OUTCOME_UNKNOWN') return UNKNOWN
+  if (typeof result === 'string') return { outcome: 'failed', rows: null, error: result }
+  if (outcome?.isRolledBack === true) return ROLLED_BACK
+  return result === undefined ? UNKNOWN : { outcome: 'applied', rows: result }
+}
+
+/** Most statements of a large entry have the same text, so each text is read once. */
+const hideValues = (): ((write: FoundWrite, fate: Fate) => Pick<HistoryWrite, 'sql' | 'args'>) => {
+  const known = new Map<string, string>()
+  return ({ sql: sent, written = sent }, { error }) => {
+    // With wrong quotes, any word may be a part of a value.
+    if (error === 'SQL_ERROR') return { sql: fingerprintOf(written, true) }
+    const sql = known.get(written) ?? fingerprintOf(written)
+    known.set(written, sql)
+    return { sql }
+  }
+}
+
+/** It has the caller and the outcome that all of the writes share, and the rows of those that were applied. */
+const summaryOf = (writes: readonly Omit<HistoryWrite, 'sql'>[]): HistoryWrite => {
+  const [{ caller, outcome }] = writes as readonly [Omit<HistoryWrite, 'sql'>]
+  const applied = writes.filter((write) => write.outcome === 'applied')
+  const failed = writes.filter((write) => write.outcome === 'failed').length
+  const mixed = applied.length > 0 ? 'applied' : 'rolled_back'
+  return {
+    caller: writes.every((write) => write.caller === caller) ? caller : null,
+    sql: `… ${writes.length} more ${writes.length === 1 ? 'statement' : 'statements'}${failed > 0 ? `, ${failed} failed` : ''}`,
+    outcome: writes.every((write) => write.outcome === outcome) ? outcome : mixed,
+    rows: applied.length === 0 ? null : applied.reduce((sum, { rows }) => sum + (rows ?? 0), 0),
+  }
+}

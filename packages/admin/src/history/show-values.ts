@@ -1,0 +1,71 @@
+import type { HistoryWrite, SqlValue } from '@dbcluster/protocol'
+import { SHOWN_SQL_MAX_CHARS } from '@dbcluster/replica'
+import type { CommandStatement } from '@dbcluster/rqlite'
+import { planStatement } from '@dbcluster/sql'
+
+/** Arguments that are shown for one statement. One `…` stands for the others. */
+const ARGUMENTS_MAX = 100
+/** Characters of a text, or digits of a blob. */
+const ARGUMENT_MAX_CHARS = 1_000
+const CUT = '…'
+
+/** The expressions in which `bindTyped` restores a text, a blob or an infinity from what it has sent. */
+const DETOUR = /\(unhex\(\?(\d+)\)\|\|''\)|unhex\(\?(\d+)\)|\(\?(\d+)\*9e999\)/g
+
+/** A write as rqlited got it, and as its caller wrote it. */
+export interface FoundWrite extends CommandStatement {
+  readonly written?: string | undefined
+  /** How many of the first arguments belong to `written`; -1 if they do not fit it. */
+  readonly argumentCount?: number
+}
+
+/** The text and the arguments of a write, with all values, up to the limits. */
+export const showValues = (write: FoundWrite): Pick<HistoryWrite, 'sql' | 'args'> => {
+  const { sql: sent, args, written, argumentCount = -1 } = write
+  const isAsWritten = written !== undefined && argumentCount >= 0
+  const sql = isAsWritten ? written : sent
+  const all = Object.values(args)
+  const values = isAsWritten ? restored(all.slice(0, argumentCount), sent, written) : all
+  const text = cut(sql, SHOWN_SQL_MAX_CHARS)
+  if (values.length === 0) return { sql: text }
+  const literals = values.slice(0, ARGUMENTS_MAX).map(literalOf)
+  if (values.length > ARGUMENTS_MAX) return { sql: text, args: [...literals, CUT] }
+  const names = Array.isArray(args) ? namesIn(sql, values.length) : Object.keys(args)
+  return { sql: text, args: names ? Object.fromEntries(names.map((name, at) => [name, literals[at] ?? ''])) : literals }
+}
+
+const restored = (values: SqlValue[], sent: string, written: string): readonly SqlValue[] => {
+  for (const [detour, text, blob, infinity] of sent.matchAll(DETOUR)) {
+    const at = Number(text ?? blob ?? infinity) - 1
+    const value = values[at]
+    if (written.includes(detour)) continue
+    if (infinity !== undefined && typeof value === 'number') values[at] = value * Number.POSITIVE_INFINITY
+    else if (blob !== undefined && typeof value === 'string') values[at] = Buffer.from(value, 'hex')
+    // A parameter may stand in several places.
+    else if (text !== undefined && typeof value === 'string' && !value.includes("'"))
+      values[at] = Buffer.from(value, 'hex').toString()
+  }
+  return values
+}
+
+/** The names of the parameters in the order of their numbers, if each has one of its own. */
+const namesIn = (sql: string, count: number): readonly string[] | undefined => {
+  if (sql.length > SHOWN_SQL_MAX_CHARS || !/[:@$]/.test(sql)) return undefined
+  try {
+    const byNumber = [...planStatement(sql).parameters.names].sort(([, a], [, b]) => a - b)
+    const names = [...new Set(byNumber.map(([name]) => name.slice(1)))]
+    return names.length === count ? names : undefined
+  } catch {
+    return undefined
+  }
+}
+
+const literalOf = (value: SqlValue): string => {
+  if (value === null) return 'NULL'
+  if (typeof value === 'string') return `'${cut(value, ARGUMENT_MAX_CHARS).replaceAll("'", "''")}'`
+  if (!(value instanceof Uint8Array)) return String(value).replace('Infinity', '9e999')
+  return `x'${cut(Buffer.from(value.subarray(0, ARGUMENT_MAX_CHARS)).toString('hex'), ARGUMENT_MAX_CHARS)}'`
+}
+
+const cut = (text: string, maxChars: number): string =>
+  text.length <= maxChars ? text : `${text.slice(0, maxChars - 1).replace(/[\ud800-\udbff]$/, '')}${CUT}`

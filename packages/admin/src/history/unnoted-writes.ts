@@ -1,0 +1,54 @@
+import { UNDO } from '@dbcluster/replica'
+import type { CommandStatement } from '@dbcluster/rqlite'
+import { APPLICATION_ID_TABLE, isRead, originalDefinition, planStatement, splitStatements } from '@dbcluster/sql'
+
+/** What nodes add to the statements of callers, beside queries. Callers cannot send any of these. */
+const OWN = new RegExp(
+  `^(?:BEGIN|COMMIT|ROLLBACK|PRAGMA (?:(?:temp\\.)?journal_size_limit|application_id|foreign_keys)=|CREATE TEMP TABLE |CREATE TABLE ${APPLICATION_ID_TABLE}\\(|CREATE \\w+ IF NOT EXISTS _dbcluster_|(?:REPLACE INTO|INSERT INTO|DELETE FROM) (?:temp\\.)?_dbcluster_)`,
+)
+/** In a text of several statements, it comes before each one of the caller. */
+const CLOCK = /^PRAGMA journal_size_limit=/
+const SETS_APPLICATION_ID = `DROP TABLE IF EXISTS ${APPLICATION_ID_TABLE}`
+/** The other first words show whether a statement writes. */
+const MAY_READ = /^(?:WITH|PRAGMA)\b/i
+const READS = /^(?:SELECT|VALUES|EXPLAIN)\b/i
+
+/**
+ * Finds the callers' writes in a request without a note, by leaving out what nodes add. They keep their rewritten form, except for
+ * definitions. A trial has none.
+ */
+export const unnotedWrites = (statements: readonly CommandStatement[]): readonly CommandStatement[] => {
+  if (statements.at(-1)?.sql === UNDO.sql) return []
+  const texts = statements.map(({ sql }) => (sql.includes(';') ? splitStatements(sql).map((one) => one.sql) : [sql]))
+  const has = (sql: string): boolean => texts.some((parts) => parts.includes(sql))
+  if (has('BEGIN IMMEDIATE') && !has('COMMIT')) return []
+  return statements.flatMap(({ args }, at) => writesAmong(texts[at] ?? []).map((sql) => ({ sql, args })))
+}
+
+/** The statements that follow a caller's in the same text store triggers or indexes again. */
+const writesAmong = (parts: readonly string[]): readonly string[] => {
+  const writes: string[] = []
+  let isExpected = true
+  for (const sql of parts) {
+    isExpected ||= CLOCK.test(sql)
+    if (!isExpected || OWN.test(sql) || onlyReads(sql)) continue
+    writes.push(asWritten(sql))
+    isExpected = false
+  }
+  return writes
+}
+
+const asWritten = (sql: string): string => {
+  if (sql === SETS_APPLICATION_ID) return 'PRAGMA application_id = ?'
+  return /^(?:CREATE|ALTER)\b/i.test(sql) ? originalDefinition(sql) : sql
+}
+
+const onlyReads = (sql: string): boolean => {
+  if (!MAY_READ.test(sql)) return READS.test(sql)
+  try {
+    return isRead(planStatement(sql, { sqlMaxBytes: Number.POSITIVE_INFINITY }))
+  } catch {
+    // It is better to show a read than to hide a write.
+    return false
+  }
+}

@@ -1,0 +1,147 @@
+import { keyIdOf, mayCreateByDefault } from '@dbcluster/auth'
+import { actorOf } from '@dbcluster/metadata'
+import {
+  checkDatabaseName,
+  type DatabaseRecord,
+  DbClusterError,
+  hasKeyEnded,
+  idOfKey,
+  internalName,
+  type KeyGrant,
+  type KeyRecord,
+  LIMITS,
+  lifeOf,
+  type Operation,
+  type Principal,
+} from '@dbcluster/protocol'
+import type { AdminComponents } from '../components.js'
+import { notFound } from '../find-database.js'
+
+/** What keys are made with. */
+export type KeyComponents = Pick<AdminComponents, 'coordinator' | 'network' | 'nowMs'>
+
+/** A key that a caller wants, for an app that it may manage. */
+export type WantedKey = Omit<Extract<Operation, { op: 'createKey' }>, 'op'> & { readonly app: string }
+
+/**
+ * Makes a key. A repeated request gets the same one. The caller has checked that the principal may manage the keys of the app.
+ * @throws DbClusterError `FORBIDDEN`, `QUOTA_EXCEEDED`, `INVALID_NAME`, `INVALID_VALUE`, `CONFLICT`, `DATABASE_NOT_FOUND`
+ */
+export const createKey = async (node: KeyComponents, principal: Principal, wanted: WantedKey): Promise<KeyRecord> => {
+  const { coordinator } = node
+  const grant = grantOf(node, principal, wanted)
+  const id = keyIdOf(grant.hash)
+  const keys = keysOfApp(node, grant.app)
+  // A client that got no response sends the request again. The same key then counts as created.
+  const known = keys.find((key) => key.grant?.hash === grant.hash) ?? coordinator.key(id)
+  if (known !== undefined) {
+    if (known.grant !== undefined && sameGrant(known.grant, grant) && !hasEnded(node, known)) return known
+    throw new DbClusterError('CONFLICT', `an API key with this secret exists already: ${idOfKey(known)}`, {
+      hint: 'make another one',
+    })
+  }
+  checkKeyQuota(node, grant.app, keys)
+  // The callers of earlier releases compute the id from the hash, so their keys need a record of that id.
+  const mayReuse = (grant.name ?? grant.life) !== undefined
+  if (!mayReuse && keys.length >= LIMITS.keyRecordsPerApp) throw tooManyRecords(grant.app)
+  const free = mayReuse ? freeRecord(node, keys, grant.owner) : undefined
+  const reuse = free && { round: (free.grant?.reuse?.round ?? 0) + 1, id: `${free.id}${id}` }
+  // Nothing is awaited before this, so no other request gets the same record.
+  return (await coordinator.ask({ kind: 'putKey', id: free?.id ?? id, grant: { ...grant, ...(reuse && { reuse }) } }))
+    .key
+}
+
+/** The keys of an app, also those that have ended. */
+export const keysOfApp = ({ coordinator }: Pick<KeyComponents, 'coordinator'>, app: string): readonly KeyRecord[] =>
+  coordinator.keys().filter((key) => key.grant?.app === app)
+
+/** Whether a key is revoked, or has ended with its databases. */
+export const hasEnded = ({ coordinator }: Pick<KeyComponents, 'coordinator'>, key: KeyRecord): boolean =>
+  hasKeyEnded(key, (name) => coordinator.record(name))
+
+/** Whether a key still opens anything. */
+export const isValid = (node: KeyComponents, key: KeyRecord): boolean =>
+  !hasEnded(node, key) && node.nowMs() < (key.grant?.expiresAtMs ?? Number.POSITIVE_INFINITY)
+
+/** @throws DbClusterError `QUOTA_EXCEEDED` unless the app has room for one more key */
+export const checkKeyQuota = (node: KeyComponents, app: string, keys = keysOfApp(node, app)): void => {
+  if (keys.length < LIMITS.keysPerApp || keys.filter((key) => isValid(node, key)).length < LIMITS.keysPerApp) return
+  throw new DbClusterError('QUOTA_EXCEEDED', `the app ${app} has ${LIMITS.keysPerApp} valid API keys already`, {
+    hint: 'revoke keys that you do not need, or use tokens, which are not stored',
+  })
+}
+
+const grantOf = (node: KeyComponents, principal: Principal, wanted: WantedKey): KeyGrant => {
+  const { coordinator, network, nowMs } = node
+  const { app, hash, scope, name, endsWith, expiresAtMs } = wanted
+  if (expiresAtMs !== undefined && expiresAtMs <= nowMs())
+    throw new DbClusterError('INVALID_VALUE', 'the time in expires_at has passed', {
+      hint: 'send a time in the future',
+    })
+  const member = coordinator.roster?.members.find(({ peerId }) => peerId === network.peerId)
+  return {
+    app,
+    scope,
+    hash,
+    createdAtMs: nowMs(),
+    createdBy: principal.subject,
+    ...(endsWith === undefined ? rightsByName(node, principal, wanted) : rightsByLife(node, endsWith, wanted)),
+    ...(expiresAtMs !== undefined && { expiresAtMs }),
+    ...(name !== undefined && { name }),
+    ...(member && { owner: actorOf(member.peerId, member.incarnation) }),
+  }
+}
+
+type Rights = Pick<KeyGrant, 'databases' | 'mayCreate' | 'life' | 'since'>
+
+const rightsByName = (node: KeyComponents, principal: Principal, wanted: WantedKey): Rights => {
+  const { app, scope, databases } = wanted
+  databases?.forEach(checkDatabaseName)
+  const mayCreate = wanted.mayCreate ?? (mayCreateByDefault(scope) && principal.mayCreate !== false)
+  if (mayCreate && principal.mayCreate === false)
+    throw new DbClusterError('FORBIDDEN', 'a credential that may not create databases cannot make a key that may', {
+      hint: 'leave it out',
+    })
+  const since = (databases ?? [])
+    .map((database) => [database, firstUndeleted(node.coordinator.record(internalName(app, database)))] as const)
+    .filter(([, generation]) => generation > 1)
+  return { mayCreate, ...(databases && { databases }), ...(since.length > 0 && { since: Object.fromEntries(since) }) }
+}
+
+const rightsByLife = ({ coordinator }: KeyComponents, database: string, wanted: WantedKey): Rights => {
+  if (wanted.databases !== undefined || wanted.mayCreate === true)
+    throw new DbClusterError(
+      'INVALID_VALUE',
+      `a key that ends with ${database} opens no other database, and creates none`,
+      {
+        hint: 'leave out databases and may_create',
+      },
+    )
+  const record = coordinator.database(internalName(wanted.app, database))
+  if (record === undefined) throw notFound(database, 'create it first: a key that ends with it cannot')
+  return { databases: [database], mayCreate: false, life: lifeOf(record) }
+}
+
+const firstUndeleted = (record: DatabaseRecord | undefined): number =>
+  record === undefined ? 1 : record.deleted ? record.decree.generation + 1 : lifeOf(record)
+
+/** The record of the oldest ended key that this node has made, if the app has enough ended keys in its list. */
+const freeRecord = (
+  node: KeyComponents,
+  keys: readonly KeyRecord[],
+  owner: string | undefined,
+): KeyRecord | undefined => {
+  const ended = keys.filter((key) => !isValid(node, key))
+  if (ended.length < LIMITS.endedKeysKept || owner === undefined) return undefined
+  const ageOf = ({ grant }: KeyRecord): number => grant?.createdAtMs ?? 0
+  return ended.filter(({ grant }) => grant?.owner === owner).sort((a, b) => ageOf(a) - ageOf(b))[0]
+}
+
+const sameGrant = (a: KeyGrant, b: KeyGrant): boolean =>
+  JSON.stringify([a.app, a.scope, a.hash, a.mayCreate, a.databases, a.expiresAtMs, a.name, a.life]) ===
+  JSON.stringify([b.app, b.scope, b.hash, b.mayCreate, b.databases, b.expiresAtMs, b.name, b.life])
+
+const tooManyRecords = (app: string): DbClusterError =>
+  new DbClusterError('QUOTA_EXCEEDED', `the app ${app} has had ${LIMITS.keyRecordsPerApp} API keys without a name`, {
+    hint: 'give the key a name. It can then take the record of a revoked key',
+  })

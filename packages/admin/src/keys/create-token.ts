@@ -1,0 +1,33 @@
+import { authorize } from '@dbcluster/auth'
+import { DbClusterError, internalName, LIMITS, lifeOf, type Operation, type TokenInfo } from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+import type { AdminComponents } from '../components.js'
+import { notFound } from '../find-database.js'
+
+const LIFE_MIN_MS = 1_000
+
+/**
+ * Signs a token for one database. Nothing is stored. It has at most the rights of its maker, and does not outlast it.
+ * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`, `DATABASE_NOT_FOUND`
+ */
+export const createToken = (
+  { authenticator, coordinator, nowMs }: Pick<AdminComponents, 'authenticator' | 'coordinator' | 'nowMs'>,
+  { principal, request: { credential } }: RequestContext,
+  { database, scope = 'read', lifeMs = LIMITS.tokenLifeDefaultMs }: Extract<Operation, { op: 'createToken' }>,
+): TokenInfo => {
+  const { app, subject: sub, operator } = principal
+  authorize(principal, scope, database)
+  if (lifeMs < LIFE_MIN_MS || lifeMs > LIMITS.tokenLifeMs)
+    throw new DbClusterError('INVALID_VALUE', `a token cannot last ${lifeMs / 1_000} seconds`, {
+      hint: `choose from 1 to ${LIMITS.tokenLifeMs / 1_000} seconds. For longer, make a key for the database`,
+    })
+  const record = coordinator.database(internalName(app, database))
+  if (record === undefined) throw notFound(database, 'create it first: a token cannot')
+  if (credential === undefined || authenticator.signToken === undefined)
+    throw new DbClusterError('INVALID_REQUEST', 'this node cannot sign a token for this request')
+  // An operator's own token lasts a minute, but it stands for the cluster key.
+  const makerEndsMs = operator ? Number.POSITIVE_INFINITY : (authenticator.expiryMs?.(credential) ?? 0)
+  const exp = Math.min(Math.ceil((nowMs() + lifeMs) / 1_000), Math.floor(makerEndsMs / 1_000))
+  const token = authenticator.signToken(credential, { sub, app, database, life: lifeOf(record), scope, exp })
+  return { token, database, scope, expires_at: new Date(exp * 1_000).toISOString() }
+}

@@ -1,0 +1,47 @@
+import type { NetworkContent } from '@dbcluster/backup'
+import { AWAITED_LIFE, internalName, type KeyGrant, lifeOf, splitInternalName } from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+import type { StoreComponents } from '../components.js'
+import { isRestoredFrom } from '../seed-network.js'
+import { keysOfApp } from './create-key.js'
+
+type Components = Pick<StoreComponents, 'coordinator'>
+
+/**
+ * Takes over the keys of a lost network. Generations count from 1 again here, so a key that ends with its database waits for the restore
+ * of that database.
+ * @throws DbClusterError `NOT_ADMITTED`
+ */
+export const restoreKeys = async (
+  { coordinator }: Components,
+  { deadline }: RequestContext,
+  { network, keys }: { readonly network: string; readonly keys: NetworkContent['keys'] },
+): Promise<void> => {
+  const lifeHere = ({ app, databases: [database = ''] = [] }: KeyGrant): number => {
+    const record = coordinator.database(internalName(app, database))
+    return record !== undefined && isRestoredFrom(record, network) ? lifeOf(record) : AWAITED_LIFE
+  }
+  const here = (grant: KeyGrant): KeyGrant => ({
+    ...grant,
+    ...(grant.life !== undefined && { life: lifeHere(grant) }),
+    ...(grant.since && { since: Object.fromEntries(Object.keys(grant.since).map((database) => [database, 1])) }),
+  })
+  for (const { id, grant, revoked, without = [] } of keys) {
+    deadline.check()
+    // A revoked key must not be valid even for a moment, so it is restored without its permissions.
+    if (revoked) await coordinator.ask({ kind: 'putKey', id })
+    else if (grant !== undefined) await coordinator.ask({ kind: 'putKey', id, grant: here(grant) })
+    for (const database of without) await coordinator.ask({ kind: 'putKey', id, without: database })
+  }
+}
+
+/** Gives a database that was just restored from a lost network the keys that have waited for it. @param name the internal one */
+export const resumeKeys = async (node: Components, name: string, network: string): Promise<void> => {
+  const { coordinator } = node
+  const record = coordinator.database(name)
+  if (record === undefined || network === coordinator.roster?.networkId || !isRestoredFrom(record, network)) return
+  const { app, database } = splitInternalName(name)
+  for (const { id, grant } of keysOfApp(node, app))
+    if (grant?.life === AWAITED_LIFE && grant.databases?.[0] === database)
+      await coordinator.ask({ kind: 'putKey', id, grant: { ...grant, life: lifeOf(record) } })
+}

@@ -1,0 +1,68 @@
+import { authorize } from '@dbcluster/auth'
+import { Deadline } from '@dbcluster/base'
+import {
+  compareText,
+  type JobInfo,
+  type JobList,
+  type JobsOperation,
+  LIMITS,
+  type Principal,
+} from '@dbcluster/protocol'
+import { peerAnswers, type RequestContext } from '@dbcluster/replica'
+import { firstGenerationOf } from './backups/own-past.js'
+import type { AdminComponents } from './components.js'
+
+/** Time limit for other nodes to list their jobs. */
+const ANSWER_WITHIN_MS = 2_000
+
+/** What a list of jobs is made from. */
+export interface JobListComponents extends Pick<AdminComponents, 'coordinator' | 'network'> {
+  /** Those of this node, the oldest first. */
+  readonly jobs: { all(): readonly JobInfo[] }
+}
+
+/**
+ * The jobs of all nodes; for a forwarded request, those of this node.
+ * @throws DbClusterError `FORBIDDEN`
+ */
+export const listJobs = async (
+  { coordinator, network, jobs }: JobListComponents,
+  context: RequestContext,
+  operation: JobsOperation,
+): Promise<JobList> => {
+  const { principal, hops } = context
+  const { job, state, limit = LIMITS.jobsListedDefault } = operation
+  // Any credential of the database can cancel a job whose id it knows.
+  if (job === undefined) authorize(principal, 'admin')
+  const members = hops > 0 ? [] : (coordinator.roster?.members ?? [])
+  const others = members.map(({ peerId }) => peerId).filter((peerId) => peerId !== network.peerId)
+  const reached = network.connectedPeers().filter((peerId) => others.includes(peerId))
+  const answers = await peerAnswers<JobList>(network, reached, context, { operation, timeoutMs: ANSWER_WITHIN_MS })
+  const isWanted = (one: JobInfo): boolean =>
+    one.job === (job ?? one.job) &&
+    one.state === (state ?? one.state) &&
+    (principal.operator === true ? one.app === (operation.app ?? one.app) : isJobOf(principal, one))
+  const all = [...jobs.all().filter(isWanted).reverse(), ...[...answers.values()].flatMap((list) => list.jobs)]
+  return { jobs: all.sort(inListOrder).slice(0, limit), unreachable: others.filter((peerId) => !answers.has(peerId)) }
+}
+
+/** The running jobs of the caller's app on all nodes, for a decision of this node. The request may be over. */
+export const runningJobsOfApp = async (
+  node: JobListComponents,
+  context: RequestContext,
+): Promise<readonly JobInfo[]> => {
+  const { app, subject } = context.principal
+  const deadline = new Deadline(ANSWER_WITHIN_MS)
+  const own = { ...context, principal: { app, subject, scope: 'admin' }, hops: 0, deadline } as const
+  const listing = listJobs(node, own, { op: 'jobs', state: 'running', limit: LIMITS.jobsListed })
+  return (await listing.finally(() => deadline.end())).jobs
+}
+
+/** Whether a principal may see a job and use its file. */
+export const isJobOf = (principal: Principal, { app, database, generation = 1 }: JobInfo): boolean =>
+  app === principal.app &&
+  principal.databases?.includes(database) !== false &&
+  generation >= (firstGenerationOf(principal, database) ?? 1)
+
+const inListOrder = (a: JobInfo, b: JobInfo): number =>
+  Number(b.state === 'running') - Number(a.state === 'running') || compareText(b.started_at, a.started_at)

@@ -1,0 +1,43 @@
+/** A drained node deletes its quarantine. Once it is forgotten, no erasure would reach those rows. */
+import type { Coordinator } from '@dbcluster/coordinator'
+import { toldCondition, wantedReplicas } from '@dbcluster/metadata'
+import type { DatabaseRecord, NodeRecord, NodeStatus } from '@dbcluster/protocol'
+import { holdersOf } from '@dbcluster/replica'
+import type { Remains, Remnant } from '@dbcluster/rqlite'
+
+/** Names that a status lists. */
+const KEPT_MAX = 100
+
+/** `waits`: its database lacks a replica. `kept`: it may be the only copy of some rows (I5). */
+type Verdict = 'goes' | 'waits' | 'kept'
+
+/** Whether a node is being drained, and has no replica left. */
+export const isDrained = ({ info: { value } }: NodeRecord): boolean => value.draining === true && value.databases === 0
+
+/**
+ * What a drained node does with a directory in its quarantine.
+ * @param others the other nodes that are up
+ */
+export const judge = (
+  { clusterId, generation, isReplaced }: Remnant,
+  record: DatabaseRecord | undefined,
+  others: ReadonlySet<string>,
+): Verdict => {
+  if (record === undefined || (generation === undefined && isReplaced !== true)) return 'kept'
+  // The nodes of the other replicas have a deleted or replaced database in quarantine too.
+  if (generation !== undefined) return wantedReplicas(record) > 1 ? 'goes' : 'kept'
+  if (record.deleted || record.decree.clusterId !== clusterId) return 'goes'
+  const isSafe = (peerId: string): boolean =>
+    others.has(peerId) && ['active', 'stopped'].includes(toldCondition(record, peerId))
+  return holdersOf(record).filter(isSafe).length >= wantedReplicas(record) ? 'goes' : 'waits'
+}
+
+/** What a drained node still has in its quarantine. */
+export const quarantineLeft = async (
+  remains: Pick<Remains, 'list'>,
+  coordinator: Pick<Coordinator, 'record'>,
+): Promise<NonNullable<NodeStatus['quarantine']>> => {
+  const all = await remains.list()
+  const kept = all.filter((one) => judge(one, coordinator.record(one.name), new Set()) === 'kept')
+  return { waiting: all.length - kept.length, kept: [...new Set(kept.map(({ name }) => name))].slice(0, KEPT_MAX) }
+}

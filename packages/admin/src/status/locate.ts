@@ -1,0 +1,37 @@
+import { effectiveReplicas } from '@dbcluster/metadata'
+import type { DatabaseRecord, OperationResults } from '@dbcluster/protocol'
+import { historyOf, type LocalDatabases, type RequestContext, type Routing } from '@dbcluster/replica'
+import type { AdminComponents } from '../components.js'
+
+/** Where a database's replicas are reached, the leader's node first where it is known. */
+export const locate = async (
+  {
+    coordinator,
+    network,
+    router,
+    databases,
+  }: Pick<AdminComponents, 'coordinator' | 'network'> & {
+    readonly router: Routing
+    readonly databases: LocalDatabases
+  },
+  context: RequestContext,
+  record: DatabaseRecord,
+): Promise<OperationResults['locate']> => {
+  const own = databases.running(record.name)
+  const [leader, index] = await Promise.all([
+    own?.leaderId(context.deadline),
+    context.hops > 0 ? own?.appliedIndex().catch(() => undefined) : undefined,
+  ])
+  const remembered = router.rememberedLeader(record.name)
+  const placed = effectiveReplicas(record)
+  const first = placed.find(({ peerId, raftId }) => (leader === undefined ? peerId === remembered : raftId === leader))
+  const order = first === undefined ? placed : [first, ...placed.filter((replica) => replica !== first)]
+  const addresses = new Map(coordinator.nodes().map((node) => [node.peerId, node.info.value.multiaddrs]))
+  return {
+    ...(index === undefined ? {} : { applied: { ...historyOf(record), index } }),
+    replicas: order.map(({ peerId }) => ({
+      peerId,
+      multiaddrs: peerId === network.peerId ? network.multiaddrs() : (addresses.get(peerId) ?? []),
+    })),
+  }
+}

@@ -1,0 +1,89 @@
+import { admissionWait } from '@dbcluster/coordinator'
+import { effectiveReplicas } from '@dbcluster/metadata'
+import { compareText, type NetworkStatus, type NodeStatus, type RepairProgress, readVersion } from '@dbcluster/protocol'
+import { peerAnswers, type RequestContext } from '@dbcluster/replica'
+import { readBuild } from '@dbcluster/sql'
+import type { AdminComponents } from '../components.js'
+import { quarantineLeft } from './drained-node.js'
+
+/** Databases that are listed for a node that is being drained. */
+const MAX_LEAVING = 100
+
+/**
+ * Every member of the network as this node sees it. The roster says who is one, so a forgotten node is gone at once,
+ * although the metadata keeps its record. Names of databases are for operators alone: they belong to any app.
+ */
+export const networkStatus = (
+  { coordinator, network }: Pick<AdminComponents, 'coordinator' | 'network'>,
+  forOperator: boolean,
+): NetworkStatus => {
+  const { level } = coordinator
+  const infos = new Map(coordinator.nodes().map(({ peerId, info }) => [peerId, info.value]))
+  const nodes = (coordinator.roster?.members ?? []).map(({ peerId }): NodeStatus => {
+    // A member has no record here for some milliseconds after its admission, or longer if it stopped right then.
+    const info = infos.get(peerId)
+    const health = peerId === network.peerId ? undefined : network.health(peerId)
+    const seen = peerId === network.peerId ? new Date() : health?.lastSeenAt
+    const release = info && readVersion(info.version)
+    const isRefused = release !== undefined && release.level < level
+    return {
+      peer_id: peerId,
+      name: info?.name ?? '',
+      address: info?.address ?? '',
+      health: isRefused ? 'unhealthy' : (health?.state ?? 'healthy'),
+      last_seen: seen?.toISOString() ?? null,
+      databases: info?.databases ?? 0,
+      max_databases: info?.maxDatabases ?? 0,
+      ...(info?.maxAwake === undefined ? {} : { awake: info.awake ?? 0, max_awake: info.maxAwake }),
+      rqlite_version: readBuild(info?.rqliteVersion ?? '').version,
+      ...release,
+      ...(info?.zone === undefined ? {} : { zone: info.zone }),
+      ...(info?.diskLow === true ? { disk_low: true } : {}),
+      ...(info?.balancer === undefined ? {} : { balancer: info.balancer }),
+      ...(info?.draining === true ? { draining: true } : {}),
+      ...(info?.draining === true && forOperator ? { leaving: databasesOn(coordinator, peerId) } : {}),
+    }
+  })
+  // Other nodes take over the repairs of a node that is down.
+  const up = nodes.filter(({ health }) => health !== 'unhealthy')
+  const [first, ...others] = up.flatMap(({ peer_id }) => infos.get(peer_id)?.repairs ?? [])
+  if (coordinator.upgradeWait !== undefined) return { nodes, level, waiting: coordinator.upgradeWait }
+  if (coordinator.admitted) return { nodes, level, ...(first && { repairs: others.reduce(addProgress, first) }) }
+  return { nodes, level, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
+}
+
+/** The status for a request. An operator also learns what drained nodes still have in quarantine, which only they know. */
+export const answerNetworkStatus = async (node: AdminComponents, context: RequestContext): Promise<NetworkStatus> => {
+  const { coordinator, network, remains } = node
+  const forOperator = context.principal.operator === true
+  const status = networkStatus(node, forOperator)
+  const drained = status.nodes.filter((one) => one.draining && one.databases === 0 && one.health !== 'unhealthy')
+  if (!forOperator || drained.length === 0) return status
+  const others = drained.map(({ peer_id }) => peer_id).filter((peerId) => peerId !== network.peerId)
+  const answers = await peerAnswers<NetworkStatus>(network, others, context)
+  const own = remains && others.length < drained.length ? await quarantineLeft(remains, coordinator) : undefined
+  const nodes = status.nodes.map((one) => {
+    const { peer_id } = one
+    const answered = answers.get(peer_id)?.nodes.find((other) => other.peer_id === peer_id)
+    const quarantine = peer_id === network.peerId ? own : answered?.quarantine
+    return quarantine === undefined ? one : { ...one, quarantine }
+  })
+  return { ...status, nodes }
+}
+
+const databasesOn = (coordinator: AdminComponents['coordinator'], peerId: string): readonly string[] =>
+  coordinator
+    .databases('')
+    .filter((record) => effectiveReplicas(record).some((replica) => replica.peerId === peerId))
+    .map(({ name }) => name)
+    .sort(compareText)
+    .slice(0, MAX_LEAVING)
+
+const addProgress = (a: RepairProgress, b: RepairProgress): RepairProgress => ({
+  ...b,
+  ...a,
+  waiting: a.waiting + b.waiting,
+  running: a.running + b.running,
+  stuck: a.stuck + b.stuck,
+  done: a.done + b.done,
+})

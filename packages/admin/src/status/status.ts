@@ -1,0 +1,228 @@
+import {
+  databaseHealth,
+  effectiveReplicas,
+  pendingMove,
+  type ReplicaCondition,
+  toldCondition,
+} from '@dbcluster/metadata'
+import { isWriteStuck, labelsField, summaryWithStuck } from '@dbcluster/monitor'
+import { databaseAwakeBecause, replicaAwakeBecause } from '@dbcluster/monitor/usage'
+import {
+  type DatabaseOverview,
+  type DatabaseRecord,
+  type DatabaseStatusResult,
+  type InventoryResult,
+  LIMITS,
+  type Operation,
+  type ReplicaActivity,
+  type ReplicaAssignment,
+  type ReplicaStatus,
+  selects,
+  splitInternalName,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import {
+  atOneHolder,
+  holdersOf,
+  type LocalDatabases,
+  majorityGone,
+  peerAnswers,
+  type RequestContext,
+  sizeLimitOf,
+} from '@dbcluster/replica'
+import { readBuild } from '@dbcluster/sql'
+import type { AdminComponents } from '../components.js'
+import { shownSettings } from '../databases/settings.js'
+import { nodesUp, selectionFor } from '../lists.js'
+
+interface StatusComponents
+  extends Pick<AdminComponents, 'coordinator' | 'gates' | 'maxSizeBytes' | 'network' | 'sizes'> {
+  readonly databases: LocalDatabases
+}
+
+/** After a wake, the other replicas report that they are up some milliseconds later than the first. */
+const SETTLE = { polls: 40, pauseMs: 50 } as const
+/** Time limit for other nodes to report all their replicas, with their sizes on disk. */
+const INVENTORY_WITHIN_MS = 5_000
+
+/**
+ * The status of one database, from the metadata and from the nodes that hold its replicas. For a forwarded request, a node reports
+ * only its own replica.
+ */
+export const databaseStatus = async (
+  node: StatusComponents,
+  context: RequestContext,
+  record: DatabaseRecord,
+): Promise<DatabaseStatusResult> => {
+  const { coordinator, network, databases } = node
+  const { database } = splitInternalName(record.name)
+  const placed = effectiveReplicas(record)
+  const others = holdersOf(record).filter((peerId) => peerId !== network.peerId)
+  const running = databases.running(record.name)
+  const [view, own, answers] = await Promise.all([
+    // rqlited gives no status while a write runs.
+    isWriteStuck(running?.hosted) ? undefined : running?.viewNow(context.deadline),
+    ownReplica(node, record),
+    peerAnswers<DatabaseStatusResult>(network, others, context, { operation: { op: 'status', database } }),
+  ])
+  const replicas = placed.map((replica): ReplicaStatus => {
+    const { peerId } = replica
+    const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
+    if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
+    const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
+    // A node with a newer placement answers, and leaves its own replica out.
+    const known = answers.has(peerId) ? { status: toldCondition(record, peerId) } : {}
+    return { ...unreachableReplica(peerId), ...assigned, ...known, ...reported }
+  })
+  const firstNode = coordinator.nodes().find(({ peerId }) => peerId === placed[0]?.peerId)
+  const moving = pendingMove(record)
+  return {
+    database,
+    ...overviewOf(record, replicas),
+    ...(moving && { moving }),
+    cluster_id: record.decree.clusterId,
+    replicas: context.hops > 0 ? replicas.filter((replica) => replica.peer_id === network.peerId) : replicas,
+    rqlite_version: readBuild(firstNode?.info.value.rqliteVersion ?? '').version,
+    settings: shownSettings(record),
+    size_limit_bytes: sizeLimitOf(node, record) || null,
+  }
+}
+
+type Ports = Pick<ReplicaAssignment, 'httpPort' | 'raftPort'>
+
+const portsOf = ({ httpPort, raftPort }: Ports): Pick<ReplicaStatus, 'http_port' | 'raft_port'> => ({
+  http_port: httpPort,
+  raft_port: raftPort,
+})
+
+/** The ports on which this node's replica runs. Raft's configuration may still have others. */
+const ownAddress = ({ decree, replicas }: DatabaseRecord, replica: ReplicaAssignment): Ports => {
+  const state = replicas[replica.peerId]?.value
+  return (state?.clusterId === decree.clusterId ? state.address : undefined) ?? replica
+}
+
+/** Puts a database to sleep or wakes it, on the first of its nodes that can. Returns its status. */
+export const sleepOrWake = async (
+  node: StatusComponents,
+  context: RequestContext,
+  { record, wanted }: { readonly record: DatabaseRecord; readonly wanted: 'hibernate' | 'wake' },
+): Promise<DatabaseStatusResult> => {
+  const { coordinator, network, gates, databases } = node
+  const { name } = record
+  const change = async (): Promise<void> => {
+    if (wanted === 'hibernate') return void (await context.deadline.wait(coordinator.ask({ kind: wanted, name })))
+    // Waiting at the gate wakes the database, as for a query.
+    await gates.pass(name, context.deadline.signal)
+    databases.get(name).requireRunning()
+  }
+  await atOneHolder(network, context, record, change).catch((thrown: unknown) => {
+    const error = toDbClusterError(thrown)
+    if (context.hops > 0 || error.code !== 'DATABASE_WAKING') throw error
+    throw majorityGone(network, record, error) ?? error
+  })
+  const poll = (): Promise<DatabaseStatusResult> => databaseStatus(node, context, coordinator.database(name) ?? record)
+  let status = await poll()
+  const settles = wanted === 'wake' && context.hops === 0
+  for (let polls = 1; settles && status.status === 'waking' && polls < SETTLE.polls; polls += 1) {
+    await context.deadline.pause(SETTLE.pauseMs)
+    status = await poll()
+  }
+  return status
+}
+
+/**
+ * The databases of one app, or of all apps, from the metadata and from one request to each node with replicas. For a forwarded
+ * request, a node reports only its own replicas.
+ */
+export const inventory = async (
+  node: StatusComponents,
+  context: RequestContext,
+  request: Extract<Operation, { op: 'inventory' }>,
+): Promise<InventoryResult> => {
+  const { coordinator, network } = node
+  const isPage = selects(request)
+  const { items: records, paged } =
+    request.names === undefined
+      ? await selectionFor(network, context.principal, request).read(coordinator)
+      : { items: request.names.flatMap((name) => coordinator.database(name) ?? []), paged: {} }
+  // The other nodes get the names, because their own metadata might select other databases. More than a page is left to them.
+  const names = isPage && records.length <= LIMITS.databasesPerPage ? records.map(({ name }) => name) : undefined
+  const operation = names ? { op: request.op, names } : { op: request.op, ...(request.app && { app: request.app }) }
+  const holders = new Set(records.flatMap(holdersOf))
+  holders.delete(network.peerId)
+  const connected = [...nodesUp(network)].filter((peerId) => holders.has(peerId))
+  const describeOwn = async (record: DatabaseRecord): Promise<DatabaseOverview> => ({
+    database: record.name,
+    ...overviewOf(record, [await ownReplica(node, record)]),
+  })
+  const [own, answers] = await Promise.all([
+    Promise.all(records.filter((record) => holdersOf(record).includes(network.peerId)).map(describeOwn)),
+    peerAnswers<InventoryResult>(network, connected, context, { operation, timeoutMs: INVENTORY_WITHIN_MS }),
+  ])
+  if (context.hops > 0) return { databases: own, silent_nodes: [] }
+  const replicas = new Map<string, ReplicaActivity>()
+  for (const { database, replicas: reported } of [
+    ...own,
+    ...[...answers.values()].flatMap(({ databases }) => databases),
+  ])
+    for (const replica of reported) replicas.set(`${database} ${replica.peer_id}`, replica)
+  return {
+    databases: records.map((record) => {
+      const known = holdersOf(record).map(
+        (peerId) => replicas.get(`${record.name} ${peerId}`) ?? unreachableReplica(peerId),
+      )
+      return { database: record.name, ...overviewOf(record, known), ...labelsField(record) }
+    }),
+    silent_nodes: [...holders].filter((peerId) => !answers.has(peerId)).sort(),
+    ...paged,
+  }
+}
+
+/** The condition and the activity of this node's replica. */
+const ownReplica = async (
+  { coordinator, network, sizes, gates, databases }: StatusComponents,
+  record: DatabaseRecord,
+): Promise<ReplicaActivity> => {
+  const { name } = record
+  const { inFlight, lastQueryAt, lastOperation } = gates.of(name)
+  return {
+    peer_id: network.peerId,
+    status: toldCondition(record, network.peerId),
+    size_bytes: await sizes.of(name),
+    last_query: lastQueryAt?.toISOString() ?? null,
+    last_operation: lastOperation ?? null,
+    in_flight: inFlight,
+    awake_because: replicaAwakeBecause(inFlight, coordinator.ownReplica(name).awakeBecause),
+    ...(isWriteStuck(databases.running(name)?.hosted) && { write_stuck: true }),
+  }
+}
+
+/** A replica whose node did not answer. */
+const unreachableReplica = (peerId: string): ReplicaActivity => ({
+  peer_id: peerId,
+  status: 'unreachable',
+  size_bytes: null,
+  last_query: null,
+  last_operation: null,
+  in_flight: null,
+  awake_because: null,
+})
+
+/** A database as a whole, from what is known of its replicas. */
+const overviewOf = <R extends ReplicaActivity>(
+  record: DatabaseRecord,
+  replicas: readonly R[],
+): Omit<DatabaseOverview, 'database'> & { readonly replicas: readonly R[] } => {
+  const conditions = new Map(replicas.map((replica) => [replica.peer_id, replica.status as ReplicaCondition]))
+  const health = databaseHealth(record, (peerId) => conditions.get(peerId) ?? toldCondition(record, peerId))
+  const stuck = replicas.filter(({ write_stuck }) => write_stuck).length
+  return {
+    status: health.status,
+    summary: summaryWithStuck(health.summary, stuck),
+    replicas_up: health.replicasUp,
+    replicas_missing: health.replicasMissing,
+    replication_factor: health.replicasWanted,
+    awake_because: databaseAwakeBecause(health.status, replicas),
+    replicas,
+  }
+}

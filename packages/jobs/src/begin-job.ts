@@ -1,0 +1,120 @@
+import { createHash, randomBytes } from 'node:crypto'
+import { aboutCall, listJobs } from '@dbcluster/admin'
+import { authorize, checkLife } from '@dbcluster/auth'
+import { holderOf } from '@dbcluster/base'
+import { canonicalText } from '@dbcluster/metadata'
+import {
+  DbClusterError,
+  decisiveJob,
+  fromErrorBody,
+  internalName,
+  isJobFailure,
+  type JobKind,
+  type JobList,
+  mayChange,
+  OPERATIONS,
+  type Operation,
+  type TransferStatus,
+  toDbClusterError,
+  transferId,
+} from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+import { INSTALLED, isInstalled, seedOf } from './install/outcome.js'
+import { type JobComponents, KINDS, type Kind } from './kinds.js'
+import { checkSameJob, type JobRunner, type JobSubject } from './runner.js'
+import { noTransfer } from './serve-transfer.js'
+import type { StartJob } from './work.js'
+
+type Components = JobComponents & { readonly jobs: JobRunner }
+type JobOperation = Operation & { readonly op: JobKind }
+
+/**
+ * Begins the job of a request. If its id is known on any node, the response is that job's.
+ * @throws DbClusterError why the request is refused; why the job failed, if it did so within a second
+ */
+export const beginJob = async (
+  node: Components,
+  context: RequestContext,
+  { repeated = false, digest: forwarded, ...operation }: JobOperation,
+): Promise<TransferStatus> => {
+  const { principal, hops } = context
+  const { op: kind, database, job = randomBytes(16).toString('hex') } = operation
+  const names = 'as' in operation ? { database: operation.as, source: database } : { database }
+  const about: JobSubject = { job, kind, app: principal.app, ...names }
+  authorize(principal, OPERATIONS[kind].scope, about.database)
+  if (operation.job === undefined) return begin(node, context, { operation, subject: about })
+  const digest = (hops > 0 && forwarded) || digestOf(operation)
+  const subject = { digest, ...about }
+  const lookUp = (): Promise<JobList> => listJobs(node, context, { op: 'jobs', app: subject.app, job })
+  const list = await lookUp()
+  // A node that forwards the request has looked already, and leaves the mark only if a doubt remains.
+  const isInDoubt = repeated && (kind === 'import' || mayChange(kind)) && (hops > 0 || list.unreachable.length > 0)
+  const marked = { ...operation, digest, ...(isInDoubt && { repeated }) }
+  const known = earlierAttempt(node, subject, list)
+  if (known !== undefined) return known
+  try {
+    return await begin(node, context, { operation: marked, subject })
+  } catch (error) {
+    if (isJobFailure(toDbClusterError(error))) throw error
+    // An earlier attempt may have begun meanwhile, and be the reason for this refusal.
+    const earlier = earlierAttempt(node, subject, await lookUp())
+    if (earlier === undefined) throw isInDoubt && hops === 0 ? inDoubt(subject, error) : error
+    return earlier
+  }
+}
+
+const begin = (
+  node: Components,
+  context: RequestContext,
+  { operation, subject }: { readonly operation: JobOperation; readonly subject: JobSubject },
+): Promise<TransferStatus> => {
+  const start: StartJob = (work) => {
+    // A caller that has given up may have been told that there is no such job.
+    context.deadline.check()
+    const doubtful: typeof work = (job) => work(job).catch((error: unknown) => Promise.reject(inDoubt(subject, error)))
+    const about = withGeneration(node, subject)
+    checkLife(context.principal, (name) => node.coordinator.record(name))
+    const caller = { ...aboutCall(context), part: holderOf(context.principal).part }
+    return node.jobs.start(about, caller, operation.repeated === true ? doubtful : work)
+  }
+  const kind = KINDS[operation.op] as Kind<JobKind>
+  return kind.begin(node, { ...context, request: { ...context.request, operation } }, { ...operation, start })
+}
+
+/** Adds the generation that the job's database has, or gets next. */
+export const withGeneration = ({ coordinator }: Pick<Components, 'coordinator'>, subject: JobSubject): JobSubject => {
+  const record = coordinator.record(internalName(subject.app, subject.database))
+  const generation = record === undefined ? 1 : record.decree.generation + Number(record.deleted)
+  return generation > 1 ? { generation, ...subject } : subject
+}
+
+/** A caller computes an expiry again for each call, and need not know the size of its file. */
+const digestOf = (operation: JobOperation): string => {
+  const counts = ([field, value]: [string, unknown]): boolean =>
+    field !== 'expiresAtMs' && field !== 'bytes' && value !== undefined && !(field === 'replace' && value === false)
+  const request = Object.fromEntries(Object.entries(operation).filter(counts))
+  return createHash('sha256').update(canonicalText(request)).digest('hex').slice(0, 32)
+}
+
+/** The failure of a second attempt says nothing about the first. */
+const inDoubt = ({ job }: JobSubject, cause: unknown): DbClusterError => {
+  const { code, message } = toDbClusterError(cause)
+  const why = code === 'INTERNAL' ? 'it was ended inside the node' : message
+  return new DbClusterError('OUTCOME_UNKNOWN', `a silent node may run this job too, and it failed here: ${why}`, {
+    hint: `\`dbcluster jobs show ${job}\` has the outcome when all nodes respond`,
+    cause,
+  })
+}
+
+/** The status of the job with this id, if there is one. @throws DbClusterError `CONFLICT`, `TRANSFER_NOT_FOUND`; why it failed */
+const earlierAttempt = (node: Components, subject: JobSubject, { jobs }: JobList): TransferStatus | undefined => {
+  const { app, job, database } = subject
+  const known = decisiveJob(jobs)
+  if (known !== undefined) checkSameJob(known, subject)
+  if (known?.kind === 'export' && known.status.phase === 'done') throw noTransfer(known.status.transfer)
+  if (known !== undefined && known.error === undefined) return known.status
+  if (isInstalled(node.coordinator.record(internalName(app, database)), seedOf(subject)))
+    return { transfer: transferId(node.network.peerId, job), job, ...INSTALLED }
+  if (known?.error !== undefined) throw fromErrorBody(known.error)
+  return undefined
+}

@@ -1,0 +1,191 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { isDrained, judge, nodesUp } from '@dbcluster/admin'
+import type { Backups } from '@dbcluster/backup'
+import { backoffMs } from '@dbcluster/base'
+import type { Coordinator } from '@dbcluster/coordinator'
+import {
+  type DatabaseRecord,
+  finalName,
+  type Logger,
+  splitInternalName,
+  successorName,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import type { QueryNetwork } from '@dbcluster/replica'
+import type { Remains, Remnant } from '@dbcluster/rqlite'
+import type { JobRunner } from '../runner.js'
+
+/** What a node erases with. */
+export interface EraserComponents {
+  readonly coordinator: Pick<Coordinator, 'ask' | 'record' | 'records' | 'onChanged'> &
+    Partial<Pick<Coordinator, 'nodes'>>
+  /** Without it, a drain leaves the quarantine as it is. */
+  readonly network?: QueryNetwork | undefined
+  readonly remains: Remains
+  readonly backups: Pick<Backups, 'purge'> | undefined
+  readonly jobs: Pick<JobRunner, 'erase'>
+  readonly peerId: string
+  readonly logger: Logger
+}
+
+const RETRY = { firstMs: 100, maxMs: 30_000 } as const
+/** A replica needs a moment to stop, so the first attempts fail without a warning. */
+const QUIET_ATTEMPTS = 8
+/** How often a drained node checks whether the rest of its quarantine can go. */
+const DRAINED_MS = 2_000
+
+/**
+ * Does this node's part of each erasure in the metadata, and then takes the node out of the erasure's `pending`. It has no state of its own,
+ * so a node that was away or has crashed does the same when it returns. It also empties the quarantine at the end of a drain.
+ */
+export class Eraser {
+  readonly #components: EraserComponents
+  readonly #stopping = new AbortController()
+  /** At most one entry for each name in the metadata. */
+  readonly #due = new Map<string, { readonly attempts: number; readonly atMs: number }>()
+  #wakeUp = new AbortController()
+  #unsubscribe = (): void => undefined
+  #running: Promise<void> | undefined
+
+  constructor(components: EraserComponents) {
+    this.#components = components
+  }
+
+  /** Call it after the coordinator and the backups have started. */
+  start(): void {
+    const { coordinator, peerId } = this.#components
+    for (const record of coordinator.records('')) this.#onRecord(record)
+    this.#unsubscribe = coordinator.onChanged((change) => {
+      if (change.type !== 'recordChanged') return
+      const { record } = change
+      if (record.kind === 'database') this.#onRecord(record)
+      else if (record.kind === 'node' && record.peerId === peerId && isDrained(record)) this.#wakeUp.abort()
+    })
+    this.#running = this.#run()
+  }
+
+  async stop(): Promise<void> {
+    this.#unsubscribe()
+    this.#stopping.abort()
+    this.#wakeUp.abort()
+    await this.#running
+  }
+
+  #onRecord({ name, erasure }: DatabaseRecord): void {
+    if (erasure?.pending.includes(this.#components.peerId) !== true || this.#due.has(name)) return
+    this.#due.set(name, { attempts: 0, atMs: 0 })
+    this.#wakeUp.abort()
+  }
+
+  /** One name at a time, because each purge reads the packs in the store. */
+  async #run(): Promise<void> {
+    const { signal } = this.#stopping
+    // A disk that was set back may have what this node has erased before.
+    await this.#eraseQuarantine(() => true).catch((error: unknown) => this.#warn(undefined, error))
+    while (!signal.aborted) {
+      this.#wakeUp = new AbortController()
+      const hasDrained = await this.#eraseDrained()
+      let nextMs = performance.now() + (hasDrained ? DRAINED_MS : RETRY.maxMs)
+      for (const [name, { attempts, atMs }] of [...this.#due]) {
+        if (atMs <= performance.now() && !signal.aborted) await this.#attempt(name, attempts)
+        nextMs = Math.min(nextMs, this.#due.get(name)?.atMs ?? nextMs)
+      }
+      await pause(Math.max(0, nextMs - performance.now()), undefined, { signal: this.#wakeUp.signal }).catch(() => {})
+    }
+  }
+
+  async #attempt(name: string, attempts: number): Promise<void> {
+    try {
+      await this.#erase(name)
+      this.#due.delete(name)
+      // A later generation may have been erased meanwhile.
+      const record = this.#components.coordinator.record(name)
+      if (record !== undefined) this.#onRecord(record)
+    } catch (error) {
+      this.#due.set(name, { attempts: attempts + 1, atMs: performance.now() + backoffMs(attempts, RETRY) })
+      if (attempts >= QUIET_ATTEMPTS) this.#warn(name, error)
+    }
+  }
+
+  async #erase(name: string): Promise<void> {
+    const { coordinator, remains, backups, jobs, peerId, logger } = this.#components
+    const { generation = 0, pending = [] } = coordinator.record(name)?.erasure ?? {}
+    await jobs.erase({ ...splitInternalName(name), generation })
+    for (const one of [successorName(name), name]) {
+      const present = await remains.present(one)
+      if (present !== undefined && this.#isErased(present)) throw new Error(`the directory ${one} is still in use`)
+    }
+    await this.#eraseQuarantine((other) => other === name)
+    // Each node purges, because each may have stored a last copy, or have writes in a pack that is still open.
+    await backups?.purge(name, { signal: this.#stopping.signal, through: generation }).catch((error: unknown) => {
+      // The job reports the versions that a bucket keeps, and the cleaner deletes them when it can.
+      if (toDbClusterError(error).details?.kept_versions === undefined) throw error
+    })
+    await coordinator.ask({ kind: 'putErasure', name, generation, pending: pending.filter((one) => one !== peerId) })
+    logger.info('A database was erased on this node', { database: name })
+  }
+
+  /** @returns whether this node is drained */
+  async #eraseDrained(): Promise<boolean> {
+    const { coordinator, network, remains, peerId, logger } = this.#components
+    const isDue = (): boolean => coordinator.nodes?.().some((one) => one.peerId === peerId && isDrained(one)) === true
+    if (network === undefined || !isDue()) return false
+    const others = new Set([...nodesUp(network)].filter((one) => one !== peerId))
+    try {
+      const count = await remains.erase(isDue, (one) => judge(one, coordinator.record(one.name), others) === 'goes')
+      if (count > 0) logger.info('This drained node has deleted directories in quarantine', { count })
+    } catch (error) {
+      logger.warn('Quarantine could not be purged', { error: toDbClusterError(error).message })
+    }
+    return true
+  }
+
+  #eraseQuarantine(isWanted: (name: string) => boolean): Promise<number> {
+    const { coordinator, remains } = this.#components
+    return remains.erase(
+      (name) => isWanted(finalName(name)) && coordinator.record(finalName(name))?.erasure !== undefined,
+      (remnant) => this.#isErased(remnant),
+    )
+  }
+
+  #isErased(remnant: Remnant): boolean {
+    const { coordinator, peerId } = this.#components
+    const name = finalName(remnant.name)
+    return isErased(remnant, {
+      record: coordinator.record(name),
+      successor: coordinator.record(successorName(name)),
+      peerId,
+    })
+  }
+
+  #warn(database: string | undefined, error: unknown): void {
+    if (this.#stopping.signal.aborted) return
+    this.#components.logger.warn('A database is not erased on this node yet; it is tried again', {
+      database,
+      error: toDbClusterError(error).message,
+    })
+  }
+}
+
+/** What a node knows of a name. */
+interface Knowledge {
+  readonly record: DatabaseRecord | undefined
+  readonly successor: DatabaseRecord | undefined
+  readonly peerId: string
+}
+
+/** Whether an erasure covers a directory. Those of the name's next owner must stay (invariant I5). */
+export const isErased = (
+  { name, clusterId, generation }: Remnant,
+  { record, successor, peerId }: Knowledge,
+): boolean => {
+  if (record?.erasure === undefined) return false
+  const { generation: erased, pending } = record.erasure
+  if (record.decree.clusterId === clusterId && record.decree.generation > erased) return false
+  if (successor?.decree.clusterId === clusterId && (successor?.decree.replaces ?? 0) > erased) return false
+  // A successor that failed has a later generation than the database whose rows it holds.
+  if (name !== record.name) return pending.includes(peerId)
+  if (generation !== undefined) return generation <= erased
+  // A replica that was moved or replaced does not say its generation. Once this node has done its part, a new one is the next owner's.
+  return pending.includes(peerId) || record.decree.generation === erased
+}

@@ -1,0 +1,68 @@
+import { createHash } from 'node:crypto'
+import { type FileHandle, open } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { DbClusterError, LIMITS } from '@dbcluster/protocol'
+import { checkFreeSpace, checkImportSize } from '@dbcluster/replica'
+
+/** A file that arrives in parts, in any order, some of them maybe twice. */
+export class Upload {
+  readonly #path: string
+  readonly #maxBytes: number
+  readonly #handle: Promise<FileHandle>
+  /** The hash of each part, by its first byte. Two files under one id must not be mixed. */
+  readonly #hashes = new Map<number, string>()
+  readonly #received = new Set<number>()
+  /** Bytes that are there. */
+  #bytes = 0
+  /** Size of the file, once its last part is there. */
+  #size: number | undefined
+  #onComplete: (path: string) => void = () => undefined
+
+  constructor(path: string, maxBytes: number) {
+    this.#path = path
+    this.#maxBytes = maxBytes
+    this.#handle = open(path, 'wx', 0o600)
+    this.#handle.catch(() => undefined) // each write reports the error
+  }
+
+  /** Resolves with the path when the whole file is there. @throws the signal's reason */
+  complete(signal: AbortSignal): Promise<string> {
+    return new Promise((resolve, reject) => {
+      signal.throwIfAborted()
+      this.#onComplete = resolve
+      signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true })
+    })
+  }
+
+  /** @throws DbClusterError `INVALID_REQUEST`, `REQUEST_TOO_LARGE`, `DISK_FULL`, `CONFLICT` */
+  async write(at: number, bytes: Uint8Array): Promise<void> {
+    if (at % LIMITS.partBytes !== 0 || !(bytes instanceof Uint8Array) || bytes.length > LIMITS.partBytes) {
+      throw new DbClusterError('INVALID_REQUEST', `a part that begins at byte ${at} is not one of this file`, {
+        hint: `send parts of ${LIMITS.partBytes} bytes; the last one is shorter`,
+      })
+    }
+    checkImportSize(at + bytes.length, this.#maxBytes)
+    const hash = createHash('sha256').update(bytes).digest('base64')
+    if (hash !== (this.#hashes.get(at) ?? hash))
+      throw new DbClusterError('CONFLICT', `this import has other bytes from byte ${at} on already`, {
+        hint: 'choose a new id for each file',
+      })
+    this.#hashes.set(at, hash)
+    if (this.#received.has(at)) return
+    await checkFreeSpace(dirname(this.#path), bytes.length)
+    const handle = await this.#handle
+    await handle.write(bytes, 0, bytes.length, at)
+    if (this.#received.has(at)) return
+    this.#received.add(at)
+    this.#bytes += bytes.length
+    if (bytes.length < LIMITS.partBytes) this.#size = at + bytes.length
+    if (this.#bytes === this.#size) this.#onComplete(this.#path)
+  }
+
+  async close(): Promise<void> {
+    await this.#handle.then(
+      (handle) => handle.close(),
+      () => undefined,
+    )
+  }
+}

@@ -1,0 +1,36 @@
+import type { ReservedNames } from '@dbcluster/admin'
+import { DbClusterError, internalName } from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+import { hasTables, type TargetComponents } from './empty-target.js'
+
+/** What a node checks a name with. */
+export type UnreservedComponents = TargetComponents & { readonly reserved: ReservedNames }
+
+/**
+ * Refuses a request for a name that waits for its restore, and moves that restore to the front. A database that has tables already
+ * stays in service: no restore would replace it.
+ * @throws DbClusterError `DATABASE_UNAVAILABLE`
+ */
+export const checkUnreserved = async (
+  node: UnreservedComponents,
+  context: RequestContext,
+  database: string,
+): Promise<void> => {
+  const { coordinator, reserved } = node
+  const name = internalName(context.principal.app, database)
+  if (!reserved.has(name)) return
+  const record = coordinator.database(name)
+  if (record !== undefined && (await hasTables(node, context, { database, record }))) {
+    await reserved.change({ release: [name] })
+    return
+  }
+  reserved.request(name)
+  throw new DbClusterError(
+    'DATABASE_UNAVAILABLE',
+    `the database ${JSON.stringify(database)} waits for its restore from a backup`,
+    {
+      hint: `send the request again: requested databases are restored first. If this lasts, an operator runs \`dbcluster backup restore-all\` again, or gives the name up with \`dbcluster backup release ${name}\``,
+      details: { retry_after: 1 },
+    },
+  )
+}

@@ -1,0 +1,138 @@
+import { Deadline } from '@dbcluster/base'
+import type { CallerRequest } from '@dbcluster/coordinator'
+import {
+  type DatabaseRecord,
+  type DataOperation,
+  DbClusterError,
+  LIMITS,
+  type OperationResults,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import {
+  checkStatements,
+  type DatabaseComponents,
+  type LocalWork,
+  type RequestContext,
+  type Routing,
+} from '@dbcluster/replica'
+import { ASSERT_EMPTY, SEAL_STATEMENTS } from '@dbcluster/rqlite'
+import { SEAL_PRAGMA } from '@dbcluster/sql'
+import { notEmpty } from './plan.js'
+
+/** The parts of a node that run its own statements. */
+export interface TargetComponents extends Pick<DatabaseComponents, 'coordinator' | 'planner' | 'limits'> {
+  readonly router: Pick<Routing, 'route'>
+  readonly operations: LocalWork
+}
+
+/** The database that has the name to which a file goes. */
+interface Target {
+  /** As the app knows it. */
+  readonly database: string
+  readonly record: DatabaseRecord
+}
+
+/** Whether the database has a table or a view. */
+export const hasTables = async (
+  node: TargetComponents,
+  context: RequestContext,
+  { database, record }: Target,
+): Promise<boolean> => {
+  const result = await runOwn(node, context, { record, operation: { op: 'schema', database } })
+  return (result as OperationResults['schema']).tables.length > 0
+}
+
+/**
+ * Creates a database from a file, if the name is free or its database has no tables. Programs create such an empty database when
+ * they open a name, so it may be replaced. A table that was ever committed under the name is never removed.
+ *
+ * The new database is made beside the empty one, which is sealed when the coordinator asks for it. `replacesUpTo` does not
+ * apply: a request may create the empty database at any moment.
+ * @throws DbClusterError `CONFLICT` if there is a table; the errors of the request `seed`
+ */
+export const seedIfEmpty = async (
+  node: TargetComponents,
+  context: RequestContext,
+  {
+    database,
+    request,
+    signal,
+  }: Pick<Target, 'database'> & { readonly request: CallerRequest<'seed'>; readonly signal: AbortSignal },
+): Promise<void> => {
+  signal.throwIfAborted()
+  const { replacesUpTo: _, ...wanted } = request
+  const unsealed = new AbortController()
+  const seeded = seedDatabase(node, { ...wanted, ifEmpty: true }, AbortSignal.any([signal, unsealed.signal]))
+  // The outcome does not wait for a seal. A seal that comes after the end has no effect.
+  void sealWhenDue(node, context, { database, request }).catch((error: unknown) => unsealed.abort(error))
+  try {
+    await seeded
+  } catch (error) {
+    throw toDbClusterError(error).code === 'CANCELLED' && unsealed.signal.aborted ? unsealed.signal.reason : error
+  }
+}
+
+/**
+ * Has the coordinator make a database from a file, until the signal withdraws that.
+ * @throws DbClusterError `CANCELLED`, and the errors of the request `seed`
+ */
+export const seedDatabase = async (
+  { coordinator }: Pick<TargetComponents, 'coordinator'>,
+  request: CallerRequest<'seed'>,
+  signal: AbortSignal,
+): Promise<void> => {
+  signal.throwIfAborted()
+  const { name, seed } = request
+  // It fails only on a node that stops. The request below then fails too.
+  const cancel = (): void => void coordinator.ask({ kind: 'cancelSeed', name, seed }).catch(() => undefined)
+  signal.addEventListener('abort', cancel)
+  try {
+    await coordinator.ask(request)
+  } finally {
+    signal.removeEventListener('abort', cancel)
+  }
+}
+
+/** Seals the living database for each generation in which the seed gathers. @throws DbClusterError `CONFLICT` if it has a table */
+const sealWhenDue = async (
+  node: TargetComponents,
+  context: RequestContext,
+  { database, request: { name, seed } }: Pick<Target, 'database'> & { readonly request: CallerRequest<'seed'> },
+): Promise<void> => {
+  for (let sealed = 0; ; ) {
+    const { due } = await node.coordinator.ask({ kind: 'sealSeed', name, seed, sealed })
+    if (due === undefined) return
+    const { record, generation, isFinal } = due
+    const statements = isFinal ? [...SEAL_STATEMENTS] : [ASSERT_EMPTY, { sql: `PRAGMA ${SEAL_PRAGMA} = ${generation}` }]
+    try {
+      await runOwn(node, context, { record, operation: { op: 'transaction', database, statements } })
+    } catch (thrown) {
+      const { code, message } = toDbClusterError(thrown)
+      if (code === 'ASSERTION_FAILED') throw notEmpty(database)
+      if (code !== 'OUTCOME_UNKNOWN') throw thrown
+      throw new DbClusterError('DATABASE_UNAVAILABLE', `could not confirm that ${database} is empty: ${message}`, {
+        hint: 'the file was not used: send it again',
+        cause: thrown,
+      })
+    }
+    sealed = generation
+  }
+}
+
+/** Runs an operation with its own time limit: the request that began the transfer may be over. */
+export const runOwn = async (
+  node: TargetComponents,
+  context: RequestContext,
+  { record, operation }: { readonly record: DatabaseRecord; readonly operation: DataOperation },
+): Promise<unknown> => {
+  const { statements, readOnly } = checkStatements(node, operation)
+  const deadline = new Deadline(LIMITS.queryTimeoutMs)
+  try {
+    const { principal } = context
+    const own = { ...context, request: { ...context.request, operation }, deadline, hops: 0 }
+    const route = { record, operation, statements, readOnly, principal, deadline, context: own, local: node.operations }
+    return (await node.router.route(route)).result
+  } finally {
+    deadline.end()
+  }
+}

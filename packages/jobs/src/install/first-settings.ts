@@ -1,0 +1,22 @@
+import { readChange } from '@dbcluster/admin'
+import { authorize } from '@dbcluster/auth'
+import { DbClusterError, OPERATIONS, type SettingValues, type SignUp } from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+
+/**
+ * The labels and settings that a request gives to a new database, in the form of the record. They take the scope that a change takes.
+ * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`
+ */
+export const readFirstSettings = (
+  { principal }: RequestContext,
+  { labels = {}, settings }: Pick<SignUp, 'labels' | 'settings'>,
+  nowMs: number,
+): SettingValues => {
+  const change = Object.entries(readChange({ ...settings, labels }, {}, nowMs))
+  const values = Object.fromEntries(change.flatMap(([key, value]) => (value === null ? [] : [[key, value]])))
+  if (Object.keys(values).length > 0) authorize(principal, OPERATIONS.changeSettings.scope)
+  if (values.hibernation_timeout !== 0) return values
+  throw new DbClusterError('INVALID_VALUE', 'hibernation_timeout cannot be 0 at the creation of a database', {
+    hint: 'set it afterwards: the nodes must first confirm that they have places to keep the database awake',
+  })
+}

@@ -1,0 +1,258 @@
+import { mkdir, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import {
+  type AdminComponents,
+  type JobListComponents,
+  quotaOf,
+  resumeKeys,
+  runningJobsOfApp,
+  withNetwork,
+} from '@dbcluster/admin'
+import { checkLife } from '@dbcluster/auth'
+import type { CallerRequest } from '@dbcluster/coordinator'
+import { COPY_OF } from '@dbcluster/metadata'
+import {
+  BINDING_LEVEL,
+  internalName,
+  type JobInfo,
+  type SettingValues,
+  type TransferStatus,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import { type RequestContext, usedBytesOf } from '@dbcluster/replica'
+import { quoteIdentifier } from '@dbcluster/sql'
+import type { JobContext, Stage, StartJob } from '../work.js'
+import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
+import { hasTables, runOwn, seedDatabase, seedIfEmpty } from './empty-target.js'
+import { awaitDecision, INSTALLED, seedOf } from './outcome.js'
+import { type InstallPlan, type InstallRequest, planInstall, type Situation } from './plan.js'
+import type { Fetched, Source } from './sources/source.js'
+
+/** What a file is installed with. */
+export type InstallComponents = UnreservedComponents &
+  JobListComponents &
+  Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
+
+/** More databases than the jobs of one app can make at once in the largest network. With so much room, no other node is asked. */
+const AMPLE_QUOTA = 2_500
+
+/**
+ * Makes a database from a file, for an import, a restore, a branch, a promotion or a sign-up. The new cluster gathers beside the old one, and one
+ * vote puts it in place. Until then nothing has changed.
+ */
+export class Install {
+  readonly #node: InstallComponents
+  readonly #context: RequestContext
+  readonly #request: InstallRequest
+  readonly #name: string
+  readonly #seenGeneration: number
+
+  /** @throws DbClusterError `INVALID_NAME` */
+  constructor(node: InstallComponents, context: RequestContext, request: InstallRequest) {
+    this.#node = node
+    this.#context = context
+    this.#request = request
+    this.#name = internalName(context.principal.app, request.target)
+    this.#seenGeneration = node.coordinator.database(this.#name)?.decree.generation ?? 0
+  }
+
+  /** Refuses what cannot succeed, before any file is sent or copied. @throws DbClusterError what `planInstall` throws */
+  async check(): Promise<void> {
+    await this.#checkUnreserved()
+    const record = this.#node.coordinator.database(this.#name)
+    if (this.#plan().replaces !== 'empty' || record === undefined) return
+    this.#plan({ hasTables: await hasTables(this.#node, this.#context, { database: this.#request.target, record }) })
+  }
+
+  /**
+   * Starts the job. It holds its place in the quota from this very turn of the event loop.
+   * @param fromNetwork the network that made the backup, if the file is one of the target
+   */
+  start(source: Source, start: StartJob, fromNetwork?: string): Promise<TransferStatus> {
+    this.#plan()
+    return start((job) => this.#run(source, job, fromNetwork))
+  }
+
+  async #run(source: Source, job: JobContext, fromNetwork: string | undefined): Promise<Stage> {
+    const { coordinator, seedsDirectory } = this.#node
+    const subject = { app: this.#context.principal.app, job: job.id, database: this.#request.target }
+    const seed = withNetwork(seedOf(subject), fromNetwork)
+    const file = join(seedsDirectory, `${seed}.sqlite`)
+    let result = INSTALLED
+    try {
+      await mkdir(seedsDirectory, { recursive: true, mode: 0o700 })
+      const fetched = await source(file, job)
+      const done: Stage = { phase: 'done', ...fetched.report }
+      result = done
+      const intend = (notes: readonly string[]): Promise<void> => {
+        result = withNotes(done, notes)
+        return job.intend({ generation: coordinator.record(this.#name)?.decree.generation ?? 0, result })
+      }
+      const notes = await this.#install({ ...fetched, seed, file }, job, intend)
+      if (fromNetwork !== undefined) await resumeKeys(this.#node, this.#name, fromNetwork)
+      return withNotes(done, notes)
+    } catch (error) {
+      const isUndecided = toDbClusterError(error).code === 'OUTCOME_UNKNOWN'
+      if (!isUndecided && (await awaitDecision(coordinator, subject, job.stopping))) return result
+      throw error
+    } finally {
+      await rm(file, { force: true })
+    }
+  }
+
+  /**
+   * Plans again, now with the file, and has the network make the database.
+   * @param intend stores the notes that apply if this node stops after the vote
+   * @returns notes for the user
+   */
+  async #install(
+    fetched: Fetched & { readonly seed: string; readonly file: string },
+    job: JobContext,
+    intend: (notes: readonly string[]) => Promise<void>,
+  ): Promise<readonly string[]> {
+    const { backups, coordinator, replicas } = this.#node
+    const { seed, file, computedIndexes = [] } = fetched
+    const { signal } = job
+    const [usedBytes, bytes] = await Promise.all([usedBytesOf(file), replicas.seeds.bytes(seed)])
+    await this.#checkUnreserved()
+    const ahead = await this.#jobsAhead(job.id)
+    const { replaces, foreignKeys, settings } = await this.#planFile({ ...fetched, usedBytes }, ahead, signal)
+    if (settings.integer_arguments !== undefined)
+      coordinator.requireLevel(BINDING_LEVEL, 'a database with the setting integer_arguments')
+    const { first, later } = splitSettings({ ...settings, ...this.#lineage() })
+    const request: CallerRequest<'seed'> = {
+      kind: 'seed',
+      name: this.#name,
+      seed,
+      bytes,
+      ...(foreignKeys !== undefined && { foreignKeys }),
+      ...(Object.keys(first).length > 0 && { settings: first }),
+      ...(this.#request.signUp && { signUp: this.#request.signUp }),
+    }
+    signal.throwIfAborted()
+    job.report(() => {
+      const progress = replicas.seeds.progress(seed)
+      return { phase: 'replicating', bytes: fetched.report.bytes, ...(progress !== undefined && { progress }) }
+    })
+    await intend(leftUndone(this.#name, computedIndexes, later))
+    const make = async (onBegun?: () => void): Promise<readonly string[]> => {
+      if (replaces === 'empty')
+        await seedIfEmpty(this.#node, this.#context, { database: this.#request.target, request, signal })
+      else await seedDatabase(this.#node, { ...request, replacesUpTo: replaces }, signal)
+      onBegun?.()
+      return [...(await this.#reindex(computedIndexes)), ...(await this.#set(later))]
+    }
+    // With a history, the seed becomes the first image.
+    return backups?.withFirstImage({ database: this.#name, seed, file }, make) ?? make()
+  }
+
+  /** An erasure of the source lists its copies by this. */
+  #lineage(): SettingValues {
+    const { source, target } = this.#request
+    const isCopy = source !== undefined && source !== target
+    return isCopy ? { [COPY_OF]: source } : {}
+  }
+
+  /** A reserved name takes only its own backup. */
+  async #checkUnreserved(): Promise<void> {
+    const { source, target } = this.#request
+    if (source !== target) await checkUnreserved(this.#node, this.#context, target)
+  }
+
+  /** @param jobs those that count against the quota */
+  #plan(known: Partial<Situation> = {}, jobs: readonly JobInfo[] = this.#node.jobs.all()): InstallPlan {
+    const { coordinator, maxSizeBytes, nowMs } = this.#node
+    checkLife(this.#context.principal, (name) => coordinator.record(name))
+    return planInstall({
+      request: this.#request,
+      caller: this.#context.principal,
+      source: {},
+      target: coordinator.database(this.#name),
+      seenGeneration: this.#seenGeneration,
+      quota: quotaOf(this.#node, this.#name, jobs),
+      maxSizeBytes,
+      nowMs: nowMs(),
+      ...known,
+    })
+  }
+
+  /** Idempotency keys do not count for a size limit. They are measured only if the file is too large with them. */
+  async #planFile(
+    source: Fetched & { readonly file: string; readonly usedBytes: number },
+    jobs: readonly JobInfo[],
+    signal: AbortSignal,
+  ): Promise<InstallPlan> {
+    try {
+      return this.#plan({ source }, jobs)
+    } catch (error) {
+      if (toDbClusterError(error).code !== 'DATABASE_FULL') throw error
+      const { hiddenBytes = 0 } = await this.#node.copies.countCopy(source.file, { signal, withHidden: true })
+      return this.#plan({ source: { ...source, usedBytes: source.usedBytes - hiddenBytes } }, jobs)
+    }
+  }
+
+  /** The jobs of all nodes that get the last places of the quota before this one: older ones, and those that replicate already. */
+  async #jobsAhead(id: string): Promise<readonly JobInfo[]> {
+    const { coordinator } = this.#node
+    const { limit, used } = quotaOf(this.#node, this.#name, [])
+    const isTight = limit > 0 && limit - used < AMPLE_QUOTA && coordinator.database(this.#name) === undefined
+    if (!isTight) return []
+    const jobs = await runningJobsOfApp(this.#node, this.#context)
+    const rankOf = (one?: JobInfo): string => `${one?.started_at} ${one?.job}`
+    const own = rankOf(jobs.find(({ job }) => job === id))
+    return jobs.filter((other) => other.status.phase === 'replicating' || rankOf(other) < own)
+  }
+
+  /**
+   * Lets rqlited compute indexes again. It could not change a row whose entry another SQLite has computed differently.
+   * @returns a note for each index that failed. The import is complete without it
+   */
+  async #reindex(indexes: readonly string[]): Promise<readonly string[]> {
+    const record = this.#node.coordinator.database(this.#name)
+    if (record === undefined) return []
+    const notes: string[] = []
+    for (const index of indexes) {
+      const sql = reindexOf(index)
+      const operation = { op: 'execute', database: this.#request.target, statement: { sql } } as const
+      await runOwn(this.#node, this.#context, { record, operation }).catch((error: unknown) => {
+        const { message } = toDbClusterError(error)
+        notes.push(`${sql} failed: ${message}. Run it yourself, because rqlited's SQLite may compute other entries`)
+      })
+    }
+    return notes
+  }
+
+  /** @returns a note if it failed. The rows are restored without these settings */
+  async #set(change: SettingValues): Promise<readonly string[]> {
+    const [name, keys] = [this.#name, Object.keys(change).join(', ')]
+    try {
+      if (keys !== '') await this.#node.coordinator.ask({ kind: 'changeSettings', name, change })
+      return []
+    } catch (error) {
+      const { message } = toDbClusterError(error)
+      return [`Could not restore ${keys}: ${message}. \`dbcluster db set ${name}\` shows and changes the settings`]
+    }
+  }
+}
+
+const reindexOf = (index: string): string => `REINDEX main.${quoteIdentifier(index)}`
+
+const withNotes = (result: Stage, more: readonly string[]): Stage =>
+  more.length === 0 ? result : { ...result, notes: [...(result.notes ?? []), ...more] }
+
+/** The work that follows the vote. A job does not resume, so the user must do it after an interruption. */
+const leftUndone = (name: string, indexes: readonly string[], later: SettingValues): readonly string[] => [
+  ...indexes.map(
+    (index) => `The job was interrupted. Run ${reindexOf(index)}, because rqlited's SQLite may compute other entries`,
+  ),
+  ...Object.keys(later).map(
+    (key) =>
+      `The job was interrupted, and may not have restored ${key}. \`dbcluster db set ${name}\` shows and changes it`,
+  ),
+]
+
+/** Settings go into the decree. A timeout of 0 follows later, because the nodes may have no place for it. */
+const splitSettings = (settings: SettingValues): Record<'first' | 'later', SettingValues> => {
+  const { hibernation_timeout, ...first } = settings
+  return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }
+}

@@ -1,0 +1,235 @@
+import { checkMayCreate, checkQuota, notFound, type Quota } from '@dbcluster/admin'
+import { authorize, scopeCovers } from '@dbcluster/auth'
+import { howToChange, LABEL_PREFIX, settingValuesOf, wasConfigured } from '@dbcluster/metadata'
+import {
+  type DatabaseRecord,
+  DbClusterError,
+  type Decree,
+  internalName,
+  LIMITS,
+  OPERATIONS,
+  type Principal,
+  RESTORED_LABEL,
+  type SettingValue,
+  type SettingValues,
+} from '@dbcluster/protocol'
+import { checkUnprotected, checkWritable, databaseFull } from '@dbcluster/replica'
+
+/** A request to make a database from a file. Names are as the app knows them. */
+export interface InstallRequest {
+  readonly kind: 'import' | 'restore' | 'branch' | 'promote' | 'create'
+  readonly target: string
+  /** The database that the file comes from. An import has none, and a sign-up may have none. */
+  readonly source?: string
+  /** Whether it may replace a database that has tables. */
+  readonly replace: boolean
+  /** Of a branch. */
+  readonly expiresAtMs?: number | undefined
+  /** Those that the caller of a branch or a sign-up names. They win over all others. */
+  readonly settings?: SettingValues
+  /** Of a sign-up. */
+  readonly signUp?: Decree['signUp']
+  /** Whether the source belongs to an earlier network. */
+  readonly isFromNetwork?: boolean
+}
+
+/** What a source knows about the database in its file. */
+export interface SourceFacts {
+  readonly settings?: SettingValues | undefined
+  readonly foreignKeys?: boolean | undefined
+  /** The pages in use. */
+  readonly usedBytes?: number
+}
+
+/** Everything that a plan depends on. */
+export interface Situation {
+  readonly request: InstallRequest
+  readonly caller: Principal
+  /** Empty until the file is there. */
+  readonly source: SourceFacts
+  /** The database that has the name now. */
+  readonly target: DatabaseRecord | undefined
+  /** Absent: not known. The seal of an empty database has the last word. */
+  readonly hasTables?: boolean
+  /** The generation that had the name when the request arrived; 0 if none had. */
+  readonly seenGeneration: number
+  readonly quota: Quota
+  /** `database.max_size` of this node; 0 for no limit. */
+  readonly maxSizeBytes: number
+  readonly nowMs: number
+}
+
+/** How a file becomes a database. */
+export interface InstallPlan {
+  /** What the new database may take the place of: any database without tables, or the generations up to this one. */
+  readonly replaces: 'empty' | number
+  /** Absent: as the node is configured. */
+  readonly foreignKeys: boolean | undefined
+  /** What it has from its first moment, beside the settings that it keeps from the target. */
+  readonly settings: SettingValues
+}
+
+/** Whether the new database gets a setting of its source. A value of the target always wins. */
+type Rule = (situation: Situation) => boolean
+
+const isCopy = ({ kind }: InstallRequest): boolean => kind === 'branch' || kind === 'create'
+const isItself: Rule = ({ request }) => request.source === request.target
+/** A restore gives back what was there, unless somebody has configured the name since, or it replaces another database. */
+const ifRestored: Rule = (situation) => {
+  const { request, target } = situation
+  if (request.kind !== 'restore') return false
+  return target === undefined || (!wasConfigured(target) && (!request.replace || isItself(situation)))
+}
+const ifRestoredAsItself: Rule = (situation) => ifRestored(situation) && isItself(situation)
+
+const LINEAGE = `${LABEL_PREFIX}branch_of`
+/** The key of the label that marks a restored copy. */
+export const RESTORED_FROM = `${LABEL_PREFIX}${RESTORED_LABEL}`
+
+/** What is inherited from the source. All other settings and labels follow {@link ifRestored}. */
+const INHERITED: Readonly<Record<string, Rule>> = {
+  // It says how the rows were written, so it belongs to the data, as foreign keys do.
+  integer_arguments: () => true,
+  // Without the limit of its source, a branch would be a way around it.
+  max_size: (situation) => isCopy(situation.request) || ifRestored(situation),
+  // A user restores a single database in order to keep it. A whole network comes back as it was.
+  expires_at: (situation) => situation.request.isFromNetwork === true && ifRestoredAsItself(situation),
+  [LINEAGE]: ifRestoredAsItself,
+  [RESTORED_FROM]: ifRestoredAsItself,
+}
+
+/**
+ * Decides whether and how a file becomes a database. It reads nothing but its argument.
+ * @throws DbClusterError `FORBIDDEN`, `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED`, `CONFLICT`, `DATABASE_PROTECTED`, `DATABASE_READ_ONLY`,
+ * `DATABASE_FULL`
+ */
+export const planInstall = (situation: Situation): InstallPlan => {
+  const { request, caller, source, target } = situation
+  if (isCopy(request) && caller.mayCreate === false)
+    throw new DbClusterError(
+      'FORBIDDEN',
+      `this credential may not create databases, so it cannot make ${request.target}`,
+      {
+        hint: 'use a credential with may_create. One of the scope read has that only if it was asked for',
+      },
+    )
+  const replaces =
+    target === undefined
+      ? planCreation(situation)
+      : (request.replace ? planReplacement : planFilling)(situation, target)
+  const settings = firstSettings(situation)
+  checkLabelCount(situation, settings)
+  checkSize(situation, settings)
+  return { replaces, settings, foreignKeys: source.foreignKeys ?? target?.decree.foreignKeys }
+}
+
+const planCreation = (situation: Situation): InstallPlan['replaces'] => {
+  const { request, caller, quota, seenGeneration } = situation
+  if (request.replace && seenGeneration > 0) throw changedMeanwhile(request)
+  if (request.kind === 'promote')
+    throw notFound(request.target, 'a promotion replaces a database; a branch makes a new one')
+  checkMayCreate({ principal: caller }, request.target)
+  checkQuota(caller.app, quota)
+  // Any request may create the name meanwhile.
+  return mayFill(situation) ? 'empty' : 0
+}
+
+const planReplacement = ({ request, caller, seenGeneration }: Situation, target: DatabaseRecord): number => {
+  const { generation, seed } = target.decree
+  authorize(caller, OPERATIONS.delete.scope, request.target)
+  checkUnprotected(target)
+  checkWritable(target)
+  // An application creates a deleted database again while its restore runs.
+  const isCreatedByRequest = seenGeneration === 0 && seed === undefined
+  if (generation !== seenGeneration && !isCreatedByRequest) throw changedMeanwhile(request)
+  return generation
+}
+
+const planFilling = (situation: Situation, target: DatabaseRecord): 'empty' => {
+  const { request, hasTables } = situation
+  if (request.kind === 'create') throw nameTaken(request.target)
+  if (!mayFill(situation))
+    throw new DbClusterError('CONFLICT', `there is a database ${JSON.stringify(request.target)} already`, {
+      hint: 'choose a new name. A branch replaces a database without tables only with the scope write, or admin if it expires',
+    })
+  if (request.kind === 'branch') checkUnprotected(target)
+  checkWritable(target)
+  if (hasTables === true) throw notEmpty(request.target)
+  return 'empty'
+}
+
+/** Programs create a database when they open its name. Filling it is a write, and an expiry deletes it. A sign-up never does: the database may be another customer's. */
+const mayFill = ({ caller, request }: Situation): boolean =>
+  request.kind !== 'create' && scopeCovers(caller.scope, request.expiresAtMs === undefined ? 'write' : 'admin')
+
+const firstSettings = (situation: Situation): SettingValues => {
+  const { request, source, target, nowMs } = situation
+  const kept = (target && settingValuesOf(target)) ?? {}
+  const isInherited = ([key]: [string, SettingValue]): boolean =>
+    kept[key] === undefined && (INHERITED[key] ?? ifRestored)(situation)
+  const { expires_at, ...settings } = Object.fromEntries(Object.entries(source.settings ?? {}).filter(isInherited))
+  Object.assign(settings, request.settings)
+  if (request.kind === 'branch' && request.source !== undefined) settings[LINEAGE] = request.source
+  if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
+    settings[RESTORED_FROM] = request.source
+  // An expiry belongs to one cluster, so the target keeps it only through the decree.
+  const inherited = request.replace && target !== undefined ? undefined : (kept.expires_at ?? expires_at)
+  const expiry = request.expiresAtMs ?? (Number(inherited) > nowMs ? inherited : undefined)
+  return expiry === undefined ? settings : { ...settings, expires_at: expiry }
+}
+
+const checkLabelCount = ({ request, target }: Situation, settings: SettingValues): void => {
+  const countOf = (values: object = {}): number =>
+    Object.keys(values).filter((key) => key.startsWith(LABEL_PREFIX)).length
+  const count = countOf({ ...(target && settingValuesOf(target)), ...settings })
+  if (count <= LIMITS.labels || countOf(request.settings) === 0) return
+  throw new DbClusterError(
+    'INVALID_VALUE',
+    `the database would have ${count} labels, and the limit is ${LIMITS.labels}`,
+    {
+      hint: request.kind === 'branch' ? 'leave some out; branch_of counts too' : 'leave some out',
+    },
+  )
+}
+
+const checkSize = (situation: Situation, settings: SettingValues): void => {
+  const { request, caller, source, target, maxSizeBytes } = situation
+  // A backup comes back as it was. Above its limit, it then takes only deletions.
+  if (request.kind === 'restore' && (target === undefined || settings.max_size !== undefined)) return
+  const limitBytes = Number(settings.max_size ?? (target && settingValuesOf(target))?.max_size ?? maxSizeBytes)
+  const { usedBytes = 0 } = source
+  if (limitBytes === 0 || usedBytes <= limitBytes) return
+  const cause = `the ${usedBytes} bytes of this file`
+  throw databaseFull(internalName(caller.app, request.target), limitBytes, cause, howToMakeRoom(situation))
+}
+
+/** Names the place where the limit comes from, because the target may not exist yet. */
+const howToMakeRoom = ({ request, caller, source, target }: Situation): string => {
+  const raise = (database: string): string => howToChange(internalName(caller.app, database), 'max_size=SIZE')
+  if (request.settings?.max_size !== undefined) return 'Ask for a larger max_size'
+  if (target !== undefined) return raise(request.target)
+  if (isCopy(request) && request.source !== undefined && source.settings?.max_size !== undefined)
+    return `The limit is that of the source. ${raise(request.source)}`
+  return `The limit is the node's database.max_size, so first create the database without tables. ${raise(request.target)}`
+}
+
+const changedMeanwhile = ({ kind, target }: InstallRequest): DbClusterError =>
+  new DbClusterError('CONFLICT', `${target} was deleted or replaced while this ${kind} ran`, {
+    hint: 'this job has changed nothing. `dbcluster jobs` shows the others; repeat it if you still want it',
+  })
+
+/** The refusal of a sign-up whose name belongs to another database. */
+export const nameTaken = (database: string): DbClusterError =>
+  new DbClusterError(
+    'CONFLICT',
+    `there is a database ${JSON.stringify(database)} already, and this sign-up has not made it`,
+    {
+      hint: 'choose another name, or delete that database. To repeat a sign-up, send the same from, labels, settings and owner',
+    },
+  )
+
+/** The refusal to fill a database that has tables. */
+export const notEmpty = (database: string): DbClusterError =>
+  new DbClusterError('CONFLICT', `there is a database ${JSON.stringify(database)} already, and it is not empty`, {
+    hint: 'choose a new name, or delete this database. An import or a restore can replace it: replace=true, --replace. `.import` of the shell adds CSV to a database that has tables',
+  })

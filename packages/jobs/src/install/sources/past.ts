@@ -1,0 +1,226 @@
+import { stat } from 'node:fs/promises'
+import {
+  type AdminComponents,
+  backupsOf,
+  describeEntry,
+  firstGenerationOf,
+  notOwnPast,
+  type RebuildComponents,
+  type Rebuilt,
+  type RestorableComponents,
+  rebuild,
+  restorableOnceRemoved,
+  type StoreComponents,
+  shipLastWrites,
+  shipQuarantined,
+} from '@dbcluster/admin'
+import { describeBackup, lastWriteOf, planWithoutHistory, type Restorable, type RestorePlan } from '@dbcluster/backup'
+import { databaseHealth, toldCondition } from '@dbcluster/metadata'
+import {
+  type BackupInfo,
+  DbClusterError,
+  formatPosition,
+  type HistoryPosition,
+  type HistoryRecord,
+  internalName,
+  type Moment,
+  type Operation,
+  parsePosition,
+  type RestorePreview,
+  type TransferStatus,
+} from '@dbcluster/protocol'
+import { checkFreeSpace, forward, type RequestContext } from '@dbcluster/replica'
+import type { JobContext } from '../../work.js'
+import type { Source } from './source.js'
+
+/** What a past state of a database is found and rebuilt with. */
+export type PastComponents = StoreComponents & RestorableComponents & RebuildComponents & Pick<AdminComponents, 'nowMs'>
+
+const UNCHANGED = 'this was the present state, so no write is undone: give a time or a position to go further back'
+
+/** The way to a past state. */
+interface Past extends RestorePlan {
+  /** The database has had no write since then. */
+  readonly isPresent: boolean
+}
+
+/**
+ * Finds a past state of a database, and begins the work that needs it. If it is in the quarantine of another node, that node gets the
+ * operation instead.
+ * @param begin also gets the network that made the backup
+ * @throws DbClusterError `BACKUP_NOT_FOUND`, `HISTORY_GAP`, `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
+ */
+export const fromPast = async (
+  node: PastComponents,
+  context: RequestContext,
+  operation: Extract<Operation, { op: 'restore' | 'branch' }>,
+  begin: (source: Source, network: string | undefined) => Promise<TransferStatus>,
+): Promise<TransferStatus> => {
+  const name = internalName(context.principal.app, operation.database)
+  const plan = await findPast(node, context, operation)
+  const { quarantine, taken_at } = plan.copy.info
+  if (quarantine === undefined || quarantine.peer_id === node.network.peerId) {
+    const isUnchanged = plan.isPresent && operation.as === operation.database
+    return begin(
+      fetchPast(node, name, isUnchanged ? { ...plan, notes: [...plan.notes, UNCHANGED] } : plan),
+      plan.copy.stored?.network,
+    )
+  }
+  // The other node sees only its own quarantine. The time makes it take this very copy, and with a millisecond more it adds the note.
+  const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
+  return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
+    .result as TransferStatus
+}
+
+/** Says which state a restore would give. @throws DbClusterError as {@link fromPast} does */
+export const previewRestore = async (
+  node: PastComponents,
+  context: RequestContext,
+  operation: Extract<Operation, { op: 'previewRestore' }>,
+): Promise<RestorePreview> => {
+  const { copy, timeMs = node.nowMs(), isPresent, notes } = await findPast(node, context, operation)
+  const { coordinator } = node
+  if (copy.stored !== undefined) await backupsOf(node).catalog().read(copy.stored, context.deadline.signal)
+  const { generation } = copy.info
+  const living = coordinator.database(internalName(context.principal.app, operation.database))
+  const has_ended = living?.decree.generation !== generation || copy.stored?.network !== coordinator.roster?.networkId
+  return { time: new Date(timeMs).toISOString(), generation, has_ended, is_present: isPresent, notes }
+}
+
+const findPast = async (
+  node: PastComponents,
+  context: RequestContext,
+  operation: Moment & { readonly database: string; readonly network?: string },
+): Promise<Past> => {
+  const { database, atMs, network } = operation
+  const name = internalName(context.principal.app, database)
+  const before = positionOf(node, operation)
+  if (network !== undefined && firstGenerationOf(context.principal, database) !== undefined)
+    throw notOwnPast(database, 'read the backups of a network')
+  // Before the store is listed, so that an image of this moment finds the segments that lead to it.
+  const shipped = network === undefined ? await shipLastWrites(node, context, database) : undefined
+  const copies =
+    network === undefined
+      ? await restorableOnceRemoved(node, context, database)
+      : await ofNetwork(node, context, { network, name })
+  await shipQuarantined(node, context, database, copies)
+  const wanted = {
+    database: name,
+    network: node.coordinator.roster?.networkId ?? '',
+    copies,
+    atMs,
+    before,
+    shipped,
+    serving: network === undefined ? servingGeneration(node, name) : undefined,
+    skipsEmpty: network === undefined,
+    createsTable,
+  }
+  const plan =
+    node.backups === undefined || context.hops > 0
+      ? planWithoutHistory(wanted)
+      : await node.backups.historyReader.plan(wanted, context.deadline.signal)
+  if (plan === undefined) throw noBackup(node, database, copies.map(({ info }) => info.taken_at).sort()[0])
+  return { ...plan, isPresent: shipped !== undefined && reaches(plan, shipped, operation) }
+}
+
+/** Whether a plan includes all writes up to the end of the log. */
+const reaches = ({ copy, replay, notes }: RestorePlan, end: HistoryPosition, { atMs, before }: Moment): boolean => {
+  const { generation, position, image } = copy.info
+  if (before !== undefined || generation !== end.generation || position?.recovery !== end.recovery) return false
+  // Reads add entries to the log too. Without a moment, the plan has a note if later entries are writes.
+  if (replay === undefined)
+    return position.index >= end.index || (image === true && atMs === undefined && notes.length === 0)
+  const { segments, lastIndex } = replay.chain
+  const untilMs = replay.end.atMs ?? Number.POSITIVE_INFINITY
+  return lastIndex >= end.index && segments.every((segment) => (lastWriteOf(segment)?.throughMs ?? 0) <= untilMs)
+}
+
+/** @throws DbClusterError `INVALID_VALUE`, `INVALID_REQUEST`, `BACKUPS_OFF` */
+const positionOf = (node: PastComponents, { atMs, before }: Moment): HistoryPosition | undefined => {
+  if (before === undefined) return undefined
+  const position = parsePosition(before, 'before')
+  if (atMs !== undefined)
+    throw new DbClusterError('INVALID_REQUEST', `both a time and the position ${before} are given`, {
+      hint: 'give only one of at and before',
+    })
+  backupsOf(node)
+  return position
+}
+
+/** Undefined unless the database is awake. It goes by the metadata, so that a slow response does not change what is restored. */
+const servingGeneration = ({ coordinator, network }: PastComponents, name: string): number | undefined => {
+  const record = coordinator.database(name)
+  if (record === undefined) return undefined
+  const reached = new Set([network.peerId, ...network.connectedPeers()])
+  const { status } = databaseHealth(record, (peerId) =>
+    reached.has(peerId) ? toldCondition(record, peerId) : 'unreachable',
+  )
+  return status === 'unavailable' || status === 'hibernating' ? undefined : record.decree.generation
+}
+
+const createsTable = (record: HistoryRecord): boolean =>
+  describeEntry(record, { values: false, match: 'CREATE ' }).some(
+    ({ outcome }) => outcome === 'applied' || outcome === 'unknown',
+  )
+
+/** A network comes back as it was: a database that was empty stays empty, and does not get the rows of a deleted one. */
+const ofNetwork = async (
+  { backups }: PastComponents,
+  { deadline }: RequestContext,
+  { network, name }: { readonly network: string; readonly name: string },
+): Promise<readonly Restorable[]> =>
+  ((await backups?.listOf(network, name, deadline.signal)) ?? []).map((stored) => {
+    const { empty: _, ...info } = describeBackup(stored)
+    return { info, stored }
+  })
+
+const fetchPast =
+  (node: PastComponents, name: string, plan: RestorePlan): Source =>
+  async (to, work) => {
+    const { info, stored } = plan.copy
+    const { signal, report } = work
+    report({ phase: 'fetching', bytes: info.stored_bytes })
+    const onProgress = (progress: number): void => report({ phase: 'loading', bytes: null, progress })
+    const { settings, foreignKeys, reached, notes } =
+      stored === undefined
+        ? await fetchRemoved(node, { name, info, to }, work)
+        : await rebuild(node, { from: stored, ...plan.replay }, { to, signal, onProgress })
+    const position = info.position && {
+      generation: info.generation,
+      ...info.position,
+      ...(reached && { index: reached.index }),
+    }
+    const timeMs = plan.timeMs ?? (reached?.nextAtMs ?? node.nowMs()) - 1
+    const allNotes = [...plan.notes, ...notes]
+    const found = {
+      bytes: (await stat(to)).size,
+      backup: info,
+      reached: { ...(position && { position: formatPosition(position) }), time: new Date(timeMs).toISOString() },
+      ...(await node.copies.countCopy(to, { signal })),
+      ...(allNotes.length > 0 && { notes: allNotes }),
+    }
+    return { report: found, settings, foreignKeys }
+  }
+
+const fetchRemoved = async (
+  node: PastComponents,
+  { name, info, to }: { readonly name: string; readonly info: BackupInfo; readonly to: string },
+  { directory, signal }: JobContext,
+): Promise<Rebuilt> => {
+  const removed = (await node.removedReplicas.list()).findLast(
+    (replica) => replica.name === name && replica.removedAtMs === Date.parse(info.taken_at),
+  )
+  if (removed === undefined) throw noBackup(node, name)
+  await checkFreeSpace(directory, removed.bytes)
+  await node.copies.copyDatabase(removed.file, to, { signal })
+  return { settings: removed.settings, foreignKeys: removed.foreignKeys, notes: [] }
+}
+
+const noBackup = ({ backups }: PastComponents, database: string, first?: string): DbClusterError => {
+  const before = first === undefined ? '' : ` from before ${first}`
+  const hint =
+    backups === undefined
+      ? 'this node has no store for backups (`backup` in its configuration), and no node that answers has the database in quarantine'
+      : '`dbcluster backup list` shows the databases that have backups, and with a name their times; a new database gets its first one within seconds; `--network ID` restores from an earlier network'
+  return new DbClusterError('BACKUP_NOT_FOUND', `there is no backup of ${database}${before}`, { hint })
+}

@@ -1,0 +1,134 @@
+import { constants, copyFile, rm, stat } from 'node:fs/promises'
+import { setTimeout as pause } from 'node:timers/promises'
+import {
+  type AdminComponents,
+  type CopyComponents,
+  copyWhole,
+  type JobListComponents,
+  notFound,
+} from '@dbcluster/admin'
+import { settingValuesOf } from '@dbcluster/metadata'
+import {
+  type DatabaseRecord,
+  DbClusterError,
+  formatPosition,
+  internalName,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import {
+  atOneHolder,
+  type CopyTarget,
+  checkFreeSpace,
+  hasHistory,
+  historyOf,
+  type RequestContext,
+  sizeOf,
+} from '@dbcluster/replica'
+import { hasTables, type TargetComponents } from '../empty-target.js'
+import type { Source } from './source.js'
+
+/** What the present state of a database is copied with. */
+export type PresentComponents = CopyComponents & JobListComponents & TargetComponents & Pick<AdminComponents, 'nowMs'>
+
+/** A database that falls asleep, wakes or elects a leader has no complete replica for a moment. A branch waits about 5 s for one. */
+const ATTEMPTS_MAX = 50
+const PAUSE_MS = 100
+/** After so many attempts, it sends a read. */
+const ATTEMPTS_BEFORE_READ = 10
+/** The node copies a sleeping file up to this size itself. That is faster than the start of a copy process, but a wake waits for it. */
+const SMALL_BYTES = 16 * 1024 * 1024
+/** The seed, which also becomes rqlited's snapshot, and the database that rqlited makes of that. */
+const COPIES = 2
+
+/**
+ * What a database holds now. The request goes to a node whose replica has all that was acknowledged: that of the leader, or any if the
+ * database sleeps. It wakes the database only where a read would.
+ * @param begin called on that node
+ * @throws DbClusterError `DATABASE_NOT_FOUND`, `DATABASE_UNAVAILABLE`; the error of `begin`
+ */
+export const fromPresent = async <T>(
+  node: PresentComponents,
+  context: RequestContext,
+  database: string,
+  begin: (source: Source) => Promise<T>,
+): Promise<T> => {
+  const name = internalName(context.principal.app, database)
+  const first = node.coordinator.database(name)
+  if (first === undefined) throw notFound(database, 'list shows the databases; a branch of a deleted one needs a time')
+  const here = async (): Promise<T> => {
+    if (await isComplete(node, context, name)) return begin(copyPresent(node, first))
+    throw new DbClusterError('NOT_REPLICA', `the replica of ${name} on this node neither leads nor sleeps`)
+  }
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await atOneHolder(node.network, context, node.coordinator.database(name) ?? first, here)
+    } catch (error) {
+      const hasNoReplica = toDbClusterError(error).details?.replicas !== undefined
+      if (!hasNoReplica || context.hops > 0 || attempt === ATTEMPTS_MAX || context.deadline.leftMs() < 2 * PAUSE_MS)
+        throw error
+      // A replica that was killed while it fell asleep has no stop record. With another node down, only a wake gives a complete replica.
+      if (attempt === ATTEMPTS_BEFORE_READ)
+        await context.deadline.wait(hasTables(node, context, { database, record: first }).catch(() => undefined))
+      await context.deadline.pause(PAUSE_MS)
+    }
+  }
+}
+
+/** This only chooses the node. The copy has its own proof. */
+const isComplete = async (node: PresentComponents, { deadline }: RequestContext, name: string): Promise<boolean> => {
+  const running = node.databases.running(name)
+  if (running !== undefined) return (await running.viewNow(deadline))?.raft.isLeader === true
+  if (node.coordinator.ownReplica(name).stopped === undefined) return false
+  return (await node.databases.get(name).whileAsleep('strong', async () => true)) === true
+}
+
+/** Copies the replica on this node, exactly as it was after one entry of its log. */
+const copyPresent =
+  (node: PresentComponents, source: DatabaseRecord): Source =>
+  async (to, { directory, signal, report }) => {
+    const { name } = source
+    const isSame = (): boolean => hasHistory(node.coordinator.database(name), historyOf(source))
+    report({ phase: 'copying', bytes: await sizeOf(node.replicas.file(name)) })
+    const running = node.jobs.all().filter(({ state }) => state === 'running')
+    await checkFreeSpace(directory, COPIES * running.reduce((sum, { status }) => sum + (status.bytes ?? 0), 0))
+    for (let attempt = 1; attempt <= ATTEMPTS_MAX && isSame(); attempt += 1) {
+      const index = await copyOnce(node, name, { to, signal })
+      if (index !== undefined && isSame()) {
+        const { generation, foreignKeys } = source.decree
+        const reached = {
+          position: formatPosition({ generation, ...historyOf(source), index }),
+          time: new Date(node.nowMs()).toISOString(),
+        }
+        const settings = settingValuesOf(node.coordinator.database(name) ?? source)
+        return { report: { bytes: (await stat(to)).size, reached }, settings, foreignKeys }
+      }
+      await rm(to, { force: true })
+      await pause(PAUSE_MS, undefined, { signal })
+    }
+    throw new DbClusterError('DATABASE_UNAVAILABLE', `${name} was replaced or got another leader while it was copied`, {
+      hint: 'nothing has changed: try again',
+    })
+  }
+
+/** @returns the last index in the copy; undefined if the replica starts, stops or no longer leads */
+const copyOnce = async (node: PresentComponents, name: string, target: CopyTarget): Promise<number | undefined> => {
+  const index = await copySmallSleeper(node, name, target.to)
+  if (index !== undefined) return index
+  await rm(target.to, { force: true })
+  return (await copyWhole(node, name, { ...target, asImage: true }))?.position?.index
+}
+
+/** @returns the last index in the copy; undefined unless the database sleeps, is small, and has nothing in its write-ahead log */
+const copySmallSleeper = async (
+  { coordinator, databases }: PresentComponents,
+  name: string,
+  to: string,
+): Promise<number | undefined> => {
+  if (coordinator.ownReplica(name).stopped === undefined) return undefined
+  return databases.get(name).whileAsleep('strong', async ({ file: { path }, stopped }) => {
+    const { size } = await stat(path)
+    if (size > SMALL_BYTES || (await sizeOf(path)) > size) return undefined
+    await copyFile(path, to, constants.COPYFILE_FICLONE)
+    return stopped.lastIndex
+  })
+}

@@ -1,0 +1,48 @@
+import { createReadStream, createWriteStream } from 'node:fs'
+import { open, rename } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { createGunzip } from 'node:zlib'
+import { DbClusterError } from '@dbcluster/protocol'
+import { checkFreeSpace, checkImportSize } from '@dbcluster/replica'
+
+/** How a file begins that is compressed with gzip (RFC 1952). */
+const GZIP = 0x1f8b
+/** How a backup begins: the fastest level, and neither a name nor a time. */
+const BACKUP_HEADER = '1f8b08000000000004'
+const CHUNK_BYTES = 1024 * 1024
+
+/**
+ * Replaces a file that is compressed with gzip, such as a backup, by its content. Other files stay as they are.
+ * @param maxBytes the limit of an import applies to the content
+ * @returns whether it was compressed as backups are
+ * @throws DbClusterError `FILE_INVALID`, `REQUEST_TOO_LARGE`, `DISK_FULL`
+ */
+export const unpackUpload = async (path: string, maxBytes: number, signal: AbortSignal): Promise<boolean> => {
+  const file = await open(path)
+  const { buffer } = await file.read(Buffer.alloc(9), 0, 9, 0).finally(() => file.close())
+  if (buffer.readUInt16BE() !== GZIP) return false
+  const bounded = async function* (chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    let bytes = 0
+    for await (const chunk of chunks) {
+      bytes += chunk.length
+      checkImportSize(bytes, maxBytes)
+      await checkFreeSpace(dirname(path), chunk.length)
+      yield chunk
+    }
+  }
+  const unpacked = `${path}.unpacked`
+  const gunzip = createGunzip({ chunkSize: CHUNK_BYTES })
+  try {
+    await pipeline(createReadStream(path), gunzip, bounded, createWriteStream(unpacked, { mode: 0o600 }), { signal })
+  } catch (cause) {
+    const { code, message } = cause as NodeJS.ErrnoException
+    if (!String(code).startsWith('Z_')) throw cause
+    throw new DbClusterError('FILE_INVALID', `the file is compressed with gzip, and cannot be unpacked: ${message}`, {
+      hint: 'copy the file again; `gzip --test FILE` shows whether it is whole',
+      cause,
+    })
+  }
+  await rename(unpacked, path)
+  return buffer.toString('hex') === BACKUP_HEADER
+}

@@ -1,0 +1,53 @@
+import { mkdir, rm, stat } from 'node:fs/promises'
+import type { AdminComponents } from '@dbcluster/admin'
+import { type ImportSettings, importSettingsOf } from '@dbcluster/protocol'
+import { checkFreeSpace, checkImportSize } from '@dbcluster/replica'
+import type { Dialect } from '@dbcluster/sql'
+import type { Source } from './source.js'
+import { unpackUpload } from './unpack-upload.js'
+
+/** What an upload is loaded with. */
+export interface UploadComponents
+  extends Pick<AdminComponents, 'admission' | 'copies' | 'coordinator' | 'transfersDirectory'> {
+  readonly dialect: Dialect
+}
+
+/**
+ * Copies of the data that this node holds at once: first the upload and the database that is loaded from it, then that database
+ * and the file and the snapshot of rqlited.
+ */
+const COPIES_MAX = 3
+
+/**
+ * A file that the caller sends next.
+ * @throws DbClusterError `REQUEST_TOO_LARGE`, `DISK_FULL` before anything is sent, if the size is known
+ */
+export const fromUpload = async (
+  { admission, copies, coordinator, dialect, transfersDirectory }: UploadComponents,
+  { database, bytes = 0, ...given }: ImportSettings & { readonly database: string; readonly bytes?: number },
+): Promise<Source> => {
+  checkImportSize(bytes, admission.importMaxBytes)
+  await mkdir(transfersDirectory, { recursive: true, mode: 0o700 })
+  await checkFreeSpace(transfersDirectory, COPIES_MAX * bytes)
+  return async (to, { directory, signal, report, receive }) => {
+    const from = await receive(admission.importMaxBytes)
+    const mayBeBackup = await unpackUpload(from, admission.importMaxBytes, signal)
+    const { size } = await stat(from)
+    report({ phase: 'loading', bytes: size })
+    await checkFreeSpace(directory, (COPIES_MAX - 1) * size)
+    const { computedIndexes, ...found } = await copies.loadCopy(
+      {
+        from,
+        to,
+        settings: importSettingsOf(given),
+        defaultTable: database,
+        level: coordinator.level,
+        engine: dialect.engine(),
+        mayBeBackup,
+      },
+      { signal, onProgress: (progress) => report({ ...progress, bytes: size }) },
+    )
+    await rm(from)
+    return { report: { bytes: size, ...found }, computedIndexes }
+  }
+}

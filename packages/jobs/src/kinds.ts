@@ -1,0 +1,53 @@
+import type { AuditAction, JobKind, TransferStatus } from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+import type { InstallComponents } from './install/install.js'
+import type { PastComponents } from './install/sources/past.js'
+import type { PresentComponents } from './install/sources/present.js'
+import type { UploadComponents } from './install/sources/upload.js'
+import { backUp } from './kinds/back-up.js'
+import { checkBackups } from './kinds/check-backups.js'
+import { type EraseComponents, eraseDatabase } from './kinds/erase.js'
+import { exportDatabase } from './kinds/export.js'
+import { branch, importFile, promote, restore } from './kinds/installs.js'
+import { purgeHistory } from './kinds/purge-history.js'
+import type { JobOrder } from './work.js'
+
+/** What all kinds together need of a node. */
+export type JobComponents = InstallComponents & UploadComponents & PastComponents & PresentComponents & EraseComponents
+
+/** How many jobs run at once on a node, and for one app. Its databases share those of the app, as `hasShare` says. */
+interface Slots {
+  readonly perNode: number
+  readonly perApp: number
+  readonly what: string
+}
+
+/** One kind of job. */
+export interface Kind<K extends JobKind> {
+  readonly slots: Slots
+  readonly audit: AuditAction
+  readonly firstPhase: TransferStatus['phase']
+  /** Checks the request, and calls `start` or forwards the request to the node that can do the work. */
+  begin(node: JobComponents, context: RequestContext, order: JobOrder<K>): Promise<TransferStatus>
+}
+
+const FILES: Slots = { perNode: 16, perApp: 4, what: 'exports and imports' }
+/** A test suite makes a branch for each of its workers, and most are small. */
+const BRANCHES: Slots = { perNode: 64, perApp: 32, what: 'branches and sign-ups' }
+/** An erasure mostly waits for other nodes. */
+const ERASURES: Slots = { perNode: 64, perApp: 32, what: 'erasures' }
+
+/** Every kind of job. A new kind is a row here, and a name in `JOB_KINDS`. `sign-up.ts` begins `create`. */
+// biome-ignore format: a table
+export const KINDS: { readonly [K in JobKind]: Kind<K> } & { readonly create: Omit<Kind<never>, 'begin'> } = {
+  create:       { slots: BRANCHES, audit: 'createDatabase',  firstPhase: 'copying' },
+  export:       { slots: FILES,    audit: 'exportDatabase',  firstPhase: 'copying',   begin: exportDatabase },
+  import:       { slots: FILES,    audit: 'importDatabase',  firstPhase: 'receiving', begin: importFile },
+  backup:       { slots: FILES,    audit: 'backUpDatabase',  firstPhase: 'copying',   begin: backUp },
+  checkBackups: { slots: FILES,    audit: 'checkBackups',    firstPhase: 'checking',  begin: checkBackups },
+  restore:      { slots: FILES,    audit: 'restoreDatabase', firstPhase: 'fetching',  begin: restore },
+  branch:       { slots: BRANCHES, audit: 'branchDatabase',  firstPhase: 'copying',   begin: branch },
+  promote:      { slots: FILES,    audit: 'promoteDatabase', firstPhase: 'copying',   begin: promote },
+  purgeHistory: { slots: FILES,    audit: 'purgeHistory',    firstPhase: 'storing',   begin: purgeHistory },
+  erase:        { slots: ERASURES, audit: 'eraseDatabase',   firstPhase: 'erasing',   begin: eraseDatabase },
+}

@@ -1,0 +1,39 @@
+import { backupsOf, existing, nameOfNode, type StoreComponents } from '@dbcluster/admin'
+import { describeBackup } from '@dbcluster/backup'
+import { DbClusterError, type TransferStatus, toDbClusterError } from '@dbcluster/protocol'
+import { atOneHolder, type RequestContext } from '@dbcluster/replica'
+import type { JobOrder } from '../work.js'
+
+/**
+ * Has a database copied by the node whose replica has everything: the leader's, or any if it sleeps. It is not woken.
+ * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`; why it failed, if it did so within a second
+ */
+export const backUp = (
+  node: StoreComponents,
+  context: RequestContext,
+  { database, start }: JobOrder<'backup'>,
+): Promise<TransferStatus> => {
+  const record = existing(node, context, database)
+  return atOneHolder(node.network, context, record, () =>
+    start(async ({ signal, report }) => {
+      const onStored = (bytes: number): void => report({ phase: 'storing', bytes })
+      try {
+        const { backup, isNew } = await backupsOf(node).backUpNow(record.name, { signal, onStored })
+        return { phase: 'done', bytes: backup.storedBytes, is_new: isNew, backup: describeBackup(backup) }
+      } catch (error) {
+        throw onThisNode(node, error)
+      }
+    }),
+  )
+}
+
+/** The caller does not know which node makes a backup, and a store may fail on one node only. */
+const onThisNode = (node: StoreComponents, cause: unknown): DbClusterError => {
+  const { code, message, hint, details } = toDbClusterError(cause)
+  const { peerId } = node.network
+  return new DbClusterError(code, `node ${nameOfNode(node, peerId)}: ${message}`, {
+    hint,
+    details: { ...details, peer_id: peerId },
+    cause,
+  })
+}

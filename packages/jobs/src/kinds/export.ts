@@ -1,0 +1,165 @@
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { type AdminComponents, type CopyComponents, copyWhole, existing, notKnownYet } from '@dbcluster/admin'
+import {
+  type DatabaseRecord,
+  DbClusterError,
+  internalName,
+  type OperationResults,
+  splitInternalName,
+  type TransferStatus,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import {
+  checkStatements,
+  forward,
+  hasHistory,
+  type LocalWork,
+  nodeOf,
+  type RequestContext,
+  type Routing,
+} from '@dbcluster/replica'
+import type { JobOrder } from '../work.js'
+
+/** A replica that is further behind leaves the work to the leader's. */
+const CATCH_UP_MAX_MS = 1_000
+const POLL_MS = 20
+/** Errors that the leader's node would return too. */
+const CERTAIN: ReadonlySet<string> = new Set(['CANCELLED', 'CONCURRENCY_LIMITED', 'TABLE_NOT_FOUND'])
+
+interface Components extends CopyComponents, Pick<AdminComponents, 'limits' | 'network' | 'planner'> {
+  readonly router: Pick<Routing, 'route'>
+}
+
+/**
+ * Begins to write a database into a file, on a node whose replica has everything.
+ * @throws DbClusterError `DATABASE_NOT_FOUND`, `INVALID_REQUEST`; why it failed, if it did so within a second
+ */
+export const exportDatabase = async (
+  node: Components,
+  context: RequestContext,
+  order: JobOrder<'export'>,
+): Promise<TransferStatus> => {
+  const { principal, deadline, hops } = context
+  const { start: _, ...operation } = order
+  checkSpreadsheet(order)
+  const { statements, readOnly } = checkStatements(node, operation)
+  const name = internalName(principal.app, order.database)
+  if (hops > 0 && node.coordinator.database(name) === undefined) throw notKnownYet(name)
+  const record = existing(node, context, order.database)
+  const local = exportWork(node, context, order)
+  const { result } = await node.router.route({
+    record,
+    operation,
+    statements,
+    readOnly,
+    principal,
+    deadline,
+    context,
+    local,
+  })
+  return result as TransferStatus
+}
+
+/** @throws DbClusterError `INVALID_REQUEST` */
+const checkSpreadsheet = (operation: JobOrder<'export'>): void => {
+  if (operation.spreadsheet === true && operation.format !== 'csv') {
+    throw new DbClusterError('INVALID_REQUEST', `an export as ${operation.format} has no form for spreadsheets`, {
+      hint: 'leave spreadsheet out, or set the format to csv and name a table',
+    })
+  }
+}
+
+/** Begins an export on this node: from the leader, from a sleeping replica, or from a follower that has caught up. */
+const exportWork = (node: Components, context: RequestContext, operation: JobOrder<'export'>): LocalWork => ({
+  async readFile({ record }) {
+    const { name } = record
+    if (!node.gates.isClosed(name)) return exportAtFollower(node, context, { record, operation })
+    const lease = await node.databases.get(name).lease('strong', context.deadline)
+    return lease && beginExport(node, name, operation)
+  },
+  async run({ record: { name } }) {
+    await node.databases.get(name).leaseForWrite('strong', context.deadline)
+    return beginExport(node, name, operation)
+  },
+})
+
+/**
+ * Begins an export from the replica on this node, which has everything that was acknowledged before the request arrived. It may
+ * sleep, and sleeps on.
+ * @throws DbClusterError `CONCURRENCY_LIMITED`; why it failed, if it did so within a second
+ */
+const beginExport = (
+  node: Components,
+  name: string,
+  { format, table, spreadsheet = false, start }: JobOrder<'export'>,
+): Promise<TransferStatus> => {
+  const { copies, gates } = node
+  return start(async ({ directory, signal, report }) => {
+    const [copy, to] = [join(directory, 'copy.sqlite'), join(directory, `export.${format}`)]
+    // The database does not fall asleep before it is copied.
+    const leave = gates.enterAsleep(name, 'export')
+    const copied = await copyWhole(node, name, { to: copy, signal, files: 2, isComplete: true }).finally(leave)
+    if (copied === undefined) throw changedMeanwhile(name)
+    report({ phase: 'writing', bytes: null })
+    // With the schema as its owner wrote it.
+    await copies.writeOut({ copy, to, format, spreadsheet, ...(table === undefined ? {} : { table }) }, { signal })
+    await rm(copy)
+    return to
+  })
+}
+
+const changedMeanwhile = (name: string): DbClusterError =>
+  new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${name} started or stopped while it was copied`, {
+    hint: 'export it again',
+  })
+
+/**
+ * Begins an export from a replica on this node that does not lead, so that the file need not pass from node to node.
+ * @returns undefined if the leader's node has to do it: there is no such replica here, or it is behind, or it cannot be copied
+ * @throws DbClusterError `CONCURRENCY_LIMITED`, `TABLE_NOT_FOUND`
+ */
+const exportAtFollower = async (
+  node: Components,
+  context: RequestContext,
+  { record, operation }: { readonly record: DatabaseRecord; readonly operation: JobOrder<'export'> },
+): Promise<TransferStatus | undefined> => {
+  const { name } = record
+  try {
+    if (context.hops > 0 || !(await hasCaughtUp(node, context, record))) return undefined
+    return await beginExport(node, name, operation)
+  } catch (error) {
+    if (CERTAIN.has(toDbClusterError(error).code)) throw error
+    // A timeout may be that of the catch-up only.
+    context.deadline.check()
+    return undefined
+  }
+}
+
+/** Whether our replica follows, and has applied everything that was acknowledged before this call. */
+const hasCaughtUp = async (
+  { network, databases }: Components,
+  context: RequestContext,
+  record: DatabaseRecord,
+): Promise<boolean> => {
+  const replica = databases.running(record.name)
+  const leader = nodeOf(record, await replica?.leaderId(context.deadline))
+  if (replica === undefined || leader === undefined || leader === network.peerId) return false
+  const untilMs = performance.now() + CATCH_UP_MAX_MS
+  const { database } = splitInternalName(record.name)
+  const { result } = await forward(network, leader, context, {
+    readOnly: true,
+    operation: { op: 'locate', database },
+    timeoutMs: CATCH_UP_MAX_MS,
+  })
+  const { applied } = result as OperationResults['locate']
+  // Its node may know of another database of this name already.
+  if (applied === undefined || !hasHistory(record, applied)) return false
+  while (performance.now() < untilMs) {
+    context.deadline.check()
+    if ((await replica.client.status({ timeoutMs: CATCH_UP_MAX_MS })).fsmIndex >= applied.index) return true
+    await pause(POLL_MS)
+  }
+  return false
+}

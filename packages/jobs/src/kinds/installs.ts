@@ -1,0 +1,87 @@
+import { checkExpiry } from '@dbcluster/admin'
+import { authorize } from '@dbcluster/auth'
+import { settingValuesOf } from '@dbcluster/metadata'
+import { DbClusterError, internalName, OPERATIONS, type TransferStatus } from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+import { readFirstSettings } from '../install/first-settings.js'
+import { Install, type InstallComponents } from '../install/install.js'
+import { fromPast, type PastComponents } from '../install/sources/past.js'
+import { fromPresent, type PresentComponents } from '../install/sources/present.js'
+import type { Source } from '../install/sources/source.js'
+import { fromUpload, type UploadComponents } from '../install/sources/upload.js'
+import type { JobOrder } from '../work.js'
+
+/** Makes a database from a file that the caller sends next. */
+export const importFile = async (
+  node: InstallComponents & UploadComponents,
+  context: RequestContext,
+  { start, ...operation }: JobOrder<'import'>,
+): Promise<TransferStatus> => {
+  const { database: target, replace = false } = operation
+  const install = new Install(node, context, { kind: 'import', target, replace })
+  const source = await fromUpload(node, operation)
+  await install.check()
+  return install.start(source, start)
+}
+
+/** Makes a database from a backup and its history, or from a replica in quarantine. */
+export const restore = (
+  node: InstallComponents & PastComponents,
+  context: RequestContext,
+  { start, ...operation }: JobOrder<'restore'>,
+): Promise<TransferStatus> => {
+  const { database, as: target, replace = false, network } = operation
+  const request = { kind: 'restore', source: database, target, replace, isFromNetwork: network !== undefined } as const
+  const install = new Install(node, context, request)
+  return fromPast(node, context, operation, async (source, fromNetwork) => {
+    await install.check()
+    return install.start(source, start, target === database ? fromNetwork : undefined)
+  })
+}
+
+/** Makes a new database from what another one holds now, or held at a moment. */
+export const branch = async (
+  node: InstallComponents & PastComponents & PresentComponents,
+  context: RequestContext,
+  { start, ...operation }: JobOrder<'branch'>,
+): Promise<TransferStatus> => {
+  const { database, as: target, expiresAtMs } = operation
+  const isPast = operation.atMs !== undefined || operation.before !== undefined
+  // The past has rows that were deleted since.
+  if (isPast) authorize(context.principal, OPERATIONS.restore.scope, database)
+  if (context.hops === 0) {
+    checkOtherName(operation, `a branch of ${database} cannot have the name of its source`)
+    if (expiresAtMs !== undefined)
+      checkExpiry(expiresAtMs, node.nowMs(), new Date(expiresAtMs).toJSON() ?? String(expiresAtMs))
+  }
+  const settings = readFirstSettings(context, operation, node.nowMs())
+  const request = { kind: 'branch', source: database, target, replace: false, expiresAtMs, settings } as const
+  const install = new Install(node, context, request)
+  await install.check()
+  if (!isPast) return fromPresent(node, context, database, (source) => install.start(source, start))
+  const present = node.coordinator.database(internalName(context.principal.app, database))
+  // The limit that the source has today applies to its branches.
+  const withPresentSettings =
+    (source: Source): Source =>
+    async (to, job) => ({ ...(await source(to, job)), ...(present && { settings: settingValuesOf(present) }) })
+  return fromPast(node, context, operation, (source) => install.start(withPresentSettings(source), start))
+}
+
+/** Replaces a database with what another one holds now. */
+export const promote = async (
+  node: InstallComponents & PresentComponents,
+  context: RequestContext,
+  { start, database, as }: JobOrder<'promote'>,
+): Promise<TransferStatus> => {
+  checkOtherName({ database, as }, `${database} cannot take its own place`)
+  const install = new Install(node, context, { kind: 'promote', source: database, target: as, replace: true })
+  await install.check()
+  return fromPresent(node, context, database, (source) => install.start(source, start))
+}
+
+const checkOtherName = ({ database, as }: Record<'database' | 'as', string>, message: string): void => {
+  if (as !== database) return
+  throw new DbClusterError('INVALID_VALUE', message, {
+    hint: 'choose another name. A restore with replace takes a database back to an earlier state',
+  })
+}

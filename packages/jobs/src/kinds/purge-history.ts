@@ -1,0 +1,39 @@
+import {
+  backupsOf,
+  checkHasExisted,
+  firstGenerationOf,
+  notOwnPast,
+  ownPastOf,
+  type StoreComponents,
+} from '@dbcluster/admin'
+import { internalName, type TransferStatus } from '@dbcluster/protocol'
+import { atOneHolder, checkUnprotected, type RequestContext } from '@dbcluster/replica'
+import type { JobOrder } from '../work.js'
+
+/**
+ * Begins to delete the backups and the history of a database. An existing database gets a new image first.
+ * @throws DbClusterError `BACKUPS_OFF`, `FORBIDDEN`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `DATABASE_UNAVAILABLE`
+ */
+export const purgeHistory = async (
+  node: StoreComponents,
+  context: RequestContext,
+  { database, start }: JobOrder<'purgeHistory'>,
+): Promise<TransferStatus> => {
+  const name = internalName(context.principal.app, database)
+  const backups = backupsOf(node)
+  checkHasExisted(node, name, database)
+  if ((firstGenerationOf(context.principal, database) ?? 1) > 1) {
+    const stored = await backups.listOf(backups.catalog().network, name, context.deadline.signal)
+    if (!stored.every(ownPastOf(node, context.principal, database)))
+      throw notOwnPast(database, 'purge the backups of an earlier database of this name')
+  }
+  const here = (): Promise<TransferStatus> =>
+    start(async ({ signal, report }) => {
+      const onProgress = (progress: number): void => report({ phase: 'storing', bytes: null, progress })
+      return { phase: 'done', bytes: null, purged: await backups.purgeHistory(name, signal, onProgress) }
+    })
+  const record = node.coordinator.database(name)
+  if (record === undefined) return here()
+  checkUnprotected(record)
+  return atOneHolder(node.network, context, record, here)
+}

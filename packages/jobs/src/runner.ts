@@ -1,0 +1,273 @@
+import { setMaxListeners } from 'node:events'
+import { join } from 'node:path'
+import { outcomeOf } from '@dbcluster/admin'
+import { type Holder, hasShare, usedUp } from '@dbcluster/base'
+import type { Coordinator } from '@dbcluster/coordinator'
+import {
+  type AuditLog,
+  DbClusterError,
+  type ErrorBody,
+  type JobInfo,
+  type Logger,
+  type TransferStatus,
+  toDbClusterError,
+  toErrorBody,
+  transferId,
+} from '@dbcluster/protocol'
+import { Throttle } from './files/throttle.js'
+import { resultAfterRestart } from './install/outcome.js'
+import { Job } from './job.js'
+import { type JobRecord, JobStore, keyOf } from './job-store.js'
+import { incomplete } from './kinds/erase.js'
+import { KINDS } from './kinds.js'
+import { shortageOf } from './shortage.js'
+import type { Intent, Stage, Work } from './work.js'
+
+/** How long a status request waits for the end of the job before it reports the progress. */
+export const STATUS_WAIT_MS = 1_000
+/** A job without a request for this long is cancelled, and its files are deleted. */
+export const IDLE_MS = 60_000
+/** Checks for idle jobs within that time. */
+const IDLE_POLLS = 12
+/** Ended jobs are kept for a day. Beyond these numbers, the oldest go earlier. */
+const KEPT = { ms: 24 * 3_600_000, perApp: 256, perNode: 10_000 } as const
+/** Nodes and clients retry these by themselves. A job that meets one before its first response has not begun, so its id stays free. */
+const FALSE_STARTS: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NOT_LEADER', 'NO_LEADER', 'DATABASE_UNAVAILABLE'])
+
+/** Settings and collaborators of a {@link JobRunner}. */
+export interface JobRunnerInit {
+  /** For the files of running jobs. */
+  readonly transfersDirectory: string
+  /** For the records. Without it, a restart forgets all jobs. */
+  readonly jobsDirectory?: string | undefined
+  /** Of this node. */
+  readonly peerId: string
+  readonly audit: AuditLog
+  readonly logger: Logger
+  nowMs(): number
+  /** Time since the last request to a database of this node. */
+  quietMs(): number
+  /** @default 60_000 */
+  readonly idleMs?: number
+}
+
+/** Which job a request wants. */
+export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest' | 'generation'>
+
+/** The request that begins a job, for the audit log, and the part of its app that it counts for. */
+type JobCaller = Omit<JobRecord['audit'], 'action'> & Pick<Holder, 'part'>
+
+/** The jobs of a node. It admits, runs and cancels them, and stores and audits each outcome once. */
+export class JobRunner {
+  /** Limits the parts that this node only forwards: the file is on another node. */
+  readonly forwardThrottle: Throttle
+  readonly #init: JobRunnerInit
+  readonly #store: JobStore | undefined
+  /** The oldest first. */
+  readonly #jobs = new Map<string, Job>()
+  readonly #stopping = new AbortController()
+  readonly #timer: NodeJS.Timeout
+
+  constructor(init: JobRunnerInit) {
+    const { jobsDirectory, idleMs = IDLE_MS } = init
+    this.#init = init
+    this.#store = jobsDirectory === undefined ? undefined : new JobStore(jobsDirectory, init.logger)
+    this.forwardThrottle = new Throttle(init.quietMs)
+    setMaxListeners(0, this.#stopping.signal)
+    this.#timer = setInterval(() => this.#cleanUp(idleMs), idleMs / IDLE_POLLS).unref()
+  }
+
+  /** Reads the jobs of an earlier run. None resumes: an interrupted job has failed, unless the metadata has its database. */
+  async load(metadata: Pick<Coordinator, 'record'>): Promise<void> {
+    for (const record of (await this.#store?.load()) ?? []) {
+      const job = this.#add(record)
+      if (!job.isActive) continue
+      job.ended = this.#run(job, async ({ stopping }) => {
+        if (record.info.kind === 'erase') throw incomplete(record.info.database, interrupted())
+        const result = await resultAfterRestart(metadata, record, stopping)
+        if (result === undefined) throw interrupted()
+        return result
+      })
+    }
+  }
+
+  /**
+   * Starts a job, unless this node has one with its id.
+   * @throws DbClusterError `CONCURRENCY_LIMITED`, `SHUTTING_DOWN`, `CONFLICT`; why it failed, if it did so before its first status
+   */
+  async start(subject: JobSubject, { part, ...caller }: JobCaller, work: Work): Promise<TransferStatus> {
+    const { audit: action, firstPhase: phase } = KINDS[subject.kind]
+    let job = this.get(subject)
+    if (job === undefined) {
+      this.#admit({ app: subject.app, part }, subject.kind)
+      const status = { transfer: transferId(this.#init.peerId, subject.job), job: subject.job, phase, bytes: null }
+      const info: JobInfo = { ...subject, state: 'running', started_at: this.#now(), ended_at: null, status }
+      job = this.#add({ info, part, audit: { ...caller, action } })
+      const stored = this.#store?.save(job.record)
+      job.ended = this.#run(job, work)
+      await stored
+    }
+    checkSameJob(job.info, subject)
+    // A job that waits for its file makes no progress before the caller has this response.
+    return job.status(phase === 'receiving' ? 0 : STATUS_WAIT_MS)
+  }
+
+  get(subject: Pick<JobSubject, 'app' | 'job'>): Job | undefined {
+    return this.#jobs.get(keyOf(subject))
+  }
+
+  all(): readonly JobInfo[] {
+    return [...this.#jobs.values()].map(({ info }) => info)
+  }
+
+  /** Ends the jobs of a name up to a generation, and deletes their files and records. Their notes and errors may quote rows. */
+  async erase({
+    app,
+    database,
+    generation,
+  }: Required<Pick<JobInfo, 'app' | 'database' | 'generation'>>): Promise<void> {
+    const reason = new DbClusterError('CANCELLED', `the job was cancelled, because ${database} was erased`)
+    for (const job of [...this.#jobs.values()]) {
+      const { info } = job
+      const isOfIt = info.app === app && info.database === database && (info.generation ?? 1) <= generation
+      if (!isOfIt || info.kind === 'erase') continue
+      await job.cancel(reason)
+      await this.#forget(job)
+    }
+  }
+
+  /** The node begins to stop. Call it before the coordinator stops, whose errors say nothing about a vote from then on. */
+  drain(): void {
+    this.#stopping.abort(interrupted())
+  }
+
+  /** Ends all jobs, and deletes their files. */
+  async close(): Promise<void> {
+    clearInterval(this.#timer)
+    this.drain()
+    await Promise.all([...this.#jobs.values()].map((job) => job.cancel(interrupted())))
+  }
+
+  #admit(holder: Holder, kind: JobSubject['kind']): void {
+    this.#stopping.signal.throwIfAborted()
+    const { slots } = KINDS[kind]
+    const active = [...this.#jobs.values()].filter((job) => job.isActive && KINDS[job.info.kind].slots === slots)
+    const own = active.filter(({ info }) => info.app === holder.app)
+    const ofPart = own.filter(({ record: { part } }) => part !== undefined && part === holder.part).length
+    const { perNode: size, perApp, what } = slots
+    const usage = { size, perApp, free: size - active.length, ofApp: own.length, ofPart }
+    if (hasShare(holder, usage)) return
+    const { of, held } = usedUp(holder, usage)
+    const whose =
+      usage.free > 0 ? `${held} ${what} of ${of === 'app' ? holder.app : 'this database'}` : `${size} ${what}`
+    throw new DbClusterError('CONCURRENCY_LIMITED', `this node has ${whose} in progress, which is its limit`, {
+      hint: 'wait until one of them has ended; `dbcluster jobs` lists them',
+      details: { retry_after: 1 },
+    })
+  }
+
+  #add(record: JobRecord): Job {
+    const key = keyOf(record.info)
+    const job = new Job(record, join(this.#init.transfersDirectory, key), this.#init.quietMs)
+    this.#jobs.set(key, job)
+    return job
+  }
+
+  async #run(job: Job, work: Work): Promise<void> {
+    const stopping = this.#stopping.signal
+    const intend = (intent: Intent): Promise<void> => this.#update(job, { ...job.record, intent })
+    let result: Stage
+    try {
+      result = await job.run(work, { intend, stopping })
+    } catch (thrown) {
+      return this.#fail(job, toDbClusterError(thrown))
+    }
+    const { transfer } = job.info.status
+    return this.#end(job, { state: 'done', status: { transfer, job: job.info.job, ...result } })
+  }
+
+  async #fail(job: Job, cause: DbClusterError): Promise<void> {
+    const { info } = job
+    // The other nodes may still complete the install. The stored job stays open, and the next run of this node concludes it.
+    if (this.#stopping.signal.aborted && job.record.intent !== undefined)
+      return job.refuse(info.kind === 'erase' ? cause : undecided(info))
+    if (!job.isKnown && FALSE_STARTS.has(cause.code)) {
+      job.refuse(cause)
+      return this.#forget(job)
+    }
+    const error = cause.code === 'INTERNAL' ? this.#unexpected(job, cause) : toErrorBody(cause)
+    return this.#end(job, { state: 'failed', error: { ...error, details: { ...error.details, job: info.job } } })
+  }
+
+  /** The text of an internal error goes to the log only. It may hold paths, and does not help the client. */
+  #unexpected({ info, record }: Job, { message, stack, cause }: DbClusterError): ErrorBody {
+    const about = { job: info.job, request_id: record.audit.requestId, error: message, stack }
+    this.#init.logger.error('A job failed unexpectedly', about)
+    // A job with an intent may have changed something, so it must not invite a retry.
+    const shortage = record.intent === undefined ? shortageOf(cause) : undefined
+    if (shortage !== undefined) return shortage
+    const hint = 'report it with the id of the job; the log of the node has the cause'
+    return { code: 'INTERNAL', message: 'the job failed inside the node', hint }
+  }
+
+  async #end(job: Job, outcome: Pick<JobInfo, 'state'> & Partial<JobInfo>): Promise<void> {
+    const { audit, part } = job.record
+    await this.#update(job, { audit, part, info: { ...job.info, ...outcome, ended_at: this.#now() } })
+    const code = outcome.error?.code
+    this.#init.audit.record({ ...audit, outcome: outcomeOf(code), code })
+  }
+
+  /** A caller sees a state only when it is stored. */
+  async #update(job: Job, record: JobRecord): Promise<void> {
+    await this.#store?.save(record)
+    job.record = record
+  }
+
+  async #forget(job: Job): Promise<void> {
+    this.#jobs.delete(keyOf(job.info))
+    await this.#store?.delete(job.record)
+  }
+
+  /** Cancels the jobs whose callers are gone, and forgets old ones. */
+  #cleanUp(idleMs: number): void {
+    const counts = new Map<string, number>()
+    const keptSinceMs = this.#init.nowMs() - KEPT.ms
+    for (const [newer, job] of [...this.#jobs.values()].reverse().entries()) {
+      if (job.isActive && job.idleMs > idleMs) void job.cancel(abandoned(idleMs))
+      if (job.isActive) continue
+      const { app, ended_at } = job.info
+      const count = (counts.get(app) ?? 0) + 1
+      counts.set(app, count)
+      const isOld = Date.parse(ended_at ?? '') < keptSinceMs || count > KEPT.perApp
+      // The caller of a job that has just ended may still retry.
+      if (newer >= KEPT.perNode || (isOld && job.idleMs > idleMs)) void this.#forget(job)
+    }
+  }
+
+  #now(): string {
+    return new Date(this.#init.nowMs()).toISOString()
+  }
+}
+
+/** @throws DbClusterError `CONFLICT` if the id was used for other work */
+export const checkSameJob = (known: JobInfo, wanted: JobSubject): void => {
+  const hasSameNames = known.database === wanted.database && known.source === wanted.source
+  if (known.kind === wanted.kind && hasSameNames && (known.digest ?? wanted.digest) === wanted.digest) return
+  throw new DbClusterError('CONFLICT', `the id ${wanted.job} belongs to another job`, {
+    hint: 'choose a new random id for each job, and repeat an id only with the same request',
+  })
+}
+
+/** The failure of a job whose node has stopped. */
+const interrupted = (): DbClusterError =>
+  new DbClusterError('SHUTTING_DOWN', 'the node stopped before the job was done', { hint: 'begin a new job' })
+
+const undecided = ({ job }: JobInfo): DbClusterError =>
+  new DbClusterError('OUTCOME_UNKNOWN', 'the node stopped while it made the database', {
+    hint: `\`dbcluster jobs show ${job}\` has the outcome when the node is back`,
+  })
+
+const abandoned = (idleMs: number): DbClusterError =>
+  new DbClusterError('CANCELLED', `the job was cancelled, because its caller sent no request for ${idleMs / 1_000} s`, {
+    hint: 'begin a new job, and request its status until it is done',
+  })

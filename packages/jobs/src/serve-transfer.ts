@@ -1,0 +1,88 @@
+import { type AdminComponents, isJobOf } from '@dbcluster/admin'
+import {
+  DbClusterError,
+  isDbClusterError,
+  jobOfTransfer,
+  nodeOfTransfer,
+  type Operation,
+  type OperationResults,
+} from '@dbcluster/protocol'
+import { forward, type RequestContext } from '@dbcluster/replica'
+import type { FilePart } from './files/part-file.js'
+import { INSTALLED, isInstalled, seedOf } from './install/outcome.js'
+import type { Job } from './job.js'
+import { IDLE_MS, type JobRunner, STATUS_WAIT_MS } from './runner.js'
+
+/** Operations on a job that exists. The API calls it a transfer. */
+type TransferOperation = Extract<Operation, { readonly transfer: string }>
+type TransferResult = OperationResults[TransferOperation['op']]
+type Components = Pick<AdminComponents, 'coordinator' | 'network'> & { readonly jobs: JobRunner }
+
+/**
+ * Serves an operation on a job, here or on the job's node.
+ * @throws DbClusterError `TRANSFER_NOT_FOUND`; why the job failed
+ */
+export const serveTransfer = async (
+  node: Components,
+  context: RequestContext,
+  operation: TransferOperation,
+): Promise<TransferResult | { readonly part: FilePart }> => {
+  const { coordinator, network, jobs } = node
+  const peerId = nodeOfTransfer(operation.transfer)
+  const isMember = coordinator.roster?.members.some((member) => member.peerId === peerId) !== false
+  if (peerId !== network.peerId && isMember && context.hops === 0) return atItsNode(node, context, operation)
+  const job = findJob(jobs, context, operation.transfer)
+  const overLibp2p = context.from !== network.peerId
+  switch (operation.op) {
+    case 'transfer':
+      return job.status(STATUS_WAIT_MS)
+    case 'readPart':
+      return { part: await job.part(operation.at, overLibp2p) }
+    case 'writePart':
+      await job.writePart(operation.at, operation.bytes, overLibp2p)
+      return { received: true }
+    case 'endTransfer':
+      await job.cancel(new DbClusterError('CANCELLED', 'the job was cancelled'))
+      job.isDismissed = true
+      return { ended: true }
+  }
+}
+
+/** @throws DbClusterError `TRANSFER_NOT_FOUND`, also for a job that the principal may not touch */
+const findJob = (jobs: JobRunner, { principal }: RequestContext, transfer: string): Job => {
+  const job = jobs.get({ app: principal.app, job: jobOfTransfer(transfer) })
+  const hasLostFile = job?.info.kind === 'export' && job.info.state === 'done' && !job.isActive
+  if (job !== undefined && isJobOf(principal, job.info) && !job.isDismissed && !hasLostFile) return job
+  throw noTransfer(transfer)
+}
+
+/** The error for a transfer that has ended, or whose file is deleted. */
+export const noTransfer = (transfer: string): DbClusterError =>
+  new DbClusterError('TRANSFER_NOT_FOUND', `there is no transfer ${transfer}`, {
+    hint: `it was ended, or nothing was asked of it for ${IDLE_MS / 1_000} s. \`dbcluster jobs\` shows its outcome`,
+  })
+
+const atItsNode = async (
+  { coordinator, network, jobs }: Components,
+  context: RequestContext,
+  { op, transfer }: TransferOperation,
+): Promise<TransferResult> => {
+  try {
+    const { result } = await forward(network, nodeOfTransfer(transfer), context, { readOnly: true })
+    // Afterwards, so that only parts of real transfers count.
+    if (op === 'readPart' || op === 'writePart') await jobs.forwardThrottle.wait({ overLibp2p: true })
+    return result as TransferResult
+  } catch (error) {
+    if (!isDbClusterError(error) || error.code !== 'NODE_UNREACHABLE') throw error
+    const { app } = context.principal
+    const job = jobOfTransfer(transfer)
+    const seed = seedOf({ app, job })
+    if (op === 'transfer' && coordinator.databases(`${app}_`).some((record) => isInstalled(record, seed)))
+      return { transfer, job, ...INSTALLED }
+    // A job ends with its node. The advice to repeat the request would not help.
+    throw new DbClusterError(error.code, `the node that works on the file cannot be reached: ${error.message}`, {
+      hint: 'begin again; after an import, see first whether the database is there',
+      cause: error,
+    })
+  }
+}

@@ -1,0 +1,172 @@
+import { createHash, randomBytes } from 'node:crypto'
+import { aboutCall, checkManagesKeys, notFound } from '@dbcluster/admin'
+import { authorize } from '@dbcluster/auth'
+import { holderOf } from '@dbcluster/base'
+import { canonicalText } from '@dbcluster/metadata'
+import {
+  type CreateOperation,
+  type CreateResult,
+  type DatabaseRecord,
+  DbClusterError,
+  type Decree,
+  internalName,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import type { RequestContext } from '@dbcluster/replica'
+import { withGeneration } from './begin-job.js'
+import { checkUnreserved } from './install/check-unreserved.js'
+import { readFirstSettings } from './install/first-settings.js'
+import { Install } from './install/install.js'
+import { nameTaken } from './install/plan.js'
+import { fromNothing } from './install/sources/nothing.js'
+import { fromPresent } from './install/sources/present.js'
+import type { Source } from './install/sources/source.js'
+import type { JobComponents } from './kinds.js'
+import { type JobRunner, STATUS_WAIT_MS } from './runner.js'
+import { checkKey, keyOfSignUp, type SignUpKeyComponents } from './sign-up-key.js'
+
+type Components = JobComponents & SignUpKeyComponents & { readonly jobs: JobRunner }
+
+/** How often a sign-up checks whether another node's install of its name has ended. */
+const POLL_MS = 100
+
+/**
+ * Makes a database with an install, and waits for it. The decree names the sign-up. So every node recognises a repeat for as long as
+ * the database lives, whatever became of the job and its node.
+ * @throws DbClusterError `CONFLICT`, `DATABASE_NOT_FOUND` for the template, `OUTCOME_UNKNOWN`; what an install throws
+ */
+export const signUp = async (
+  node: Components,
+  given: RequestContext,
+  { call = randomId(), ...fields }: CreateOperation,
+): Promise<CreateResult> => {
+  const operation = { ...fields, call }
+  const context = { ...given, request: { ...given.request, operation } }
+  try {
+    return await new SignUpRequest(node, context, operation).run()
+  } catch (thrown) {
+    const { code, message, hint, details } = toDbClusterError(thrown)
+    if (details?.job === undefined) throw thrown
+    // The failure of one job is not the outcome of the sign-up: a client may try again.
+    const { job: _, ...rest } = details
+    throw new DbClusterError(code, message, { hint, details: rest, cause: thrown })
+  }
+}
+
+/** One request, on the node that the client reached or on the node that has the template. */
+class SignUpRequest {
+  readonly #node: Components
+  readonly #context: RequestContext
+  readonly #operation: CreateOperation
+  readonly #name: string
+  readonly #mark: NonNullable<Decree['signUp']>
+  readonly #install: Install
+
+  constructor(node: Components, context: RequestContext, operation: CreateOperation & { readonly call: string }) {
+    const { database: target, from: source, owner, call } = operation
+    this.#node = node
+    this.#context = context
+    this.#operation = operation
+    this.#name = internalName(context.principal.app, target)
+    if (source !== undefined) authorize(context.principal, 'read', source)
+    if (operation.key !== undefined) checkManagesKeys(context.principal)
+    const settings = readFirstSettings(context, operation, node.nowMs())
+    // A caller computes an expiry again for each call.
+    const { expires_at: _, ...lasting } = settings
+    const text = canonicalText([this.#name, source ?? null, owner ?? null, lasting])
+    this.#mark = { digest: createHash('sha256').update(text).digest('hex').slice(0, 32), call }
+    const request = { kind: 'create', target, replace: false, settings, signUp: this.#mark } as const
+    this.#install = new Install(node, context, { ...request, ...(source !== undefined && { source }) })
+  }
+
+  async run(): Promise<CreateResult> {
+    const [node, context] = [this.#node, this.#context]
+    const { from, key } = this.#operation
+    await this.#catchUp()
+    const earlier = this.#record()
+    if (earlier !== undefined) return this.#resultOf(earlier)
+    if (key !== undefined) checkKey(node, context.principal, key)
+    if (from === undefined) return this.#make(fromNothing)
+    await checkUnreserved(node, context, from)
+    if (node.coordinator.database(internalName(context.principal.app, from)) === undefined)
+      throw notFound(from, 'a template is an ordinary database: create it first. `dbcluster db list` shows them')
+    return fromPresent(node, context, from, (source) => this.#make(source))
+  }
+
+  /** This node may have missed a deletion. An empty change of settings brings what a majority knows. */
+  async #catchUp(): Promise<void> {
+    const { coordinator } = this.#node
+    const known = coordinator.database(this.#name)
+    if (known === undefined || known.decree.signUp?.call === this.#mark.call) return
+    const exchange = coordinator.ask({ kind: 'changeSettings', name: this.#name, change: {} })
+    await this.#context.deadline.wait(exchange).catch((error: unknown) => {
+      if (toDbClusterError(error).code !== 'DATABASE_NOT_FOUND') throw error
+    })
+  }
+
+  /** The database that has the name. @throws DbClusterError `CONFLICT`: a late retry must not bring a deleted database back */
+  #record(): DatabaseRecord | undefined {
+    const record = this.#node.coordinator.record(this.#name)
+    if (record?.established !== true) return undefined
+    if (!record.deleted) return record
+    if (record.decree.signUp?.call !== this.#mark.call) return undefined
+    throw new DbClusterError('CONFLICT', `this call has made ${this.#operation.database}, and it was deleted since`, {
+      hint: 'a new call creates it again',
+    })
+  }
+
+  async #make(source: Source): Promise<CreateResult> {
+    const { deadline } = this.#context
+    while (this.#isMadeElsewhere()) await deadline.pause(POLL_MS)
+    let failure: unknown
+    if (this.#record() === undefined)
+      await this.#runJob(source).catch((error: unknown) => {
+        failure = error
+      })
+    // Another attempt of this sign-up may have been faster, and be the reason for the failure.
+    const record = this.#record()
+    if (record === undefined) throw failure ?? nameTaken(this.#operation.database)
+    return this.#resultOf(record)
+  }
+
+  /** Whether a node that is up makes a database of this name from a file. A job here would only fail. */
+  #isMadeElsewhere(): boolean {
+    const { coordinator, network } = this.#node
+    const record = coordinator.record(this.#name)
+    if (record?.decree.seed === undefined || record.established || record.deleted) return false
+    return network.connectedPeers().includes(record.decree.replicas[0]?.peerId ?? '')
+  }
+
+  /** A repeat follows the job that runs already. That also keeps the runner from cancelling it. */
+  async #runJob(source: Source): Promise<void> {
+    const { jobs } = this.#node
+    const { principal, deadline } = this.#context
+    const { database, from } = this.#operation
+    const { digest } = this.#mark
+    await this.#install.check()
+    deadline.check()
+    const running = jobs.all().find((job) => job.state === 'running' && job.digest === digest)
+    const subject = { job: running?.job ?? randomId(), kind: 'create', app: principal.app, database, digest } as const
+    const about = withGeneration(this.#node, { ...subject, ...(from !== undefined && { source: from }) })
+    const caller = { ...aboutCall(this.#context), part: holderOf(principal).part }
+    let status = await this.#install.start(source, (work) => jobs.start(about, caller, work))
+    const job = jobs.get(subject)
+    while (job !== undefined && status.phase !== 'done' && deadline.error === undefined)
+      status = await job.status(Math.min(STATUS_WAIT_MS, deadline.leftMs()))
+    if (status.phase === 'done') return
+    throw new DbClusterError('OUTCOME_UNKNOWN', `${database} was not complete when the request ended`, {
+      hint: 'the job goes on: repeat the request within a minute to wait for it',
+    })
+  }
+
+  /** @throws DbClusterError `CONFLICT` */
+  async #resultOf({ decree }: DatabaseRecord): Promise<CreateResult> {
+    const { database } = this.#operation
+    if (decree.signUp?.digest !== this.#mark.digest) throw nameTaken(database)
+    const created = decree.signUp.call === this.#mark.call
+    const key = await keyOfSignUp(this.#node, this.#context, { ...this.#operation, database, created })
+    return { database, created, ...(key && { key }) }
+  }
+}
+
+const randomId = (): string => randomBytes(16).toString('hex')

@@ -1,0 +1,200 @@
+import {
+  checkArgumentCount,
+  checkStatementCount,
+  type DataOperation,
+  DbClusterError,
+  isKeyed,
+  type SqlArgs,
+  type SqlArgument,
+  type Statement,
+} from '@dbcluster/protocol'
+import {
+  argumentValues,
+  checkInTransaction,
+  type DeterminismContext,
+  dropTableStatement,
+  isRead,
+  isSyntaxError,
+  planCreateTable,
+  requireRead,
+  type SqlPlanner,
+  type StatementPlan,
+  type TemporaryChange,
+  TemporaryTables,
+  type TransactionPlan,
+  transactionControl,
+} from '@dbcluster/sql'
+import type { QueryLimits } from './components.js'
+import type { WriteKey } from './entries/key-table.js'
+import { atStatement } from './failures.js'
+import type { Timed } from './own-time.js'
+import type { Lessons } from './rewrite/lessons.js'
+
+/** A statement of a request, checked. */
+export interface CheckedStatement extends Timed {
+  readonly plan: StatementPlan
+  readonly args?: SqlArgs | undefined
+  /** It gives no rows, but ends its transaction unless the first value of its first row is true. */
+  readonly assert?: boolean
+  /** Whether the types of the columns are wanted, too. */
+  readonly types?: boolean
+  /** The temporary table or index that it creates or drops. Its plan treats that as an ordinary one. */
+  readonly temporary?: TemporaryChange | undefined
+  /** Whether it certainly sets last_insert_rowid() or fails. @default false */
+  readonly setsRowid?: boolean
+  /** A query that comes before it in the same transaction, and fails if it must not run. */
+  readonly check?: string | undefined
+  /** Statements that follow it in the same transaction, to store triggers or indexes again. */
+  readonly after?: readonly string[] | undefined
+  /** What an empty copy of the schema runs in the place of a definition that SQLite does not have. */
+  readonly onCopy?: readonly string[] | undefined
+  /** Its transaction fails if the database is larger than this after it. */
+  readonly ceilingBytes?: number | undefined
+  /** A read before its rewrite. Its columns get their names and types from this. @default the text of the plan */
+  readonly writtenSql?: string
+  /** A write before its rewrite, for the history. @default this statement */
+  readonly given?: Pick<CheckedStatement, 'plan' | 'args'>
+  /** Why this statement of a batch cannot run, or a view cannot run this read. The others run without it. */
+  readonly refusal?: DbClusterError
+  /** The size of the random values for its rows. It fails if it has more rows than values. */
+  readonly drawnBytes?: number
+  /** The form of later statements in its batch is right only if it succeeds. */
+  readonly isReliedOn?: boolean
+  /** A definition of a batch that has failed in a trial. */
+  readonly willFail?: boolean
+  /** How many rows it changed when its open transaction ran it. */
+  readonly changed?: number | undefined
+  /** The idempotency key of its request. */
+  readonly key?: WriteKey | undefined
+  /** Its time, its random bytes and what its attempts have shown, the same at each call. @default those of the moment in which it runs */
+  readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'> & { readonly lessons?: Lessons }
+}
+
+/** What is known of an operation's statements once they are checked. */
+export interface CheckedOperation {
+  readonly statements: readonly CheckedStatement[]
+  /** Whether they only read. */
+  readonly onlyReads: boolean
+  /** Whether the operation changes nothing, so that it may be repeated. */
+  readonly readOnly: boolean
+}
+
+type Checks = { readonly planner: SqlPlanner; readonly limits: QueryLimits }
+
+/**
+ * Checks all statements of an operation and their arguments, before anything is done. So a refused request creates no database, and
+ * no batch is left half done.
+ * @throws DbClusterError the errors of `planStatement` and `bind`, with `statementIndex` if there are several statements;
+ * `REQUEST_TOO_LARGE` for too many
+ */
+export const checkStatements = (checks: Checks, operation: DataOperation): CheckedOperation => {
+  const statements = statementsOf(checks, operation)
+  const onlyReads = statements.every(({ plan }) => isRead(plan))
+  const commits = operation.op === 'interact' && operation.end === 'commit'
+  return { statements, onlyReads, readOnly: onlyReads && !commits }
+}
+
+const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): readonly CheckedStatement[] => {
+  switch (operation.op) {
+    case 'query': {
+      const statement = operation.statement as Statement
+      requireRead(planner.plan(statement.sql))
+      return [planned(alone(planner), statement)]
+    }
+    case 'execute': {
+      const statement = planned(alone(planner), operation.statement as Statement)
+      if (statement.plan.verb === 'VACUUM' && isKeyed(operation)) throw keyedVacuum()
+      return [statement]
+    }
+    case 'batch':
+      checkStatementCount(operation.statements.length, limits.statementsMax)
+      return (operation.statements as readonly Statement[]).map((one, index) => plannedInBatch(planner, one, index))
+    case 'transaction': {
+      checkStatementCount(operation.statements.length, limits.statementsMax)
+      const temporaries = new TemporaryTables(planner)
+      return [...planStatements(temporaries, operation.statements as readonly Statement[]), ...temporaries.drops()]
+    }
+    case 'interact': {
+      checkStatementCount(operation.statements.length, limits.statementsMax)
+      const statements = operation.statements as readonly Statement[]
+      // The transaction plans them again, when it knows its temporary tables.
+      const unsure: Planning = { plan: (sql) => ({ plan: checkInTransaction(planner, sql) }) }
+      return statements.flatMap((statement, index) =>
+        transactionControl(statement.sql) === undefined ? [plannedAt(unsure, statement, index)] : [],
+      )
+    }
+    case 'createTable':
+      return [{ plan: planCreateTable(planner, operation.schema), ownTime: { ms: 0 } }]
+    case 'dropTable':
+      return [{ plan: planner.plan(dropTableStatement(operation.table)), ownTime: { ms: 0 } }]
+    case 'schema':
+      return []
+    case 'export':
+      checkExport(operation)
+      return []
+  }
+}
+
+const keyedVacuum = (): DbClusterError =>
+  new DbClusterError('SQL_FORBIDDEN', 'VACUUM cannot have an idempotency key, because it cannot be in a transaction', {
+    hint: 'leave the key out: repeating VACUUM does no harm',
+  })
+
+const checkExport = ({ format, table }: Extract<DataOperation, { readonly op: 'export' }>): void => {
+  if ((format === 'csv') === (table !== undefined)) return
+  throw new DbClusterError(
+    'INVALID_REQUEST',
+    format === 'csv' ? 'an export as CSV needs the name of a table' : `an export as ${format} has all tables`,
+    { hint: format === 'csv' ? 'set table' : 'leave table out, or set the format to csv' },
+  )
+}
+
+/** Plans statements in their order. */
+interface Planning {
+  plan(sql: string): TransactionPlan
+}
+
+/** For statements that commit one by one. */
+const alone = (planner: SqlPlanner): Planning => ({ plan: (sql) => ({ plan: planner.plan(sql) }) })
+
+/** The statements of a batch or transaction. @throws DbClusterError with `statementIndex` */
+export const planStatements = (planner: Planning, statements: readonly Statement[]): readonly CheckedStatement[] =>
+  statements.map((statement, index) => plannedAt(planner, statement, index))
+
+/** A syntax error fails only its own statement of a batch, as SQLite's other errors do. A read takes its place. */
+const plannedInBatch = (planner: SqlPlanner, statement: Statement, index: number): CheckedStatement => {
+  try {
+    return plannedAt(alone(planner), statement, index)
+  } catch (error) {
+    if (!isSyntaxError(error)) throw error
+    return { plan: planner.plan('SELECT 1'), refusal: error }
+  }
+}
+
+const plannedAt = (planner: Planning, statement: Statement, index: number): CheckedStatement =>
+  atStatement(index, () => {
+    const checked = planned(planner, statement)
+    if (statement.assert !== true) return checked
+    requireRead(checked.plan)
+    return { ...checked, assert: true }
+  })
+
+const planned = (planner: Planning, { sql, args, types }: Statement): CheckedStatement => {
+  const { plan, temporary } = planner.plan(sql)
+  if (Array.isArray(args)) checkArgumentCount(args.length, 'args')
+  argumentValues(plan, args)
+  return {
+    plan,
+    args: args as SqlArgs | undefined,
+    ownTime: { ms: 0 },
+    ...(types && { types }),
+    ...(temporary && { temporary }),
+  }
+}
+
+/** About how large the texts and arguments of statements are. */
+export const bytesOfStatements = (statements: readonly CheckedStatement[]): number =>
+  statements.reduce((sum, { plan, args = [] }) => Object.values(args).reduce(addValue, sum + plan.sql.length), 0)
+
+const addValue = (sum: number, value: SqlArgument): number =>
+  sum + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 8)

@@ -1,0 +1,117 @@
+import { randomBytes } from 'node:crypto'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { monotonicMs } from '@dbcluster/base'
+import type { EntryOutcome, HistoryRecord, LogEntry } from '@dbcluster/protocol'
+import { type DecodedCommand, decodeCommand, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
+import { noteIdIn, withNote } from './note.js'
+import { entryOutcome, failedOutcome, notedWrites, type SentWrites } from './sent-writes.js'
+import { UNDO } from './write-units.js'
+
+/** The memory of an outcome beside its results, and that of a result. */
+const OUTCOME_BYTES = 256
+const RESULT_BYTES = 8
+/** The longest time for which {@link Notebook.annotate} keeps other requests waiting, unless one entry takes longer. */
+const BUSY_MAX_MS = 2
+
+/** The limits of a {@link Notebook}. */
+export interface NotebookInit {
+  /** Memory for outcomes. At the limit, the older half is forgotten. @default 8 MiB, about 30,000 requests */
+  readonly memoryMaxBytes?: number
+  /** How long one call of `annotate` waits for responses of rqlited. @default 1_000 */
+  readonly waitMaxMs?: number
+}
+
+/** Sends a request to rqlited. */
+type Execute = (statements: readonly RqliteStatement[]) => Promise<readonly RqliteResult[]>
+
+/** Adds notes to the requests of all databases of a node, and remembers their outcomes until the history has stored them. */
+export class Notebook {
+  readonly #halfBytes: number
+  readonly #waitMaxMs: number
+  /** No other node, and no other run of this one, has the same. */
+  readonly #idPrefix = randomBytes(9).toString('base64url')
+  #count = 0
+  /** Requests without a response. Each has a caller that waits for it, so admission limits their number. */
+  readonly #pending = new Map<string, Promise<unknown>>()
+  #newer = new Map<string, EntryOutcome>()
+  #older = new Map<string, EntryOutcome>()
+  #newerBytes = 0
+
+  constructor({ memoryMaxBytes = 8 * 1024 * 1024, waitMaxMs = 1_000 }: NotebookInit = {}) {
+    this.#halfBytes = memoryMaxBytes / 2
+    this.#waitMaxMs = waitMaxMs
+  }
+
+  /** Sends a request with its note. @returns what `execute` returns or throws */
+  send(statements: readonly RqliteStatement[], sent: SentWrites, execute: Execute): Promise<readonly RqliteResult[]> {
+    this.#count += 1
+    const id = `${this.#idPrefix}${this.#count.toString(36)}`
+    const places = sent.places()
+    const isGroup = sent.isAtomic && typeof sent.callers !== 'string'
+    const noted = withNote(statements, { id, isGroup, writes: notedWrites(statements, places, sent.callers) })
+    if (noted === undefined) return execute(statements)
+    const answer = execute(noted)
+    const remembered = answer.then(
+      (results) => this.#remember(id, entryOutcome(sent, places, results)),
+      (error: unknown) => this.#remember(id, failedOutcome(error)),
+    )
+    this.#pending.set(id, remembered)
+    return answer
+  }
+
+  /** Leaves out trials, and adds the outcomes that this node remembers. An entry that cannot be decoded stays as it is. */
+  async annotate(entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
+    const kept: { readonly entry: LogEntry; readonly id: string | undefined }[] = []
+    let busySinceMs = monotonicMs()
+    for (const entry of entries) {
+      const command = decoded(entry)
+      if (command === undefined || !isTrial(command))
+        kept.push({ entry, id: noteIdIn(command?.statements.at(-1)?.sql) })
+      if (monotonicMs() - busySinceMs < BUSY_MAX_MS) continue
+      await nextTurn()
+      busySinceMs = monotonicMs()
+    }
+    // rqlited applies an entry before it responds, so the log can be ahead of this process.
+    await this.#waitFor(kept.flatMap(({ id = '' }) => this.#pending.get(id) ?? []))
+    return kept.map(({ entry, id = '' }) => {
+      const outcome = this.#newer.get(id) ?? this.#older.get(id)
+      return outcome === undefined ? entry : { outcome, ...entry }
+    })
+  }
+
+  #remember(id: string, outcome: EntryOutcome | undefined): void {
+    this.#pending.delete(id)
+    if (outcome === undefined) return
+    if (this.#newerBytes >= this.#halfBytes) {
+      this.#older = this.#newer
+      this.#newer = new Map()
+      this.#newerBytes = 0
+    }
+    this.#newer.set(id, outcome)
+    this.#newerBytes += OUTCOME_BYTES + RESULT_BYTES * outcome.results.length
+  }
+
+  async #waitFor(responses: readonly Promise<unknown>[]): Promise<void> {
+    if (responses.length === 0) return
+    let timer: NodeJS.Timeout | undefined
+    const limit = new Promise((resolve) => {
+      timer = setTimeout(resolve, this.#waitMaxMs)
+    })
+    await Promise.race([Promise.all(responses), limit]).finally(() => clearTimeout(timer))
+  }
+}
+
+/**
+ * A transaction of rqlite whose last statement always fails. It leaves only the clock of the triggers and the last rowid on the
+ * connection. No later entry reads those before it sets them, because a restart of rqlited loses them too.
+ */
+const isTrial = ({ isTransaction, statements }: DecodedCommand): boolean =>
+  isTransaction && statements.at(-1)?.sql === UNDO.sql
+
+const decoded = ({ command }: LogEntry): DecodedCommand | undefined => {
+  try {
+    return decodeCommand(command, { onlyLast: true })
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,26 @@
+import type { Deadline } from '@dbcluster/base'
+import type { Dialect } from '@dbcluster/sql'
+import type { CheckedStatement } from './check-statements.js'
+import type { DatabaseComponents } from './components.js'
+import type { SizeLimit } from './entries/size-limit.js'
+import type { LocalDatabase } from './local-database.js'
+
+/** One operation on the replica of this node. */
+export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits' | 'reader' | 'transfersDirectory'> {
+  /** Every statement that may go to rqlited passes it. */
+  readonly dialect: Dialect
+  readonly database: LocalDatabase
+  readonly clusterId: string
+  /** The subject of the request's credential, for the history. */
+  readonly caller: string
+  /** Whether they are enforced. The creation of the database decided that, unless they are suspended. */
+  readonly foreignKeys: boolean
+  /** The database enforces foreign keys, but this open transaction does without them. @default false */
+  readonly suspendsForeignKeys?: boolean
+  /** The level of the network. */
+  readonly level: number
+  /** Absent if the database has none, or if the request only reads. */
+  readonly sizeLimit?: SizeLimit
+  readonly deadline: Deadline
+  readonly statements: readonly CheckedStatement[]
+}

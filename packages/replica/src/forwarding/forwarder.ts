@@ -1,0 +1,194 @@
+import {
+  type ClientRequest,
+  type ClientResponse,
+  type DatabaseRecord,
+  DbClusterError,
+  decodeMessage,
+  encodeMessage,
+  FORWARD_PROTOCOL,
+  type ForwardRequest,
+  fromErrorBody,
+  mayChange,
+  type Operation,
+  type ResultMeta,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import type { Leadership } from '@dbcluster/rqlite'
+import type { QueryNetwork } from '../components.js'
+import { readFailure, writeFailure } from '../failures.js'
+import { holdersOf } from '../placement.js'
+import { takeOwnTimes } from './own-times.js'
+import type { RequestContext } from './request-context.js'
+
+/** A forwarded request gets this much less time. The other node knows whether anything was applied, so its timeout should come first. */
+const ANSWER_MARGIN_MS = 20
+/** Time limit for other nodes to report on their replicas. A late status is of no use. */
+const STATUS_WITHIN_MS = 1_000
+
+/** What another node answered. */
+export interface Forwarded {
+  readonly result: unknown
+  readonly meta: ResultMeta
+}
+
+/** How a request is forwarded. */
+export interface ForwardOptions {
+  /** Whether it can change nothing. */
+  readonly readOnly: boolean
+  /** @default the operation of the request */
+  readonly operation?: Operation
+  /** @default what is left of the request's time */
+  readonly timeoutMs?: number
+  /** Of the follower here. The request fails when the other node is silent and has lost its role. @default it waits */
+  readonly leadership?: Leadership | undefined
+  /** The request fails as soon as the other node is silent. @default false */
+  readonly endsAtSilence?: boolean
+}
+
+/**
+ * Forwards a request to another node, with the principal that this node has authenticated.
+ * @throws DbClusterError the other node's error; `NODE_UNREACHABLE` or `OVERLOADED` if it certainly received nothing;
+ * `OUTCOME_UNKNOWN` if a request that can change something got no response
+ */
+export const forward = async (
+  network: QueryNetwork,
+  peerId: string,
+  context: RequestContext,
+  {
+    readOnly,
+    leadership,
+    endsAtSilence = false,
+    operation = context.request.operation,
+    timeoutMs: withinMs = Number.POSITIVE_INFINITY,
+  }: ForwardOptions,
+): Promise<Forwarded> => {
+  const { signal } = context.deadline
+  const timeoutMs = Math.max(1, Math.ceil(Math.min(context.deadline.leftMs(), withinMs)))
+  const { credential: _, ...request }: ClientRequest = context.request
+  const message: ForwardRequest = {
+    principal: context.principal,
+    hops: context.hops + 1,
+    request: { ...request, operation, timeoutMs: Math.max(1, timeoutMs - ANSWER_MARGIN_MS) },
+  }
+  let answer: Uint8Array
+  try {
+    answer = await new Promise((resolve, reject) => {
+      const giveUp = (): void => reject(fellSilent())
+      const onSilent = (): void => (endsAtSilence ? giveUp() : undefined)
+      const sent = network.request(peerId, FORWARD_PROTOCOL, encodeMessage(message), { signal, timeoutMs, onSilent })
+      void sent.then(resolve, reject).then(leadership?.onReplaced(peerId, giveUp))
+    })
+  } catch (thrown) {
+    throw readOnly ? readFailure(thrown, context.deadline) : writeFailure(thrown, context.deadline)
+  }
+  const response = decodeMessage(answer) as ClientResponse
+  takeOwnTimes(context, response)
+  if (!response.ok) throw fromErrorBody(response.error)
+  return response
+}
+
+const fellSilent = (): DbClusterError =>
+  new DbClusterError('OUTCOME_UNKNOWN', 'the node that got the request has fallen silent, and may have applied it', {
+    hint: 'read the data before you repeat the write',
+    details: { outcome: 'unknown' },
+  })
+
+/** Sends a request to other nodes in parallel. The result has those that responded in time. A forwarded request goes no further. */
+export const peerAnswers = async <T>(
+  network: QueryNetwork,
+  peerIds: readonly string[],
+  context: RequestContext,
+  options: Omit<ForwardOptions, 'readOnly'> = {},
+): Promise<ReadonlyMap<string, T>> => {
+  if (context.hops > 0) return new Map()
+  const answers = new Map<string, T>()
+  const isLate = async (peerId: string): Promise<boolean> => {
+    try {
+      const { result } = await forward(network, peerId, context, {
+        readOnly: true,
+        timeoutMs: STATUS_WITHIN_MS,
+        ...options,
+      })
+      answers.set(peerId, result as T)
+      return false
+    } catch (error) {
+      // The node is gone or slow, or has another record of the database.
+      return toDbClusterError(error).code === 'TIMEOUT'
+    }
+  }
+  const late = await Promise.all(peerIds.map(isLate))
+  // If all have missed the short limit, this node has probably stalled. It would report a sound database as unavailable.
+  if (options.timeoutMs === undefined && late.every(Boolean)) await Promise.all(peerIds.map(isLate))
+  return answers
+}
+
+/** The connected ones of these nodes, with the silent ones last. */
+export const reachedOf = (network: QueryNetwork, peerIds: readonly string[]): readonly string[] => {
+  const connected = new Set(network.connectedPeers())
+  const rank = (peerId: string): number => Number(network.health(peerId).silent === true)
+  return peerIds.filter((peerId) => connected.has(peerId)).sort((a, b) => rank(a) - rank(b))
+}
+
+/** Errors after which another node may succeed: the replica is lost, behind or still joining, or the node is gone. */
+const NEXT_NODE_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NODE_UNREACHABLE'])
+
+/**
+ * Runs work that needs any working replica. It tries this node first, then the other nodes with a replica.
+ * @throws DbClusterError `DATABASE_UNAVAILABLE` if no node can do it; a node's error
+ */
+export const atOneHolder = async <T>(
+  network: QueryNetwork,
+  context: RequestContext,
+  record: DatabaseRecord,
+  here: () => Promise<T>,
+): Promise<T> => {
+  const placed = [...holdersOf(record)].sort()
+  const own = placed.filter((peerId) => peerId === network.peerId)
+  const others = context.hops > 0 ? [] : reachedOf(network, placed)
+  let last: DbClusterError | undefined
+  for (const peerId of [...own, ...others]) {
+    context.deadline.check()
+    try {
+      if (peerId === network.peerId) return await here()
+      return (await forward(network, peerId, context, { readOnly: !mayChange(context.request.operation.op) }))
+        .result as T
+    } catch (thrown) {
+      last = toDbClusterError(thrown)
+      // A node that has just joined may have no record of the database yet.
+      const isBehind = peerId !== network.peerId && last.code === 'DATABASE_NOT_FOUND'
+      // Only the node that the client reached tries another one.
+      if (context.hops > 0 || !(isBehind || NEXT_NODE_CODES.has(last.code))) throw last
+    }
+  }
+  throw new DbClusterError(
+    'DATABASE_UNAVAILABLE',
+    `no node that can be reached from here has a working replica of ${record.name}`,
+    {
+      hint: 'GET /v1/database/status shows the replicas, GET /v1/network/status the nodes that are up',
+      details: { replicas: placed },
+      cause: last,
+    },
+  )
+}
+
+/** The error for a database whose majority this node cannot reach; undefined if it reaches one. */
+export const majorityGone = (
+  network: QueryNetwork,
+  record: DatabaseRecord,
+  cause: DbClusterError,
+): DbClusterError | undefined => {
+  const { name } = record
+  const reached = new Set([network.peerId, ...network.connectedPeers()])
+  const placed = holdersOf(record)
+  const missing = placed.filter((peerId) => !reached.has(peerId))
+  if (missing.length < placed.length / 2) return undefined
+  return new DbClusterError(
+    'DATABASE_UNAVAILABLE',
+    `${name} is unavailable: ${missing.length} of the ${placed.length} nodes that hold it cannot be reached from here`,
+    {
+      hint: `nothing was applied. Bring one of the missing nodes back; if their data is lost for good, see "dbcluster db recover ${name}"`,
+      details: { ...cause.details, lastCode: cause.code, missing_nodes: missing },
+      cause,
+    },
+  )
+}

@@ -1,0 +1,19 @@
+import type { ClientResponse } from '@dbcluster/protocol'
+import { noteOwnTimes } from '../own-time.js'
+import type { RequestContext } from './request-context.js'
+
+/** The response to a forwarded request. */
+type ForwardResponse = ClientResponse & { readonly ownMs?: readonly number[] }
+
+/** Reports the own time of each statement to the node that has forwarded a request, because that node counts it. */
+export const withOwnTimes = (
+  { hops, checked }: Pick<RequestContext, 'hops' | 'checked'>,
+  response: ClientResponse,
+): ForwardResponse =>
+  hops === 0 || checked === undefined
+    ? response
+    : { ownMs: checked.map(({ ownTime }) => ownTime?.ms ?? 0), ...response }
+
+/** Takes the times from the response to a forwarded request. */
+export const takeOwnTimes = ({ checked }: RequestContext, { ownMs = [] }: ForwardResponse): void =>
+  noteOwnTimes(checked, ownMs)

@@ -1,0 +1,249 @@
+import { type Deadline, monotonicMs } from '@dbcluster/base'
+import { type Consistency, DbClusterError, PROOF_LEVEL } from '@dbcluster/protocol'
+import { type ExecuteOptions, outcomeOf, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
+import { Changes } from './changes.js'
+import type { DatabaseComponents } from './components.js'
+import type { Notebook } from './entries/notebook.js'
+import type { SentWrites } from './entries/sent-writes.js'
+import { SizeWatch } from './entries/size-limit.js'
+import { writeFailure } from './failures.js'
+import { type LeaseHolder, LeaseHolders } from './leases/lease-holders.js'
+import { type HeldLease, LEASE_MS, type ReadLease } from './leases/read-lease.js'
+import { ReplicaLeases } from './leases/replica-leases.js'
+import { RunningReplica } from './leases/running-replica.js'
+import type { SleepingLease } from './leases/sleeping-file.js'
+import type { StandingLeases } from './leases/standing-leases.js'
+import { SchemaCache } from './lookups/schema-cache.js'
+import { checkWritable } from './restrictions.js'
+import { type Seal, sealOf } from './rewrite/seal.js'
+import { WriteLock } from './write-lock.js'
+import { GroupCommit } from './writes/group-commit.js'
+
+/** How a request with writes is sent. */
+export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'returnsRows' | 'proof'> {
+  readonly deadline: Deadline
+  /** For the history. A trial has none. */
+  readonly writes?: SentWrites | undefined
+  /** Whether these results have left the data as it was. @default only a rollback does */
+  readonly changesNothing?: (results: readonly RqliteResult[]) => boolean
+}
+
+/**
+ * One database of which this node holds a replica, awake or asleep. Every read of its file takes a lease here, and every write goes
+ * through {@link commit}.
+ */
+export class LocalDatabase {
+  /** The internal name, with the app in front. */
+  readonly name: string
+  /** Of the replica's SQLite file. */
+  readonly path: string
+  readonly leases: ReplicaLeases
+  /** Lets an open transaction write alone. */
+  readonly writeLock = new WriteLock()
+  /** Collects single writes into one {@link commit}. */
+  readonly group = new GroupCommit(
+    (statements, options) => this.commit(statements, options),
+    () => this.proves,
+  )
+  readonly changes = new Changes()
+  readonly schema = new SchemaCache()
+  readonly size = new SizeWatch()
+  /** Transactions that begin before this time, by `monotonicMs`, get the results of their writes from rqlited. */
+  distrustsViewsUntilMs = 0
+
+  readonly #components: DatabaseComponents
+  readonly #notebook: Notebook
+  readonly #processes: LeaseHolders
+  /** Work on the sleeping file in other processes, which {@link release} waits for. */
+  readonly #jobs = new Set<Promise<unknown>>()
+  #running: RunningReplica | undefined
+  #release = new AbortController()
+  #revocations = 0
+
+  constructor(
+    components: DatabaseComponents,
+    name: string,
+    { notebook, leases }: { readonly notebook: Notebook; readonly leases: StandingLeases },
+  ) {
+    this.name = name
+    this.path = components.replicas.file(name)
+    this.#components = components
+    this.#notebook = notebook
+    this.leases = new ReplicaLeases(components, name, leases)
+    this.#processes = new LeaseHolders(this.path)
+  }
+
+  /** The replica, if its rqlited runs. */
+  get running(): RunningReplica | undefined {
+    const hosted = this.#components.replicas.get(this.name)
+    const known = this.#running
+    known?.checkTerm()
+    if (known !== undefined && hosted !== undefined && known.hosted.incarnation === hosted.incarnation) return known
+    this.#running = hosted && new RunningReplica(this.name, hosted)
+    // The file was checked for another process.
+    if (known !== undefined) this.leases.standing.end()
+    return this.#running
+  }
+
+  /** @throws DbClusterError `NOT_REPLICA` unless the replica runs */
+  get seal(): Seal {
+    return sealOf(this.#components.coordinator, this.name, this.requireRunning().hosted)
+  }
+
+  /** Whether writes get a proof, with which each replica checks that it has applied them. */
+  get proves(): boolean {
+    return this.#components.coordinator.level >= PROOF_LEVEL && this.running?.hosted.proof !== undefined
+  }
+
+  /** Whether a job still uses the file, or the replica runs. */
+  get isInUse(): boolean {
+    return this.#jobs.size > 0 || this.running !== undefined
+  }
+
+  /** @throws DbClusterError `NOT_REPLICA` unless the replica runs */
+  requireRunning(): RunningReplica {
+    const { running } = this
+    if (running !== undefined) return running
+    throw new DbClusterError('NOT_REPLICA', `this node holds no running replica of ${this.name}`, {
+      hint: 'ask a node that does: the status of the database lists them',
+    })
+  }
+
+  /**
+   * Permission to answer a client's read from the file: as the leader, as a follower, or asleep.
+   * @returns undefined if the leader's node has to answer, or if the database has to wake
+   * @throws DbClusterError `NOT_REPLICA`, `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
+   */
+  async lease(level: Consistency, deadline: Deadline): Promise<(ReadLease & HeldLease) | undefined> {
+    if (this.#components.gates.isClosed(this.name)) return deadline.wait(this.#sleepingLease(level))
+    const replica = this.requireRunning()
+    const released = this.#release.signal
+    let lease: ReadLease | undefined
+    if (level === 'weak') lease = await this.leases.awake(replica, deadline)
+    else if (level === 'none') lease = await this.leases.stale(replica, deadline)
+    else if (!replica.follows) lease = await replica.provenLease(deadline)
+    return lease && { released, ...lease }
+  }
+
+  /**
+   * Permission for a read that belongs to a write or to an open transaction. The replica must run, and lead.
+   * @throws DbClusterError as {@link lease} does
+   */
+  async leaseForWrite(level: 'weak' | 'strong', deadline: Deadline): Promise<HeldLease> {
+    const released = this.#release.signal
+    const replica = this.requireRunning()
+    const isLeased = level === 'weak' && (await this.leases.forWrite(replica, deadline))
+    return { file: isLeased ? replica.writerFile() : (await replica.provenLease(deadline)).file, released }
+  }
+
+  /**
+   * Sends statements that write, as one entry of the Raft log. No other code sends writes. If a result of a transaction has an
+   * error, nothing was applied.
+   * @throws DbClusterError `OUTCOME_UNKNOWN` if they may have been applied; `RESULT_TOO_LARGE` if they were; `DATABASE_READ_ONLY`
+   */
+  commit(statements: readonly RqliteStatement[], options: CommitOptions): Promise<readonly RqliteResult[]> {
+    return this.leases.standing.write(async () => {
+      const { deadline } = options
+      const replica = this.requireRunning()
+      await this.leases.beforeCommit(replica, deadline)
+      deadline.check()
+      checkWritable(this.#components.coordinator.database(this.name))
+      const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
+        // This error says that the write was applied.
+        if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, deadline)
+        throw error
+      })
+      if (!isRolledBack(results, options)) await this.leases.afterCommit(replica, deadline)
+      return results
+    })
+  }
+
+  /**
+   * A {@link lease} for another process of this node.
+   * @param holder without one, the lease cannot be revoked. It then does not stand, and a follower lends none
+   */
+  async lend(level: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
+    const revocations = this.#revocations
+    const lease = await this.lease(level, deadline)
+    if (lease === undefined || lease.released.aborted || revocations !== this.#revocations) return undefined
+    const { role, file, term, epochs } = lease
+    const lent = { role, file, term, untilMs: Math.min(lease.untilMs, monotonicMs() + LEASE_MS) }
+    if (holder === undefined) return role === 'follower' ? undefined : lent
+    this.#processes.add(holder)
+    return epochs === undefined ? lent : { epochs, ...lent }
+  }
+
+  /** Ends the leases of serving processes. @returns a promise if one may still be in use */
+  revoke(): Promise<unknown> | undefined {
+    this.#revocations += 1
+    this.changes.announce()
+    return this.#processes.revoke()
+  }
+
+  /**
+   * Lets a job in another process use the file while the database sleeps. A wake does not wait for the job: it aborts the signal.
+   * @returns undefined if there is no lease, or if the database began to wake. The job's result or error is dropped then
+   */
+  async whileAsleep<T>(
+    level: Consistency,
+    job: (lease: SleepingLease, released: AbortSignal) => Promise<T>,
+  ): Promise<T | undefined> {
+    const lease = await this.#sleepingLease(level)
+    if (lease === undefined) return undefined
+    const running = job(lease, lease.released)
+    this.#jobs.add(running)
+    await Promise.allSettled([running])
+    this.#jobs.delete(running)
+    const { stopped } = this.#components.coordinator.ownReplica(this.name)
+    return lease.released.aborted || stopped !== lease.stopped ? undefined : running
+  }
+
+  /** rqlited is about to open, close or replace the file. Ends its leases, and resolves when no job uses the file. */
+  async release(): Promise<void> {
+    this.#release.abort()
+    this.#release = new AbortController()
+    this.leases.standing.end()
+    this.schema.clear()
+    this.changes.announce()
+    await Promise.allSettled(this.#jobs)
+  }
+
+  async #send(
+    replica: RunningReplica,
+    statements: readonly RqliteStatement[],
+    options: CommitOptions,
+  ): Promise<readonly RqliteResult[]> {
+    const { deadline, transaction = false, returnsRows = false, writes, proof } = options
+    const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
+    const call = { transaction, returnsRows, proof, forward: false, signal: deadline.signal, timeoutMs }
+    let hasSucceeded = false
+    this.changes.openWrites += 1
+    try {
+      const results = await (writes !== undefined && this.#components.keepsHistory
+        ? this.#notebook.send(statements, writes, (noted) => replica.client.execute(noted, call))
+        : replica.client.execute(statements, call))
+      hasSucceeded = true
+      if (!isRolledBack(results, options) && options.changesNothing?.(results) !== true) this.changes.effects += 1
+      return results
+    } catch (error) {
+      this.changes.effects += 1
+      if (outcomeOf(error) === 'unknown') this.changes.unknownAtMs = monotonicMs()
+      throw writeFailure(error, deadline, transaction)
+    } finally {
+      this.changes.openWrites -= 1
+      replica.renewFile()
+      this.leases.policy.onWritten(hasSucceeded)
+      this.changes.isUnsettled ||= !hasSucceeded
+      this.changes.announce()
+    }
+  }
+
+  async #sleepingLease(level: Consistency): Promise<(SleepingLease & { readonly released: AbortSignal }) | undefined> {
+    const released = this.#release.signal
+    const lease = await this.leases.asleep(level)
+    return lease === undefined || released.aborted ? undefined : { released, ...lease }
+  }
+}
+
+const isRolledBack = (results: readonly RqliteResult[], { transaction }: CommitOptions): boolean =>
+  transaction === true && results.at(-1)?.error !== undefined

@@ -1,0 +1,102 @@
+import { monotonicMs } from '@dbcluster/base'
+import { settingsOf } from '@dbcluster/metadata'
+import type { DatabaseRecord, HistoryRecord, LogEntry } from '@dbcluster/protocol'
+import type { DatabaseComponents } from './components.js'
+import { Notebook } from './entries/notebook.js'
+import type { RunningReplica } from './leases/running-replica.js'
+import type { StandingLeases } from './leases/standing-leases.js'
+import { LocalDatabase } from './local-database.js'
+import { historyKeyOf, holdersOf } from './placement.js'
+
+/** The object of a database without a running replica is dropped after this time. No request lasts so long. */
+const UNUSED_MS = 10 * 60_000
+
+interface Entry {
+  readonly database: LocalDatabase
+  usedAtMs: number
+  /** The record that its leases were given under. */
+  record: DatabaseRecord | undefined
+}
+
+/** The {@link LocalDatabase} of each name. There is never more than one for a name. */
+export class LocalDatabases {
+  readonly leases: StandingLeases
+  readonly #components: DatabaseComponents
+  readonly #entries = new Map<string, Entry>()
+  readonly #notebook = new Notebook()
+  #sweptAtMs = monotonicMs()
+
+  constructor(components: DatabaseComponents) {
+    this.#components = components
+    this.leases = components.createLeases({
+      endReads: (name) => this.#entries.get(name)?.database.revoke(),
+      versionToGrant: (name) => {
+        const running = components.gates.isClosed(name) ? undefined : this.running(name)
+        return running && this.get(name).leases.versionToGrant(running)
+      },
+    })
+  }
+
+  /** @param name an internal name */
+  get(name: string): LocalDatabase {
+    const nowMs = monotonicMs()
+    if (nowMs - this.#sweptAtMs > UNUSED_MS) this.#sweep(nowMs)
+    let entry = this.#entries.get(name)
+    if (entry === undefined) {
+      const database = new LocalDatabase(this.#components, name, { notebook: this.#notebook, leases: this.leases })
+      entry = { database, usedAtMs: nowMs, record: this.#components.coordinator.database(name) }
+      this.#entries.set(name, entry)
+    }
+    entry.usedAtMs = nowMs
+    return entry.database
+  }
+
+  /** The replica of a database, if its rqlited runs on this node. */
+  running(name: string): RunningReplica | undefined {
+    return this.#components.replicas.get(name) && this.get(name).running
+  }
+
+  /**
+   * Prepares entries of a database's log for its history: leaves out trials, and adds the outcomes that this node remembers. It waits up
+   * to 1 s for responses that are still on their way. A second call gives the same outcomes.
+   * @param _name ids are unique among all databases, so the outcomes of a deleted one are found too
+   */
+  annotate(_name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
+    return this.#notebook.annotate(entries)
+  }
+
+  /** Ends the leases on a database that was deleted, replaced or recovered, and those that carry an old setting. */
+  onRecordChanged({ name }: DatabaseRecord): void {
+    const [entry, record] = [this.#entries.get(name), this.#components.coordinator.database(name)]
+    this.leases.dispatch({ type: 'recordChanged', name, history: historyKeyOf(record) })
+    if (entry === undefined) return
+    if (settingsOf(record).integerArguments !== settingsOf(entry.record).integerArguments) void entry.database.revoke()
+    entry.record = record
+    entry.database.changes.announce()
+  }
+
+  /** Makes live queries check their leases on the databases that have a replica on this other node. */
+  announceLossOf(peerId: string): void {
+    for (const { database, record } of this.#entries.values())
+      if (record !== undefined && holdersOf(record).includes(peerId)) database.changes.announce()
+  }
+
+  /** Returns all promises, so that no write of another node waits for this one. */
+  endLeases(): void {
+    for (const { database } of this.#entries.values()) database.leases.standing.end()
+  }
+
+  /** Releases the database that has this file, as {@link LocalDatabase.release} does. */
+  async release(path: string): Promise<void> {
+    for (const { database } of this.#entries.values()) if (database.path === path) return database.release()
+  }
+
+  #sweep(nowMs: number): void {
+    this.#sweptAtMs = nowMs
+    for (const [name, { database, usedAtMs }] of this.#entries) {
+      if (nowMs - usedAtMs <= UNUSED_MS || database.isInUse) continue
+      database.leases.standing.end()
+      this.#entries.delete(name)
+    }
+  }
+}

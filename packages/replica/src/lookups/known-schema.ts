@@ -1,0 +1,38 @@
+import { Deadline } from '@dbcluster/base'
+import { DbClusterError, type RowsResult, toDbClusterError } from '@dbcluster/protocol'
+import type { ReadStatement } from '@dbcluster/reader'
+import type { KnownSchema } from '@dbcluster/sql'
+import type { Execution } from '../execution.js'
+import { DEFINITIONS, schemaOfRows } from '../reads/definitions.js'
+import { readForWrite } from './read-for-write.js'
+
+/** Time limit of one lookup. */
+const READ_LIMIT_MS = 5_000
+
+const QUERY: ReadStatement = { sql: DEFINITIONS, params: [] }
+
+/** The schema, as the leader has it. @throws DbClusterError `NOT_LEADER`, and why the schema cannot be read */
+export const knownSchema = async (execution: Execution): Promise<KnownSchema> => {
+  const { database, deadline, reader } = execution
+  const { file } = await database.leaseForWrite('weak', deadline)
+  database.schema.check(file, () => reader.schemaVersion(file))
+  return deadline.wait(database.schema.get('', () => readForAll(execution).then(schemaOfRows)))
+}
+
+/** Has its own deadline, because other requests wait for the same answer. */
+const readForAll = async (execution: Execution): Promise<RowsResult> => {
+  const deadline = new Deadline(READ_LIMIT_MS)
+  try {
+    return await readForWrite({ ...execution, deadline }, QUERY)
+  } catch (thrown) {
+    const error = toDbClusterError(thrown)
+    if (error.code !== 'TIMEOUT') throw error
+    throw new DbClusterError(
+      'DATABASE_UNAVAILABLE',
+      `the schema of ${execution.database.name} could not be read within ${READ_LIMIT_MS} ms`,
+      { hint: 'its replica may be overloaded: send it again', cause: error },
+    )
+  } finally {
+    deadline.end()
+  }
+}

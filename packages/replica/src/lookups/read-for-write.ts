@@ -1,0 +1,27 @@
+import { DbClusterError, type RowsResult, valuesOf } from '@dbcluster/protocol'
+import type { ReadStatement } from '@dbcluster/reader'
+import type { Execution } from '../execution.js'
+import { type Reads, type RowsOutcome, read } from '../reads/read.js'
+import { readThroughRqlited } from './read-through-rqlited.js'
+
+/**
+ * Runs reads that belong to a write or to an open transaction, at the leader.
+ * @throws DbClusterError as {@link read} does; `NOT_LEADER`
+ */
+export const readAtLeader = async (
+  execution: Execution,
+  level: 'weak' | 'strong',
+  reads: Reads,
+): Promise<readonly RowsOutcome[]> => {
+  const { database, deadline } = execution
+  const own = await read(execution, await database.leaseForWrite(level, deadline), reads)
+  return own ?? readThroughRqlited(execution, reads)
+}
+
+/** Rows that a write needs, such as those of the schema. @throws DbClusterError as {@link readAtLeader} does; SQLite's error */
+export const readForWrite = async (execution: Execution, statement: ReadStatement): Promise<RowsResult> => {
+  const [outcome] = await readAtLeader(execution, 'weak', { statements: [statement], stopsAtFailure: true })
+  if (outcome === undefined) throw new DbClusterError('INTERNAL', 'a read has no result')
+  if ('error' in outcome) throw outcome.error
+  return valuesOf(outcome)
+}

@@ -1,0 +1,88 @@
+import { DbClusterError, toDbClusterError } from '@dbcluster/protocol'
+import type { ReadStatement } from '@dbcluster/reader'
+import { isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
+import type { CheckedStatement } from '../check-statements.js'
+import { READ_VERSION } from '../entries/data-version.js'
+import { withExactRows } from '../entries/exact-rows.js'
+import type { Execution } from '../execution.js'
+import { readFailure, withoutIndex } from '../failures.js'
+import { describe, needsColumns, onSchemaCopy, SCHEMA_TEXTS } from '../reads/describe.js'
+import type { Reads, RowsOutcome } from '../reads/read.js'
+
+/**
+ * The fallback for reads that the file here cannot answer: the reader lacks a feature, or the file is damaged. Nothing ends such a
+ * read inside rqlited, or limits its memory.
+ * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
+ */
+export const readThroughRqlited = (
+  execution: Execution,
+  { statements, checked }: Reads,
+): Promise<readonly RowsOutcome[]> =>
+  checked === undefined ? readPlain(execution, statements) : readExact(execution, checked)
+
+/** The node's own reads are about names and texts, which rqlite does not convert. */
+const readPlain = async (execution: Execution, statements: readonly ReadStatement[]): Promise<RowsOutcome[]> => {
+  return (await query(execution, statements)).map(({ error, columns, rows }) =>
+    error === undefined ? { columns, rows } : { error: withoutIndex(error) },
+  )
+}
+
+/**
+ * rqlited runs each statement by itself. The version of the data, before and after them, shows that they saw one state. The schema
+ * after them shows that they had the columns that its copy gave.
+ */
+const readExact = async (execution: Execution, checked: readonly CheckedStatement[]): Promise<RowsOutcome[]> => {
+  const [texts] = await query(execution, [SCHEMA_TEXTS])
+  if (texts === undefined || texts.error !== undefined) throw unavailable('the schema could not be read')
+  const plans = checked.filter(needsColumns).map(({ plan }) => plan)
+  const found = await describe(onSchemaCopy(execution, texts.rows), plans)
+  let next = 0
+  const planned = withExactRows(
+    checked.map((statement) => forRqlited(execution, statement)),
+    checked.map((statement) => (needsColumns(statement) ? found[next++] : undefined)),
+  )
+  const version = { sql: READ_VERSION }
+  const [first, ...results] = await query(execution, [
+    version,
+    ...planned.map(({ bound }) => bound),
+    version,
+    SCHEMA_TEXTS,
+  ])
+  const [last, textsAfter] = results.slice(-2)
+  if (checked.length > 1 && first?.rows[0]?.[0] !== last?.rows[0]?.[0])
+    throw unavailable('the data changed between two statements')
+  if (String(texts.rows) !== String(textsAfter?.rows)) throw unavailable('the schema changed during the read')
+  return planned.map(({ rows, explain }, at): RowsOutcome => {
+    const result = results[at] as RqliteResult
+    if (result.error !== undefined) return { error: withoutIndex(explain?.(result.error) ?? result.error) }
+    return rows?.(result) ?? { columns: result.columns, rows: result.rows }
+  })
+}
+
+/** A statement that only the file can answer gets a retryable error, because the file may be readable again soon. */
+const forRqlited = ({ dialect }: Execution, statement: CheckedStatement): CheckedStatement => {
+  try {
+    return dialect.rewrite(statement)
+  } catch (thrown) {
+    const error = toDbClusterError(thrown)
+    throw error.code === 'SQL_FORBIDDEN' ? unavailable(`only rqlited can read at the moment: ${error.message}`) : error
+  }
+}
+
+const query = async (
+  { database, deadline }: Execution,
+  statements: readonly RqliteStatement[],
+): Promise<readonly RqliteResult[]> => {
+  const timeoutMs = Math.max(1, Math.ceil(deadline.leftMs()))
+  const options = { level: 'weak', forward: false, signal: deadline.signal, timeoutMs } as const
+  const { client } = database.requireRunning()
+  const { results } = await client.query(statements, options).catch((error: unknown) => {
+    throw readFailure(error, deadline)
+  })
+  const fault = results.find(({ error }) => error !== undefined && isReplicaFault(error.code))?.error
+  if (fault !== undefined) throw unavailable(`the replica could not read its file: ${fault.message}`)
+  return results
+}
+
+const unavailable = (message: string): DbClusterError =>
+  new DbClusterError('DATABASE_UNAVAILABLE', message, { hint: 'send it again' })

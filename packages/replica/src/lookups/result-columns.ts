@@ -1,0 +1,109 @@
+import { LruMap } from '@dbcluster/base'
+import type { StatementPlan } from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
+import { isKnownToFail } from '../entries/exact-rows.js'
+import type { Execution } from '../execution.js'
+import { readFailure } from '../failures.js'
+import {
+  type Columns,
+  type Description,
+  describe,
+  describedSql,
+  isDefinition,
+  needsColumns,
+  onSchemaCopy,
+  SCHEMA_LIMITS,
+  SCHEMA_TEXTS,
+  type SchemaSource,
+} from '../reads/describe.js'
+import { read } from '../reads/read.js'
+import { readForWrite } from './read-for-write.js'
+
+/** Descriptions that are kept for one database, and about the characters of their texts and names. */
+const KEPT_MAX = 500
+const KEPT_MAX_CHARS = 512 * 1024
+const COLUMN_CHARS = 128
+
+/**
+ * The schema as the leader has it: the replica's file where that is possible, and otherwise an empty copy.
+ * @param isChanged whether definitions will run on it
+ */
+export const schemaAtLeader =
+  (execution: Execution, isChanged: boolean): SchemaSource =>
+  async (statements) => {
+    const { database, deadline, reader } = execution
+    const lease = isChanged ? undefined : await database.leaseForWrite('weak', deadline)
+    const reads = { statements, stopsAtFailure: false }
+    const found = lease && (await read({ reader, deadline, limits: SCHEMA_LIMITS }, lease, reads))
+    if (found !== undefined) return found
+    const { rows } = await readForWrite(
+      { ...execution, limits: { ...execution.limits, ...SCHEMA_LIMITS } },
+      SCHEMA_TEXTS,
+    )
+    return onSchemaCopy(execution, rows)(statements)
+  }
+
+/** What is known about the present schema under a key. */
+export const keptWithSchema = async <T>(execution: Execution, key: string, load: () => Promise<T>): Promise<T> => {
+  const { database, deadline, reader } = execution
+  const { file } = await database.leaseForWrite('weak', deadline)
+  database.schema.check(file, () => reader.schemaVersion(file))
+  return database.schema.get(key, load)
+}
+
+/**
+ * The columns that the statements of a request will have in rqlited, each after the definitions before it.
+ * @param rewritten the same statements as they are sent
+ * @param from statements before this index need none
+ * @returns by index. A definition has an entry if later columns depend on it
+ * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
+ */
+export const resultColumns = async (
+  execution: Execution,
+  rewritten: readonly CheckedStatement[],
+  from = 0,
+): Promise<readonly (Description | undefined)[]> => {
+  const { statements, deadline } = execution
+  const isWanted = (statement: CheckedStatement, at: number): boolean => at >= from && needsColumns(statement)
+  const last = statements.findLastIndex(isWanted)
+  if (last < 0) return []
+  const needed = statements.slice(0, last + 1).map((one, at) => {
+    if (isWanted(one, at)) return one.plan
+    const sent = rewritten[at] ?? one
+    return isDefinition(one.plan) && !isKnownToFail(sent) ? { ...one.plan, onCopy: sent.onCopy } : undefined
+  })
+  try {
+    if (!needed.some((plan) => plan !== undefined && isDefinition(plan))) return await fromCache(execution, needed)
+    const found = await describe(
+      schemaAtLeader(execution, true),
+      needed.filter((plan) => plan !== undefined),
+    )
+    let next = 0
+    return needed.map((plan) => plan && found[next++])
+  } catch (error) {
+    throw readFailure(error, deadline)
+  }
+}
+
+const createCache = async (): Promise<LruMap<Columns>> =>
+  new LruMap<Columns>(KEPT_MAX, {
+    size: { max: KEPT_MAX_CHARS, of: ({ columns }, key) => key.length + COLUMN_CHARS * columns.length },
+  })
+
+const keyOf = (plan: StatementPlan): string =>
+  `${Number(plan.isInsert) + Number(plan.insertsEachRow)}${describedSql(plan)}`
+
+const fromCache = async (
+  execution: Execution,
+  plans: readonly (StatementPlan | undefined)[],
+): Promise<readonly (Description | undefined)[]> => {
+  const cache = await keptWithSchema(execution, 'result columns', createCache)
+  const kept = plans.map((plan) => plan && cache.get(keyOf(plan)))
+  const unknown = plans.filter((plan, at): plan is StatementPlan => plan !== undefined && kept[at] === undefined)
+  if (unknown.length === 0) return kept
+  const distinct = [...new Map(unknown.map((plan) => [keyOf(plan), plan])).values()]
+  const descriptions = await describe(schemaAtLeader(execution, false), distinct)
+  const found = new Map(distinct.map((plan, at) => [keyOf(plan), descriptions[at] as Description]))
+  for (const [key, description] of found) if (!('error' in description)) cache.set(key, description)
+  return plans.map((plan, at) => kept[at] ?? (plan && found.get(keyOf(plan))))
+}

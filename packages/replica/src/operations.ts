@@ -1,0 +1,143 @@
+import type { Deadline } from '@dbcluster/base'
+import { type DatabaseRecord, type DataOperation, DbClusterError, isKeyed, type Principal } from '@dbcluster/protocol'
+import { type Dialect, plannerWithoutForeignKeys, VIEW_ENGINE } from '@dbcluster/sql'
+import type { CheckedOperation } from './check-statements.js'
+import type { DatabaseComponents } from './components.js'
+import { USED_BYTES } from './entries/size-limit.js'
+import type { Execution } from './execution.js'
+import { notLeader, readFailure } from './failures.js'
+import { callerOf, FairScheduler } from './fair-scheduler.js'
+import type { LocalDatabases } from './local-databases.js'
+import { readForWrite } from './lookups/read-for-write.js'
+import { readThroughRqlited } from './lookups/read-through-rqlited.js'
+import { answerRead, isReadOperation, levelOf, type ReadOperation } from './reads/answer-read.js'
+import { type ReadSource, read } from './reads/read.js'
+import { sizeLimitOf } from './restrictions.js'
+import { Transactions } from './transactions/transactions.js'
+import { checkWrites, runWrites } from './writes/run-writes.js'
+import { writeOnce } from './writes/write-once.js'
+
+/** An operation on the rows or the schema of a database, with its checked statements. */
+export interface DataRequest extends Pick<CheckedOperation, 'statements' | 'readOnly'> {
+  readonly record: DatabaseRecord
+  readonly operation: DataOperation
+  readonly principal: Principal
+  readonly deadline: Deadline
+}
+
+/** Runs the SQL operations of clients on the replicas of this node. */
+export class Operations {
+  readonly transactions: Transactions
+  readonly #components: DatabaseComponents
+  readonly #databases: LocalDatabases
+  readonly #dialect: Dialect
+  readonly #scheduler = new FairScheduler(() => performance.now())
+
+  constructor(components: DatabaseComponents, databases: LocalDatabases, dialect: Dialect) {
+    this.#components = components
+    this.#databases = databases
+    this.#dialect = dialect
+    this.transactions = new Transactions({ gates: components.gates, viewDialect: dialect.forEngine(VIEW_ENGINE) })
+  }
+
+  /**
+   * Answers a read from the file of a follower or of a sleeping replica.
+   * @returns undefined if the leader's rqlited is needed
+   * @throws DbClusterError SQLite's error, and why the replica cannot be used
+   */
+  async readFile(request: DataRequest): Promise<unknown> {
+    const { operation } = request
+    return isReadOperation(operation) ? this.#read(request, operation) : undefined
+  }
+
+  /**
+   * Runs an operation on a replica whose rqlited runs.
+   * @throws DbClusterError what SQLite and rqlited answer
+   */
+  async run(request: DataRequest): Promise<unknown> {
+    const { operation, readOnly, principal } = request
+    const limitBytes = readOnly ? 0 : sizeLimitOf(this.#components, request.record)
+    const unlimited = this.#execution(request)
+    const execution = limitBytes === 0 ? unlimited : await withSizeLimit(unlimited, request.record, limitBytes)
+    if (operation.op === 'interact') return this.transactions.answer(execution, operation, principal)
+    if (!readOnly && isKeyed(operation)) return writeOnce(execution, operation, (keyed) => this.#write(request, keyed))
+    if (!readOnly || !isReadOperation(operation)) return this.#write(request, execution)
+    const result = await this.#read(request, operation, execution)
+    if (result === undefined) throw notLeader(request.record.name)
+    return result
+  }
+
+  /** Rolls open transactions back. */
+  close(): void {
+    this.transactions.close()
+  }
+
+  /** @param fallback with it, rqlited answers what the file cannot */
+  async #read(request: DataRequest, operation: ReadOperation, fallback?: Execution): Promise<unknown> {
+    const { record, statements, deadline, principal } = request
+    const { reader, limits } = this.#components
+    const lease = await this.#databases.get(record.name).lease(levelOf(operation), deadline)
+    if (lease === undefined) return undefined
+    const source: ReadSource = async (reads) =>
+      (await read({ reader, limits, deadline }, lease, reads)) ?? (fallback && readThroughRqlited(fallback, reads))
+    const done = await this.#scheduler.take(callerOf(principal), deadline)
+    try {
+      return await answerRead(source, { operation, statements, limits })
+    } catch (error) {
+      throw readFailure(error, deadline)
+    } finally {
+      done()
+    }
+  }
+
+  async #write({ operation, principal }: DataRequest, execution: Execution): Promise<unknown> {
+    if (operation.op === 'export' || operation.op === 'interact' || operation.op === 'schema')
+      throw new DbClusterError('INTERNAL', `${operation.op} is not a write`)
+    const { database, deadline } = execution
+    const failed = await checkWrites(execution, operation)
+    if (failed !== undefined) return failed
+    // The lock comes first. A write that waits for a transaction must not hold the slot that the transaction needs to end.
+    const unlock = await database.writeLock.acquire('shared', deadline)
+    try {
+      const done = await this.#scheduler.take(callerOf(principal), deadline)
+      return await runWrites(execution, operation).finally(done)
+    } finally {
+      unlock()
+    }
+  }
+
+  #execution({ record, statements, deadline, principal }: DataRequest): Execution {
+    const { planner, limits, reader, coordinator, transfersDirectory } = this.#components
+    const { level } = coordinator
+    const { clusterId, foreignKeys } = record.decree
+    const database = this.#databases.get(record.name)
+    database.requireRunning()
+    const dialect = this.#dialect
+    return {
+      planner: foreignKeys ? planner : plannerWithoutForeignKeys(planner),
+      dialect,
+      limits,
+      reader,
+      transfersDirectory,
+      database,
+      clusterId,
+      caller: principal.subject,
+      foreignKeys,
+      level,
+      deadline,
+      statements,
+    }
+  }
+}
+
+const withSizeLimit = async (execution: Execution, record: DatabaseRecord, limitBytes: number): Promise<Execution> => {
+  const { database, deadline } = execution
+  const readUsedBytes = async (): Promise<number> => {
+    try {
+      return Number((await readForWrite(execution, { sql: USED_BYTES, params: [] })).rows[0]?.[0])
+    } catch (error) {
+      throw readFailure(error, deadline)
+    }
+  }
+  return { sizeLimit: await database.size.limitOf(record, limitBytes, readUsedBytes), ...execution }
+}

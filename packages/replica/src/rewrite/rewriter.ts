@@ -1,0 +1,294 @@
+import { randomBytes } from 'node:crypto'
+import { DbClusterError, isDbClusterError, LIMITS } from '@dbcluster/protocol'
+import {
+  afterDefinition,
+  alterColumn,
+  altersColumn,
+  applicationIdWrites,
+  type BoundPlan,
+  type ConnectionPast,
+  calledFunctions,
+  checkReferences,
+  checkTemporaryName,
+  type Dialect,
+  deterministicStatement,
+  HIDDEN_TABLES,
+  isRead,
+  type KnownSchema,
+  listsTables,
+  MAY_BE_RANDOM,
+  mayUseVectorIndex,
+  NO_PAST,
+  needsKnownSchema,
+  pastAfter,
+  RANDOM_ROWS_MAX_BYTES,
+  redefine,
+  type StatementPlan,
+  sealedGeneration,
+  surelyInserts,
+  usesCatalogTexts,
+  withOriginalTexts,
+  withoutHiddenTable,
+  withVectorSearch,
+} from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
+import { STAR } from '../entries/exact-rows.js'
+import type { Execution } from '../execution.js'
+import { atStatement, readFailure } from '../failures.js'
+import { knownSchema } from '../lookups/known-schema.js'
+import { needsColumns } from '../reads/describe.js'
+import { Lessons } from './lessons.js'
+
+const NOTHING_KNOWN: KnownSchema = new Map()
+
+/** What a statement may grow to when values are written into it: an `INSERT` of many rows gets one for each. */
+const limits = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
+
+/** Random values for the rows of all statements of a request. They are part of its entry in the Raft log. */
+const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
+
+/** The codes for what rqlited's SQLite cannot compile or compute. A batch goes on behind these, as behind SQLite's own errors. */
+const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
+
+/** Definitions that change what `*` stands for, and that can fail although they work on an empty copy. */
+const MAY_FAIL_ON_ROWS = /^(?:ALTER|DROP) TABLE$/
+
+/** How statements are sent. */
+export interface WriteOptions {
+  readonly transaction: boolean
+  /** Whether all of them may be sent again in another form: they are a transaction, or there is only one. */
+  readonly repeatable: boolean
+  /** They continue an open transaction. */
+  readonly earlier?: {
+    readonly state: RewriteState
+    /** The schema that the transaction began with. */
+    readonly schema: () => Promise<KnownSchema>
+    /** For its reads, which run on its view only. */
+    readonly readDialect: Dialect
+  }
+}
+
+/** What the statements of a transaction leave for the rewrite of later ones. */
+export interface RewriteState {
+  /** Undefined until a statement has needed it. */
+  readonly schema: KnownSchema | undefined
+  readonly past: ConnectionPast
+  readonly hasWrites: boolean
+  /** Whether the database has a table of the node, which reads must not show. */
+  readonly hides: boolean
+  /** Bytes of random values. */
+  readonly drawn: number
+}
+
+export const FIRST_STATE: RewriteState = { schema: undefined, past: NO_PAST, hasWrites: false, hides: false, drawn: 0 }
+
+/** Attempts of one request. Each gets further than the one before; a few are usual for thousands of random values. */
+export const ATTEMPTS_MAX = 100
+
+/** Whether this rewritten statement or a later one fails if the node has guessed wrong. */
+export const isGuess = (statement: CheckedStatement | undefined): boolean =>
+  (statement?.drawnBytes ?? 0) > 0 || (statement?.after?.length ?? 0) > 0 || statement?.isReliedOn === true
+
+/** Gives the statements of one request the form that has the same effect on every replica and at every replay. */
+export class Rewriter {
+  readonly execution: Execution
+  readonly statements: readonly CheckedStatement[]
+  readonly options: WriteOptions
+  /** By index. Most statements never need any. */
+  readonly #lessons: Lessons[] = []
+  /** The definitions of a batch that fail, by index. */
+  readonly #failing = new Set<number>()
+  #failures = 0
+  #state = FIRST_STATE
+  /** How many statements got random values for their rows at the last rewrite. */
+  #drawing: number | undefined
+
+  constructor(execution: Execution, statements: readonly CheckedStatement[], options: WriteOptions) {
+    this.execution = execution
+    this.statements = statements
+    this.options = options
+  }
+
+  /** @returns whether the failure of a statement has shown how to rewrite it better */
+  learn(index: number, error: DbClusterError): boolean {
+    const isNew = this.#lessonsOf(index).learn(error)
+    if (isNew) this.#failures += 1
+    return isNew
+  }
+
+  /** From now on, the statements behind this definition find the schema without it. @returns whether that is new */
+  expectFailure(index: number): boolean {
+    const isNew = !this.#failing.has(index)
+    this.#failing.add(index)
+    return isNew
+  }
+
+  /** From now on, gives the statements as many random values as a guess may. */
+  guessHigh(): void {
+    this.#failures = Number.POSITIVE_INFINITY
+  }
+
+  /** The state after the first statements of the last rewrite. */
+  async stateAfter(count: number): Promise<RewriteState> {
+    if (count === this.statements.length) return this.#state
+    const first = new Rewriter(this.execution, this.statements.slice(0, count), this.options)
+    await first.rewrite()
+    return first.#state
+  }
+
+  /**
+   * One statement for each of the request.
+   * @param way `withoutView` gives the reads of an open transaction the form that they would have in a single request
+   * @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex`
+   */
+  async rewrite(way?: 'withoutView'): Promise<readonly CheckedStatement[]> {
+    const { statements } = this
+    const { transaction, repeatable, earlier } = this.options
+    const { level, foreignKeys, database } = this.execution
+    const first = earlier?.state ?? FIRST_STATE
+    const hasWrites = first.hasWrites || statements.some(({ plan }) => !isRead(plan))
+    const readDialect = way === undefined ? earlier?.readDialect : undefined
+    const staysOnView = ({ plan }: CheckedStatement): boolean => readDialect !== undefined && isRead(plan)
+    // Nothing enters a replica's state by reads alone. Outside of a transaction, nothing depends on whether a read fails.
+    const fixesReads = transaction && hasWrites
+    const isFixed = ({ plan }: CheckedStatement): boolean =>
+      fixesReads || !isRead(plan) || (hasWrites && callsUuid(plan))
+    const needsSchema = (one: CheckedStatement): boolean =>
+      (isFixed(one) && needsKnownSchema(one.plan, one.args)) ||
+      usesCatalogTexts(one.plan) ||
+      listsTables(one.plan) ||
+      mayUseVectorIndex(one.plan)
+    let schema = first.schema ?? (statements.some(needsSchema) ? await this.#schema() : NOTHING_KNOWN)
+    let hides = first.hides || HIDDEN_TABLES.some((name) => schema.has(name))
+    let { past, drawn } = first
+    let usedChars = 0
+    const drawing = this.#drawing ?? statements.filter(({ plan }) => mayDraw(plan)).length
+    const isBatch = !transaction && !repeatable
+    const lastInsert = isBatch
+      ? statements.findLastIndex(({ plan }) => plan.isInsert || plan.verb === 'CREATE TRIGGER')
+      : -1
+    const lastStar = isBatch ? statements.findLastIndex((one) => needsColumns(one) && STAR.test(one.plan.sql)) : -1
+    const rewriteOne = (statement: CheckedStatement, index: number): CheckedStatement => {
+      const shown = (given: StatementPlan): StatementPlan => {
+        const mayFindOwn = hides || (isRead(given) && /table_list|temp/i.test(given.sql))
+        const plan = mayFindOwn ? withoutHiddenTable(given, limits) : given
+        return usesCatalogTexts(plan)
+          ? withOriginalTexts(plan, schema.definitions?.map(({ sql }) => sql) ?? [], limits)
+          : plan
+      }
+      const keepsRandom = staysOnView(statement)
+      const dialect = (keepsRandom && readDialect) || this.execution.dialect
+      const writtenSql = statement.plan.sql
+      const idWrites = applicationIdWrites(statement.plan)
+      if (idWrites !== undefined) {
+        hides = true
+        const [sql = '', ...after] = idWrites
+        return Object.assign({}, statement, { plan: { ...statement.plan, sql }, after, given: statement })
+      }
+      const sealed = sealedGeneration(statement.plan)
+      if (sealed !== undefined) {
+        const { guard: check, store } = database.seal
+        const [sql, ...after] = store(sealed)
+        return Object.assign({}, statement, { plan: { ...statement.plan, sql }, check, after, given: statement })
+      }
+      if (!isFixed(statement)) {
+        const { plan, args } = hasWrites || keepsRandom ? dialect.rewrite(statement, schema) : statement
+        return Object.assign({}, statement, { plan: shown(plan), args, writtenSql })
+      }
+      if (statement.temporary && 'creates' in statement.temporary)
+        checkTemporaryName(statement.temporary.creates, schema)
+      const lessons = mayDraw(statement.plan) ? this.#lessonsOf(index) : undefined
+      lessons?.guess(this.#failures, drawing)
+      const { randomNeeds, randomGuessBytes, triggers, definitions } = lessons ?? {}
+      const moment = statement.moment?.() ?? { nowMs: Date.now(), randomBytes }
+      const context = { schema, past, limits, level, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
+      const fix = ({ plan, args }: BoundPlan) => deterministicStatement(plan, args, context)
+      const made = dialect.rewriteAndFix(statement, schema, fix)
+      drawn += made.randomBytes
+      if (drawn > REQUEST_RANDOM_MAX_BYTES) throw tooRandom()
+      const plan = shown(made.plan)
+      if (transaction) past = pastAfter(past, plan, schema)
+      const setsRowid = surelyInserts(plan, schema)
+      const creates = plan.kind === 'ddl' && plan.verb.startsWith('CREATE')
+      const check = creates ? database.seal.guard : foreignKeys ? checkReferences(plan, schema) : undefined
+      const altered = altersColumn(plan)
+        ? alterColumn(plan, { schema, dialect, limits, definitions, triggers, usedChars })
+        : undefined
+      if (altered !== undefined) {
+        // Its statements set changes().
+        past = { ...past, changes: false }
+        usedChars = altered.usedChars
+      }
+      const redefined = altered ?? (plan.kind === 'ddl' ? redefine(schema, plan, { triggers, limits }) : undefined)
+      const renewed = plan.verb === 'REINDEX' ? dialect.afterReindex(plan, schema) : undefined
+      const isReliedOn =
+        (index < lastInsert && movesDefaults(plan, schema, redefined?.schema)) ||
+        (index < lastStar && MAY_FAIL_ON_ROWS.test(plan.verb))
+      const willFail = this.#failing.has(index)
+      if (!willFail) schema = renewed?.reduce(afterDefinition, schema) ?? redefined?.schema ?? schema
+      const after = renewed?.map(({ sql }) => sql) ?? redefined?.after
+      const { args, randomBytes: drawnBytes } = made
+      return Object.assign({}, statement, {
+        plan: altered?.plan ?? plan,
+        onCopy: altered?.onCopy,
+        args,
+        setsRowid,
+        check,
+        after,
+        drawnBytes,
+        writtenSql,
+        given: statement,
+        isReliedOn,
+        willFail,
+      })
+    }
+    const rewritten = statements.map((statement, index) =>
+      atStatement(index, () => {
+        try {
+          return rewriteOne(staysOnView(statement) ? withVectorSearch(statement, schema, false) : statement, index)
+        } catch (error) {
+          if (!(isBatch || staysOnView(statement)) || !isDbClusterError(error) || !FAILS_ALONE.has(error.code))
+            throw error
+          return Object.assign({}, statement, { refusal: error })
+        }
+      }),
+    )
+    this.#state = { schema: schema === NOTHING_KNOWN ? undefined : schema, past, hasWrites, hides, drawn }
+    if (drawn > first.drawn) this.#drawing = rewritten.filter(({ drawnBytes = 0 }) => drawnBytes > 0).length
+    return rewritten
+  }
+
+  #lessonsOf(index: number): Lessons {
+    this.#lessons[index] ??= this.statements[index]?.moment?.().lessons ?? new Lessons()
+    return this.#lessons[index]
+  }
+
+  async #schema(): Promise<KnownSchema> {
+    try {
+      return await (this.options.earlier?.schema() ?? knownSchema(this.execution))
+    } catch (error) {
+      throw readFailure(error, this.execution.deadline)
+    }
+  }
+}
+
+/** rqlited lacks that function, so a read that it runs needs the values too. */
+const callsUuid = ({ sql }: StatementPlan): boolean => MAY_BE_RANDOM.test(sql) && calledFunctions(sql).includes('uuid')
+
+/** False for the usual writes, which need no guess. An `INSERT … SELECT` may omit a column with a random default. */
+const mayDraw = ({ kind, isInsert, computed, sql }: StatementPlan): boolean =>
+  kind === 'ddl' || (isInsert && computed.length > 0) || MAY_BE_RANDOM.test(sql)
+
+/** Whether a definition changes or takes away the defaults that the node writes into the inserts of a table. */
+const movesDefaults = ({ verb }: StatementPlan, before: KnownSchema, after = before): boolean => {
+  const listOf = (schema: KnownSchema): string =>
+    JSON.stringify([...schema].flatMap(([name, { defaults }]) => (defaults.length === 0 ? [] : [name, defaults])))
+  return (verb === 'ALTER TABLE' || verb === 'DROP TABLE') && listOf(before) !== listOf(after)
+}
+
+const tooRandom = (): DbClusterError =>
+  new DbClusterError(
+    'NONDETERMINISTIC_SQL',
+    `the rows of the request need more than ${REQUEST_RANDOM_MAX_BYTES / 2 ** 20} MiB of random values`,
+    { hint: 'divide its statements among several requests' },
+  )

@@ -1,0 +1,49 @@
+import { DbClusterError, valuesOf } from '@dbcluster/protocol'
+import { planStatement } from '@dbcluster/sql'
+import type { CheckedStatement } from '../../check-statements.js'
+import { READ_VERSION } from '../../entries/data-version.js'
+import type { Execution } from '../../execution.js'
+import { readAtLeader } from '../../lookups/read-for-write.js'
+import { asResults, readChecked } from '../../reads/answer-read.js'
+import { changed, type FencedOutcome } from '../fenced.js'
+
+/** What a transaction relies on. */
+export interface Fence {
+  /** The version of the data that it began with; undefined before its first statement. */
+  readonly version: number | undefined
+  /** Whether other writes wait for it. */
+  readonly hasWriteLock: boolean
+}
+
+const VERSION: CheckedStatement = { plan: planStatement(READ_VERSION) }
+
+/**
+ * Runs the reads of a transaction that has not written, on the replica's file.
+ * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` if others have written since it began; as {@link readAtLeader} does
+ */
+export const readFenced = async (
+  execution: Execution,
+  reads: readonly CheckedStatement[],
+  { version, hasWriteLock }: Fence,
+): Promise<FencedOutcome> => {
+  if (version === undefined) return readWithVersion(execution, 'strong', reads)
+  const read = await readWithVersion(execution, 'weak', reads)
+  // A batch changes its rows first and the version last. After a read through Raft, any batch that was running has ended.
+  const latest = hasWriteLock ? read : await readWithVersion(execution, 'strong', [])
+  if (read.version !== version || latest.version !== version) throw changed()
+  return read
+}
+
+const readWithVersion = async (
+  execution: Execution,
+  level: 'weak' | 'strong',
+  statements: readonly CheckedStatement[],
+): Promise<FencedOutcome> => {
+  const [version, ...outcomes] =
+    (await readChecked((reads) => readAtLeader(execution, level, reads), [VERSION, ...statements], {
+      stopsAtFailure: true,
+    })) ?? []
+  if (version === undefined) throw new DbClusterError('INTERNAL', 'the version of the data is missing')
+  if ('error' in version) throw version.error
+  return { version: Number(valuesOf(version).rows[0]?.[0]), outcomes: asResults(statements, outcomes) }
+}

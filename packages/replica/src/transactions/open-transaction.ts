@@ -1,0 +1,266 @@
+import {
+  DbClusterError,
+  isStatementRefusal,
+  type Statement,
+  toDbClusterError,
+  type WriteResult,
+} from '@dbcluster/protocol'
+import {
+  type Dialect,
+  isRead,
+  type KnownSchema,
+  TemporaryTables,
+  type TransactionControl,
+  transactionControl,
+} from '@dbcluster/sql'
+import { type CheckedStatement, planStatements } from '../check-statements.js'
+import { READ_VERSION } from '../entries/data-version.js'
+import { limitTogether, withCeiling } from '../entries/size-limit.js'
+import type { Execution } from '../execution.js'
+import { atIndex, atStatement } from '../failures.js'
+import type { QueryGates } from '../gates.js'
+import type { LocalDatabase } from '../local-database.js'
+import { knownSchema } from '../lookups/known-schema.js'
+import { readForWrite } from '../lookups/read-for-write.js'
+import type { OwnTime } from '../own-time.js'
+import { refusePast } from '../reads/read-statement.js'
+import { checkResultSize, firstFailure, type StatementOutcome } from '../results.js'
+import { ATTEMPTS_MAX, isGuess, Rewriter } from '../rewrite/rewriter.js'
+import { deterministically } from '../writes/deterministic-writes.js'
+import { ViewTrust } from './fallback/view-trust.js'
+import { runWithoutView } from './fallback/without-view.js'
+import { changed, commitFenced } from './fenced.js'
+import { fixedMoment } from './fixed-moment.js'
+import { Journal } from './journal.js'
+import { partsOf, refusePartialFailure } from './parts.js'
+import { TransactionView } from './transaction-view.js'
+import { UnchangedData } from './unchanged-data.js'
+
+/** What statements gave, up to the first failure. */
+export interface Progress {
+  readonly results: readonly WriteResult[]
+  readonly failure?: DbClusterError
+  /** The failure has ended the transaction. */
+  readonly isOver?: boolean
+}
+
+/** What the open transactions of a node share. */
+export interface OpenTransactionComponents {
+  readonly gates: Pick<QueryGates, 'enterAsleep' | 'wantedMs'>
+  /** Gives reads the form that the SQLite of views needs. */
+  readonly viewDialect: Dialect
+  /** Takes memory from the share of the app. @throws DbClusterError `OVERLOADED` */
+  readonly hold: (bytes: number) => () => void
+}
+
+/** One run of rewritten statements. */
+interface Attempt {
+  readonly sent: readonly CheckedStatement[]
+  readonly outcomes: readonly StatementOutcome[]
+  readonly isOver: boolean
+}
+
+/**
+ * A transaction that stays open between requests. Its statements run once, on a private view of the leader's replica. The commit
+ * sends its writes to rqlited. So a client that disappears leaves nothing behind.
+ */
+export class OpenTransaction {
+  readonly database: LocalDatabase
+  readonly clusterId: string
+  readonly #viewDialect: Dialect
+  readonly #suspendsForeignKeys: boolean
+  readonly #journal: Journal
+  readonly #view: TransactionView
+  readonly #trust: ViewTrust
+  /** Lets the database sleep. */
+  readonly #leave: () => void
+  /** Lets others write. */
+  #unlock: (() => void) | undefined
+  /** Undefined before its first statement. */
+  #unchanged: UnchangedData | undefined
+  #hasEnded = false
+  /** Of the request in progress. The transaction plans its statements again. */
+  #ownTimes = new WeakMap<Statement, OwnTime | undefined>()
+
+  /** @param foreignKeys whether they count, if the database has them */
+  constructor(components: OpenTransactionComponents, execution: Execution, foreignKeys: boolean) {
+    const { database, clusterId, limits } = execution
+    this.database = database
+    this.clusterId = clusterId
+    this.#viewDialect = components.viewDialect
+    this.#suspendsForeignKeys = execution.foreignKeys && !foreignKeys
+    this.#journal = new Journal({ statementsMax: limits.statementsMax, hold: components.hold })
+    this.#view = new TransactionView(this.#journal)
+    this.#trust = new ViewTrust(execution)
+    this.#leave = components.gates.enterAsleep(database.name, 'interact')
+  }
+
+  /** Whether it keeps others from writing. */
+  get hasWriteLock(): boolean {
+    return this.#unlock !== undefined
+  }
+
+  /** Keeps others from writing from now on. @throws DbClusterError `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, `TIMEOUT`, `CANCELLED` */
+  async takeWriteLock(execution: Execution): Promise<void> {
+    if (this.hasWriteLock) return
+    this.#unlock = await this.database.writeLock.acquire('exclusive', execution.deadline)
+    if (this.#hasEnded) this.end()
+    if (this.#view.version === undefined) return
+    const { rows } = await readForWrite(execution, { sql: READ_VERSION, params: [] })
+    const version = Number(rows[0]?.[0])
+    if (version !== this.#view.version && (await this.#unchanged?.holds(execution)) !== true) throw changed()
+    this.#view.version = version
+  }
+
+  /** Gives up what it holds. Idempotent. */
+  end(): void {
+    this.#hasEnded = true
+    this.#journal.close()
+    this.#view.close()
+    this.#unlock?.()
+    this.#unlock = undefined
+    this.#leave()
+  }
+
+  /**
+   * Runs statements up to the first failure.
+   * @param commits whether what the transaction did stays if none does
+   * @throws DbClusterError what ends the transaction: `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, and why the replica did not answer
+   */
+  async run(given: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
+    const execution = this.#suspendsForeignKeys ? { ...given, foreignKeys: false, suspendsForeignKeys: true } : given
+    const results: WriteResult[] = []
+    const timed = statements.filter(({ sql }) => transactionControl(sql) === undefined)
+    this.#ownTimes = new WeakMap(timed.map((one, at) => [one, given.statements[at]?.ownTime]))
+    try {
+      for (const part of partsOf(statements)) {
+        const progress = await this.#runPart(execution, part)
+        results.push(...progress.results)
+        const { failure } = progress
+        if (failure !== undefined) return { ...progress, results, failure: atIndex(failure, results.length) }
+      }
+      if (commits) await this.#commit(execution)
+      return { results }
+    } catch (thrown) {
+      // After a refused commit, the caller can still mend a deferred foreign key.
+      return { results, failure: atIndex(refusalOf(thrown), results.length) }
+    }
+  }
+
+  async #commit(execution: Execution): Promise<void> {
+    const { writes } = this.#journal
+    const drops = new TemporaryTables(execution.planner, writes).drops()
+    if (writes.length > 0) await commitFenced(execution, [...writes, ...drops], this.#view.version)
+    // Its reads rested on a lease. This proves without any clock that the replica has led.
+    else if (this.#unchanged !== undefined) await this.database.leaseForWrite('strong', execution.deadline)
+  }
+
+  async #runPart(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
+    try {
+      const control = transactionControl(statements[0]?.sql ?? '')
+      return await (control === undefined
+        ? this.#runTogether(execution, statements)
+        : this.#control(execution, control))
+    } catch (thrown) {
+      const failure = refusalOf(thrown)
+      const before = statements.slice(0, Math.min(failure.statementIndex ?? 0, statements.length - 1))
+      return { failure, ...(before.length === 0 ? { results: [] } : await this.#runPart(execution, before)) }
+    }
+  }
+
+  /** @throws DbClusterError a refusal has the index of its statement among these. None of them has run then */
+  async #runTogether(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
+    const temporaries = new TemporaryTables(execution.planner, this.#journal.writes)
+    const added = planStatements(temporaries, statements).map((one, at) =>
+      Object.assign({ moment: fixedMoment() }, one, { ownTime: this.#ownTimes.get(statements[at] as Statement) }),
+    )
+    await this.#prepareFor(execution, added)
+    const { state, kinds } = this.#journal.totals
+    const limited = limitTogether([...kinds, ...added], execution.sizeLimit, kinds.length).slice(kinds.length)
+    const earlier = { state, readDialect: this.#viewDialect, schema: () => this.#schema(execution) }
+    const rewriter = new Rewriter(execution, limited, { transaction: true, repeatable: true, earlier })
+    let last: Attempt = { sent: [], outcomes: [], isOver: false }
+    const outcomes = await deterministically(rewriter, async (sent) => {
+      last = await this.#attempt(execution, rewriter, sent)
+      return last.outcomes
+    })
+    const results = outcomes.flatMap((outcome) => ('error' in outcome ? [] : [outcome.result]))
+    checkResultSize(results, { limits: execution.limits, isApplied: false })
+    const writes = results.flatMap(({ rowsAffected }, at) => {
+      const one = withCeiling(last.sent[at] as CheckedStatement, undefined)
+      return isRead(one.plan) ? [] : [{ changed: one.plan.kind === 'write' ? rowsAffected : undefined, ...one }]
+    })
+    this.#journal.add(writes, await rewriter.stateAfter(results.length))
+    this.#view.accept()
+    const failure = firstFailure(outcomes)?.error
+    return failure === undefined ? { results } : { results, failure, isOver: last.isOver }
+  }
+
+  /** Checks statements, takes the lock for the first write, and opens the view for the first statement. */
+  async #prepareFor(execution: Execution, statements: readonly CheckedStatement[]): Promise<void> {
+    const writes = statements.filter(({ plan }) => !isRead(plan))
+    const refuse = writes.length + this.#journal.writes.length === 0 ? refusePast : refusePartialFailure
+    for (const [index, { plan }] of statements.entries()) atStatement(index, () => refuse(plan.sql))
+    this.#journal.check(writes)
+    if (writes.length > 0) await this.takeWriteLock(execution)
+    if (this.#unchanged !== undefined) return
+    const checkpoint = this.hasWriteLock ? undefined : execution.reader.views?.pendingCheckpoint(this.database.path)
+    if (checkpoint !== undefined) await execution.deadline.wait(checkpoint)
+    this.#unchanged = new UnchangedData(this.database)
+    await this.#view.open(execution)
+    this.#unchanged.onLease()
+  }
+
+  /** The view runs the statements even if rqlited must give their results: it shows that they end. */
+  async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<Attempt> {
+    const view = this.#view
+    const viewed = await view.run(execution, sent)
+    if (viewed !== undefined && (await this.#trust.accepts(rewriter, sent, viewed)))
+      return { sent, outcomes: viewed.outcomes, isOver: !viewed.isInTransaction }
+    const attempt = await this.#attemptWithoutView(execution, rewriter)
+    if (firstFailure([...(viewed?.outcomes ?? []), ...attempt.outcomes]) !== undefined) view.reset()
+    return attempt
+  }
+
+  /** Only here do reads need a guess at their number of random values, so only here can that be wrong. */
+  async #attemptWithoutView(execution: Execution, rewriter: Rewriter): Promise<Attempt> {
+    const [view, { writes: earlier }, { hasWriteLock }] = [this.#view, this.#journal, this]
+    for (let attempts = 1; ; attempts += 1) {
+      const statements = await rewriter.rewrite('withoutView')
+      const ran = await runWithoutView(execution, { earlier, statements, version: view.version, hasWriteLock })
+      view.version = ran.version
+      const failure = firstFailure(ran.outcomes)
+      const hasLearned =
+        failure !== undefined && isGuessingRead(statements[failure.at]) && rewriter.learn(failure.at, failure.error)
+      if (!hasLearned || attempts === ATTEMPTS_MAX) return { sent: statements, ...ran }
+    }
+  }
+
+  async #schema(execution: Execution): Promise<KnownSchema> {
+    return (this.hasWriteLock ? undefined : await this.#view.schema(execution)) ?? knownSchema(execution)
+  }
+
+  async #control(execution: Execution, control: TransactionControl): Promise<Progress> {
+    if (!('name' in control)) throw new DbClusterError('SQL_ERROR', `cannot ${control.kind} within this request`)
+    const [{ kind, name }, journal] = [control, this.#journal]
+    const depth = kind === 'savepoint' ? journal.savepoints.length : journal.depthOf(name)
+    await this.#view.control(execution, kind, depth)
+    if (kind === 'savepoint') journal.savepoint(name)
+    // This setting belongs to the connection, so a rollback leaves it as it is.
+    else journal.add(journal.leave(depth, kind).filter(defersForeignKeys), journal.totals.state)
+    this.#view.accept()
+    return { results: [{ rowsAffected: 0, lastInsertId: 0 }] }
+  }
+}
+
+const isGuessingRead = (one?: CheckedStatement): boolean => one !== undefined && isRead(one.plan) && isGuess(one)
+
+const defersForeignKeys = ({ plan }: CheckedStatement): boolean =>
+  plan.verb === 'PRAGMA' && /defer_foreign_keys/i.test(plan.sql)
+
+/** @throws DbClusterError unless it concerns only a statement */
+const refusalOf = (thrown: unknown): DbClusterError => {
+  const error = toDbClusterError(thrown)
+  if (!isStatementRefusal(error)) throw error
+  return error
+}

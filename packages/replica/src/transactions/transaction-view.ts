@@ -1,0 +1,114 @@
+import type { PrivateView, ViewResult, ViewStep } from '@dbcluster/reader'
+import { explainDialect, isRead, type KnownSchema } from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
+import { callsPast } from '../entries/write-units.js'
+import type { Execution } from '../execution.js'
+import { DEFINITIONS, schemaOfRows } from '../reads/definitions.js'
+import { firstFailure, type StatementOutcome } from '../results.js'
+import { OWN_LIMITS, openView } from '../trials/open-view.js'
+import { runOnView } from '../trials/run-on-view.js'
+import { BEGIN, outcomeOnView, stepOf } from '../trials/view-steps.js'
+import type { Journal } from './journal.js'
+
+/** What statements gave on the view. */
+export interface Viewed extends Pick<ViewResult, 'isEstimate' | 'isInTransaction'> {
+  readonly outcomes: readonly StatementOutcome[]
+}
+
+const CONTROLS = { savepoint: 'SAVEPOINT', release: 'RELEASE', rollbackTo: 'ROLLBACK TO' } as const
+
+/** Keeps a private view equal to the database after the writes of a journal. Without views, its methods give nothing. */
+export class TransactionView {
+  /** The version of the data at the first statement. */
+  version: number | undefined
+  readonly #journal: Journal
+  #view: PrivateView | undefined
+  #isClosed = false
+  /** It has writes that the journal has not taken. */
+  #isAhead = false
+  /** `changes()` and `last_insert_rowid()` report on a write that was undone. The commit will not know that one. */
+  #hasUndone = false
+
+  constructor(journal: Journal) {
+    this.#journal = journal
+  }
+
+  /** @throws DbClusterError as {@link openView} does */
+  async open(execution: Execution): Promise<void> {
+    this.#view = await openView(execution, () => this.#history())
+    if (this.#isClosed) this.close()
+  }
+
+  /** Runs rewritten statements, up to the first failure. Their writes stay only after {@link accept}. */
+  async run(execution: Execution, statements: readonly CheckedStatement[]): Promise<Viewed | undefined> {
+    if (this.#hasUndone && statements.some(({ plan }) => callsPast(plan.sql))) this.reset()
+    const result = await this.#run(execution, { steps: statements.map((one) => stepOf(one, true)), timed: statements })
+    if (result === undefined) return undefined
+    const outcomes = result.outcomes.map((outcome, at) => {
+      const statement = statements[at] as CheckedStatement
+      if (!isRead(statement.plan)) {
+        this.#isAhead ||= !('failure' in outcome)
+        this.#hasUndone = 'failure' in outcome || (this.#hasUndone && statement.setsRowid !== true)
+      }
+      return outcomeOnView(statement, outcome)
+    })
+    const failure = firstFailure(outcomes)
+    const refuses = ({ plan, refusal }: CheckedStatement, at: number): boolean =>
+      refusal !== undefined ||
+      (isRead(plan) && at === failure?.at && explainDialect(failure.error).code === 'SQL_FORBIDDEN')
+    return {
+      outcomes,
+      isEstimate: result.isEstimate || statements.some(refuses),
+      isInTransaction: result.isInTransaction,
+    }
+  }
+
+  /** The journal has taken the writes of the last run. */
+  accept(): void {
+    this.#isAhead = false
+  }
+
+  /** Sets, releases or returns to a savepoint. The journal must do the same afterwards. @param depth its place among the savepoints */
+  async control(execution: Execution, kind: keyof typeof CONTROLS, depth: number): Promise<void> {
+    await this.#run(execution, { steps: [controlStep(kind, depth)] })
+    this.#isAhead = true
+    this.#hasUndone ||= kind === 'rollbackTo'
+  }
+
+  /** The schema that the view shows. Other requests may have changed that of the database. */
+  async schema(execution: Execution): Promise<KnownSchema | undefined> {
+    const [found] = (await this.#run(execution, { steps: [{ sql: DEFINITIONS }], limits: OWN_LIMITS }))?.outcomes ?? []
+    return found === undefined || 'failure' in found ? undefined : schemaOfRows(found)
+  }
+
+  /** The next run begins with the journal. */
+  reset(): void {
+    this.#view?.reset()
+    this.#isAhead = false
+    this.#hasUndone = false
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#view?.close()
+  }
+
+  async #run(
+    execution: Execution,
+    job: Omit<Parameters<typeof runOnView>[2], 'stopsAtFailure'>,
+  ): Promise<ViewResult | undefined> {
+    if (this.#isAhead) this.reset()
+    const result = this.#view && (await runOnView(execution, this.#view, { stopsAtFailure: true, ...job }))
+    this.version ??= result?.applicationId
+    return result
+  }
+
+  #history(): readonly ViewStep[] {
+    const steps = this.#journal.writes.map((write) => stepOf(write, true))
+    for (const [depth, { writes }] of [...this.#journal.savepoints.entries()].reverse())
+      steps.splice(writes, 0, controlStep('savepoint', depth))
+    return [BEGIN, ...steps]
+  }
+}
+
+const controlStep = (kind: keyof typeof CONTROLS, depth: number): ViewStep => ({ sql: `${CONTROLS[kind]} s${depth}` })

@@ -1,0 +1,103 @@
+import { altersColumn, isRead, type KnownSchema, type StatementPlan, significantTokens } from '@dbcluster/sql'
+import type { Execution } from '../execution.js'
+import { knownSchema } from '../lookups/known-schema.js'
+import { type Cost, HAS_QUERY, ShapeCosts } from './shape-costs.js'
+
+/** So many passes over tables need no trial. */
+const PASSES_MAX = 8
+
+/** After such a definition, a statement may cost more than the present schema shows. */
+const ADDS_COST = /^(?:ALTER|DROP|PRAGMA\s+defer)|\b(?:trigger|references)\b/i
+
+/** The tables on which a write can do more than its text says, in lower case. */
+interface Effects {
+  readonly withTriggers: ReadonlySet<string>
+  /** Other rows refer to theirs. */
+  readonly parents: ReadonlySet<string>
+  /** Their rows refer to others. */
+  readonly children: ReadonlySet<string>
+  /** Whether a plain insert into a parent can look for such rows. */
+  readonly insertsSearch: boolean
+  /** What such writes cost, with foreign keys on and off. */
+  readonly shapes: Readonly<Record<'withKeys' | 'withoutKeys', ShapeCosts>>
+}
+
+/**
+ * Whether the cost of a request with writes is not plainly bounded. Its texts and the schema decide that, never its arguments or
+ * the time of an earlier run.
+ * @throws DbClusterError `NOT_LEADER`, `TIMEOUT`, and why the schema cannot be read
+ */
+export const needsTrial = async (execution: Execution): Promise<boolean> => {
+  const { statements, foreignKeys, reader } = execution
+  if (reader.views === undefined) return false
+  // Rows among writes must fit the limits before anything is applied.
+  if (statements.some(({ plan, assert }) => plan.kind === 'read' && !plan.explain && assert !== true)) return true
+  const plans = statements.map(({ plan }) => plan)
+  const changedAt = plans.findIndex(({ kind, sql }) => kind === 'ddl' && ADDS_COST.test(sql))
+  if (changedAt >= 0 && plans.slice(changedAt + 1).some(touchesRows)) return true
+  const effects = effectsOf(await knownSchema(execution))
+  const costs = plans.map((plan) => plainCost(plan, effects, foreignKeys))
+  if (isCheap(costs)) return false
+  const unclear = plans.filter((_, at) => costs[at] !== 'lookups')
+  if (unclear.some(({ kind, recursive }) => recursive || kind === 'ddl')) return true
+  const found = await effects.shapes[foreignKeys ? 'withKeys' : 'withoutKeys'].of(execution, unclear)
+  // Each such insert can double a table for the next statement.
+  const grows = unclear
+    .slice(0, -1)
+    .some((plan, at) => plan.isInsert && found[at] === 'pass' && HAS_QUERY.test(plan.sql))
+  return grows || !isCheap(found)
+}
+
+const touchesRows = (plan: StatementPlan): boolean =>
+  plan.kind !== 'ddl' || plan.verb === 'DROP TABLE' || altersColumn(plan)
+
+const isCheap = (costs: readonly Cost[]): boolean =>
+  !costs.includes('unbounded') && costs.filter((cost) => cost === 'pass').length <= PASSES_MAX
+
+/** An upper bound from the text alone. */
+const plainCost = (plan: StatementPlan, effects: Effects, foreignKeys: boolean): Cost => {
+  const { kind, verb, sql, isInsert, explain } = plan
+  if (isRead(plan)) return kind === 'read' && !explain ? 'unbounded' : 'lookups'
+  const table = plan.target?.toLowerCase() ?? ''
+  const isParent = foreignKeys && effects.parents.has(table)
+  if (kind === 'ddl') {
+    const runsQuery = verb === 'CREATE TABLE' && /\bselect\b/i.test(sql)
+    return runsQuery || (isParent && (verb === 'DROP TABLE' || altersColumn(plan))) ? 'unbounded' : 'lookups'
+  }
+  if (effects.withTriggers.has(table) || HAS_QUERY.test(sql)) return 'unbounded'
+  if (isParent && (!isInsert || effects.insertsSearch || /\b(?:replace|update)\b/i.test(sql))) return 'unbounded'
+  // After a row whose parent is missing, SQLite looks for the children of each further row. Each row has a parenthesis.
+  if (isParent && effects.children.has(table) && sql.split('(', PASSES_MAX + 3).length > PASSES_MAX + 2)
+    return 'unbounded'
+  return isInsert ? 'lookups' : 'pass'
+}
+
+const KNOWN_EFFECTS = new WeakMap<KnownSchema, Effects>()
+
+const effectsOf = (schema: KnownSchema): Effects => {
+  const known = KNOWN_EFFECTS.get(schema)
+  if (known !== undefined) return known
+  const { definitions = [] } = schema
+  const tables = definitions.filter(({ type }) => type === 'table').map(({ sql }) => sql)
+  const effects = {
+    withTriggers: new Set(definitions.flatMap(({ type, table }) => (type === 'trigger' ? [table.toLowerCase()] : []))),
+    parents: new Set(tables.flatMap(parentsOf)),
+    children: new Set(definitions.flatMap(({ name, sql }) => (/references/i.test(sql) ? [name.toLowerCase()] : []))),
+    shapes: { withKeys: new ShapeCosts(), withoutKeys: new ShapeCosts() },
+    insertsSearch: tables.some((sql) => /\b(?:deferred|replace)\b/i.test(sql)),
+  }
+  KNOWN_EFFECTS.set(schema, effects)
+  return effects
+}
+
+const parentsOf = (table: string): readonly string[] => {
+  if (!/references/i.test(table)) return []
+  const words = significantTokens(table).map(({ start, end }) => table.slice(start, end).toLowerCase())
+  return words.filter((_, at) => words[at - 1] === 'references').map(unquoted)
+}
+
+const unquoted = (name: string): string => {
+  const quote = /^["'`[]/.exec(name)?.[0]
+  if (quote === undefined) return name
+  return quote === '[' ? name.slice(1, -1) : name.slice(1, -1).replaceAll(quote + quote, quote)
+}

@@ -1,0 +1,62 @@
+import { DbClusterError, type ErrorCode, type SqlArgument } from '@dbcluster/protocol'
+import type { ViewOutcome, ViewStep } from '@dbcluster/reader'
+import { assertionSql, statementError } from '@dbcluster/rqlite'
+import { bindTyped, isRead, returningAsQuery, setClock } from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
+import { checkSize } from '../entries/size-limit.js'
+import { mayKeepOldId } from '../entries/write-units.js'
+import type { StatementOutcome } from '../results.js'
+
+export const BEGIN: ViewStep = { sql: 'BEGIN' }
+const NOTHING: ViewStep = { sql: 'SELECT 1 WHERE 0' }
+
+/** SQLite's extended codes that the text of an error does not show (https://sqlite.org/rescode.html). */
+const EXACT_CODES: ReadonlyMap<number, ErrorCode> = new Map([
+  [1555, 'SQLITE_CONSTRAINT_PRIMARYKEY'],
+  [1811, 'SQLITE_CONSTRAINT_TRIGGER'],
+  [2579, 'SQLITE_CONSTRAINT_ROWID'],
+])
+
+/**
+ * A rewritten statement as a view runs it: with the text, the clock and the checks that rqlited gets.
+ * @param isAtomic whether a failure undoes all of a write
+ */
+export const stepOf = (statement: CheckedStatement, isAtomic: boolean): ViewStep => {
+  const { plan, args, assert, check, after = [], ceilingBytes, given = statement, moment } = statement
+  // VACUUM changes no row, and would write the whole database.
+  if (statement.refusal !== undefined || (plan.verb === 'VACUUM' && !isAtomic)) return NOTHING
+  const { sql, params } = bindTyped(plan, args)
+  const clock = setClock(moment?.().nowMs ?? Date.now())
+  const checks = ceilingBytes === undefined ? after : [...after, checkSize(ceilingBytes)]
+  const query = plan.kind === 'read' && assert !== true ? statement.writtenSql : undefined
+  return {
+    sql: assert === true ? assertionSql(sql) : sql,
+    params: params.map(asSent),
+    before: check === undefined ? [clock] : [clock, check],
+    after: checks,
+    isAtomic: !isRead(plan) && (isAtomic || checks.length > 0),
+    reportsOwnId: mayKeepOldId(statement),
+    writtenSql: plan.returning ? returningAsQuery(given.plan) : query,
+  }
+}
+
+/** rqlited takes bytes as a text of hexadecimal digits, and so the statements say `unhex(?)`. */
+const asSent = (value: SqlArgument): SqlArgument =>
+  value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value
+
+/** What a statement did on a view, in the form that its caller gets. */
+export const outcomeOnView = (statement: CheckedStatement, outcome: ViewOutcome): StatementOutcome => {
+  if ('failure' in outcome) {
+    const error = statementError(outcome.failure, 0)
+    // SQLite carries RESTRICT out as a trigger.
+    const code = error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY' ? undefined : EXACT_CODES.get(outcome.code)
+    return { error: code === undefined ? error : new DbClusterError(code, outcome.failure) }
+  }
+  const [{ plan, assert }, { columns, rows, types, reals }] = [statement, outcome]
+  const rowsAffected = plan.kind === 'write' ? outcome.changes : 0
+  const counts = { rowsAffected, lastInsertId: plan.isInsert && rowsAffected > 0 ? outcome.lastInsertId : 0 }
+  if (assert === true || (!plan.returning && !isRead(plan))) return { result: counts }
+  return {
+    result: statement.types === true ? { columns, rows, types, reals, ...counts } : { columns, rows, ...counts },
+  }
+}

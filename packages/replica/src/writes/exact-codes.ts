@@ -1,0 +1,177 @@
+import { DbClusterError, type ErrorCode, type RowsResult, valuesOf } from '@dbcluster/protocol'
+import type { ReadStatement } from '@dbcluster/reader'
+import { type StatementPlan, significantTokens } from '@dbcluster/sql'
+import type { Execution } from '../execution.js'
+import { readForWrite } from '../lookups/read-for-write.js'
+import { keptWithSchema, schemaAtLeader } from '../lookups/result-columns.js'
+import {
+  asDefinition,
+  isDefinition,
+  onSchemaCopy,
+  SCHEMA_LIMITS,
+  SCHEMA_TEXTS,
+  type SchemaSource,
+} from '../reads/describe.js'
+import type { RowsOutcome } from '../reads/read.js'
+import type { StatementOutcome } from '../results.js'
+
+/*
+ * rqlite reports the text of an error, and not SQLite's code. The text is the same for a primary key and for a unique index, and a
+ * trigger's RAISE can have any. The schema shows which it was.
+ */
+
+/** The columns of each unique key as SQLite's error lists them. SQLite checks the rowid first, and then the indexes in this order. */
+const KEYS_AND_TRIGGERS = {
+  sql: `WITH t AS MATERIALIZED (SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0)
+    SELECT 'pk', t.name || '.' || c.name, -1 FROM t, pragma_table_info(t.name) AS c
+      WHERE c.pk = 1 AND NOT EXISTS (SELECT 1 FROM pragma_index_list(t.name) WHERE origin = 'pk')
+    UNION ALL SELECT l.origin, (SELECT group_concat(t.name || '.' || i.name, ', ') FROM pragma_index_info(l.name) AS i), l.seq
+      FROM t, pragma_index_list(t.name) AS l WHERE l."unique"
+    UNION ALL SELECT type, sql, 0 FROM sqlite_schema WHERE type = 'trigger' AND sql LIKE '%raise%'
+    ORDER BY 3`,
+  params: [],
+}
+
+const UNIQUE = 'UNIQUE constraint failed: '
+
+/** The constraints of a schema, by the texts of their errors. */
+interface Constraints {
+  readonly byMessage: ReadonlyMap<string, ErrorCode>
+  /** For each RAISE with an expression, which newer versions of SQLite allow: the texts in it. */
+  readonly raisedParts: readonly (readonly string[])[]
+}
+
+const mayBeConstraint = ({ code }: DbClusterError): boolean =>
+  code === 'SQL_ERROR' || code.startsWith('SQLITE_CONSTRAINT')
+
+/** The texts of a schema, as `SCHEMA_TEXTS` gives them. */
+type SchemaTexts = RowsResult['rows']
+
+/** Foreign keys make DROP TABLE run the triggers of other tables. */
+const changesRows = ({ kind, verb }: StatementPlan): boolean => kind === 'write' || verb === 'DROP TABLE'
+
+/** The schema before a batch, if a definition in it may rename or drop what an earlier write has failed on. */
+export const schemaToKeep = async (execution: Execution): Promise<SchemaTexts | undefined> => {
+  const plans = execution.statements.map(({ plan }) => plan)
+  const first = plans.findIndex(changesRows)
+  if (first < 0 || first >= plans.findLastIndex(({ verb }) => /^(?:ALTER|DROP)/.test(verb))) return undefined
+  const limits = { ...execution.limits, ...SCHEMA_LIMITS }
+  return (await readForWrite({ ...execution, limits }, SCHEMA_TEXTS).catch(() => undefined))?.rows
+}
+
+/**
+ * Gives the failures of writes the extended codes that SQLite has for a duplicate primary key and for RAISE.
+ * @param ran whether they were a transaction, or the result of {@link schemaToKeep} for a batch
+ */
+export const withExactCodes = async (
+  execution: Execution,
+  outcomes: readonly StatementOutcome[],
+  ran: boolean | SchemaTexts,
+): Promise<readonly StatementOutcome[]> => {
+  const steps = execution.statements.slice(0, outcomes.length).map(({ plan }, at): Step => {
+    const outcome = outcomes[at] as StatementOutcome
+    const error = 'error' in outcome ? outcome.error : undefined
+    return {
+      plan,
+      hasRun: error === undefined,
+      error: error && changesRows(plan) && mayBeConstraint(error) ? error : undefined,
+    }
+  })
+  if (steps.every(({ error }) => error === undefined)) return outcomes
+  const undone = ran === true ? steps.map(({ plan }) => plan).filter(isDefinition) : []
+  const found =
+    typeof ran === 'object'
+      ? constraintsAtEach(onSchemaCopy(execution, ran), steps)
+      : constraintsAfter(execution, undone).then((one) => steps.map(() => one))
+  // The writes have run. Their outcomes must reach the caller even if the schema cannot be read now.
+  const constraints = await found.catch(() => undefined)
+  return outcomes.map((outcome, at) => {
+    const [error, own] = [steps[at]?.error, constraints?.[at]]
+    const code = error && own && codeOf(error.message, own)
+    if (error === undefined || code === undefined || code === error.code) return outcome
+    return { error: new DbClusterError(code, error.message, { statementIndex: error.statementIndex, cause: error }) }
+  })
+}
+
+interface Step {
+  readonly plan: StatementPlan
+  readonly hasRun: boolean
+  /** Its failure, if that may need another code. */
+  readonly error: DbClusterError | undefined
+}
+
+/** Repeats the definitions of a batch on a copy of the schema before it, and reads the constraints where a write has failed. */
+const constraintsAtEach = async (
+  copy: SchemaSource,
+  steps: readonly Step[],
+): Promise<readonly (Constraints | undefined)[]> => {
+  const statements: ReadStatement[] = []
+  const places = steps.map(({ plan, hasRun, error }) => {
+    if (hasRun && isDefinition(plan)) statements.push(asDefinition(plan))
+    if (error !== undefined && statements.at(-1) !== KEYS_AND_TRIGGERS) statements.push(KEYS_AND_TRIGGERS)
+    return statements.length - 1
+  })
+  const outcomes = await copy(statements)
+  const found = statements.map((one, at) => (one === KEYS_AND_TRIGGERS ? constraintsOf(outcomes[at]) : undefined))
+  return places.map((at) => found[at])
+}
+
+const codeOf = (message: string, { byMessage, raisedParts }: Constraints): ErrorCode | undefined => {
+  const code = byMessage.get(message)
+  if (code !== undefined) return code
+  if (message.startsWith(UNIQUE)) return message.endsWith('.rowid') ? 'SQLITE_CONSTRAINT_ROWID' : undefined
+  return raisedParts.some((parts) => parts.every((part) => message.includes(part)))
+    ? 'SQLITE_CONSTRAINT_TRIGGER'
+    : undefined
+}
+
+/** @param undone definitions of a transaction that failed, which are in no file */
+const constraintsAfter = (execution: Execution, undone: readonly StatementPlan[]): Promise<Constraints> => {
+  const load = async (): Promise<Constraints> => {
+    const source = schemaAtLeader(execution, undone.length > 0)
+    return constraintsOf((await source([...undone.map(asDefinition), KEYS_AND_TRIGGERS])).at(-1))
+  }
+  return undone.length > 0 ? load() : keptWithSchema(execution, 'constraints', load)
+}
+
+const constraintsOf = (outcome: RowsOutcome | undefined): Constraints => {
+  if (outcome === undefined || 'error' in outcome) throw outcome?.error
+  const byMessage = new Map<string, ErrorCode>()
+  const raisedParts: (readonly string[])[] = []
+  for (const [kind, text = ''] of valuesOf(outcome).rows.map((row) => row.map(String))) {
+    if (kind === 'trigger') {
+      for (const { parts, isWhole } of raisedBy(text)) {
+        if (isWhole) byMessage.set(parts.join(''), 'SQLITE_CONSTRAINT_TRIGGER')
+        else if (parts.join('').trim() !== '') raisedParts.push(parts)
+      }
+    } else if (!byMessage.has(UNIQUE + text)) {
+      byMessage.set(UNIQUE + text, kind === 'pk' ? 'SQLITE_CONSTRAINT_PRIMARYKEY' : 'SQLITE_CONSTRAINT_UNIQUE')
+    }
+  }
+  return { byMessage, raisedParts }
+}
+
+/** The message of each `RAISE(action, message)`: all of it if it is one token, and otherwise its texts outside of parentheses. */
+const raisedBy = (trigger: string): readonly { readonly parts: readonly string[]; readonly isWhole: boolean }[] => {
+  const tokens = significantTokens(trigger)
+  const unquoted = ({ start, end, type }: (typeof tokens)[number]): string => {
+    if (type === 'word') return trigger.slice(start, end)
+    const quote = trigger.charAt(start)
+    return trigger.slice(start + 1, end - 1).replaceAll(quote === '[' ? '\0' : quote + quote, quote)
+  }
+  return tokens.flatMap(({ start, end }, at) => {
+    if (trigger.slice(start, end).toUpperCase() !== 'RAISE' || tokens[at + 3]?.type !== 'comma') return []
+    const isWhole = tokens[at + 5]?.type === 'rparen'
+    const parts: string[] = []
+    for (
+      let next = at + 4, depth = 0, token = tokens[next];
+      token !== undefined && depth >= 0;
+      token = tokens[++next]
+    ) {
+      if (token.type === 'lparen') depth += 1
+      else if (token.type === 'rparen') depth -= 1
+      else if (depth === 0 && (isWhole || token.type === 'string')) parts.push(unquoted(token))
+    }
+    return [{ parts, isWhole }]
+  })
+}

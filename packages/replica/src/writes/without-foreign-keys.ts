@@ -1,0 +1,137 @@
+import { DbClusterError } from '@dbcluster/protocol'
+import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
+import { CLOCK_QUERY, isRead, setClock, withLiterals } from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
+import { CLEAR_NOTES, countNoter, FORGET_ID, NOTES, TEMPORARY } from '../entries/counts.js'
+import { DIFFERS_MARKER, newVersion, READ_VERSION, raiseVersion } from '../entries/data-version.js'
+import { storeKeys } from '../entries/key-table.js'
+import type { Place, SentWrites } from '../entries/sent-writes.js'
+import { checkSize } from '../entries/size-limit.js'
+import { writeError } from '../entries/write-units.js'
+import type { Execution } from '../execution.js'
+import type { CommitOptions } from '../local-database.js'
+import type { StatementOutcome } from '../results.js'
+
+const BEGIN_WRITE: RqliteStatement = { sql: 'BEGIN IMMEDIATE' }
+/** It takes no lock, so it fails only within a transaction. */
+const BEGIN: RqliteStatement = { sql: 'BEGIN' }
+const ROLLBACK: RqliteStatement = { sql: 'ROLLBACK' }
+/** The first statements of each request. */
+const BEFORE = [...CLEAR_NOTES, { sql: 'PRAGMA foreign_keys=OFF' }]
+
+/**
+ * Sends statements with foreign keys off. SQLite changes the setting only between transactions, so the statements must begin and end
+ * their own. All of it is one entry of the Raft log: no other write comes between, and every replica ends with the setting that it had.
+ * @param commit a trial has none
+ * @returns a result for each statement. A failure stops none of the others
+ */
+export const withForeignKeysOff = async (
+  { database, deadline, foreignKeys, suspendsForeignKeys }: Execution,
+  statements: readonly RqliteStatement[],
+  commit?: Pick<CommitOptions, 'writes' | 'proof'>,
+): Promise<readonly RqliteResult[]> => {
+  const after = { sql: `PRAGMA foreign_keys=${foreignKeys || suspendsForeignKeys === true ? 'ON' : 'OFF'}` }
+  const results = await database.commit([...BEFORE, ...statements, after], {
+    deadline,
+    returnsRows: true,
+    ...commit,
+  })
+  return results.slice(BEFORE.length, BEFORE.length + statements.length)
+}
+
+/**
+ * Runs statements as one transaction with foreign keys off, and rolls it back.
+ * @returns their results with rows, up to the first failure
+ */
+export const tryWithoutForeignKeys = async (
+  execution: Execution,
+  statements: readonly RqliteStatement[],
+): Promise<readonly RqliteResult[]> => {
+  // rqlite goes on after a failure, which may have ended the transaction. BEGIN keeps the next statement from committing itself
+  // then. Otherwise it fails, and has no effect.
+  const guarded = statements.flatMap((statement) => [BEGIN, statement])
+  const [, ...all] = await withForeignKeysOff(execution, [BEGIN_WRITE, ...guarded, ROLLBACK])
+  const results = all.filter((_, at) => at % 2 === 1)
+  const failed = results.findIndex(({ error }) => error !== undefined)
+  return failed < 0 ? results : results.slice(0, failed + 1)
+}
+
+/**
+ * Commits a transaction with foreign keys off. Tools need that to rebuild a table, because DROP TABLE would delete the rows that refer
+ * to it. The whole transaction is one text, which ends at its first failure.
+ * @param check a query that comes first, and fails if the transaction must not run
+ * @returns the outcomes up to the first failure. SQLite does not report which statement of a text failed. But each statement sets
+ * the triggers' clock to another time, and a rollback does not undo that
+ */
+export const runWithoutForeignKeys = async (
+  execution: Execution,
+  statements: readonly CheckedStatement[],
+  check = 'SELECT 1',
+): Promise<readonly StatementOutcome[]> => {
+  const nowMs = Date.now()
+  // A statement that was tried before keeps its time.
+  const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
+  // rqlite checks the first statement of a text. If that only reads, it runs the last one alone.
+  let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
+  const keys = storeKeys(statements)
+  // A stored id must not come from an earlier request, which a restarted replica has not run.
+  if (keys.length > 0) text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
+  const note = countNoter(statements)
+  const places = statements.map((statement, at): Place => {
+    const { plan, args, changed, after = [], ceilingBytes } = statement
+    const sql = withLiterals(plan, args)
+    text += `;${setClock(clocks[at] ?? nowMs)};`
+    const start = text.length
+    text += `${sql};${after.map((one) => `${one}\n;`).join('')}${note(at, changesOf(changed)).join(';')}`
+    if (ceilingBytes !== undefined) text += `;${checkSize(ceilingBytes)}`
+    return { statement, at: BEFORE.length, sql, start }
+  })
+  const version = newVersion()
+  const sent = [
+    { sql: [text, ...keys, raiseVersion(version).sql, 'COMMIT'].join(';') },
+    ROLLBACK,
+    { sql: `SELECT changes, id FROM ${NOTES} ORDER BY at` },
+    { sql: CLOCK_QUERY },
+  ]
+  const writes: SentWrites = {
+    callers: execution.caller,
+    isAtomic: true,
+    places: () => places,
+    outcomes: (all) => outcomesOf(statements, clocks, all.slice(BEFORE.length)),
+  }
+  const proof = execution.database.proves ? { misses: `(${READ_VERSION})!=${version}` } : undefined
+  const results = await withForeignKeysOff(execution, sent, { writes, proof })
+  return outcomesOf(statements, clocks, results)
+}
+
+const outcomesOf = (
+  statements: readonly CheckedStatement[],
+  clocks: readonly number[],
+  [text, , noted, clock]: readonly RqliteResult[],
+): readonly StatementOutcome[] => {
+  if (text?.error !== undefined) {
+    const before = statements.slice(0, Math.max(0, clocks.indexOf(Number(clock?.rows[0]?.[0]))))
+    return [...before.map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } })), { error: writeError(text.error) }]
+  }
+  const notes = noted?.rows ?? []
+  return statements.map(({ plan }, at) => {
+    const [changes, id] = (plan.kind === 'write' ? notes[at] : undefined) ?? [0, 0]
+    const rowsAffected = Number(changes)
+    const lastInsertId = plan.isInsert && rowsAffected > 0 && typeof id !== 'string' ? (id ?? 0) : 0
+    return { result: { rowsAffected, lastInsertId: lastInsertId as number | bigint } }
+  })
+}
+
+/** `changes()`. It fails if the statement has changed another number of rows when it was tried. */
+const changesOf = (changed: number | undefined): string =>
+  changed === undefined
+    ? 'changes()'
+    : `CASE changes() WHEN ${changed} THEN ${changed} ELSE json_extract('{}','${DIFFERS_MARKER}') END`
+
+/** @throws DbClusterError `SQL_FORBIDDEN` for statements whose rows would be lost */
+export const checkWithoutForeignKeys = (statements: readonly CheckedStatement[]): void => {
+  if (!statements.some(({ plan }) => isRead(plan) || plan.returning)) return
+  throw new DbClusterError('SQL_FORBIDDEN', 'a transaction without foreign keys gives no rows', {
+    hint: 'leave SELECT and RETURNING out of it, or use a transaction that stays open',
+  })
+}
