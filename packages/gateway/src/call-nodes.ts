@@ -10,7 +10,7 @@ import {
   type OperationName,
 } from '@dbcluster/protocol'
 import type { GatewayConfig } from './config.js'
-import type { HttpRequest } from './http/request.js'
+import type { HttpRequest } from './request/request.js'
 
 /** Collaborators for calls to the nodes. */
 export interface CallComponents {

@@ -1,8 +1,8 @@
 import type { Hono } from 'hono'
 import type { Registry } from 'prom-client'
 import type { GatewayEnv } from './http/hono-exchange.js'
-import { honoPath, type Route } from './http/route.js'
 import { addProcessMetrics } from './metrics.js'
+import { honoPath, type Route } from './request/route.js'
 
 /** @deprecated Use {@link addProcessMetrics}. */
 export const createProcessRegistry = (): Registry => addProcessMetrics()

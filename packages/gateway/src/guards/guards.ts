@@ -1,8 +1,8 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { GatewayConfig } from '../config.js'
-import type { HttpResponse } from '../http/request.js'
-import type { Guard } from '../http/route.js'
 import { readCredential } from '../request/credential.js'
+import type { HttpResponse } from '../request/request.js'
+import type { Guard } from '../request/route.js'
 import type { SharedInterval } from '../request/shared-interval.js'
 import type { Reservation, ResourceLimiter } from './resource-limiter.js'
 

@@ -2,12 +2,12 @@ import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import { type Context, Hono, type MiddlewareHandler, type Next } from 'hono'
 import { cors } from 'hono/cors'
 import type { GatewayConfig } from '../config.js'
+import type { HttpResponse } from '../request/request.js'
+import { type Guard, honoPath, type Route } from '../request/route.js'
 import { RATE_HEADERS } from '../response/rate-headers.js'
 import { createNotFoundRoute, createWrongMethodRoutes } from './fallback-routes.js'
 import { type GatewayEnv, HonoExchange } from './hono-exchange.js'
-import type { HttpResponse } from './request.js'
 import type { Responder } from './responder.js'
-import { type Guard, honoPath, type Route } from './route.js'
 
 /** Collaborators of the Hono app. */
 export interface AppComponents {

@@ -1,6 +1,6 @@
 import { suggest } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
-import { honoPath, type PublicRoute, type Route } from './route.js'
+import { honoPath, type PublicRoute, type Route } from '../request/route.js'
 
 const SHOWN_MAX_CHARS = 120
 

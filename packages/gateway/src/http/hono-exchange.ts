@@ -6,10 +6,10 @@ import type { Context } from 'hono'
 import { baseRoutePath, routePath } from 'hono/route'
 import type { StatusCode } from 'hono/utils/http-status'
 import { readRequestId } from '../request/headers.js'
+import type { FinalResponse, HttpRequest, HttpResponse, OnDisconnect } from '../request/request.js'
+import type { Admission } from '../request/route.js'
 import { EVENTS_TYPE } from '../response/event-stream.js'
 import { isEncrypted, onCloseOf, onDisconnectOf, onStopOf } from './node-http.js'
-import type { FinalResponse, HttpRequest, HttpResponse, OnDisconnect } from './request.js'
-import type { Admission } from './route.js'
 
 /** The Hono environment of a gateway. */
 export interface GatewayEnv {

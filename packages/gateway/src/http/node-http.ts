@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { pipeline } from 'node:stream/promises'
 import { DbClusterError } from '@dbcluster/protocol'
 import { readRequestId } from '../request/headers.js'
-import type { FinalResponse, HttpRequest, OnDisconnect, RequestHeaders } from './request.js'
+import type { FinalResponse, HttpRequest, OnDisconnect, RequestHeaders } from '../request/request.js'
 
 /** Writes a response, and discards the part of the request body that was not read. */
 export type Send = (outgoing: ServerResponse, response: FinalResponse) => void

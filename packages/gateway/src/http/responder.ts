@@ -1,8 +1,8 @@
 import { type DbClusterError, errorTraits, type LogFields, type Logger, toDbClusterError } from '@dbcluster/protocol'
 import type { GatewayMetrics } from '../metrics.js'
+import type { FinalResponse, HttpRequest, HttpResponse } from '../request/request.js'
+import type { Route } from '../request/route.js'
 import { createErrorResponder } from '../response/error-response.js'
-import type { FinalResponse, HttpRequest, HttpResponse } from './request.js'
-import type { Route } from './route.js'
 
 /** Collaborators of a {@link Responder}. */
 export interface ResponderComponents {

@@ -1,7 +1,7 @@
 import type { RequestListener } from 'node:http'
+import type { Route } from '../request/route.js'
 import { createSender, fromNodeRequest } from './node-http.js'
 import type { Responder } from './responder.js'
-import type { Route } from './route.js'
 
 /** The POST routes that carry most requests. DESIGN.md has the measurement that justifies the shortcut. */
 const HOT_PATHS = [

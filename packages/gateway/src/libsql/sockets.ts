@@ -8,7 +8,7 @@ import { type WebSocket, WebSocketServer } from 'ws'
 import { type CallComponents, type Caller, callNodes } from '../call-nodes.js'
 import type { GuardComponents } from '../guards/guards.js'
 import type { Reservation } from '../guards/resource-limiter.js'
-import type { OnDisconnect } from '../http/request.js'
+import type { OnDisconnect } from '../request/request.js'
 import { databaseOfHost } from './database-of-host.js'
 import { NodeExecutor } from './executor.js'
 

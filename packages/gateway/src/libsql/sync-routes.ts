@@ -1,5 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import type { PublicRoute } from '../http/route.js'
+import type { PublicRoute } from '../request/route.js'
 
 const refuse = async (): Promise<never> => {
   throw new DbClusterError('INVALID_REQUEST', 'dbcluster does not support embedded replicas (syncUrl, sync_url)', {

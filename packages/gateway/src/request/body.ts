@@ -1,6 +1,6 @@
 import { isAscii, isUtf8 } from 'node:buffer'
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
-import type { HttpRequest, RequestHeaders } from '../http/request.js'
+import type { HttpRequest, RequestHeaders } from './request.js'
 import type { SharedInterval } from './shared-interval.js'
 
 const JSON_TYPES: readonly string[] = ['application/json', 'application/vnd.dbcluster+json']

@@ -1,5 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import type { RequestHeaders } from '../http/request.js'
+import type { RequestHeaders } from './request.js'
 
 const CREDENTIAL = /^[\x21-\x7e]{1,8192}$/
 const HINT = 'send "Authorization: Bearer <JWT or API key>" or "X-API-Key: <API key>"'

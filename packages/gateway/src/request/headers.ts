@@ -1,5 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import type { RequestHeaders } from '../http/request.js'
+import type { RequestHeaders } from './request.js'
 
 const REQUEST_ID = /^[\w.:-]{1,128}$/
 

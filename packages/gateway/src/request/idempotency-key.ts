@@ -1,6 +1,6 @@
 import { DbClusterError, hasLoneSurrogate, LIMITS, type Operation } from '@dbcluster/protocol'
 import { isRead, planStatement, type SqlPlanner } from '@dbcluster/sql'
-import type { RequestHeaders } from '../http/request.js'
+import type { RequestHeaders } from './request.js'
 
 const HEADER = 'idempotency-key'
 /** The draft of the IETF writes the key as a string of RFC 8941. Most clients leave the quotes out. */

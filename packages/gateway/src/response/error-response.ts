@@ -1,7 +1,7 @@
 import { DbClusterError, ERROR_CODES, type ErrorBody, errorTraits, toErrorBody } from '@dbcluster/protocol'
 import { RefusalThrottle } from '../guards/refusal-throttle.js'
-import type { HttpRequest, HttpResponse } from '../http/request.js'
-import type { Route } from '../http/route.js'
+import type { HttpRequest, HttpResponse } from '../request/request.js'
+import type { Route } from '../request/route.js'
 import { writeBody } from './body.js'
 import { errorRateHeaders } from './rate-headers.js'
 

@@ -3,8 +3,8 @@ import { extname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { DbClusterError } from '@dbcluster/protocol'
-import type { HttpRequest, HttpResponse } from '../http/request.js'
-import type { PublicRoute } from '../http/route.js'
+import type { HttpRequest, HttpResponse } from '../request/request.js'
+import type { PublicRoute } from '../request/route.js'
 
 const INDEX = 'index.html'
 

@@ -1,5 +1,5 @@
 import type { ErrorBody } from '@dbcluster/protocol'
-import type { BodyOptions } from '../request/body.js'
+import type { BodyOptions } from './body.js'
 import type { HttpRequest, HttpResponse } from './request.js'
 
 /** What a guard passes to the handler of a request that it admitted. */
