@@ -1,6 +1,6 @@
 import { DbClusterError, type OperationName, timeLimitMs } from '@dbcluster/protocol/client'
 import { checkOptions, type OptionNames } from './check-options.js'
-import type { AskNodes } from './transfers/ask-nodes.js'
+import type { AskNodes } from './jobs/ask-nodes.js'
 import type { OperationOf, Transport, TransportAnswer } from './transport.js'
 
 /** Settings that every method takes. */

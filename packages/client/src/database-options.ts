@@ -1,7 +1,7 @@
 import type { Consistency, ExportFormat, StatementSort } from '@dbcluster/protocol/client'
 import { CALL_OPTIONS, type CallOptions } from './caller.js'
 import type { OptionNames } from './check-options.js'
-import { OPEN_EXPORT_OPTIONS, type OpenExportOptions } from './transfers/open-export.js'
+import { OPEN_EXPORT_OPTIONS, type OpenExportOptions } from './jobs/open-export.js'
 
 /** Settings of `usage`. */
 export interface UsageOptions extends CallOptions {

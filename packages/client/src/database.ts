@@ -29,6 +29,8 @@ import {
 } from './database-options.js'
 import { BRANCH_OPTIONS, type BranchOptions, branchOperation, type HistoryOptions, readHistory } from './history.js'
 import { keyField, refuseKey } from './idempotency-key.js'
+import { exportDatabase } from './jobs/export-database.js'
+import { type BackupOptions, follow } from './jobs/run-job.js'
 import {
   type BatchOutcome,
   type ExecuteResult,
@@ -43,8 +45,6 @@ import { type SqlFragment, type SqlInterpolation, sql as sqlTag } from './sql.js
 import type { SqlInputArgs } from './sql-values.js'
 import { type StatementInput, toStatement, toStatements } from './statements.js'
 import { type BeginOptions, Transaction } from './transaction.js'
-import { exportDatabase } from './transfers/export-database.js'
-import { type BackupOptions, follow } from './transfers/run-job.js'
 import type { OperationOf } from './transport.js'
 import { type Watch, type WatchOptions, watch } from './watch.js'
 

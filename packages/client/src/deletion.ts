@@ -1,7 +1,7 @@
 import { checkDatabaseName, type DeleteResult, type ErasureReport } from '@dbcluster/protocol/client'
 import { CALL_OPTIONS, type Caller, type CallOptions } from './caller.js'
 import type { OptionNames } from './check-options.js'
-import { type BackupOptions, follow } from './transfers/run-job.js'
+import { type BackupOptions, follow } from './jobs/run-job.js'
 
 /** The result of an erasure. */
 export interface EraseResult extends ErasureReport {

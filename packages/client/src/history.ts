@@ -1,8 +1,8 @@
 import { checkDatabaseName, type HistoryPage } from '@dbcluster/protocol/client'
 import { CALL_OPTIONS, type Caller, type CallOptions } from './caller.js'
 import type { OptionNames } from './check-options.js'
+import { BACKUP_OPTIONS, type BackupOptions } from './jobs/run-job.js'
 import { EXPIRY_NAMES, MOMENT_OPTIONS, type MomentOptions, momentOf, timeOf } from './moment.js'
-import { BACKUP_OPTIONS, type BackupOptions } from './transfers/run-job.js'
 import type { OperationOf } from './transport.js'
 
 /** Selects writes from the history of a database. */

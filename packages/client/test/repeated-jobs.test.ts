@@ -1,8 +1,8 @@
 import { DbClusterError, type Operation } from '@dbcluster/protocol'
 import { afterEach, expect, jest, test } from '@jest/globals'
 import { createClient } from '../src/index.js'
-import type { AskNodes } from '../src/transfers/ask-nodes.js'
-import { sendImport } from '../src/transfers/send-import.js'
+import type { AskNodes } from '../src/jobs/ask-nodes.js'
+import { sendImport } from '../src/jobs/send-import.js'
 
 const job = 'a'.repeat(32)
 const transfer = `node-${job}`
