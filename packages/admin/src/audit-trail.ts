@@ -7,6 +7,7 @@ import {
   isJobFailure,
   OPERATIONS,
   type Operation,
+  SETTING_NAMES,
   type SettingsChange,
 } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
@@ -100,24 +101,8 @@ const DATABASE_MAX_CHARS = 80
 const CHANGE_MAX_CHARS = 1_500
 
 /** The texts of labels may be tenants' data, so only their keys are logged. */
-const describeChange = ({
-  hibernation_timeout,
-  max_size,
-  read_only,
-  integer_arguments,
-  protected: isProtected,
-  expires_at,
-  labels,
-}: SettingsChange): string =>
-  JSON.stringify({
-    hibernation_timeout,
-    max_size,
-    read_only,
-    integer_arguments,
-    protected: isProtected,
-    expires_at,
-    labels: labels && Object.keys(labels),
-  }).slice(0, CHANGE_MAX_CHARS)
+const describeChange = ({ labels, ...others }: SettingsChange): string =>
+  JSON.stringify({ labels: labels && Object.keys(labels), ...others }, [...SETTING_NAMES]).slice(0, CHANGE_MAX_CHARS)
 
 /** The id part of a key is no secret. It shows which key has leaked or was mistyped. */
 const claimedKey = (credential: string | undefined): string | undefined => {

@@ -1,4 +1,4 @@
-import { checkDatabaseName, DbClusterError, type SignUp, timeLimitMs } from '@dbcluster/protocol/client'
+import { checkDatabaseName, DbClusterError, SETTING_NAMES, type SignUp, timeLimitMs } from '@dbcluster/protocol/client'
 import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf, randomId } from './caller.js'
 import { checkOptions, type OptionNames } from './check-options.js'
 import { Database } from './database.js'
@@ -17,7 +17,7 @@ const CREATE_OPTIONS: OptionNames<CreateOptions> = {
   ...CALL_OPTIONS,
   from: 'template',
   labels: '',
-  settings: 'maxSize readOnly protected expires expiresAt hibernationTimeout integerArguments',
+  settings: ['expires', ...SETTING_NAMES.filter((name) => name !== 'labels')].join(' '),
   owner: '',
   key: 'keyScope scope',
 }

@@ -70,7 +70,7 @@ class SignUpRequest {
     this.#name = internalName(context.principal.app, target)
     if (source !== undefined) authorize(context.principal, 'read', source)
     if (operation.key !== undefined) checkManagesKeys(context.principal)
-    const settings = readFirstSettings(context, operation, node.nowMs())
+    const settings = readFirstSettings(context, operation, node)
     // A caller computes an expiry again for each call.
     const { expires_at: _, ...lasting } = settings
     const text = canonicalText([this.#name, source ?? null, owner ?? null, lasting])

@@ -8,6 +8,7 @@ import {
   type SettingValue,
   type SettingValues,
 } from '@dbcluster/protocol'
+import { SETTING_ROWS } from '@dbcluster/protocol/internal'
 import { compareCanonical } from './canonical.js'
 import { clockEntry, EMPTY_CLOCK, joinClocks } from './clock.js'
 import { stamp } from './stamped.js'
@@ -24,15 +25,12 @@ export const settingsOf = (record: DatabaseRecord | undefined): DatabaseSettings
   const labels: Record<string, string> = {}
   for (const [key, value] of Object.entries(values))
     if (key.startsWith(LABEL_PREFIX)) labels[key.slice(LABEL_PREFIX.length)] = String(value)
-  return {
-    readOnly: values.read_only === true,
-    protected: values.protected === true,
-    labels,
-    ...(values.integer_arguments === true && { integerArguments: true }),
-    ...(typeof values.hibernation_timeout === 'number' && { hibernationTimeoutMs: values.hibernation_timeout }),
-    ...(typeof values.expires_at === 'number' && { expiresAtMs: values.expires_at }),
-    ...(typeof values.max_size === 'number' && { maxSizeBytes: values.max_size }),
+  const set: Record<string, SettingValue> = {}
+  for (const { name, kind, property } of SETTING_ROWS) {
+    const value = values[name]
+    if (value !== undefined && typeof value === (kind === 'switch' ? 'boolean' : 'number')) set[property] = value
   }
+  return { readOnly: false, protected: false, ...set, labels }
 }
 
 /** The values that are set, by key. Undefined if this database never had a setting. */

@@ -72,7 +72,16 @@ export {
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
 export type { MoveRequest, MoveStatus, RepairProgress } from './placement-status.js'
 export type { SchemaChange, SchemaDiff } from './schema-diff.js'
-export { formatMaxSize, type Settings, type SettingsChange, type SettingsResult } from './settings.js'
+export { FIRST_SETTINGS_LEVEL, type NamedSetting, SETTING_NAMES, SETTING_ROWS } from './settings.js'
+export {
+  effectOf,
+  formatMaxSize,
+  SETTING_KINDS,
+  type Settings,
+  type SettingsChange,
+  type SettingsResult,
+  writtenSetting,
+} from './settings-forms.js'
 export type { SignUp } from './sign-up.js'
 export { needsApostrophe } from './spreadsheet.js'
 export { isStatementRefusal } from './statement-refusal.js'

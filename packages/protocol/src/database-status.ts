@@ -1,6 +1,6 @@
 import type { Paged } from './lists.js'
 import type { MoveStatus } from './placement-status.js'
-import type { Settings } from './settings.js'
+import type { Settings } from './settings-forms.js'
 
 /** Statuses that users see. */
 export type DatabaseStatus = 'creating' | 'active' | 'hibernating' | 'waking' | 'unavailable'

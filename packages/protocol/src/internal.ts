@@ -2,3 +2,6 @@
 
 export { OLDEST_LEVEL, QUARANTINE_LEVEL, UPGRADE_ADVICE } from './levels.js'
 export { levelFor } from './operations.js'
+export { type Heir, type NamedSetting, SETTING_ROWS, SETTINGS, type Setting } from './settings.js'
+export { effectOf, SETTING_KINDS, writtenSetting } from './settings-forms.js'
+export { SETTINGS_FIELDS } from './settings-schema.js'

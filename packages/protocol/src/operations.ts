@@ -2,7 +2,6 @@ import type { Operation, OperationName } from './client-protocol.js'
 import type { Scope } from './credential-info.js'
 import {
   ANALYSIS_LEVEL,
-  BINDING_LEVEL,
   FILES_LEVEL,
   FIRST_LEVEL,
   HISTORY_LEVEL,
@@ -21,6 +20,7 @@ import {
 import { LIMITS } from './limits.js'
 import { SELECTOR_FIELDS, selectionOf } from './lists.js'
 import { beginsWithDigit } from './names.js'
+import { levelOfSettings } from './settings.js'
 import { importSettingsOf } from './transfer.js'
 
 /** What an operation needs, and what may be done with it. What is absent is not so. */
@@ -188,7 +188,8 @@ export const timeLimitMs = (op: OperationName): number =>
 export const levelFor = (operation: Operation): number => {
   if (isKeyed(operation)) return IDEMPOTENCY_LEVEL
   if (operation.op === 'watch') return WATCH_LEVEL
-  if ('integer_arguments' in operation) return BINDING_LEVEL
+  if (operation.op === 'changeSettings') return levelOfSettings(operation)
+  if (operation.op === 'create') return Math.max(SIGN_UP_LEVEL, levelOfSettings(operation.settings))
   if ('opening' in operation || isKeyOfNewKind(operation)) return KEYS_LEVEL
   if (operation.op === 'branch' && 'labels' in operation) return SIGN_UP_LEVEL
   if (hasJobId(operation) || 'repeated' in operation || OPERATIONS[operation.op].level === JOBS_LEVEL) return JOBS_LEVEL

@@ -1,11 +1,12 @@
 import { type Static, Type } from '@sinclair/typebox'
 import { VectorClockSchema } from './clock-schema.js'
 import { LIMITS } from './limits.js'
+import { SETTING_NAMES } from './settings.js'
 
 const closed = { additionalProperties: false } as const
 
-/** Six settings and the labels. Each member may add all of them while the network is split. */
-const ENTRIES_MAX = (6 + LIMITS.labels) * LIMITS.rosterMembers
+/** One entry for each label, and for each other setting. Each member may add all of them while the network is split. */
+const ENTRIES_MAX = (SETTING_NAMES.length - 1 + LIMITS.labels) * LIMITS.rosterMembers
 
 /** The name of a setting, such as `max_size`, or `labels.` and the key of a label. */
 export const SettingKeySchema = Type.String({ minLength: 1, maxLength: 'labels.'.length + LIMITS.labelKeyChars })
@@ -57,20 +58,3 @@ export const SettingValuesSchema = Type.Unsafe<SettingValues>({
 
 /** Values by key, as {@link SettingEntry} has them. In a change, null removes one. */
 export type SettingValues<V = SettingValue> = Readonly<Record<string, V>>
-
-/** The settings of one database. */
-export interface DatabaseSettings {
-  /** Idle time before it sleeps; 0 keeps it awake. Absent: `database.hibernation_timeout` of each node. */
-  readonly hibernationTimeoutMs?: number
-  /** 0: no limit. Absent: `database.max_size` of the leader's node. */
-  readonly maxSizeBytes?: number
-  /** It takes no writes, and is not replaced. */
-  readonly readOnly: boolean
-  /** It is neither deleted nor replaced. */
-  readonly protected: boolean
-  /** Whole numbers are bound as INTEGERs, also those that a client sends as REALs. */
-  readonly integerArguments?: true
-  /** When the nodes delete it, in milliseconds since 1970. Absent: never. */
-  readonly expiresAtMs?: number
-  readonly labels: Readonly<Record<string, string>>
-}

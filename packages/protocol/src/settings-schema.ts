@@ -1,38 +1,21 @@
-import { Type } from '@sinclair/typebox'
-import { LIMITS } from './limits.js'
-import type { SettingsChange } from './settings.js'
+import { type TOptional, type TProperties, type TUnsafe, Type } from '@sinclair/typebox'
+import { FIRST_SETTINGS_LEVEL, SETTING_ROWS, type Setting, type SettingName } from './settings.js'
+import { effectOf, SETTING_KINDS, type SettingsChange } from './settings-forms.js'
 
-type Field<K extends keyof SettingsChange> = Exclude<SettingsChange[K], undefined>
-
-const field = <K extends keyof SettingsChange>(types: readonly string[], options: object) =>
-  Type.Optional(Type.Unsafe<Field<K>>({ type: [...types, 'null'], ...options }))
+const describe = (row: Setting): string => (row.default ? `${effectOf(row)}; null: ${row.default}` : effectOf(row))
 
 /** Checks the types of a {@link SettingsChange}. The node that makes the change checks the values. */
-export const SETTINGS_CHANGE_FIELDS = {
-  hibernation_timeout: field<'hibernation_timeout'>(['string', 'number'], {
-    maxLength: 64,
-    description: 'idle time before the database sleeps; 0 keeps it awake; null: the default of the nodes',
-    examples: ['30s'],
+export const SETTINGS_CHANGE_FIELDS = Object.fromEntries(
+  SETTING_ROWS.map((row) => {
+    const { given, syntax } = SETTING_KINDS[row.kind]
+    return [row.name, Type.Optional(Type.Unsafe({ ...given, description: `${describe(row)}. Takes ${syntax}` }))]
   }),
-  max_size: field<'max_size'>(['string', 'number'], {
-    maxLength: 64,
-    description: 'a size with its unit, or bytes; 0: no limit; null: the default of the nodes',
-    examples: ['10MiB'],
+) as { [N in SettingName]: TOptional<TUnsafe<Required<SettingsChange>[N]>> }
+
+/** The settings of a database in a response. */
+export const SETTINGS_FIELDS: TProperties = Object.fromEntries(
+  SETTING_ROWS.map((row) => {
+    const schema = Type.Unsafe({ ...SETTING_KINDS[row.kind].shown, description: describe(row) })
+    return [row.name, row.level > FIRST_SETTINGS_LEVEL ? Type.Optional(schema) : schema]
   }),
-  read_only: field<'read_only'>(['boolean'], { description: 'it takes no writes, and is not replaced' }),
-  protected: field<'protected'>(['boolean'], { description: 'it is neither deleted nor replaced' }),
-  integer_arguments: field<'integer_arguments'>(['boolean'], {
-    description: 'whole numbers are bound as INTEGERs, also those that a client sends as REALs',
-  }),
-  expires_at: field<'expires_at'>(['string'], {
-    maxLength: 64,
-    description: 'when the nodes delete the database: a time with its zone, or a duration from now; null: never',
-    examples: ['2030-01-31T12:00:00Z', '2d'],
-  }),
-  labels: field<'labels'>(['object'], {
-    additionalProperties: { type: ['string', 'null'] },
-    maxProperties: 64 * LIMITS.labels,
-    description: `at most ${LIMITS.labels}; labels that are not named stay; null removes one, or all`,
-    examples: [{ plan: 'pro' }],
-  }),
-}
+)

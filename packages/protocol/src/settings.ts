@@ -1,63 +1,120 @@
-import { formatSize } from './units.js'
+/**
+ * The settings of a database. Types, validators, OpenAPI, `db set` and the dashboard's form follow from this table.
+ * Editors show the comment of a row to users of the SDK.
+ */
+export const SETTINGS = {
+  /** Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes. */
+  hibernation_timeout: {
+    kind: 'duration',
+    default: 'database.hibernation_timeout of the nodes',
+    level: 3,
+    inheritedBy: ['restore'],
+    property: 'hibernationTimeoutMs',
+    title: 'Sleeps after',
+    description: 'idle time before the database sleeps',
+    zero: 'keeps the database awake',
+  },
+  /** Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes. */
+  max_size: {
+    kind: 'size',
+    default: 'database.max_size of the nodes',
+    level: 3,
+    // Without the limit of its source, a copy would be a way around that limit.
+    inheritedBy: ['restore', 'branch', 'sign-up'],
+    property: 'maxSizeBytes',
+    title: 'Size limit',
+    description: 'writes that would make the database larger fail',
+    zero: 'is no limit',
+  },
+  /** Writes, imports and restores fail with `DATABASE_READ_ONLY`. */
+  read_only: {
+    kind: 'switch',
+    level: 3,
+    inheritedBy: ['restore'],
+    property: 'readOnly',
+    title: 'Read-only',
+    description: 'the database takes no writes, and is not replaced',
+  },
+  /** A deletion or replacement fails with `DATABASE_PROTECTED`. */
+  protected: {
+    kind: 'switch',
+    level: 3,
+    inheritedBy: ['restore'],
+    property: 'protected',
+    title: 'Protected',
+    description: 'the database is neither deleted nor replaced',
+  },
+  /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
+  integer_arguments: {
+    kind: 'switch',
+    level: 4,
+    // The setting says how the rows were written, so it goes wherever they go.
+    inheritedBy: ['restore', 'branch', 'sign-up', 'replacement'],
+    property: 'integerArguments',
+    title: 'Integer arguments',
+    description: 'whole numbers are bound as INTEGERs, also those that a client sends as REALs',
+  },
+  /** When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never. */
+  expires_at: {
+    kind: 'time',
+    default: 'never',
+    level: 3,
+    // A user restores a single database in order to keep it. A whole network comes back as it was.
+    inheritedBy: ['network restore'],
+    property: 'expiresAtMs',
+    title: 'Expires',
+    description: 'when the nodes delete the database',
+  },
+  /** In a change, labels that are not named stay. Null removes one, or all. */
+  labels: {
+    kind: 'labels',
+    level: 3,
+    inheritedBy: ['restore'],
+    property: 'labels',
+    title: 'Labels',
+    description: 'texts by which lists select databases',
+  },
+} as const satisfies Record<string, Setting>
 
-/** The settings of one database, as the API shows them. */
-export interface Settings {
-  /** Idle time before it sleeps, such as `30s`; `0` keeps it awake. Null: `database.hibernation_timeout` of the nodes. */
-  readonly hibernation_timeout: string | null
-  /** Bytes that its rows and indexes may take; 0 for no limit. Null: `database.max_size` of the nodes. */
-  readonly max_size: number | null
-  /** It takes no writes, and is not replaced. */
-  readonly read_only: boolean
-  /** It is neither deleted nor replaced. */
-  readonly protected: boolean
-  /** Whole numbers are bound as INTEGERs, also those that a client sends as REALs. Nodes below level 4 do not report it. */
-  readonly integer_arguments?: boolean
-  /** When the nodes delete it, as ISO 8601 in UTC. Null: never. */
-  readonly expires_at: string | null
-  readonly labels: Readonly<Record<string, string>>
+/** A row of {@link SETTINGS}. */
+export type Setting = SettingSchema & {
+  /** The level that the network needs before a database can have the setting. */
+  readonly level: number
+  /** The new databases that take the value from their source. A database that is replaced keeps its own value. */
+  readonly inheritedBy: readonly Heir[]
+  /** The name in `DatabaseSettings`, with the unit. */
+  readonly property: string
+  /** The name in the dashboard. */
+  readonly title: string
+  readonly description: string
 }
 
-/** A change of {@link Settings}. What is absent stays, and null unsets. */
-export interface SettingsChange {
-  /** A duration such as `30s`, or 0. */
-  readonly hibernation_timeout?: string | number | null
-  /** A size such as `10MiB`, or bytes. */
-  readonly max_size?: string | number | null
-  readonly read_only?: boolean | null
-  readonly protected?: boolean | null
-  readonly integer_arguments?: boolean | null
-  /** A time with its zone, such as `2030-01-31T12:00:00Z`, or a duration from now, such as `2d` or `1h30m`. */
-  readonly expires_at?: string | null
-  /** Labels that are not named stay. Null removes one, or all. */
-  readonly labels?: Readonly<Record<string, string | null>> | null
-}
+/** The kind of value. `default` names what applies without a value, and `zero` says what 0 does. A switch is off by default. */
+type SettingSchema =
+  | { readonly kind: 'switch' | 'labels'; readonly default?: never; readonly zero?: never }
+  | { readonly kind: 'time'; readonly default: string; readonly zero?: never }
+  | { readonly kind: 'duration' | 'size'; readonly default: string; readonly zero: string }
 
-/** The names of all settings. */
-export const SETTING_NAMES = [
-  'hibernation_timeout',
-  'max_size',
-  'read_only',
-  'protected',
-  'expires_at',
-  'labels',
-  'integer_arguments',
-] as const
+/** The ways to make a database from another one. docs/settings.md defines them. */
+export type Heir = 'branch' | 'sign-up' | 'restore' | 'network restore' | 'replacement'
 
-/** A database with all its settings. */
-export interface SettingsResult extends Settings {
-  readonly database: string
-}
+/** The name of a setting in the API, in `db set` and in records. */
+export type SettingName = keyof typeof SETTINGS
 
-/** What can be asked about settings. Neither creates a database or wakes one. */
-export type SettingsOperation =
-  | { readonly op: 'settings'; readonly database: string }
-  | ({ readonly op: 'changeSettings'; readonly database: string } & SettingsChange)
+/** A row with its name. */
+export type NamedSetting = Setting & { readonly name: SettingName }
 
-/** Result of each, by name. */
-export interface SettingsResults {
-  readonly settings: SettingsResult
-  readonly changeSettings: SettingsResult
-}
+/** All rows, in the order in which they are shown. */
+export const SETTING_ROWS = Object.entries(SETTINGS).map(([name, row]) => ({ name, ...row })) as readonly NamedSetting[]
 
-/** A `max_size` as a user would write it. */
-export const formatMaxSize = (bytes: number): string => (bytes === 0 ? '0' : formatSize(bytes))
+/** The names of all settings, oldest first. */
+export const SETTING_NAMES: readonly SettingName[] = [...SETTING_ROWS]
+  .sort((a, b) => a.level - b.level)
+  .map(({ name }) => name)
+
+/** The level of the first settings. Later settings are optional in results, because older nodes do not report them. */
+export const FIRST_SETTINGS_LEVEL = 3
+
+/** The level that a node must know to understand all settings that a change names. */
+export const levelOfSettings = (change: object = {}): number =>
+  Math.max(FIRST_SETTINGS_LEVEL, ...SETTING_ROWS.filter(({ name }) => name in change).map(({ level }) => level))

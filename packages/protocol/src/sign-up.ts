@@ -1,5 +1,5 @@
 import type { KeyInfo, Scope } from './credential-info.js'
-import type { SettingsChange } from './settings.js'
+import type { SettingsChange } from './settings-forms.js'
 
 /** What a database has from its first moment. A repeated sign-up must have the same. */
 export interface SignUp {

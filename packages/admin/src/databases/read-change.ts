@@ -11,6 +11,7 @@ import {
   type SettingValue,
   type SettingValues,
 } from '@dbcluster/protocol'
+import { type NamedSetting, SETTING_ROWS } from '@dbcluster/protocol/internal'
 
 const LABEL_KEY = /^[A-Za-z0-9][A-Za-z0-9._/-]*$/
 /** They could move the cursor of a terminal, or forge a line. */
@@ -31,12 +32,12 @@ export const readChange = (
   nowMs: number = Date.now(),
 ): SettingValues<SettingValue | null> => {
   const values: Record<string, SettingValue | null> = {}
-  const { hibernation_timeout: timeout, max_size: size, expires_at: expiry } = change
-  if (timeout !== undefined) values.hibernation_timeout = timeout === null ? null : readTimeout(timeout)
-  if (size !== undefined) values.max_size = size === null ? null : readSize(size)
-  if (expiry !== undefined) values.expires_at = expiry === null ? null : readExpiry(expiry, nowMs)
-  for (const name of ['read_only', 'protected', 'integer_arguments'] as const)
-    if (change[name] !== undefined) values[name] = change[name] || null
+  for (const row of SETTING_ROWS) {
+    if (row.name === 'labels' || row.kind === 'labels') continue
+    const given = change[row.name]
+    if (given === null || given === false) values[row.name] = null
+    else if (given !== undefined) values[row.name] = READERS[row.kind](row, given, nowMs)
+  }
   if (change.labels === null) for (const key of Object.keys(labels)) values[LABEL_PREFIX + key] = null
   for (const [key, text] of Object.entries(change.labels ?? {})) {
     checkLabel(key, text ?? '')
@@ -45,39 +46,44 @@ export const readChange = (
   return values
 }
 
-const readTimeout = (given: string | number): number => {
+/** Checks a value of one kind, and returns what the record stores. */
+type Reader = (row: NamedSetting, given: SettingValue, nowMs: number) => SettingValue
+
+const readDuration: Reader = ({ name, zero }, given) => {
   const ms = parseDuration(String(given))
   if (ms !== undefined && ms <= DURATION_MAX_MS && (ms > 0 || !/[1-9]/.test(String(given)))) return ms
-  const hint = `write a duration with its unit, such as 30s, 5m or 1h30m, from 1ms to ${formatDuration(DURATION_MAX_MS)}; 0 keeps the database awake`
-  throw invalid('hibernation_timeout', given, hint)
+  const hint = `write a duration with its unit, such as 30s, 5m or 1h30m, from 1ms to ${formatDuration(DURATION_MAX_MS)}; 0 ${zero}`
+  throw invalid(name, given, hint)
 }
 
 /** A size that is rounded to 0 must not pass for "no limit". */
-const readSize = (given: string | number): number => {
+const readSize: Reader = ({ name, zero }, given) => {
   const text = String(given)
   const bytes = /^\d+$/.test(text) ? Number(text) : parseBytes(text)
   if (bytes !== undefined && Number.isSafeInteger(bytes) && (bytes > 0 || !/[1-9]/.test(text))) return bytes
-  const hint =
-    'write a whole number of bytes, or a size such as 10MiB, with B, KB, KiB, MB, MiB, GB or GiB; 0 is no limit'
-  throw invalid('max_size', given, hint)
+  const hint = `write a whole number of bytes, or a size such as 10MiB, with B, KB, KiB, MB, MiB, GB or GiB; 0 ${zero}`
+  throw invalid(name, given, hint)
 }
 
-const readExpiry = (given: string, nowMs: number): number => {
+const readTime: Reader = ({ name }, value, nowMs) => {
+  const given = String(value)
   const atMs = parseTime(given) ?? nowMs + (parseDays(given) ?? Number.NaN)
-  if (!Number.isNaN(atMs)) return checkExpiry(atMs, nowMs, given)
+  if (!Number.isNaN(atMs)) return checkExpiry(atMs, nowMs, given, name)
   const hint = 'write a time with its zone, such as 2030-01-31T12:00:00Z, or a duration from now, such as 2d or 1h30m'
-  throw invalid('expires_at', given, hint)
+  throw invalid(name, given, hint)
 }
+
+const READERS = { switch: (): true => true, duration: readDuration, size: readSize, time: readTime }
 
 /**
  * @param given as the caller wrote it
  * @returns the same time
  * @throws DbClusterError `INVALID_VALUE` for a time in the past, or too far ahead
  */
-export const checkExpiry = (atMs: number, nowMs: number, given: string): number => {
+export const checkExpiry = (atMs: number, nowMs: number, given: string, name = 'expires_at'): number => {
   if (atMs > nowMs && atMs <= nowMs + EXPIRY_MAX_DAYS * DAY_MS) return atMs
   const now = `it is ${new Date(nowMs).toISOString()} on this node`
-  throw invalid('expires_at', given, `${now}: choose a later time, at most ${EXPIRY_MAX_DAYS} days ahead`)
+  throw invalid(name, given, `${now}: choose a later time, at most ${EXPIRY_MAX_DAYS} days ahead`)
 }
 
 const parseTime = (text: string): number | undefined => {
@@ -103,7 +109,7 @@ const checkLabel = (key: string, text: string): void => {
     )
 }
 
-const invalid = (what: string, given: string | number, hint: string): DbClusterError => {
+const invalid = (what: string, given: SettingValue, hint: string): DbClusterError => {
   const shown =
     typeof given === 'string' && given.length > SHOWN_MAX_CHARS ? `${given.slice(0, SHOWN_MAX_CHARS)}…` : given
   return new DbClusterError('INVALID_VALUE', `${what} cannot be ${JSON.stringify(shown)}`, { hint })

@@ -1,30 +1,32 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { settingsOf } from '@dbcluster/metadata'
 import {
-  BINDING_LEVEL,
   type DatabaseRecord,
+  type DatabaseSettings,
   formatDuration,
   type Settings,
   type SettingsChange,
   type SettingsResult,
   splitInternalName,
 } from '@dbcluster/protocol'
+import { SETTING_ROWS, type Setting } from '@dbcluster/protocol/internal'
 import { LEASE_MS } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 import { readChange } from './read-change.js'
 
 /** The settings of a database, as the API shows them. */
 export const shownSettings = (record: DatabaseRecord): Settings => {
-  const { hibernationTimeoutMs, maxSizeBytes, expiresAtMs, ...settings } = settingsOf(record)
-  return {
-    hibernation_timeout: hibernationTimeoutMs === undefined ? null : formatDuration(hibernationTimeoutMs),
-    max_size: maxSizeBytes ?? null,
-    read_only: settings.readOnly,
-    protected: settings.protected,
-    integer_arguments: settings.integerArguments === true,
-    expires_at: expiresAtMs === undefined ? null : new Date(expiresAtMs).toISOString(),
-    labels: settings.labels,
-  }
+  const settings: Readonly<Record<string, Value>> = settingsOf(record)
+  const shown = SETTING_ROWS.map(({ name, kind, property }) => [name, shownValue(kind, settings[property])])
+  return Object.fromEntries(shown)
+}
+
+type Value = DatabaseSettings[keyof DatabaseSettings]
+
+const shownValue = (kind: Setting['kind'], value: Value): Settings[keyof Settings] => {
+  if (value === undefined) return kind === 'switch' ? false : null
+  if (kind === 'duration') return formatDuration(Number(value))
+  return kind === 'time' ? new Date(Number(value)).toISOString() : value
 }
 
 /** The response to both operations on settings. */
@@ -44,7 +46,10 @@ export const changeSettings = async (
   { life, ...given }: SettingsChange & { readonly life?: number | undefined },
 ): Promise<SettingsResult> => {
   const change = readChange(given, settingsOf(record).labels, nowMs())
-  if (change.integer_arguments === true) coordinator.requireLevel(BINDING_LEVEL, 'the setting integer_arguments')
+  requireSettings(
+    coordinator,
+    Object.keys(change).filter((name) => change[name] !== null),
+  )
   const changed = await coordinator.ask({
     kind: 'changeSettings',
     name: record.name,
@@ -54,4 +59,10 @@ export const changeSettings = async (
   // Serving processes keep the former value until their leases end.
   if ('integer_arguments' in change) await pause(LEASE_MS)
   return settingsResult(changed.record)
+}
+
+/** Refuses settings that some nodes would ignore. @throws DbClusterError `UPGRADE_REQUIRED` */
+export const requireSettings = (coordinator: AdminComponents['coordinator'], names: readonly string[]): void => {
+  for (const { name, level } of SETTING_ROWS)
+    if (names.includes(name)) coordinator.requireLevel(level, `the setting ${name}`)
 }

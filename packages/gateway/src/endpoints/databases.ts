@@ -1,3 +1,4 @@
+import { SETTINGS_FIELDS } from '@dbcluster/protocol/internal'
 import { Type } from '@sinclair/typebox'
 import { deletionEndpoints } from './deletion.js'
 import { defineEndpoint, type Endpoint } from './endpoint.js'
@@ -11,7 +12,6 @@ import {
   oneOf,
   PeekField,
 } from './fields.js'
-import { SETTINGS_FIELDS } from './settings.js'
 
 const MoveOutput = Type.Object({
   from: Type.String({ description: 'peer id of the node that the replica leaves' }),

@@ -1,18 +1,20 @@
-import { readChange } from '@dbcluster/admin'
+import { type AdminComponents, readChange, requireSettings } from '@dbcluster/admin'
 import { authorize } from '@dbcluster/auth'
 import { DbClusterError, OPERATIONS, type SettingValues, type SignUp } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 
 /**
  * The labels and settings that a request gives to a new database, in the form of the record. They take the scope that a change takes.
- * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`
+ * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`, `UPGRADE_REQUIRED`
  */
 export const readFirstSettings = (
   { principal }: RequestContext,
-  { labels = {}, settings }: Pick<SignUp, 'labels' | 'settings'>,
-  nowMs: number,
+  { labels = {}, settings = {} }: Pick<SignUp, 'labels' | 'settings'>,
+  node: Pick<AdminComponents, 'coordinator' | 'nowMs'>,
 ): SettingValues => {
-  const change = Object.entries(readChange({ ...settings, labels }, {}, nowMs))
+  // A sign-up may be forwarded, and an older node refuses even the name of a newer setting.
+  requireSettings(node.coordinator, Object.keys(settings))
+  const change = Object.entries(readChange({ ...settings, labels }, {}, node.nowMs()))
   const values = Object.fromEntries(change.flatMap(([key, value]) => (value === null ? [] : [[key, value]])))
   if (Object.keys(values).length > 0) authorize(principal, OPERATIONS.changeSettings.scope)
   if (values.hibernation_timeout !== 0) return values

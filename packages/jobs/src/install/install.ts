@@ -4,6 +4,7 @@ import {
   type AdminComponents,
   type JobListComponents,
   quotaOf,
+  requireSettings,
   resumeKeys,
   runningJobsOfApp,
   withNetwork,
@@ -12,7 +13,6 @@ import { checkLife } from '@dbcluster/auth'
 import type { CallerRequest } from '@dbcluster/coordinator'
 import { COPY_OF } from '@dbcluster/metadata'
 import {
-  BINDING_LEVEL,
   internalName,
   type JobInfo,
   type SettingValues,
@@ -117,8 +117,7 @@ export class Install {
     await this.#checkUnreserved()
     const ahead = await this.#jobsAhead(job.id)
     const { replaces, foreignKeys, settings } = await this.#planFile({ ...fetched, usedBytes }, ahead, signal)
-    if (settings.integer_arguments !== undefined)
-      coordinator.requireLevel(BINDING_LEVEL, 'a database with the setting integer_arguments')
+    requireSettings(coordinator, Object.keys(settings))
     const { first, later } = splitSettings({ ...settings, ...this.#lineage() })
     const request: CallerRequest<'seed'> = {
       kind: 'seed',

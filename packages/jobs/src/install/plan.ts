@@ -13,6 +13,7 @@ import {
   type SettingValue,
   type SettingValues,
 } from '@dbcluster/protocol'
+import { type Heir, SETTING_ROWS, SETTINGS } from '@dbcluster/protocol/internal'
 import { checkUnprotected, checkWritable, databaseFull } from '@dbcluster/replica'
 
 /** A request to make a database from a file. Names are as the app knows them. */
@@ -86,16 +87,19 @@ const LINEAGE = `${LABEL_PREFIX}branch_of`
 /** The key of the label that marks a restored copy. */
 export const RESTORED_FROM = `${LABEL_PREFIX}${RESTORED_LABEL}`
 
-/** What is inherited from the source. All other settings and labels follow {@link ifRestored}. */
-const INHERITED: Readonly<Record<string, Rule>> = {
-  // It says how the rows were written, so it belongs to the data, as foreign keys do.
-  integer_arguments: () => true,
-  // Without the limit of its source, a branch would be a way around it.
-  max_size: (situation) => isCopy(situation.request) || ifRestored(situation),
-  // A user restores a single database in order to keep it. A whole network comes back as it was.
-  expires_at: (situation) => situation.request.isFromNetwork === true && ifRestoredAsItself(situation),
-  [LINEAGE]: ifRestoredAsItself,
-  [RESTORED_FROM]: ifRestoredAsItself,
+const HEIRS: Readonly<Record<Heir, Rule>> = {
+  branch: ({ request }) => request.kind === 'branch',
+  'sign-up': ({ request }) => request.kind === 'create',
+  restore: ifRestored,
+  'network restore': (situation) => situation.request.isFromNetwork === true && ifRestoredAsItself(situation),
+  replacement: (situation) => !isCopy(situation.request) && !ifRestored(situation),
+}
+
+/** Applies `inheritedBy` to a key of the source. A key without a row of its own is a label. */
+const inherits = (situation: Situation, key: string): boolean => {
+  if (key === LINEAGE || key === RESTORED_FROM) return ifRestoredAsItself(situation)
+  const { inheritedBy } = SETTING_ROWS.find(({ name }) => name === key) ?? SETTINGS.labels
+  return inheritedBy.some((heir) => HEIRS[heir](situation))
 }
 
 /**
@@ -165,8 +169,7 @@ const mayFill = ({ caller, request }: Situation): boolean =>
 const firstSettings = (situation: Situation): SettingValues => {
   const { request, source, target, nowMs } = situation
   const kept = (target && settingValuesOf(target)) ?? {}
-  const isInherited = ([key]: [string, SettingValue]): boolean =>
-    kept[key] === undefined && (INHERITED[key] ?? ifRestored)(situation)
+  const isInherited = ([key]: [string, SettingValue]): boolean => kept[key] === undefined && inherits(situation, key)
   const { expires_at, ...settings } = Object.fromEntries(Object.entries(source.settings ?? {}).filter(isInherited))
   Object.assign(settings, request.settings)
   if (request.kind === 'branch' && request.source !== undefined) settings[LINEAGE] = request.source

@@ -54,7 +54,7 @@ export const branch = async (
     if (expiresAtMs !== undefined)
       checkExpiry(expiresAtMs, node.nowMs(), new Date(expiresAtMs).toJSON() ?? String(expiresAtMs))
   }
-  const settings = readFirstSettings(context, operation, node.nowMs())
+  const settings = readFirstSettings(context, operation, node)
   const request = { kind: 'branch', source: database, target, replace: false, expiresAtMs, settings } as const
   const install = new Install(node, context, request)
   await install.check()

@@ -1,12 +1,12 @@
 import type { Client } from '@dbcluster/client'
 import {
   DbClusterError,
-  formatMaxSize,
   SETTING_NAMES,
   type Settings,
   type SettingsChange,
   type SettingsResult,
 } from '@dbcluster/protocol'
+import { effectOf, SETTING_KINDS, SETTING_ROWS, writtenSetting } from '@dbcluster/protocol/internal'
 import type { Command } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
 import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
@@ -21,17 +21,19 @@ interface SetOptions extends ConnectionOptions, SelectorOptions {
   readonly json?: true
 }
 
-const SWITCHES = ['read_only', 'protected', 'integer_arguments']
+/** Labels have a syntax of their own. */
+const SINGLE_VALUES = SETTING_ROWS.filter(({ kind }) => kind !== 'labels')
+const KINDS = [...new Set(SINGLE_VALUES.map(({ kind }) => kind))]
 
 const HELP = `
 Settings:
-  max_size=10MiB           writes that would make the database larger fail; 0: no limit
-  hibernation_timeout=30s  idle time before it sleeps; 0 keeps it awake
-  read_only=true           it takes no writes, and is not replaced
-  protected=true           it is neither deleted nor replaced
-  expires_at=2d            the nodes delete it then: a duration from now, or a time such as 2030-01-31T12:00:00Z
-  integer_arguments=true   a libSQL client's 42 is bound as an INTEGER, as in release 0.1.0, and not as 42.0
-  labels.KEY=TEXT          one label; labels=KEY=TEXT,KEY=TEXT sets several
+${table([
+  ...SINGLE_VALUES.map((row) => [`  ${row.name}=${row.kind.toUpperCase()}`, effectOf(row)]),
+  ['  labels.KEY=TEXT', 'one label; labels=KEY=TEXT,KEY=TEXT sets several'],
+])}
+
+Values:
+${table(KINDS.map((kind) => [`  ${kind.toUpperCase()}`, SETTING_KINDS[kind].syntax]))}
 
 KEY= without a value unsets a setting or a label, and labels= removes all labels.
 
@@ -75,12 +77,13 @@ export const readPairs = (pairs: readonly string[]): SettingsChange => {
   const change = new Map<string, unknown>()
   const labels = new Map<string, string | null>()
   for (const [key, text] of pairs.map(splitPair)) {
+    const row = SETTING_ROWS.find(({ name }) => name === key)
     const isUnset = text === '' || text === 'null'
     if (key.startsWith('labels.')) labels.set(key.slice('labels.'.length), text || null)
-    else if (!SETTING_NAMES.some((name) => name === key)) throw unknownSetting(key)
+    else if (row === undefined) throw unknownSetting(key)
     else if (isUnset) change.set(key, null)
     else if (key === 'labels') for (const [one, value] of text.split(',').map(splitPair)) labels.set(one, value || null)
-    else change.set(key, SWITCHES.includes(key) ? readSwitch(key, text) : text)
+    else change.set(key, row.kind === 'switch' ? readSwitch(key, text) : text)
   }
   if (labels.size > 0 && change.has('labels'))
     throw invalid('labels= removes all labels, so it cannot stand beside others', 'use two commands')
@@ -97,17 +100,12 @@ export const settingPairs = (settings: Settings): readonly string[] =>
   valuesOf(settings).flatMap(([key, value]) => (value === null || value === false ? [] : `${key}=${value}`))
 
 const settingRows = (settings: Settings): readonly (readonly string[])[] =>
-  valuesOf(settings).map(([key, value]) => [key, String(value ?? whenUnset(key))])
+  valuesOf(settings).map(([key, value, whenUnset]) => [key, String(value ?? `(${whenUnset})`)])
 
-const whenUnset = (key: string): string => (key === 'expires_at' ? '(never)' : `(database.${key} of the nodes)`)
+type Value = readonly [key: string, value: string | boolean | null, whenUnset?: string | undefined]
 
-const valuesOf = (settings: Settings): readonly (readonly [string, string | boolean | null])[] => [
-  ['hibernation_timeout', settings.hibernation_timeout],
-  ['max_size', settings.max_size === null ? null : formatMaxSize(settings.max_size)],
-  ['read_only', settings.read_only],
-  ['protected', settings.protected],
-  ['integer_arguments', settings.integer_arguments === true],
-  ['expires_at', settings.expires_at],
+const valuesOf = (settings: Settings): readonly Value[] => [
+  ...SINGLE_VALUES.map((row) => [row.name, writtenSetting(settings, row), row.default] as const),
   ...Object.entries(settings.labels).map(([key, text]) => [`labels.${key}`, text] as const),
 ]
 

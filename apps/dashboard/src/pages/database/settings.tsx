@@ -1,5 +1,13 @@
 import type { Settings, SettingsChange } from '@dbcluster/client'
-import { formatMaxSize } from '@dbcluster/protocol/client'
+import {
+  effectOf,
+  FIRST_SETTINGS_LEVEL,
+  formatMaxSize,
+  type NamedSetting,
+  SETTING_KINDS,
+  SETTING_ROWS,
+  writtenSetting,
+} from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatTime } from '../../format.js'
@@ -14,6 +22,9 @@ import { Table } from '../../ui/table.js'
 import { toast } from '../../ui/toasts.js'
 import { open } from './open.js'
 
+const SWITCHES = SETTING_ROWS.filter(({ kind }) => kind === 'switch')
+const TEXTS = SETTING_ROWS.filter(({ kind }) => kind !== 'switch' && kind !== 'labels')
+
 interface SettingsProps {
   readonly of: DatabaseRef
   readonly settings: Settings
@@ -26,7 +37,10 @@ export const SettingsCard = ({
   limitBytes,
 }: SettingsProps & { readonly limitBytes: number | null }): JSX.Element => {
   const [isEditing, setEditing] = useState(false)
-  const { hibernation_timeout: timeout, max_size } = settings
+  // The size limit comes first, with the value that applies. A later setting takes room only while it is set.
+  const others = [...TEXTS, ...SWITCHES].filter(
+    ({ name, level }) => name !== 'max_size' && (level === FIRST_SETTINGS_LEVEL || settings[name]),
+  )
   const labels = Object.entries(settings.labels)
   const edit = useSession().isAdmin && (
     <button type="button" onClick={() => setEditing(true)}>
@@ -37,13 +51,9 @@ export const SettingsCard = ({
     <Card title="Settings" actions={edit}>
       <Stats
         of={{
-          [max_size === null ? 'Size limit (default)' : 'Size limit']:
+          [settings.max_size === null ? 'Size limit (default)' : 'Size limit']:
             limitBytes === null ? 'none' : formatMaxSize(limitBytes),
-          'Sleeps after': timeout === '0' ? 'never' : (timeout ?? 'default'),
-          'Read-only': settings.read_only ? 'yes' : 'no',
-          Protected: settings.protected ? 'yes' : 'no',
-          Expires: settings.expires_at ? formatTime(settings.expires_at) : 'never',
-          ...(settings.integer_arguments === true && { 'Integer arguments': 'yes' }),
+          ...Object.fromEntries(others.map((row) => [row.title, figureOf(settings, row)])),
         }}
       />
       {labels.length > 0 && (
@@ -62,28 +72,28 @@ export const SettingsCard = ({
   )
 }
 
+const figureOf = (settings: Settings, row: NamedSetting): string => {
+  const value = writtenSetting(settings, row)
+  if (typeof value === 'boolean') return value ? 'yes' : 'no'
+  if (row.kind === 'time') return value === null ? row.default : formatTime(value)
+  return row.kind === 'duration' && value === '0' ? 'never' : (value ?? 'default')
+}
+
 /** The settings as the form holds them. */
-const formOf = ({ hibernation_timeout, max_size, expires_at, labels, ...switches }: Settings) => ({
-  hibernation_timeout: hibernation_timeout ?? '',
-  max_size: max_size === null ? '' : formatMaxSize(max_size),
-  expires_at: expires_at ?? '',
-  read_only: switches.read_only,
-  protected: switches.protected,
-  integer_arguments: switches.integer_arguments === true,
-  labels: Object.entries(labels)
+type Form = Readonly<Record<string, string | boolean>> & { readonly labels: string }
+
+const formOf = (settings: Settings): Form => ({
+  ...Object.fromEntries([...TEXTS, ...SWITCHES].map((row) => [row.name, writtenSetting(settings, row) ?? ''])),
+  labels: Object.entries(settings.labels)
     .map(([key, text]) => `${key}=${text}`)
     .join('\n'),
 })
-type Form = ReturnType<typeof formOf>
 
 const SettingsDialog = ({ of, settings, onClose }: SettingsProps & { readonly onClose: () => void }): JSX.Element => {
   const session = useSession()
   const [before] = useState(() => formOf(settings))
   const [form, setForm] = useState(before)
-  const field = <K extends keyof Form>(key: K) => ({
-    value: form[key],
-    onChange: (value: Form[K]): void => setForm((last) => ({ ...last, [key]: value })),
-  })
+  const setter = (name: string) => (value: string | boolean) => setForm((last) => ({ ...last, [name]: value }))
   const save = async (): Promise<void> => {
     await (await open(session, of)).changeSettings(changeOf(before, form))
     toast('The settings are saved')
@@ -97,39 +107,32 @@ const SettingsDialog = ({ of, settings, onClose }: SettingsProps & { readonly on
       hasEdits={form !== before}
       onClose={onClose}
     >
-      <TextField
-        label="Size limit"
-        placeholder="default"
-        hint="Such as 500MiB, or 0 for no limit. Writes that would exceed it fail."
-        {...field('max_size')}
-      />
-      <TextField
-        label="Sleeps after"
-        placeholder="default"
-        hint="Idle time, such as 30s or 5m. 0 keeps the database awake."
-        {...field('hibernation_timeout')}
-      />
-      <TextField
-        label="Expires"
-        placeholder="never"
-        hint="The nodes delete the database then. A duration such as 2d, or a time such as 2030-01-31T18:00Z."
-        {...field('expires_at')}
-      />
-      <Checkbox label="Read-only: refuse all writes" {...field('read_only')} />
-      <Checkbox label="Protected: refuse deletion and replacement" {...field('protected')} />
-      <Checkbox label="Integer arguments: bind 42.0 as 42, as release 0.1.0 did" {...field('integer_arguments')} />
-      <LabelsField {...field('labels')} />
+      {TEXTS.map((row) => (
+        <TextField
+          key={row.name}
+          label={row.title}
+          placeholder={row.default ?? ''}
+          hint={hintOf(row)}
+          value={String(form[row.name])}
+          onChange={setter(row.name)}
+        />
+      ))}
+      {SWITCHES.map(({ name, title, description }) => (
+        <Checkbox key={name} label={`${title}: ${description}`} value={form[name] === true} onChange={setter(name)} />
+      ))}
+      <LabelsField value={form.labels} onChange={setter('labels')} />
     </FormDialog>
   )
 }
 
+const hintOf = (row: NamedSetting): string =>
+  `${effectOf(row).replace(/^./, (first) => first.toUpperCase())}. Write ${SETTING_KINDS[row.kind].syntax}.`
+
 /** Only what the user has edited, so that a change by somebody else stays. */
 const changeOf = (before: Form, after: Form): SettingsChange => {
   const change: Record<string, unknown> = {}
-  for (const key of ['hibernation_timeout', 'max_size', 'expires_at'] as const)
-    if (after[key] !== before[key]) change[key] = after[key].trim() || null
-  for (const key of ['read_only', 'protected', 'integer_arguments'] as const)
-    if (after[key] !== before[key]) change[key] = after[key]
+  for (const { name } of TEXTS) if (after[name] !== before[name]) change[name] = String(after[name]).trim() || null
+  for (const { name } of SWITCHES) if (after[name] !== before[name]) change[name] = after[name]
   const [had, has] = [readLabels(before.labels), readLabels(after.labels)]
   const edited = [...had.keys(), ...has.keys()].filter((key) => had.get(key) !== has.get(key))
   if (edited.length > 0) change.labels = Object.fromEntries(edited.map((key) => [key, has.get(key) ?? null]))
