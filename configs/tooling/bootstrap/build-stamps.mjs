@@ -18,7 +18,7 @@ const OF_ROOT = [
   'configs/tooling/tsup.mjs',
   'configs/tooling/run-program.mjs',
 ]
-const OF_PACKAGE = ['src', 'package.json', 'tsconfig.json', 'tsup.config.ts', 'build.mjs']
+const OF_PACKAGE = ['src', 'generated', 'package.json', 'tsconfig.json', 'tsup.config.ts', 'build.mjs']
 
 /** A line for each file at or below a path. It has the time of the last status change, which no program can set back. */
 const describe = (path) => {

@@ -1,6 +1,10 @@
-import { DbClusterError, type OperationName, timeLimitMs } from '@dbcluster/protocol/client'
+import { DbClusterError, type Operation, type OperationName, timeLimitMs } from '@dbcluster/protocol/client'
+import type { Results } from '../generated/operations.js'
 import { checkOptions, type OptionNames } from './check-options.js'
 import type { AskNodes } from './jobs/ask-nodes.js'
+import { fieldsFrom, optionNames } from './options.js'
+import { randomId } from './random-id.js'
+import { withCamelCase } from './spelling.js'
 import type { OperationOf, Transport, TransportAnswer } from './transport.js'
 
 /** Settings that every method takes. */
@@ -39,12 +43,31 @@ export class Caller {
     this.#credential = credential
   }
 
-  /** Asks for the steps of one transfer, each with its own time limit and all with the same request id. */
+  /** Asks for the steps of one job, each with its own time limit and all with the same request id. */
   steps(requestId = this.#nextId()): AskNodes {
     return async (operation, signal) => (await this.call(operation, { requestId, ...(signal && { signal }) })).result
   }
 
-  /** @param names all options of the method, if it has more than every method has */
+  /** Sends an operation with the fields that the options set, and returns its result. @param others further names of options @internal */
+  async send<O extends keyof Results>(
+    operation: OperationOf<O> & { readonly op: O },
+    options?: CallOptions,
+    others?: OptionNames,
+  ): Promise<Results[O]> {
+    const op = (operation as Operation).op as O
+    checkOptions(op, options, optionNames(op, { ...CALL_OPTIONS, ...others }))
+    return this.sendAsIs<O>({ ...operation, ...fieldsFrom<O>(op, options) }, callOptionsOf(options ?? {}))
+  }
+
+  /** The same for a method that takes all fields as arguments, and none as options. @internal */
+  async sendAsIs<O extends keyof Results>(
+    operation: OperationOf<O> & { readonly op: O },
+    options?: CallOptions,
+  ): Promise<Results[O]> {
+    return withCamelCase((await this.call<O>(operation, options)).result)
+  }
+
+  /** Returns the response as the transport gives it. @param names all options of the method, if it has more than every method has */
   async call<O extends OperationName>(
     operation: OperationOf<O>,
     options: CallOptions = {},
@@ -76,7 +99,3 @@ export class Caller {
     return `${this.#id}-${this.#requests}`
   }
 }
-
-/** 128 random bits; `crypto.randomUUID` exists in secure contexts only. */
-export const randomId = (): string =>
-  Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, '0')).join('')

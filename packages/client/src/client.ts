@@ -1,20 +1,20 @@
 import {
   type ActivityPeriod,
-  type ActivityResult,
   checkDatabaseName,
-  type DatabasePage,
   type DatabasePageRequest,
-  type ImportSettings,
-  importSettingsOf,
   type ListFilters,
   type ListRequest,
-  type NodeStatus,
-  type OverviewResult,
-  type RepairProgress,
-  type ReplicaMap,
   selectionOf,
-  type WhoamiResult,
 } from '@dbcluster/protocol/client'
+import type {
+  ActivityResult,
+  DatabasePage,
+  NodeStatus,
+  OverviewResult,
+  RepairProgress,
+  ReplicaMap,
+  WhoamiResult,
+} from '../generated/operations.js'
 import { CALL_OPTIONS, Caller, type CallOptions, callOptionsOf } from './caller.js'
 import { checkOptions, type OptionNames } from './check-options.js'
 import { Database } from './database.js'
@@ -25,6 +25,7 @@ import type { FileSource } from './jobs/parts-of.js'
 import { type ImportResult, SEND_IMPORT_OPTIONS, type SendImportOptions, sendImport } from './jobs/send-import.js'
 import { type ClientKeys, type ClientTokens, createKeys, createTokens } from './keys.js'
 import { createList, type DatabaseList, LIST_OPTIONS } from './lists.js'
+import { fieldsFrom, type OptionsOf, optionNames } from './options.js'
 import { type AcrossOptions, type AcrossResult, queryAcross } from './query-across.js'
 import type { Row } from './results.js'
 import { type CreatedDatabase, type CreateOptions, signUp } from './sign-up.js'
@@ -32,13 +33,7 @@ import type { SqlFragment } from './sql.js'
 import type { Transport } from './transport.js'
 
 /** Settings of an import. */
-export interface ImportOptions extends SendImportOptions, ImportSettings, Pick<CallOptions, 'requestId'> {
-  /**
-   * The file takes the place of the database of this name, once all its replicas have it. Takes an `admin` key.
-   * @default false: a database that has tables is left as it is
-   */
-  readonly replace?: boolean | undefined
-}
+export interface ImportOptions extends SendImportOptions, Pick<CallOptions, 'requestId'>, OptionsOf<'import'> {}
 
 /** Settings of {@link Client.database}. */
 export interface OpenOptions extends CallOptions {
@@ -46,17 +41,7 @@ export interface OpenOptions extends CallOptions {
   readonly open?: boolean
 }
 
-const IMPORT_OPTIONS: OptionNames<ImportOptions> = {
-  ...SEND_IMPORT_OPTIONS,
-  requestId: '',
-  replace: '',
-  format: '',
-  encoding: 'charset',
-  table: '',
-  separator: 'delimiter',
-  skip: '',
-  decimal: '',
-}
+const IMPORT_OPTIONS: OptionNames<ImportOptions> = optionNames('import', { ...SEND_IMPORT_OPTIONS, requestId: '' })
 const OPEN_OPTIONS: OptionNames<OpenOptions> = { ...CALL_OPTIONS, open: 'create' }
 
 /** The app's handle on its databases. */
@@ -128,14 +113,13 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
       ...list,
       query: (filters, statement, options) => queryAcross({ caller, list }, { filters, statement }, options),
       create: (name, options) => signUp(caller, name, options),
-      page: async (request, options) =>
-        (await caller.call<'databases'>({ ...request, op: 'databases' }, options)).result,
+      page: (request, options) => caller.sendAsIs({ ...request, op: 'databases' }, options),
       import: async (name, source, options = {}) => {
         checkOptions('import', options, IMPORT_OPTIONS)
-        const { requestId, replace = false, bytes, job, onProgress, signal } = options
+        const { requestId, bytes, job, onProgress, signal } = options
         return sendImport(
           caller.steps(requestId),
-          { op: 'import', database: checkDatabaseName(name), replace, ...importSettingsOf(options) },
+          { op: 'import', database: checkDatabaseName(name), replace: false, ...fieldsFrom('import', options) },
           { source, bytes, job, onProgress, signal },
         )
       },
@@ -146,13 +130,12 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
     keys: createKeys(caller),
     tokens: createTokens(caller),
     network: {
-      status: async (options) => (await caller.call<'networkStatus'>({ op: 'networkStatus' }, options)).result,
-      overview: async (options) => (await caller.call<'overview'>({ op: 'overview' }, options)).result,
-      map: async (options = {}) =>
-        (await caller.call<'replicaMap'>({ op: 'replicaMap', ...selectionOf(options) }, options, LIST_OPTIONS)).result,
-      activity: async (period, options) => (await caller.call<'activity'>({ op: 'activity', period }, options)).result,
+      status: (options) => caller.send({ op: 'networkStatus' }, options),
+      overview: (options) => caller.send({ op: 'overview' }, options),
+      map: (options = {}) => caller.send({ op: 'replicaMap', ...selectionOf(options) }, options, LIST_OPTIONS),
+      activity: (period, options) => caller.send({ op: 'activity', period }, options),
     },
-    whoami: async (options) => (await caller.call<'whoami'>({ op: 'whoami' }, options)).result,
+    whoami: (options) => caller.send({ op: 'whoami' }, options),
     close: () => transport.close(),
     [Symbol.asyncDispose ?? Symbol.for('Symbol.asyncDispose')]: () => transport.close(),
   } as Client

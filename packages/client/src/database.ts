@@ -1,36 +1,35 @@
+import type { MoveRequest, OperationName } from '@dbcluster/protocol/client'
+import { checkDatabaseName } from '@dbcluster/protocol/client'
 import type {
   DatabaseStatusResult,
   HistoryPage,
-  MoveRequest,
+  JobStatus,
   MoveStatus,
-  OperationName,
   SchemaDiff,
   SettingsChange,
   SettingsResult,
   TableSchema,
-  TransferStatus,
   UsageResult,
-} from '@dbcluster/protocol/client'
-import { checkDatabaseName } from '@dbcluster/protocol/client'
+} from '../generated/operations.js'
 import type { Caller, CallOptions } from './caller.js'
 import type { OptionNames } from './check-options.js'
 import {
+  type BranchOptions,
   type ExportOptions,
-  PEEK_OPTIONS,
+  type HistoryOptions,
   type PeekOptions,
   QUERY_OPTIONS,
   type QueryOptions,
   TRANSACTION_OPTIONS,
   type TransactionOptions,
-  USAGE_OPTIONS,
   type UsageOptions,
   WRITE_OPTIONS,
   type WriteOptions,
 } from './database-options.js'
-import { BRANCH_OPTIONS, type BranchOptions, branchOperation, type HistoryOptions, readHistory } from './history.js'
-import { keyField, refuseKey } from './idempotency-key.js'
+import { refuseKey } from './idempotency-key.js'
 import { exportDatabase } from './jobs/export-database.js'
 import { type BackupOptions, follow } from './jobs/run-job.js'
+import { fieldsFrom } from './options.js'
 import {
   type BatchOutcome,
   type ExecuteResult,
@@ -41,6 +40,7 @@ import {
   toObjects,
   toOutcome,
 } from './results.js'
+import { toNodeSettings } from './spelling.js'
 import { type SqlFragment, type SqlInterpolation, sql as sqlTag } from './sql.js'
 import type { SqlInputArgs } from './sql-values.js'
 import { type StatementInput, toStatement, toStatements } from './statements.js'
@@ -80,7 +80,7 @@ export class Database {
     options?: WriteOptions,
   ): Promise<ExecuteResult<T>> {
     const { result, meta } = await this.#call(
-      { op: 'execute', statement: toStatement(statement, args), ...keyField(options) },
+      { op: 'execute', statement: toStatement(statement, args), ...fieldsFrom('execute', options) },
       options,
       WRITE_OPTIONS,
     )
@@ -91,11 +91,9 @@ export class Database {
   async query<T = Row>(
     statement: string | SqlFragment,
     args?: SqlInputArgs,
-    options: QueryOptions = {},
+    options?: QueryOptions,
   ): Promise<QueryResult<T>> {
-    const { consistency, peek } = options
-    const read = { ...(consistency !== undefined && { consistency }), ...(peek && { peek }) }
-    const operation = { op: 'query', statement: toStatement(statement, args), ...read } as const
+    const operation = { op: 'query', statement: toStatement(statement, args), ...fieldsFrom('query', options) } as const
     const { result, meta } = await this.#call(operation, options, QUERY_OPTIONS)
     return { rows: toObjects<T>(result), columns: result.columns, values: result.rows, meta }
   }
@@ -166,9 +164,8 @@ export class Database {
   }
 
   async #atOnce(statements: readonly StatementInput[], options?: TransactionOptions): Promise<TransactionResult> {
-    const keys = options?.foreignKeys === false && { foreignKeys: false }
     const { result, meta } = await this.#call(
-      { op: 'transaction', statements: toStatements(statements), ...keys, ...keyField(options) },
+      { op: 'transaction', statements: toStatements(statements), ...fieldsFrom('transaction', options) },
       options,
       TRANSACTION_OPTIONS,
     )
@@ -189,22 +186,22 @@ export class Database {
 
   /** Tables and views. */
   async schema(options: PeekOptions = {}): Promise<{ readonly tables: readonly TableSchema[] }> {
-    return (await this.#call({ op: 'schema', ...(options.peek && { peek: true }) }, options, PEEK_OPTIONS)).result
+    return this.#caller.send({ op: 'schema', database: this.name }, options)
   }
 
   /** How its schema differs from that of the database `from`, such as its source. It wakes neither. */
   async diff(from: string, options?: CallOptions): Promise<SchemaDiff> {
-    return (await this.#call({ op: 'diff', from: checkDatabaseName(from) }, options)).result
+    return this.#caller.send({ op: 'diff', database: this.name, from: checkDatabaseName(from) }, options)
   }
 
   /** Where the replicas are, and the state of each. */
   async status(options?: CallOptions): Promise<DatabaseStatusResult> {
-    return (await this.#call({ op: 'status' }, options)).result
+    return this.#caller.send({ op: 'status', database: this.name }, options)
   }
 
   /** Its size limit, its timeout, its protection and its labels. */
   async settings(options?: CallOptions): Promise<SettingsResult> {
-    return (await this.#call({ op: 'settings' }, options)).result
+    return this.#caller.send({ op: 'settings', database: this.name }, options)
   }
 
   /**
@@ -214,14 +211,12 @@ export class Database {
    */
   async changeSettings(change: SettingsChange, options?: CallOptions): Promise<SettingsResult> {
     // The result of another database's `settings` must not redirect the change.
-    const operation = { ...change, op: 'changeSettings', database: this.name } as const
-    return (await this.#caller.call<'changeSettings'>(operation, options)).result
+    return this.#caller.sendAsIs({ ...toNodeSettings(change), op: 'changeSettings', database: this.name }, options)
   }
 
   /** What the nodes have counted for this database, and its top statements. */
   async usage(options: UsageOptions = {}): Promise<UsageResult> {
-    return (await this.#call({ op: 'usage', ...(options.sort && { sort: options.sort }) }, options, USAGE_OPTIONS))
-      .result
+    return this.#caller.send({ op: 'usage', database: this.name }, options)
   }
 
   /**
@@ -229,7 +224,7 @@ export class Database {
    * @throws DbClusterError `CONFLICT` while queries are in progress
    */
   async hibernate(options?: CallOptions): Promise<DatabaseStatusResult> {
-    return (await this.#call({ op: 'hibernate' }, options)).result
+    return this.#caller.send({ op: 'hibernate', database: this.name }, options)
   }
 
   /**
@@ -237,12 +232,12 @@ export class Database {
    * @throws DbClusterError `FORBIDDEN`, `NODE_NOT_FOUND`, `CONFLICT` when the node takes no replica, or the database lacks one
    */
   async move(request: MoveRequest, options?: CallOptions): Promise<MoveStatus> {
-    return (await this.#call({ ...request, op: 'moveReplica' }, options)).result
+    return this.#caller.sendAsIs({ database: this.name, ...request, op: 'moveReplica' }, options)
   }
 
   /** Starts the processes of a sleeping database, so that the next query need not wait for them. */
   async wake(options?: CallOptions): Promise<DatabaseStatusResult> {
-    return (await this.#call({ op: 'wake' }, options)).result
+    return this.#caller.send({ op: 'wake', database: this.name }, options)
   }
 
   /**
@@ -259,11 +254,11 @@ export class Database {
    * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
    */
   history(options?: HistoryOptions): Promise<HistoryPage> {
-    return readHistory(this.#caller, this.name, options)
+    return this.#caller.send({ op: 'history', database: this.name }, options)
   }
 
   /** Backs the database up, and deletes all its earlier backups and history. The result has `purged`. Takes an `admin` key. */
-  purgeHistory(options?: BackupOptions): Promise<TransferStatus> {
+  purgeHistory(options?: BackupOptions): Promise<JobStatus> {
     return follow(this.#caller, { op: 'purgeHistory', database: this.name }, options)
   }
 
@@ -271,15 +266,15 @@ export class Database {
    * Makes the database `name` from what this one holds now. A past moment takes an `admin` key. The result has the state that it `reached`.
    * @throws DbClusterError `CONFLICT` when the name has tables, `DATABASE_NOT_FOUND`, `HISTORY_GAP`
    */
-  async branch(name: string, options: BranchOptions = {}): Promise<TransferStatus> {
-    return follow(this.#caller, branchOperation(this.name, name, options), options, BRANCH_OPTIONS)
+  async branch(name: string, options: BranchOptions = {}): Promise<JobStatus> {
+    return follow(this.#caller, { op: 'branch', database: this.name, as: checkDatabaseName(name) }, options)
   }
 
   /**
    * Replaces the database `target` with what this one holds now. The target keeps its limits and labels. Takes an `admin` key.
    * @throws DbClusterError `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `DATABASE_READ_ONLY`, `DATABASE_FULL`
    */
-  async promote(target: string, options?: BackupOptions): Promise<TransferStatus> {
+  async promote(target: string, options?: BackupOptions): Promise<JobStatus> {
     return follow(this.#caller, { op: 'promote', database: this.name, as: checkDatabaseName(target) }, options)
   }
 

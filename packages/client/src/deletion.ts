@@ -1,7 +1,9 @@
-import { checkDatabaseName, type DeleteResult, type ErasureReport } from '@dbcluster/protocol/client'
-import { CALL_OPTIONS, type Caller, type CallOptions } from './caller.js'
+import { checkDatabaseName } from '@dbcluster/protocol/client'
+import type { DeleteResult, ErasureReport } from '../generated/operations.js'
+import type { Caller, CallOptions } from './caller.js'
 import type { OptionNames } from './check-options.js'
 import { type BackupOptions, follow } from './jobs/run-job.js'
+import { withCamelCase } from './spelling.js'
 
 /** The result of an erasure. */
 export interface EraseResult extends ErasureReport {
@@ -23,16 +25,12 @@ export interface DatabaseDeletion {
   erase(name: string, options?: BackupOptions): Promise<EraseResult>
 }
 
-const DELETE_OPTIONS: OptionNames<CallOptions> = { ...CALL_OPTIONS, 'databases.erase()': 'erase' }
+const DELETE_HINTS: OptionNames = { 'databases.erase()': 'erase' }
 
 /** The part of `client.databases` that ends them. */
 export const createDeletion = (caller: Caller): DatabaseDeletion => {
   const deleteAndListKeys: DatabaseDeletion['deleteAndListKeys'] = async (name, options) => {
-    const { result } = await caller.call<'delete'>(
-      { op: 'delete', database: checkDatabaseName(name) },
-      options,
-      DELETE_OPTIONS,
-    )
+    const result = await caller.send({ op: 'delete', database: checkDatabaseName(name) }, options, DELETE_HINTS)
     return { keys: [], ...result }
   }
   return {
@@ -40,7 +38,7 @@ export const createDeletion = (caller: Caller): DatabaseDeletion => {
     delete: async (name, options) => void (await deleteAndListKeys(name, options)),
     erase: async (name, options) => {
       const { erased, notes = [] } = await follow(caller, { op: 'erase', database: checkDatabaseName(name) }, options)
-      return { ...(erased as ErasureReport), notes }
+      return withCamelCase({ ...erased, notes })
     },
   }
 }

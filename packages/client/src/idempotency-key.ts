@@ -1,14 +1,13 @@
 import { suggest } from '@dbcluster/base/portable'
 import { DbClusterError, hasLoneSurrogate, LIMITS } from '@dbcluster/protocol/client'
-import { randomId } from './caller.js'
-import type { WriteOptions } from './database-options.js'
+import { randomId } from './random-id.js'
 
-/** The field of an operation for the option `idempotencyKey`. @throws DbClusterError `INVALID_REQUEST` */
-export const keyField = ({ idempotencyKey: key = false }: WriteOptions = {}): { readonly idempotencyKey?: string } => {
-  if (typeof key === 'boolean') return key ? { idempotencyKey: randomId() } : {}
+/** The key for the option `idempotencyKey`. @throws DbClusterError `INVALID_REQUEST` */
+export const idempotencyKeyOf = (key: unknown): string | undefined => {
+  if (typeof key === 'boolean') return key ? randomId() : undefined
   // On the way to a node, half of a surrogate pair would become U+FFFD, and the key would equal others.
   if (typeof key === 'string' && key !== '' && key.length <= LIMITS.idempotencyKeyChars && !hasLoneSurrogate(key))
-    return { idempotencyKey: key }
+    return key
   const given = typeof key === 'string' ? `a text of ${key.length} characters` : `the ${typeof key} ${String(key)}`
   throw new DbClusterError('INVALID_REQUEST', `idempotencyKey is ${given}`, {
     hint: `pass true, or a text of 1 to ${LIMITS.idempotencyKeyChars} characters, without half of a surrogate pair`,

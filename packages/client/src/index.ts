@@ -46,17 +46,16 @@ export {
   type SchemaChange,
   type SchemaDiff,
   type Settings,
-  type SettingsChange,
   type SettingsResult,
   type SqlValue,
   type StatementSort,
   type StatementUsage,
   type TableSchema,
   type TokenInfo,
-  type TransferStatus,
   type UsageResult,
   type WhoamiResult,
 } from '@dbcluster/protocol/client'
+export type { JobStatus, SettingsChange } from '../generated/operations.js'
 export type { CallOptions } from './caller.js'
 export { type Client, createClientOver, type ImportOptions, type OpenOptions } from './client.js'
 export {
@@ -71,7 +70,9 @@ export type {
   TransactionResult,
 } from './database.js'
 export type {
+  BranchOptions,
   ExportOptions,
+  HistoryOptions,
   PeekOptions,
   QueryOptions,
   TransactionOptions,
@@ -79,7 +80,7 @@ export type {
   WriteOptions,
 } from './database-options.js'
 export type { DatabaseDeletion, EraseResult } from './deletion.js'
-export type { BranchOptions, HistoryOptions } from './history.js'
+export type { TransferStatus } from './deprecated.js'
 export { createHttpTransport, type HttpTransportInit } from './http/transport.js'
 export type { AskNodes } from './jobs/ask-nodes.js'
 export type { ClientBackups, RestoreOptions } from './jobs/backups.js'
@@ -99,6 +100,7 @@ export type { Libp2pTransportInit } from './peer-options.js'
 export type { AcrossOptions, AcrossResult } from './query-across.js'
 export type { BatchOutcome, ExecuteResult, QueryResult, Row, StatementOutcome } from './results.js'
 export type { CreatedDatabase, CreateOptions } from './sign-up.js'
+export type { ResultOf } from './spelling.js'
 export { type SqlFragment, type SqlInterpolation, sql } from './sql.js'
 export type { SqlInput, SqlInputArgs } from './sql-values.js'
 export type { StatementInput } from './statements.js'

@@ -1,26 +1,13 @@
-import { checkDatabaseName, DbClusterError, type KeyInfo, type Scope, type TokenInfo } from '@dbcluster/protocol/client'
-import { CALL_OPTIONS, type Caller, type CallOptions, randomId } from './caller.js'
+import { checkDatabaseName, DbClusterError } from '@dbcluster/protocol/client'
+import type { KeyInfo, TokenInfo } from '../generated/operations.js'
+import type { Caller, CallOptions } from './caller.js'
 import type { OptionNames } from './check-options.js'
-import { EXPIRY_NAMES, timeOf } from './moment.js'
+import type { OptionsOf } from './options.js'
+import { randomId } from './random-id.js'
+import { withCamelCase } from './spelling.js'
 
-/** Settings of a new API key. */
-export interface KeyOptions {
-  /** A label for people: at most 128 characters. */
-  readonly name?: string | undefined
-  /**
-   * The key opens only this database, which must exist, and ends when it is deleted. `undefined` is refused.
-   * @default all databases of the app
-   */
-  readonly database?: string | undefined
-  /** In place of `database`: the key opens every database that has one of these names, now or later. At most 1,000. */
-  readonly databases?: readonly string[] | undefined
-  /** Whether the key may create databases. @default true for the scopes `write` and `admin`, except with `database` */
-  readonly mayCreate?: boolean | undefined
-  /** @default 'write' */
-  readonly scope?: Scope | undefined
-  /** @default never */
-  readonly expiresAt?: Date | string | undefined
-}
+/** Settings of a new API key. `undefined` is refused as its `database`, because the key would open all. */
+export interface KeyOptions extends OptionsOf<'createKey'> {}
 
 /** A new API key. */
 export interface CreatedKey extends KeyInfo {
@@ -29,37 +16,11 @@ export interface CreatedKey extends KeyInfo {
 }
 
 /** Settings of a token. */
-export interface TokenOptions {
-  /** @default 'read' */
-  readonly scope?: 'read' | 'write' | undefined
-  /** From 1 to 86,400. The token does not outlast the credential that makes it. @default 900 */
-  readonly expiresInSeconds?: number | undefined
-}
+export interface TokenOptions extends OptionsOf<'createToken'> {}
 
-type KeyFilter = { readonly database?: string | undefined } & CallOptions
+type KeyFilter = OptionsOf<'listKeys'> & CallOptions
 
-/** The options of a key that do not choose its databases. */
-export const OWN_KEY_OPTIONS: OptionNames<Omit<KeyOptions, 'database' | 'databases' | 'mayCreate'>> = {
-  name: '',
-  scope: 'readOnly',
-  expiresAt: EXPIRY_NAMES,
-}
-const KEY_FILTER_OPTIONS: OptionNames<KeyFilter> = {
-  ...CALL_OPTIONS,
-  database: 'for db databaseName',
-  'createClient({ app })': 'app',
-}
-const KEY_OPTIONS: OptionNames<KeyOptions & CallOptions> = {
-  ...KEY_FILTER_OPTIONS,
-  ...OWN_KEY_OPTIONS,
-  databases: 'dbs',
-  mayCreate: 'create noCreate',
-}
-const TOKEN_OPTIONS: OptionNames<TokenOptions & CallOptions> = {
-  ...CALL_OPTIONS,
-  scope: '',
-  expiresInSeconds: EXPIRY_NAMES,
-}
+const APP_HINT: OptionNames = { 'createClient({ app })': 'app' }
 
 /** The API keys of an app. All methods need an `admin` key for the whole app. */
 export interface ClientKeys {
@@ -102,41 +63,25 @@ export const createKeySecret = async (secret: string = randomId() + randomId()):
 /** The part of a client that works with keys. */
 export const createKeys = (caller: Caller): ClientKeys => ({
   create: async (options = {}) => {
-    const { name, database, databases, mayCreate, scope = 'write', expiresAt } = options
+    const { database, databases } = options
     const unset = ['database', 'databases'].find((field) => field in Object(options))
     if (unset && database === undefined && databases === undefined)
       throw new DbClusterError('INVALID_REQUEST', `${unset} is undefined, so the key would open all databases`, {
         hint: 'pass the name; for a key of the whole app, leave the option out',
       })
     const { hash, keyOf } = await createKeySecret()
-    const wanted = {
-      ...(name !== undefined && { name }),
-      ...(database !== undefined && { endsWith: checkDatabaseName(database) }),
-      ...(databases !== undefined && { databases: databases.map((one) => checkDatabaseName(one)) }),
-      ...(mayCreate !== undefined && { mayCreate }),
-      ...(expiresAt !== undefined && { expiresAtMs: timeOf(expiresAt) }),
-    }
-    const { key } = (await caller.call<'createKey'>({ op: 'createKey', hash, scope, ...wanted }, options, KEY_OPTIONS))
-      .result
-    return { ...key, key: keyOf(key.id) }
+    const { key } = await caller.send({ op: 'createKey', hash, scope: 'write' }, options, APP_HINT)
+    return withCamelCase({ ...key, key: keyOf(key.id) })
   },
-  list: async (options = {}) => {
-    const { database } = options
-    const filter = database === undefined ? {} : { opening: checkDatabaseName(database) }
-    return (await caller.call<'listKeys'>({ op: 'listKeys', ...filter }, options, KEY_FILTER_OPTIONS)).result.keys
-  },
+  list: async (options) => (await caller.send({ op: 'listKeys' }, options, APP_HINT)).keys,
   revoke: async (given, options) => {
     const id = /^dbc_([A-Za-z0-9]+)_/.exec(given)?.[1] ?? given
-    return (await caller.call<'revokeKey'>({ op: 'revokeKey', id }, options)).result.key
+    return (await caller.send({ op: 'revokeKey', id }, options)).key
   },
 })
 
 /** The part of a client that makes tokens. */
 export const createTokens = (caller: Caller): ClientTokens => ({
-  create: async (database, options = {}) => {
-    const { scope = 'read', expiresInSeconds } = options
-    const life = expiresInSeconds === undefined ? {} : { lifeMs: expiresInSeconds * 1_000 }
-    const operation = { op: 'createToken', database: checkDatabaseName(database), scope, ...life } as const
-    return (await caller.call<'createToken'>(operation, options, TOKEN_OPTIONS)).result
-  },
+  create: async (database, options) =>
+    caller.send({ op: 'createToken', database: checkDatabaseName(database), scope: 'read' }, options),
 })

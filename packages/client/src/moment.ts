@@ -1,31 +1,16 @@
 import { DbClusterError, parsePosition } from '@dbcluster/protocol/client'
-import type { OptionNames } from './check-options.js'
+import type { Options } from '../generated/operations.js'
 
 /** Chooses a past state of a database. Give one of the two. */
-export interface MomentOptions {
-  /** What the database held at this time. @default a branch: the present. A restore: the last backup, if the database is awake */
-  readonly at?: Date | string | undefined
-  /** What it held just before the write at this `position` of its history, such as `1.0.5812`. */
-  readonly before?: string | undefined
-}
-
-/** The names of {@link MomentOptions}. */
-export const MOMENT_OPTIONS: OptionNames<MomentOptions> = {
-  at: 'time timestamp date moment when until before',
-  before: 'position',
-}
-
-/** What callers may write for an option that sets an expiry. */
-export const EXPIRY_NAMES = 'expires expiresAt expiresIn expiresInSeconds expiry expiration ttl'
+export interface MomentOptions extends Pick<Options['branch'], 'at' | 'before'> {}
 
 const DAY_MS = 86_400_000
 
-/** The fields of an operation for a moment. @throws DbClusterError `INVALID_REQUEST`, `INVALID_VALUE` */
-export const momentOf = ({ at, before }: MomentOptions): { readonly atMs?: number; readonly before?: string } => {
-  if (before === undefined) return at === undefined ? {} : { atMs: timeOf(at) }
+/** Checks the option `before`. @throws DbClusterError `INVALID_REQUEST`, `INVALID_VALUE` */
+export const checkBefore = (before: string, { at }: { readonly at?: unknown }): string => {
   if (at !== undefined) throw new DbClusterError('INVALID_REQUEST', 'at and before are both set', { hint: 'pass one' })
   parsePosition(String(before), 'before')
-  return { before }
+  return before
 }
 
 /** Milliseconds since 1970. @throws DbClusterError `INVALID_REQUEST` */

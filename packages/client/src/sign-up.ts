@@ -1,26 +1,31 @@
-import { checkDatabaseName, DbClusterError, SETTING_NAMES, type SignUp, timeLimitMs } from '@dbcluster/protocol/client'
-import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf, randomId } from './caller.js'
+import { checkDatabaseName, DbClusterError, OPERATION_FIELDS, timeLimitMs } from '@dbcluster/protocol/client'
+import type { SettingsChange } from '../generated/operations.js'
+import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf } from './caller.js'
 import { checkOptions, type OptionNames } from './check-options.js'
 import { Database } from './database.js'
-import { type CreatedKey, createKeySecret, type KeyOptions, OWN_KEY_OPTIONS } from './keys.js'
+import { type CreatedKey, createKeySecret, type KeyOptions } from './keys.js'
 import { timeOf } from './moment.js'
+import { fieldsFrom, type OptionsOf, optionNames } from './options.js'
+import { randomId } from './random-id.js'
 import { worthAnotherAttempt } from './retry.js'
+import { toNodeSettings, withCamelCase } from './spelling.js'
 
 /** Settings of `client.databases.create`. `timeoutMs` covers all retries, and is 60 s by default. */
-export interface CreateOptions extends Loose<SignUp>, CallOptions {
+export interface CreateOptions extends OptionsOf<'create'>, CallOptions {
+  /** Its settings from its first moment. They take an `admin` key. */
+  readonly settings?: Omit<SettingsChange, 'labels'> | undefined
   /** Also makes an API key that opens only this database, and ends with it. It takes an `admin` key for the whole app. */
   readonly key?: boolean | Omit<KeyOptions, 'database' | 'databases' | 'mayCreate'> | undefined
 }
-type Loose<T> = { readonly [K in keyof T]?: T[K] | undefined }
 
-const CREATE_OPTIONS: OptionNames<CreateOptions> = {
+const CREATE_OPTIONS: OptionNames<CreateOptions> = optionNames('create', {
   ...CALL_OPTIONS,
-  from: 'template',
-  labels: '',
-  settings: ['expires', ...SETTING_NAMES.filter((name) => name !== 'labels')].join(' '),
-  owner: '',
+  settings: ['expires', ...Object.keys(OPERATION_FIELDS.create.settings?.fields ?? {})].join(' '),
   key: 'keyScope scope',
-}
+})
+
+// The key of a sign-up does not choose its databases.
+const { database: _, databases: __, mayCreate: ___, ...KEY_OPTIONS } = optionNames('createKey', {})
 
 /** The outcome of a sign-up. */
 export interface CreatedDatabase {
@@ -39,8 +44,8 @@ const DISTURBED = ['CREATION_FAILED', 'TIMEOUT']
 /** Repeats a sign-up until it has an outcome or its time is over. A node's restart takes longer than the transport retries. */
 export const signUp = async (caller: Caller, name: string, options: CreateOptions = {}): Promise<CreatedDatabase> => {
   checkOptions('create', options, CREATE_OPTIONS)
-  const { from, labels, settings, owner, key, timeoutMs = timeLimitMs('create') } = options
-  if (key) checkOptions('key', key, OWN_KEY_OPTIONS)
+  const { settings, key, timeoutMs = timeLimitMs('create') } = options
+  if (key) checkOptions('key', key, KEY_OPTIONS)
   const { name: keyName, scope = 'write', expiresAt } = typeof key === 'object' ? (key ?? {}) : {}
   const secret = key ? await createKeySecret() : undefined
   const wanted = {
@@ -52,10 +57,8 @@ export const signUp = async (caller: Caller, name: string, options: CreateOption
     op: 'create',
     database: checkDatabaseName(name),
     call: randomId(),
-    ...(from !== undefined && { from: checkDatabaseName(from) }),
-    ...(labels && { labels }),
-    ...(settings && { settings }),
-    ...(owner !== undefined && { owner }),
+    ...fieldsFrom('create', options),
+    ...(settings && { settings: toNodeSettings(settings) }),
     ...(secret && { key: { hash: secret.hash, ...wanted } }),
   } as const
   const untilMs = performance.now() + timeoutMs
@@ -66,7 +69,8 @@ export const signUp = async (caller: Caller, name: string, options: CreateOption
         ...callOptionsOf(options),
         timeoutMs: Math.min(leftMs, timeLimitMs('create')),
       })
-      const made = secret && result.key && { key: { ...result.key, key: secret.keyOf(result.key.id) } }
+      const made = secret &&
+        result.key && { key: withCamelCase<CreatedKey>({ ...result.key, key: secret.keyOf(result.key.id) }) }
       return { database: new Database(name, caller), created: result.created, ...made }
     } catch (thrown) {
       // A transport reports an earlier attempt's unknown outcome, with the last error as its cause.

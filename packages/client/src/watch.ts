@@ -1,45 +1,30 @@
 import { backoffMs, withJitter } from '@dbcluster/base/portable'
-import {
-  Cancellation,
-  type Consistency,
-  type DbClusterError,
-  isDbClusterError,
-  LIMITS,
-  valuesOf,
-} from '@dbcluster/protocol/client'
+import { Cancellation, type DbClusterError, isDbClusterError, LIMITS, valuesOf } from '@dbcluster/protocol/client'
 import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf } from './caller.js'
 import { checkOptions, type OptionNames } from './check-options.js'
 import { pause } from './deadline.js'
+import { fieldsFrom, type OptionsOf, optionNames } from './options.js'
 import { type QueryResult, toObjects } from './results.js'
 import type { OperationOf } from './transport.js'
 
 /** Settings of a live query. */
-export interface WatchOptions extends Pick<CallOptions, 'requestId'> {
+export interface WatchOptions extends Pick<CallOptions, 'requestId'>, OptionsOf<'watch'> {
   /** Aborting ends the loop without an error. */
   readonly signal?: AbortSignal
   /** The time limit for the first answer. @default 30000 */
   readonly timeoutMs?: number
-  /** How fresh each result is. `none` counts as `weak`. @default 'weak' */
-  readonly consistency?: Consistency
-  /**
-   * A column whose values rise. The node binds `:after` to its last value, so each result has only new rows. The feed begins after
-   * the argument `after`, or after 0.
-   */
-  readonly cursor?: string
   /** The `id` of the last result of an earlier loop. The loop goes on from there. @default it begins with the present result */
   readonly lastEventId?: string
   /** Called before each attempt to connect again. It may throw to end the loop. */
   readonly onRetry?: (error: DbClusterError) => void
 }
 
-const WATCH_OPTIONS: OptionNames<WatchOptions> = {
+const WATCH_OPTIONS: OptionNames<WatchOptions> = optionNames('watch', {
   ...CALL_OPTIONS,
-  consistency: '',
-  cursor: '',
   lastEventId: '',
   onRetry: '',
   'args ({ after })': 'after',
-}
+})
 
 /** One result of a live query. */
 export interface WatchResult<T> extends QueryResult<T> {
@@ -60,13 +45,12 @@ export async function* watch<T>(
   options: WatchOptions = {},
 ): Watch<T> {
   checkOptions('watch', options, WATCH_OPTIONS)
-  const { consistency, cursor, lastEventId, onRetry, signal = new Cancellation() } = options
+  const { lastEventId, onRetry, signal = new Cancellation() } = options
   const call = callOptionsOf(options)
   let operation: OperationOf<'watch'> = {
     op: 'watch',
     ...query,
-    ...(consistency && { consistency }),
-    ...(cursor !== undefined && { cursor }),
+    ...fieldsFrom('watch', options),
     ...(lastEventId && { lastEventId }),
   }
   let [isConnected, failures] = [false, 0]

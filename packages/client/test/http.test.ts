@@ -55,8 +55,8 @@ describe('lists', () => {
     for await (const name of clientOf(url).databases.iterate({ labels: { plan: 'pro' }, limit: 1, timeoutMs: 9_000 }))
       if (name === 'b') break
     expect(seen.map(({ url }) => url)).toEqual([
-      '/v1/database/list?limit=1&label=plan%3Dpro',
-      '/v1/database/list?limit=1&cursor=app_a&label=plan%3Dpro',
+      '/v1/database/list?label=plan%3Dpro&limit=1',
+      '/v1/database/list?label=plan%3Dpro&limit=1&cursor=app_a',
     ])
   })
 

@@ -1,5 +1,8 @@
 import { expect, test } from '@jest/globals'
-import { momentOf } from '../src/moment.js'
+import type { MomentOptions } from '../src/moment.js'
+import { fieldsFrom } from '../src/options.js'
+
+const momentOf = (options: MomentOptions): object => fieldsFrom('restore', options)
 
 test.each([
   '2026-02-30T10:00Z',

@@ -57,7 +57,7 @@ export const createGateway =
     const components = { transport, config, limiter: new ResourceLimiter(config), rateChecks, logger, metrics }
     const routes = [
       ...ENDPOINTS.map((endpoint) =>
-        endpoint.op === 'watch' ? serveWatch(components) : serveEndpoint(endpoint, components),
+        endpoint.op === 'watch' ? serveWatch(endpoint, components) : serveEndpoint(endpoint, components),
       ),
       ...FILE_ENDPOINTS.map((endpoint) => serveFile(endpoint, components)),
       ...createLibsqlRoutes(components),

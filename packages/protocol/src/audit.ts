@@ -1,4 +1,4 @@
-import type { AuditedOperation } from './operations.js'
+import type { AuditedOperation } from './operations/declaration.js'
 
 /** What an audit log tells of: acts on databases as wholes, on nodes and on API keys; or `access`, any refused request. */
 export type AuditAction =

@@ -47,15 +47,6 @@ export interface CapacityBasis {
 /** Requests to a bucket, by the kinds that providers bill differently. */
 export type StoreRequests = Readonly<Record<'put' | 'list' | 'get' | 'delete', number>>
 
-/** A load to plan for. */
-export interface CapacityWish {
-  readonly databases: number
-  /** From 0 to 1: how many of them are awake at one time. @default the highest share of this network in the last day, and at least 0.1 */
-  readonly awakeShare?: number
-  /** The size of one. @default as in this network */
-  readonly sizeBytes?: number
-}
-
 /** What a load needs, on nodes like the present ones. */
 export interface CapacityPlan {
   readonly databases: number

@@ -1,13 +1,11 @@
 // The part that the SDK holds in its bundle: nothing here leads to a dependency.
 export type { BackupInfo, BackupSummary } from './backup-info.js'
-export type { BackupListRequest, RestorePreview } from './backup-operations.js'
 export { fromBase64 } from './base64.js'
 export { Cancellation, type CancelSignal } from './cancellation.js'
 export {
   type CapacityBasis,
   type CapacityPlan,
   type CapacityResult,
-  type CapacityWish,
   type Headroom,
   type NodeCapacity,
   RESOURCES,
@@ -15,20 +13,8 @@ export {
   type ResourceUse,
   type StoreRequests,
 } from './capacity.js'
-export {
-  CLIENT_PROTOCOL,
-  type ClientRequest,
-  type ClientResponse,
-  type Operation,
-  type OperationName,
-  type OperationResults,
-  type ResultMeta,
-  type StatementResult,
-  type TableSchema,
-  type WriteResult,
-} from './client-protocol.js'
+export { CLIENT_PROTOCOL, type ClientRequest, type ClientResponse, type ResultMeta } from './client-protocol.js'
 export type { Consistency } from './consistency.js'
-export type { DeleteResult, KeyInfo, Scope, TokenInfo, WhoamiResult } from './credential-info.js'
 export type {
   DatabaseStatus,
   DatabaseStatusResult,
@@ -38,15 +24,8 @@ export type { ErasureReport } from './erasure.js'
 export type { ErrorCode } from './error-codes.js'
 export { DbClusterError, type ErrorBody, fromErrorBody, isDbClusterError } from './errors.js'
 export { type HistoryEntry, type HistoryGap, type HistoryPage, parsePosition } from './history.js'
-export {
-  decisiveJob,
-  isJobActive,
-  isJobFailure,
-  type JobFilter,
-  type JobInfo,
-  type JobKind,
-  type JobList,
-} from './jobs.js'
+export { importSettingsOf, settingsOfFileName } from './import-settings.js'
+export { decisiveJob, isJobActive, isJobFailure, type JobInfo, type JobKind, type JobList } from './jobs.js'
 export { writeJson } from './json.js'
 export type { RowsResult } from './json-rows.js'
 export { type JsonRows, valuesOf } from './json-rows.js'
@@ -56,22 +35,29 @@ export { eachPage, isPattern, type ListFilters, type ListRequest, type Paged, se
 export type { Logger } from './logger.js'
 export { checkAppName, checkDatabaseName } from './names.js'
 export type { NodeStatus } from './network-status.js'
+export type { BackupListRequest, RestorePreview } from './operations/backups.js'
+export type { DeleteResult, MoveRequest, SignUp } from './operations/databases.js'
+export type { Operation, OperationName, OperationResults, OperationsWith } from './operations/declaration.js'
+export { type FieldForm, type FieldTable, levelFor, OPERATION_FIELDS } from './operations/field-traits.js'
+export type { ExportFormat, ImportSettings } from './operations/files.js'
+export type { JobFilter } from './operations/jobs.js'
+export type { KeyInfo, Scope, TokenInfo, WhoamiResult } from './operations/keys.js'
+export type { CapacityWish, DatabasePageRequest } from './operations/monitor.js'
+export type { SchemaChange, SchemaDiff, TableSchema } from './operations/schemas.js'
+export type { StatementResult, WriteResult } from './operations/sql.js'
 export {
   hasSelector,
   isKeyed,
   isRepeatable,
-  levelFor,
   mayChange,
   mayRepeat,
   needsLeader,
   OPERATIONS,
-  type OperationsWith,
   selects,
   timeLimitMs,
-} from './operations.js'
+} from './operations/traits.js'
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
-export type { MoveRequest, MoveStatus, RepairProgress } from './placement-status.js'
-export type { SchemaChange, SchemaDiff } from './schema-diff.js'
+export type { MoveStatus, RepairProgress } from './placement-status.js'
 export { FIRST_SETTINGS_LEVEL, type NamedSetting, SETTING_NAMES, SETTING_ROWS } from './settings.js'
 export {
   effectOf,
@@ -82,19 +68,10 @@ export {
   type SettingsResult,
   writtenSetting,
 } from './settings-forms.js'
-export type { SignUp } from './sign-up.js'
 export { needsApostrophe } from './spreadsheet.js'
 export { isStatementRefusal } from './statement-refusal.js'
 export type { Reached } from './transfer.js'
-export {
-  type ExportFormat,
-  type ImportReport,
-  type ImportSettings,
-  importSettingsOf,
-  nodeOfTransfer,
-  settingsOfFileName,
-  type TransferStatus,
-} from './transfer.js'
+export { type ImportReport, nodeOfTransfer, type TransferStatus } from './transfer.js'
 export {
   type ActivityPeriod,
   type ActivityPoint,
@@ -103,7 +80,6 @@ export {
   DATABASE_SORTS,
   type DatabaseFilter,
   type DatabasePage,
-  type DatabasePageRequest,
   type DatabaseSort,
   type DatabaseSummary,
   STATEMENT_SORTS,

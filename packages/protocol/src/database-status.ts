@@ -1,4 +1,5 @@
 import type { Paged } from './lists.js'
+import type { Timestamp } from './operations/fields.js'
 import type { MoveStatus } from './placement-status.js'
 import type { Settings } from './settings-forms.js'
 
@@ -13,14 +14,14 @@ export interface ReplicaActivity {
   /** What it takes on disk, its log and snapshots included. */
   readonly size_bytes: number | null
   /** RFC 3339. Null also when the node has served no query since its start. */
-  readonly last_query: string | null
+  readonly last_query: Timestamp | null
   /** What that query was: `execute`, `query`, … */
   readonly last_operation: string | null
   /** Operations under way. */
   readonly in_flight: number | null
   /** Why it does not agree to sleep. Null also when it sleeps, or would. */
   readonly awake_because: string | null
-  /** Present while it has been applying one write for over 30 s. Later writes wait for that one. */
+  /** Present while it has been applying one write for over 30 s. Later writes wait for that one. @schema { type: 'boolean' } */
   readonly write_stuck?: true
 }
 
@@ -39,7 +40,7 @@ export interface DatabaseOverview {
   /** Why it does not sleep; null when it sleeps. */
   readonly awake_because: string | null
   readonly replicas: readonly ReplicaActivity[]
-  /** Only in an inventory. Absent if it has none. */
+  /** Only in an inventory. Absent if it has none. @unlisted */
   readonly labels?: Readonly<Record<string, string>>
 }
 

@@ -1,11 +1,21 @@
-import { type Static, Type } from '@sinclair/typebox'
-import { operations, StatementSchema as Statement } from './client-protocol-schema.js'
+import { type Static, type TUnion, Type } from '@sinclair/typebox'
+import { SCHEMAS } from '../generated/schemas.js'
+import type { OperationName } from './operations/declaration.js'
+import type { FieldSchemas, SchemaOf } from './operations/schema-types.js'
 
 /** @deprecated Check the whole request with `ClientRequestSchema`, which is ten times as fast. */
-export const OperationSchema = operations
+export const OperationSchema: TUnion<SchemaOf[OperationName][]> = Type.Union(Object.values(SCHEMAS))
 
 /** @deprecated Check the whole request with `ClientRequestSchema`. */
-export const StatementSchema = Statement
+export const StatementSchema: FieldSchemas<'query'>['statement'] = SCHEMAS.query.properties.statement
+
+const { op: _, database: __, ...signUpFields } = SCHEMAS.create.properties
+
+/** @deprecated Check the whole request with `ClientRequestSchema`. */
+export const SIGN_UP_FIELDS: Omit<FieldSchemas<'create'>, 'op' | 'database'> = signUpFields
+
+/** @deprecated Check the whole request with `ClientRequestSchema`. */
+export const FirstLabelsSchema: FieldSchemas<'create'>['labels'] = signUpFields.labels
 
 /** @deprecated Use `RaftView` of `@dbcluster/rqlite`. */
 export interface RaftPosition {

@@ -1,9 +1,3 @@
-/** The operations that end a database. */
-export type DeletionOperation =
-  | { readonly op: 'delete'; readonly database: string }
-  /** Deletes a database unless that is done, and removes all that is left of the databases of this name. */
-  | { readonly op: 'erase'; readonly database: string }
-
 /** What an erasure has done, and what it has left. */
 export interface ErasureReport {
   /** Ids of the keys out of whose lists it has taken the name. */

@@ -1,5 +1,4 @@
 import { DbClusterError } from './errors.js'
-import type { TransferStatus } from './transfer.js'
 
 /** The place of a write among all writes that a name has ever had. As a text it is `generation.recovery.index`: `1.0.5812`. */
 export interface HistoryPosition {
@@ -8,63 +7,6 @@ export interface HistoryPosition {
   readonly recovery: number
   /** In the Raft log. */
   readonly index: number
-}
-
-/** A past state of a database. It has one of the two fields, or none. */
-export interface Moment {
-  /** What the database held at this time. */
-  readonly atMs?: number
-  /** What it held just before the write at this position. */
-  readonly before?: string
-}
-
-/** Selects writes from a history. */
-export interface HistoryRequest {
-  readonly sinceMs?: number
-  readonly untilMs?: number
-  /** A part of the statement as it is shown, in any case. */
-  readonly match?: string
-  /** Only writes that are known to have changed at least this many rows. */
-  readonly minRows?: number
-  /** Whether literals and arguments are shown. @default false */
-  readonly values?: boolean
-  /** A page ends with the position at which it has this many writes. @default `LIMITS.historyPageDefault` */
-  readonly limit?: number
-  /** `cursor` of the page before. */
-  readonly cursor?: string
-  /** Only writes after this position, for a caller that follows the history. */
-  readonly after?: string
-}
-
-/** What can be asked about the history of a database, and about branches. */
-export type HistoryOperation =
-  /** A page of the writes of a database, also of a deleted one. */
-  | ({ readonly op: 'history'; readonly database: string } & HistoryRequest)
-  /** Makes an image of the database, and deletes all backups and all history before it. */
-  | { readonly op: 'purgeHistory'; readonly database: string }
-  /** Between nodes: stores the last writes of a database now; with `generation`, those of that replica in the node's quarantine. */
-  | { readonly op: 'shipHistory'; readonly database: string; readonly generation?: number }
-  /** Replaces the database `as` with what `database` holds now. */
-  | { readonly op: 'promote'; readonly database: string; readonly as: string }
-  /** Makes the database `as` from what `database` holds now, or held at a moment. */
-  | ({
-      readonly op: 'branch'
-      readonly database: string
-      readonly as: string
-      /** When the branch is deleted. @default never */
-      readonly expiresAtMs?: number
-      /** Beside `branch_of`. They take the scope `admin`. */
-      readonly labels?: Readonly<Record<string, string>>
-    } & Moment)
-
-/** Result of each, by name. */
-export interface HistoryResults {
-  readonly history: HistoryPage
-  readonly purgeHistory: TransferStatus
-  /** The store has the history up to here. */
-  readonly shipHistory: HistoryPosition
-  readonly branch: TransferStatus
-  readonly promote: TransferStatus
 }
 
 /** A page of a history. */

@@ -7,13 +7,6 @@ export {
   chooseBackup,
   type DamagedBackup,
 } from './backup-info.js'
-export type {
-  BackupListRequest,
-  Reservations,
-  ReservationsChange,
-  RestoredNetwork,
-  RestorePreview,
-} from './backup-operations.js'
 export { type Ballot, BallotSchema, compareBallots, compareText, PeerIdSchema, ZERO_BALLOT } from './ballot.js'
 export { fromBase64, toBase64 } from './base64.js'
 export { Cancellation, type CancelSignal } from './cancellation.js'
@@ -21,7 +14,6 @@ export {
   type CapacityBasis,
   type CapacityPlan,
   type CapacityResult,
-  type CapacityWish,
   type Headroom,
   type NodeCapacity,
   nearlyFullBelow,
@@ -30,26 +22,12 @@ export {
   type ResourceUse,
   type StoreRequests,
 } from './capacity.js'
-export {
-  CLIENT_PROTOCOL,
-  type ClientRequest,
-  type ClientResponse,
-  type InteractResult,
-  type JsonForm,
-  type Operation,
-  type OperationName,
-  type OperationResults,
-  type ResultMeta,
-  type Statement,
-  type StatementResult,
-  type TableSchema,
-  type WriteResult,
-} from './client-protocol.js'
-export { ClientRequestSchema } from './client-protocol-schema.js'
+export type { RateState } from './client-protocol.js'
+export { CLIENT_PROTOCOL, type ClientRequest, type ClientResponse, type ResultMeta } from './client-protocol.js'
+export { ClientRequestSchema, JoinRoleSchema } from './client-protocol-schema.js'
 export type { VectorClock } from './clock-schema.js'
 export { type Checker, createChecker, decodeMessage, encodeMessage } from './codec.js'
 export { CONSISTENCIES, type Consistency } from './consistency.js'
-export type { DeleteResult, KeyInfo, RateState, Scope, TokenInfo, WhoamiResult } from './credential-info.js'
 export { AWAITED_LIFE, type FindDatabase, lifeOf, stateOfKeyLife } from './database-life.js'
 export type {
   DatabaseOverview,
@@ -60,6 +38,7 @@ export type {
   ReplicaStatus,
 } from './database-status.js'
 export {
+  FirstLabelsSchema,
   LEASE_PROTOCOL,
   type LeaseMessage,
   LeaseMessageSchema,
@@ -67,6 +46,7 @@ export {
   LeaseOfferSchema,
   OperationSchema,
   type RaftPosition,
+  SIGN_UP_FIELDS,
   StatementSchema,
 } from './deprecated.js'
 export type { ErasureReport } from './erasure.js'
@@ -90,11 +70,9 @@ export {
   type HistoryPage,
   type HistoryPosition,
   type HistoryRecord,
-  type HistoryRequest,
   type HistoryWrite,
   type LogEntry,
   type LogRead,
-  type Moment,
   parsePosition,
   WRITE_OUTCOMES,
 } from './history.js'
@@ -106,6 +84,7 @@ export {
   HistoryReportsSchema,
   type StoredImage,
 } from './history-reports.js'
+export { importSettingsOf, settingsOfFileName } from './import-settings.js'
 export {
   decisiveJob,
   isJobActive,
@@ -113,11 +92,9 @@ export {
   JOB_ID_PATTERN,
   JOB_KINDS,
   JOB_STATES,
-  type JobFilter,
   type JobInfo,
   type JobKind,
   type JobList,
-  type JobsOperation,
 } from './jobs.js'
 export { RawJson, type WriteJsonOptions, writeJson } from './json.js'
 export type { RowsResult } from './json-rows.js'
@@ -190,7 +167,6 @@ export {
 } from './messages/index.js'
 export type { StopRecord } from './messages/life.js'
 export type { AcceptorEntry, AcceptorMemory } from './messages/roster.js'
-export type { MonitorOperation, MonitorResults } from './monitor-operations.js'
 export {
   beginsWithDigit,
   checkAppName,
@@ -203,13 +179,49 @@ export {
   splitInternalName,
   successorName,
 } from './names.js'
-export type { InviteResult, JoinRole, NetworkStatus, NodeStatus } from './network-status.js'
+export type { NetworkStatus, NodeStatus } from './network-status.js'
 export { nodeLabel } from './node-label.js'
-export { JoinRoleSchema } from './nodes-schema.js'
 export { commitInSteps } from './open-transactions.js'
+export type {
+  BackupListRequest,
+  Reservations,
+  ReservationsChange,
+  RestoredNetwork,
+  RestorePreview,
+} from './operations/backups.js'
+export type { CreateResult, DeleteResult, MoveRequest, RecoveryResult, SignUp } from './operations/databases.js'
+export type {
+  CreateOperation,
+  DataOperation,
+  DiffOperation,
+  JobsOperation,
+  MonitorOperation,
+  MonitorResults,
+  Operation,
+  OperationName,
+  OperationResults,
+  OperationsWith,
+  OperationTraits,
+  OutcomeOperation,
+  WatchOperation,
+} from './operations/declaration.js'
+export { hasNameWithDigit } from './operations/field-traits.js'
+export type { ExportFormat, ImportFormat, ImportSettings } from './operations/files.js'
+export type { HistoryRequest, Moment } from './operations/history.js'
+export type { JobFilter } from './operations/jobs.js'
+export type { KeyInfo, Scope, TokenInfo, WhoamiResult } from './operations/keys.js'
+export type { CapacityWish, DatabasePageRequest } from './operations/monitor.js'
+export type { InviteResult, JoinRole } from './operations/network.js'
+export type { SchemaChange, SchemaDiff, TableSchema } from './operations/schemas.js'
+export type {
+  InteractResult,
+  JsonForm,
+  OutcomeResult,
+  Statement,
+  StatementResult,
+  WriteResult,
+} from './operations/sql.js'
 export {
-  type DataOperation,
-  hasNameWithDigit,
   hasSelector,
   isDataOperation,
   isKeyed,
@@ -219,16 +231,13 @@ export {
   mayRepeat,
   needsLeader,
   OPERATIONS,
-  type OperationsWith,
-  type OperationTraits,
   selects,
   timeLimitMs,
-} from './operations.js'
-export type { OutcomeOperation, OutcomeResult } from './outcome.js'
+} from './operations/traits.js'
 export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
 export { parseJsonExactly, tagLongIntegers } from './parse-json.js'
 export type { ReplicaMove } from './placement-records.js'
-export type { MoveRequest, MoveStatus, RepairProgress } from './placement-status.js'
+export type { MoveStatus, RepairProgress } from './placement-status.js'
 export { RAFT_REPORT_PROTOCOL, type RaftPacket, RaftPacketSchema, type RaftReport } from './raft-reports.js'
 export {
   type ContentHash,
@@ -249,31 +258,22 @@ export {
   recordKey,
   type Stamped,
 } from './records.js'
-export type { RecoveryResult } from './recovery-result.js'
-export type { DiffOperation, SchemaChange, SchemaDiff } from './schema-diff.js'
 export { SETTING_NAMES } from './settings.js'
 export type { DatabaseSettings, Settings, SettingsChange, SettingsResult } from './settings-forms.js'
 export { formatMaxSize } from './settings-forms.js'
 export type { SettingEntry, SettingsRecord, SettingValue, SettingValues } from './settings-record.js'
 export { SettingValuesSchema } from './settings-record.js'
 export { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
-export type { CreateOperation, CreateResult, SignUp } from './sign-up.js'
-export { FirstLabelsSchema, SIGN_UP_FIELDS } from './sign-up-schema.js'
 export { isFormula, needsApostrophe } from './spreadsheet.js'
 export { checkArgumentCount, checkStatementCount } from './statement-count.js'
 export { isStatementRefusal } from './statement-refusal.js'
 export { streamStopped, tooManyStreams } from './stream-errors.js'
 export type { Reached } from './transfer.js'
 export {
-  type ExportFormat,
-  type ImportFormat,
   type ImportReport,
-  type ImportSettings,
-  importSettingsOf,
   jobOfTransfer,
   nodeOfTransfer,
   type OrphanRows,
-  settingsOfFileName,
   TRANSFER_PHASES,
   type TransferStatus,
   transferId,
@@ -295,7 +295,6 @@ export {
   DATABASE_SORTS,
   type DatabaseFilter,
   type DatabasePage,
-  type DatabasePageRequest,
   type DatabaseSort,
   type DatabaseSummary,
   STATEMENT_SORTS,
@@ -323,5 +322,5 @@ export {
   toJsonValue,
   type WholeReal,
 } from './values.js'
-export { DATA_VERSION_PROTOCOL, WATCH_PROTOCOL, type WatchChange, type WatchOperation } from './watch.js'
+export { DATA_VERSION_PROTOCOL, WATCH_PROTOCOL, type WatchChange } from './watch.js'
 export { DataVersionRequestSchema } from './watch-schema.js'

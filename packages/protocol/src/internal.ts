@@ -1,7 +1,7 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
 export { OLDEST_LEVEL, QUARANTINE_LEVEL, UPGRADE_ADVICE } from './levels.js'
-export { levelFor } from './operations.js'
+export { type FieldForm, type FieldTable, levelFor, OPERATION_FIELDS } from './operations/field-traits.js'
 export { type Heir, type NamedSetting, SETTING_ROWS, SETTINGS, type Setting } from './settings.js'
 export { effectOf, SETTING_KINDS, writtenSetting } from './settings-forms.js'
 export { SETTINGS_FIELDS } from './settings-schema.js'

@@ -23,16 +23,6 @@ export const JOB_STATES = ['running', 'done', 'failed'] as const
 /** The id of a job: 128 random bits. */
 export const JOB_ID_PATTERN = '^[0-9a-f]{32}$'
 
-/** What every operation that begins a job may have. */
-export interface JobRequest {
-  /** The same id gives the same job, so the request can be retried. @default the node chooses one */
-  readonly job?: string
-  /** An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`. */
-  readonly repeated?: boolean
-  /** Set by a node that forwards the request: {@link JobInfo.digest}. */
-  readonly digest?: string
-}
-
 /** A job, as its node has stored it. */
 export interface JobInfo {
   readonly job: string
@@ -54,22 +44,8 @@ export interface JobInfo {
   readonly ended_at: string | null
   /** Its progress, and in the end its result. */
   readonly status: TransferStatus
-  /** Why it failed. */
+  /** Why it failed. @listed code message hint */
   readonly error?: ErrorBody
-}
-
-/** Selects jobs. */
-export interface JobFilter {
-  readonly job?: string
-  readonly state?: JobInfo['state']
-  /** From 1 to `LIMITS.jobsListed`. @default `LIMITS.jobsListedDefault` */
-  readonly limit?: number
-}
-
-/** Lists the jobs of all nodes. An operator gets those of all apps, or of `app`. */
-export interface JobsOperation extends JobFilter {
-  readonly op: 'jobs'
-  readonly app?: string
 }
 
 /** The jobs that run, then those that have ended; the newest first. */

@@ -87,9 +87,6 @@ export const SELECTOR_LEVEL = 4
 /** The level from which a decree may have fewer replicas than its replication factor, and can name its sign-up. */
 export const SIGN_UP_LEVEL = 4
 
-/** The level from which nodes compare schemas, sort the top statements, and filter the history by rows. */
-export const ANALYSIS_LEVEL = 4
-
 /** The level from which a node invites other machines. */
 export const JOIN_LEVEL = 4
 

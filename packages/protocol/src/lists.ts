@@ -1,4 +1,5 @@
 import { DbClusterError } from './errors.js'
+import type { ShortText } from './operations/fields.js'
 
 /** The statuses that a list can select. A database that is still being created is in no list. */
 export const LISTED_STATUSES = ['active', 'hibernating', 'waking', 'unavailable'] as const
@@ -15,32 +16,42 @@ export const isPattern = (text: string): boolean => /[*?]/.test(text)
  */
 export interface ListFilters {
   /** The beginning of the name. */
-  readonly prefix?: string
+  readonly prefix?: Filter
   /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. */
-  readonly pattern?: string
+  readonly pattern?: Filter
   /**
    * Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which
-   * have the label {@link RESTORED_LABEL}, unless it matches no other database of their app. Needs level 4, like the next two.
+   * have the label `restored_from`, unless it matches no other database of their app.
    */
-  readonly match?: readonly string[]
+  readonly match?: Patterns
   /** Names or patterns, of which none may match. */
-  readonly exclude?: readonly string[]
-  /** Whether the patterns of `match` select restored copies too. @default false */
+  readonly exclude?: Patterns
+  /** Whether the patterns of `match` select restored copies too. @default false @level 4 */
   readonly copies?: boolean
   /** A part of the name. */
-  readonly search?: string
-  /** Labels that the database has, with these values. */
-  readonly labels?: Readonly<Record<string, string>>
+  readonly search?: Filter
+  /** Labels that the database has, with these values. @maxProperties LIMITS.labels @level 3 @http label @option labels @form labels */
+  readonly labels?: Readonly<Record<string, ShortText>>
+  /** @level 3 */
   readonly status?: (typeof LISTED_STATUSES)[number]
 }
 
 /** Filters, and one page of what they select, in the order of the names. */
 export interface ListRequest extends ListFilters {
-  /** Most databases on the page: from 1 to `LIMITS.databasesPerPage`. @default all */
-  readonly limit?: number
-  /** `next_cursor` of the page before. It stays valid while databases are created and deleted. @default the first page */
-  readonly cursor?: string
+  /** The most databases on the page: from 1 to 1,000. @default all */
+  readonly limit?: PageSize
+  /** `next_cursor` of the page before. It stays valid while databases are created and deleted. @default the first page @guess nextCursor */
+  readonly cursor?: Filter
 }
+
+/** @level 3 */
+type Filter = ShortText
+
+/** @maxItems LIMITS.listPatterns @level 4 */
+type Patterns = readonly ShortText[]
+
+/** The most databases on the page. @minimum 1 @maximum LIMITS.databasesPerPage @level 3 */
+export type PageSize = number
 
 /** The part of an answer that leads to the next page. */
 export interface Paged {

@@ -1,3 +1,4 @@
+import type { Timestamp } from './operations/fields.js'
 import type { NodePlacement, RepairProgress } from './placement-status.js'
 
 export interface NodeStatus extends NodePlacement {
@@ -8,7 +9,7 @@ export interface NodeStatus extends NodePlacement {
   readonly address: string
   readonly health: 'healthy' | 'suspect' | 'unhealthy'
   /** RFC 3339 by the asked node's clock; null when it has not been seen since that node's start. */
-  readonly last_seen: string | null
+  readonly last_seen: Timestamp | null
   readonly databases: number
   readonly max_databases: number
   /** Replicas that are awake there. Absent, like `max_awake`, until all nodes are upgraded. */
@@ -19,11 +20,11 @@ export interface NodeStatus extends NodePlacement {
   readonly version?: string
   /** The newest level that this release knows. */
   readonly level?: number
-  /** Present while an operator is emptying it. */
+  /** Present while an operator is emptying it. @schema { type: 'boolean' } */
   readonly draining?: true
-  /** Told to operators of a node that is being emptied: databases with a replica there, by full name, the first 100. */
+  /** Told to operators of a node that is being emptied: databases with a replica there, by full name, the first 100. @unlisted */
   readonly leaving?: readonly string[]
-  /** For operators, of a drained node without replicas. Absent also if it does not answer, or a release before 0.5.0 is on the way. */
+  /** For operators, of a drained node without replicas. Absent also if it does not answer, or a release before 0.5.0 is on the way. @unlisted */
   readonly quarantine?: {
     /** Directories that it deletes once their databases have all replicas. */
     readonly waiting: number
@@ -39,18 +40,6 @@ export interface NetworkStatus {
   readonly level?: number
   /** The sum over the nodes that answer. Absent: nothing is to repair. */
   readonly repairs?: RepairProgress
-  /** Present where the node that was asked is not admitted yet, or waits for the upgrade of its network: why, and what to do. */
+  /** Present where the node that was asked is not admitted yet, or waits for the upgrade of its network: why, and what to do. @unlisted */
   readonly waiting?: { readonly reason: string; readonly advice: string }
-}
-
-/** What an invited machine becomes. */
-export type JoinRole = 'node' | 'gateway'
-
-/** An invitation that a node has stored. */
-export interface InviteResult {
-  /** The multiaddr of the node, with its peer id. */
-  readonly inviter: string
-  readonly network_id: string
-  /** RFC 3339, by the clock of the node. */
-  readonly expires_at: string
 }

@@ -1,5 +1,6 @@
-import type { InteractResult, Operation } from './client-protocol.js'
 import { toDbClusterError, toErrorBody } from './errors.js'
+import type { Operation } from './operations/declaration.js'
+import type { InteractResult } from './operations/sql.js'
 import { isStatementRefusal } from './statement-refusal.js'
 
 /**

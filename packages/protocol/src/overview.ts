@@ -1,4 +1,5 @@
 import type { Paged } from './lists.js'
+import type { Timestamp } from './operations/fields.js'
 
 /** Something that an operator should act on. */
 export interface Problem {
@@ -10,7 +11,7 @@ export interface Problem {
   /** One or two sentences: what to do. Commands stand in backticks. */
   readonly next_step: string
   /** RFC 3339: since when the node that answers has seen it. */
-  readonly since: string
+  readonly since: Timestamp
   /** Peer id of the node that it is about. */
   readonly node?: string
 }
@@ -18,7 +19,8 @@ export interface Problem {
 /** Something that happened to a database or a node. */
 export interface NetworkEvent {
   /** RFC 3339, by the clock of the node that saw it. */
-  readonly at: string
+  readonly at: Timestamp
+  /** Later releases may add kinds. @schema { type: 'string', examples: ['woke'] } */
   readonly kind:
     | 'created'
     | 'deleted'

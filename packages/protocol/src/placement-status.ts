@@ -11,24 +11,19 @@ export interface RepairProgress {
   readonly reason?: string
 }
 
-/** A replica that moves, by the peer ids of the two nodes. */
+/** A replica that moves. */
 export interface MoveStatus {
+  /** The peer id of the node that the replica leaves. */
   readonly from: string
+  /** The peer id of the node that gets it. */
   readonly to: string
-}
-
-/** Moves one replica of a database; for operators. A node is given by its name or its peer id. */
-export interface MoveRequest {
-  readonly to: string
-  /** @default the node in the most crowded zone, or the fullest */
-  readonly from?: string
 }
 
 /** What the status of a node says about the placement of replicas. Nodes report it from level 3 on. */
 export interface NodePlacement {
   /** `node.zone` of its configuration. */
   readonly zone?: string
-  /** Present while its disk is nearly full: it takes no new replicas. */
+  /** Present while its disk is nearly full: it takes no new replicas. @schema { type: 'boolean' } */
   readonly disk_low?: true
   /** Whether its balancer is switched off, waits for its turn, or moves a replica. Absent: it has nothing to move. */
   readonly balancer?: 'off' | 'waiting' | 'moving'

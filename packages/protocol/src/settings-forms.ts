@@ -66,17 +66,6 @@ export interface SettingsResult extends Settings {
   readonly database: string
 }
 
-/** What can be asked about settings. Neither creates a database or wakes one. */
-export type SettingsOperation =
-  | { readonly op: 'settings'; readonly database: string }
-  | ({ readonly op: 'changeSettings'; readonly database: string } & SettingsChange)
-
-/** Result of each, by name. */
-export interface SettingsResults {
-  readonly settings: SettingsResult
-  readonly changeSettings: SettingsResult
-}
-
 /** A `max_size` as a user would write it. */
 export const formatMaxSize = (bytes: number): string => (bytes === 0 ? '0' : formatSize(bytes))
 

@@ -114,7 +114,3 @@ export const SETTING_NAMES: readonly SettingName[] = [...SETTING_ROWS]
 
 /** The level of the first settings. Later settings are optional in results, because older nodes do not report them. */
 export const FIRST_SETTINGS_LEVEL = 3
-
-/** The level that a node must know to understand all settings that a change names. */
-export const levelOfSettings = (change: object = {}): number =>
-  Math.max(FIRST_SETTINGS_LEVEL, ...SETTING_ROWS.filter(({ name }) => name in change).map(({ level }) => level))

@@ -1,48 +1,6 @@
 import type { BackupFailure, BackupInfo, DamagedBackup } from './backup-info.js'
 import type { ErasureReport } from './erasure.js'
-
-/** How a database is written into a file: as a SQLite database, as SQL text, or one table as CSV. */
-export type ExportFormat = 'sqlite' | 'sql' | 'csv'
-
-/** What a text file is. A SQLite file is known by its first bytes. */
-export type ImportFormat = 'sql' | 'csv'
-
-/** How a text file is read. The import guesses what is absent, and reports each guess in `notes`. */
-export interface ImportSettings {
-  /** @default found from the content */
-  readonly format?: ImportFormat | undefined
-  /** Such as `utf-8`, `utf-16le`, `windows-1252` or `shift_jis`. @default a byte order mark, else UTF-8, else windows-1252 */
-  readonly encoding?: string | undefined
-  /** CSV: the name of the table. @default the name of the database */
-  readonly table?: string | undefined
-  /** CSV: one character, or `tab`. @default a comma, semicolon, tab or `|`, whichever fits */
-  readonly separator?: string | undefined
-  /** CSV: how many lines stand above the header. @default the titles that are found */
-  readonly skip?: number | undefined
-  /** CSV: the character before the fraction of a number. @default found for each column */
-  readonly decimal?: '.' | ',' | undefined
-}
-
-/** {@link ImportSettings} as they travel: a field has a value, or is absent. */
-export type SentImportSettings = { [Name in keyof ImportSettings]?: Exclude<ImportSettings[Name], undefined> }
-
-const IMPORT_SETTINGS = ['format', 'encoding', 'table', 'separator', 'skip', 'decimal'] as const
-
-/** The settings that are given. A node of an earlier release refuses the field of any other one, even without a value. */
-export const importSettingsOf = (given: ImportSettings): SentImportSettings =>
-  Object.fromEntries(IMPORT_SETTINGS.flatMap((name) => (given[name] === undefined ? [] : [[name, given[name]]])))
-
-/** What the name of a file says: `Sales 2024.csv.gz` is CSV for the table `Sales_2024`. */
-export const settingsOfFileName = (name: string): ImportSettings => {
-  const [, stem] = /([^/\\]*)\.(?:csv|tsv)(?:\.gz)?$/i.exec(name) ?? []
-  if (stem === undefined) return {}
-  const table = stem
-    .normalize()
-    .match(/[\p{L}\p{N}]+/gu)
-    ?.join('_')
-  // SQLite keeps names that begin with sqlite_ for itself.
-  return { format: 'csv', table: /^sqlite_/i.test(table ?? '') ? undefined : table }
-}
+import type { Real } from './operations/fields.js'
 
 /** Rows of one table whose foreign key names a row that does not exist. */
 export interface OrphanRows {
@@ -70,17 +28,18 @@ export interface Reached {
   readonly time: string
 }
 
-/** Work on a node that takes as long as it takes: a file with a database on its way, or backups. */
+/** The progress of a job, and in the end its result. */
 export interface TransferStatus extends ImportReport {
-  /** Names the transfer and its node. */
+  /** Names the job and its node, for requests that poll or cancel it. */
   readonly transfer: string
   /** The id of its job. Absent: the node runs a release before 0.4.0. */
   readonly job?: string
+  /** The step that the job is in. The last is `done`, or `ready` for an export. */
   readonly phase: TransferPhase
   /** Size of the file, or how much of it is done; null while that is not known. */
   readonly bytes: number | null
   /** How much of this phase is done, from 0 to 1; absent where nobody can tell. */
-  readonly progress?: number
+  readonly progress?: Real
   /** What an import or a restore has brought, once it is `done`. */
   readonly tables?: number
   readonly rows?: number

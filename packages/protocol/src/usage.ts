@@ -1,5 +1,6 @@
 import type { DatabaseStatus } from './database-status.js'
-import type { ListRequest, Paged } from './lists.js'
+import type { Paged } from './lists.js'
+import type { Labels, Real, Timestamp } from './operations/fields.js'
 
 /** What the nodes have counted for one database. Each node counts in memory, from its own start. */
 export interface UsageCounts {
@@ -12,8 +13,8 @@ export interface UsageCounts {
   readonly rows_returned: number
   readonly rows_changed: number
   /** Time inside the nodes, of all requests together. */
-  readonly time_ms: number
-  readonly seconds_awake: number
+  readonly time_ms: Real
+  readonly seconds_awake: Real
   readonly wakes: number
 }
 
@@ -26,11 +27,11 @@ export interface StatementUsage {
   /** Rows returned or changed. */
   readonly rows: number
   /** The time that SQLite has worked on them. Releases before 0.4.0 leave it out. */
-  readonly own_ms?: number
+  readonly own_ms?: Real
   /** The time inside the nodes: also the waits for a wake, a lock, other nodes and the commit. */
-  readonly total_ms: number
+  readonly total_ms: Real
   /** Of that time. */
-  readonly p99_ms: number
+  readonly p99_ms: Real
   /** Whether SQLite's plan reads a whole table. Null: the plan is not known. */
   readonly full_scan: boolean | null
   /** The steps of that plan, with two spaces for each level of the tree. Releases before 0.4.0 leave it out. */
@@ -46,7 +47,7 @@ export interface UsageResult extends UsageCounts {
   /** The app's own name. */
   readonly database: string
   /** RFC 3339. The counts are complete from this time on: the latest start of a node. */
-  readonly since: string
+  readonly since: Timestamp
   /** The top statements, by default those with the most own time. */
   readonly statements: readonly StatementUsage[]
   /** Peer ids of members that did not answer. Their counts are missing. */
@@ -60,19 +61,6 @@ export type DatabaseSort = (typeof DATABASE_SORTS)[number]
 /** Filters of a list of databases. `unhealthy`: fewer replicas are up than the database should have. */
 export const DATABASE_FILTERS = ['awake', 'asleep', 'unhealthy'] as const
 export type DatabaseFilter = (typeof DATABASE_FILTERS)[number]
-
-/** Which page of the databases is wanted. Only the order by name has cursors; `offset` works with every order. */
-export interface DatabasePageRequest extends ListRequest {
-  /** For operators, who otherwise get the databases of all apps. */
-  readonly app?: string
-  readonly filter?: DatabaseFilter
-  /** @default 'name' */
-  readonly sort?: DatabaseSort
-  /** From 1 to `LIMITS.databasesPerPage`. @default 100 */
-  readonly limit?: number
-  /** @default 0 */
-  readonly offset?: number
-}
 
 /** One database in a list. */
 export interface DatabaseSummary extends UsageCounts {
@@ -91,9 +79,9 @@ export interface DatabaseSummary extends UsageCounts {
   /** All other files of that replica: Raft's log and snapshots. */
   readonly log_bytes: number | null
   /** RFC 3339. Null: no query since the nodes started. */
-  readonly last_query: string | null
+  readonly last_query: Timestamp | null
   /** Absent if it has none. */
-  readonly labels?: Readonly<Record<string, string>>
+  readonly labels?: Labels
 }
 
 /** One page of the databases. */
@@ -111,20 +99,20 @@ export type ActivityPeriod = 'hour' | 'day'
 /** What happened in one step of time. */
 export interface ActivityPoint {
   /** RFC 3339: the beginning of the step. */
-  readonly at: string
+  readonly at: Timestamp
   /** Seconds that the point covers. The last one is not complete yet; 0 before the nodes started. */
-  readonly seconds: number
+  readonly seconds: Real
   /** Requests that ran SQL. */
   readonly requests: number
   readonly errors: number
   /** Null without requests. */
-  readonly p50_ms: number | null
-  readonly p99_ms: number | null
+  readonly p50_ms: Real | null
+  readonly p99_ms: Real | null
   /** The most databases that were awake at one time. */
   readonly awake: number
   readonly wakes: number
   /** The mean time of these wakes. Null without wakes. */
-  readonly wake_ms: number | null
+  readonly wake_ms: Real | null
 }
 
 /** The last hour or day of one app or of all, summed over the nodes. */

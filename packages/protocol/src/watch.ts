@@ -1,4 +1,3 @@
-import type { Consistency } from './consistency.js'
 import type { JsonRows } from './json-rows.js'
 import type { SqlValue } from './values.js'
 
@@ -10,21 +9,6 @@ export const WATCH_PROTOCOL = '/dbcluster/watch/1'
 
 /** The libp2p protocol on which a node waits for another version of a database's data, at the node that would see a write. */
 export const DATA_VERSION_PROTOCOL = '/dbcluster/data-version/1'
-
-/** One step of a live query. The node answers when the result has another id than `lastEventId`, or after `waitMs`. */
-export interface WatchOperation {
-  readonly op: 'watch'
-  readonly database: string
-  readonly statement: { readonly sql: string; readonly args?: unknown[] | Record<string, unknown> }
-  /** `none` counts as `weak`. @default 'weak' */
-  readonly consistency?: Consistency
-  /** A column whose values rise. The node binds `:after` to its value in the last row that the caller has. */
-  readonly cursor?: string
-  /** The id of the last result that the caller has. Without it, the node answers at once. */
-  readonly lastEventId?: string
-  /** At most `LIMITS.streamWaitMs`. The node may answer earlier without a change. @default 0 */
-  readonly waitMs?: number
-}
 
 /** A result of a live query that its caller does not have yet. */
 export interface WatchChange {

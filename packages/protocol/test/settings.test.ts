@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from '@jest/globals'
+import { levelFor } from '../src/client.js'
 import { LEVEL } from '../src/levels.js'
-import { levelOfSettings, SETTING_ROWS } from '../src/settings.js'
+import { SETTING_ROWS } from '../src/settings.js'
 import { effectOf, SETTING_KINDS } from '../src/settings-forms.js'
 
 test('the table in docs/settings.md is that of the code', () => {
@@ -24,4 +25,6 @@ test.each([
   [{}, 3],
   [{ max_size: 1, labels: { integer_arguments: 'a' } }, 3],
   [{ max_size: 1, integer_arguments: false }, 4],
-])('a node understands the change %j from level %d', (change, level) => expect(levelOfSettings(change)).toBe(level))
+])('a node understands the change %j from level %d', (change, level) =>
+  expect(levelFor({ op: 'changeSettings', database: 'a', ...change })).toBe(level),
+)

@@ -1,6 +1,14 @@
-import { DbClusterError, OPERATIONS, type Operation, type OperationsWith, writeJson } from '@dbcluster/protocol/client'
-import type { OperationOf, WireStatement } from '../transport.js'
-import { type Json, readRows, readWrite } from './read.js'
+import {
+  DbClusterError,
+  type FieldForm,
+  type FieldTable,
+  OPERATION_FIELDS,
+  OPERATIONS,
+  type Operation,
+  writeJson,
+} from '@dbcluster/protocol/client'
+import type { WireStatement } from '../transport.js'
+import type { Json } from './read.js'
 
 /** One HTTP request to the gateway. */
 export interface HttpCall {
@@ -10,116 +18,38 @@ export interface HttpCall {
   readonly body?: string | Uint8Array<ArrayBuffer>
 }
 
-/** How an operation and its result look over HTTP; method and path are in the table of operations. */
-interface Shape<O extends Operation> {
-  /**
-   * Fields of the request. Those that the path names go there, the others into the body, or into the query of a GET.
-   * @default those of the operation
-   */
-  fields?(operation: O): Json
-  /** @default the answer */
-  result?(answer: Json): unknown
-}
-
 const plain = ({ sql, args, assert }: WireStatement): Partial<WireStatement> => ({
   sql,
   ...(args === undefined ? {} : { args }),
   ...(assert === undefined ? {} : { assert }),
 })
 
-const replayedIn = ({ replayed }: Json): Json => (replayed === true ? { replayed } : {})
+const plainList = (statements: readonly WireStatement[]): unknown => statements.map(plain)
 
-const timeText = (timeMs: number | undefined): string | undefined =>
-  timeMs === undefined ? undefined : new Date(timeMs).toISOString()
-
-/** The operations that look different over HTTP. */
-const SHAPES: { readonly [O in OperationsWith<'http'>]?: Shape<OperationOf<O>> } = {
-  open: { result: ({ created, cluster_id }) => ({ created, clusterId: cluster_id }) },
-  create: {
-    fields: ({ op: _, key, ...rest }) => ({
-      ...rest,
-      key: key && { ...key, expiresAtMs: undefined, expires_at: timeText(key.expiresAtMs) },
-    }),
-  },
-  query: {
-    fields: ({ database, statement, consistency, peek }) => ({ database, ...plain(statement), consistency, peek }),
-    result: readRows,
-  },
-  watch: {
-    fields: ({ database, statement, consistency, cursor, waitMs = 0 }) => ({
-      database,
-      ...plain(statement),
-      consistency,
-      cursor,
-      wait_ms: waitMs,
-    }),
-  },
-  execute: {
-    fields: ({ database, statement, idempotencyKey }) => ({
-      database,
-      idempotency_key: idempotencyKey,
-      ...plain(statement),
-    }),
-    result: (answer) => ({ ...readWrite(answer), ...replayedIn(answer) }),
-  },
-  batch: {
-    fields: ({ database, statements }) => ({ database, queries: statements.map(plain) }),
-    result: ({ results }) => ({
-      results: (results as readonly Json[]).map((one) => ('error' in one ? one : readWrite(one))),
-    }),
-  },
-  transaction: {
-    fields: ({ database, statements, foreignKeys, idempotencyKey }) => ({
-      database,
-      queries: statements.map(plain),
-      foreign_keys: foreignKeys,
-      idempotency_key: idempotencyKey,
-    }),
-    result: (answer) => ({ results: (answer.results as readonly Json[]).map(readWrite), ...replayedIn(answer) }),
-  },
-  interact: {
-    fields: ({ op: _, statements, ...rest }) => ({ ...rest, queries: statements.map(plain) }),
-    result: ({ transaction, results, failure }) => ({
-      ...(transaction === undefined ? {} : { transaction }),
-      results: (results as readonly Json[]).map(readWrite),
-      ...(failure === undefined ? {} : { failure }),
-    }),
-  },
-  createTable: { result: readWrite },
-  dropTable: { fields: ({ database, table }) => ({ database, table_name: table }), result: readWrite },
-  delete: { fields: ({ database }) => ({ name: database }) },
-  createKey: {
-    fields: ({ op: _, mayCreate, expiresAtMs, endsWith, ...rest }) => ({
-      ...rest,
-      database: endsWith,
-      may_create: mayCreate,
-      expires_at: timeText(expiresAtMs),
-    }),
-  },
-  createToken: { fields: ({ op: _, lifeMs, ...rest }) => ({ ...rest, expires_in: lifeMs && lifeMs / 1_000 }) },
-  listKeys: { fields: ({ app, opening }) => ({ app, database: opening }) },
-  import: { fields: ({ op: _, bytes: __, ...rest }) => rest },
-  restore: { fields: ({ op: _, atMs, ...rest }) => ({ ...rest, at: timeText(atMs) }) },
-  previewRestore: { fields: ({ op: _, atMs, ...rest }) => ({ ...rest, at: timeText(atMs) }) },
-  branch: {
-    fields: ({ op: _, atMs, expiresAtMs, ...rest }) => ({
-      ...rest,
-      at: timeText(atMs),
-      expires_at: timeText(expiresAtMs),
-    }),
-  },
-  history: {
-    fields: ({ op: _, sinceMs, untilMs, minRows, ...rest }) => ({
-      ...rest,
-      min_rows: minRows,
-      since: timeText(sinceMs),
-      until: timeText(untilMs),
-    }),
-  },
+/** Converts the value of a field for HTTP, by the tag `@form`. Undefined leaves the field out. */
+const FORMS: Partial<Record<FieldForm, (value: never) => unknown>> = {
+  time: (timeMs: number) => new Date(timeMs).toISOString(),
+  tokenLife: (lifeMs: number) => lifeMs / 1_000,
+  labels: (labels: Json) => Object.entries(labels).map(([key, value]) => `${key}=${value}`),
+  statements: plainList,
+  statementsOrAssertions: plainList,
+  unsent: () => undefined,
 }
 
-const shapeOf = ({ op }: Operation): Shape<Operation> =>
-  (SHAPES as Partial<Record<Operation['op'], Shape<never>>>)[op] ?? {}
+/** The fields of an operation with their names and forms in HTTP. An unknown field stays, so the gateway refuses it. */
+const toHttp = (table: FieldTable, input: Json): Json => {
+  const sent: Json = {}
+  for (const name of Object.keys(input)) {
+    const value = input[name]
+    if (name === 'op' || value === undefined) continue
+    const { http = name, form, fields } = table[name] ?? {}
+    const convert = form && FORMS[form]
+    if (form === 'statement') Object.assign(sent, plain(value as WireStatement))
+    else if (fields && value) sent[http] = toHttp(fields, value as Json)
+    else sent[http] = convert ? convert(value as never) : value
+  }
+  return sent
+}
 
 /** The request that asks for an operation. @throws DbClusterError `INVALID_REQUEST` for an operation that HTTP does not have */
 export const requestOf = (operation: Operation): HttpCall => {
@@ -130,8 +60,9 @@ export const requestOf = (operation: Operation): HttpCall => {
     })
   }
   const [method = '', template = ''] = http.split(' ')
-  const { op: _, ...given } = operation
-  const fields: Json = { ...(shapeOf(operation).fields?.(operation) ?? given) }
+  const fields = toHttp(OPERATION_FIELDS[operation.op], operation)
+  // Without this field, the response would be an endless stream.
+  if (operation.op === 'watch') fields.wait_ms ??= 0
   const path = template.replace(/\{(\w+)\}/g, (_, name: string) => {
     const value = encodeURIComponent(String(fields[name]))
     delete fields[name]
@@ -140,18 +71,8 @@ export const requestOf = (operation: Operation): HttpCall => {
   if (fields.bytes instanceof Uint8Array) return { method, path, body: fields.bytes as Uint8Array<ArrayBuffer> }
   if (method === 'POST')
     return { method, path, body: writeJson(fields, { bigIntegers: 'tagged', infinities: 'tagged' }) }
-  const { labels = {}, ...others } = fields
-  const query = [
-    ...Object.entries(others).flatMap(([name, value]) =>
-      value === undefined ? [] : [value].flat().map((one) => [name, one]),
-    ),
-    ...Object.entries(labels as Json).map(([key, value]) => ['label', `${key}=${value}`]),
-  ]
+  const query = Object.entries(fields).flatMap(([name, value]) =>
+    value === undefined ? [] : [value].flat().map((one) => [name, one]),
+  )
   return { method, path: query.length === 0 ? path : `${path}?${new URLSearchParams(query as [string, string][])}` }
-}
-
-/** Reads the result of an operation from the answer. */
-export const resultOf = (operation: Operation, { meta: _, ...answer }: Json): unknown => {
-  const { result } = shapeOf(operation)
-  return result === undefined ? answer : result(answer)
 }

@@ -4,6 +4,8 @@ import {
   fromBase64,
   fromErrorBody,
   normalizeInteger,
+  type Operation,
+  type OperationName,
   type ResultMeta,
   type RowsResult,
   type SqlValue,
@@ -48,11 +50,28 @@ export const readRows = (answer: Json): RowsResult => ({
 })
 
 /** The outcome of one write. */
-export const readWrite = (answer: Json): WriteResult => ({
+const readWrite = (answer: Json): WriteResult => ({
   rowsAffected: Number(answer.rows_affected),
   lastInsertId: readValue(answer.last_insert_id ?? 0) as number | bigint,
   ...(answer.columns === undefined ? {} : readRows(answer)),
 })
+
+const replayedIn = ({ replayed }: Json): Json => (replayed === true ? { replayed } : {})
+
+/** Reads the responses that are not the plain result of their operation. */
+const IRREGULAR: Partial<Record<OperationName, (answer: Json) => unknown>> = {
+  query: readRows,
+  execute: (answer) => ({ ...readWrite(answer), ...replayedIn(answer) }),
+  batch: ({ results }) => ({ results: (results as Json[]).map((one) => ('error' in one ? one : readWrite(one))) }),
+  transaction: (answer) => ({ results: (answer.results as Json[]).map(readWrite), ...replayedIn(answer) }),
+  interact: (answer) => ({ ...answer, results: (answer.results as Json[]).map(readWrite) }),
+  createTable: readWrite,
+  dropTable: readWrite,
+  open: ({ created, cluster_id }) => ({ created, clusterId: cluster_id }),
+}
+
+/** Reads the result of an operation from the answer. */
+export const resultOf = ({ op }: Operation, { meta: _, ...answer }: Json): unknown => IRREGULAR[op]?.(answer) ?? answer
 
 // Only an object is a tag. A string that looks like a tag is a string.
 const readValue = (value: unknown): SqlValue => {

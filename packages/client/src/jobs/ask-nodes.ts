@@ -1,7 +1,7 @@
 import type { OperationName, OperationResults } from '@dbcluster/protocol/client'
 import type { OperationOf } from '../transport.js'
 
-/** Asks the nodes for one step of a transfer; the signal cancels that step. */
+/** Asks the nodes for one step of a job; the signal cancels that step. */
 export type AskNodes = <O extends OperationName>(
   operation: OperationOf<O>,
   signal?: AbortSignal | undefined,

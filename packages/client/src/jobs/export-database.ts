@@ -1,7 +1,10 @@
 import type { Caller } from '../caller.js'
-import { checkOptions } from '../check-options.js'
-import { EXPORT_OPTIONS, type ExportOptions } from '../database-options.js'
-import { type ExportedFile, openExport } from './open-export.js'
+import { checkOptions, type OptionNames } from '../check-options.js'
+import type { ExportOptions } from '../database-options.js'
+import { fieldsFrom, optionNames } from '../options.js'
+import { type ExportedFile, OPEN_EXPORT_OPTIONS, openExport } from './open-export.js'
+
+const EXPORT_OPTIONS: OptionNames<ExportOptions> = optionNames('export', { ...OPEN_EXPORT_OPTIONS, requestId: '' })
 
 /** {@link openExport} for a method of the SDK. */
 export const exportDatabase = async (
@@ -10,13 +13,7 @@ export const exportDatabase = async (
   options: ExportOptions = {},
 ): Promise<ExportedFile['stream']> => {
   checkOptions('export', options, EXPORT_OPTIONS)
-  const { format = 'sqlite', table, spreadsheet, requestId, onProgress, signal } = options
-  const operation = {
-    op: 'export',
-    database,
-    format,
-    ...(table !== undefined && { table }),
-    ...(spreadsheet && { spreadsheet }),
-  } as const
+  const { requestId, onProgress, signal } = options
+  const operation = { op: 'export', database, format: 'sqlite', ...fieldsFrom('export', options) } as const
   return (await openExport(caller.steps(requestId), operation, { onProgress, signal })).stream
 }

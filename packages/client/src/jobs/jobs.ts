@@ -3,10 +3,11 @@ import {
   decisiveJob,
   isJobActive,
   type JobFilter,
-  type JobInfo,
-  type JobList,
+  type OperationResults,
 } from '@dbcluster/protocol/client'
+import type { JobInfo, JobList } from '../../generated/operations.js'
 import { type Caller, type CallOptions, callOptionsOf } from '../caller.js'
+import { withCamelCase } from '../spelling.js'
 
 /** The exports, imports, backups, checks, restores, branches, promotions and purges of an app. Nodes keep an ended job for a day. */
 export interface ClientJobs {
@@ -21,7 +22,7 @@ export interface ClientJobs {
 /** The part of a client that works with jobs. */
 export const createJobs = (caller: Caller): ClientJobs => {
   const list = async (filter?: JobFilter, options?: CallOptions): Promise<JobList> =>
-    (await caller.call<'jobs'>({ ...filter, op: 'jobs' }, options)).result
+    caller.sendAsIs({ ...filter, op: 'jobs' }, options)
   const get: ClientJobs['get'] = async (job, options) => jobIn(await list({ job }, options), job)
   return {
     list,
@@ -36,9 +37,9 @@ export const createJobs = (caller: Caller): ClientJobs => {
 }
 
 /** The job in the list for its id. @throws DbClusterError `TRANSFER_NOT_FOUND`, `NODE_UNREACHABLE` */
-export const jobIn = ({ jobs, unreachable }: JobList, job: string): JobInfo => {
+export const jobIn = ({ jobs, unreachable }: OperationResults['jobs'], job: string): JobInfo => {
   const found = decisiveJob(jobs)
-  if (found !== undefined) return found
+  if (found !== undefined) return withCamelCase(found)
   const code = unreachable.length > 0 ? 'NODE_UNREACHABLE' : 'TRANSFER_NOT_FOUND'
   throw new DbClusterError(code, `no node that answers has the job ${job}`, {
     hint: '`dbcluster jobs` lists those of the last day',

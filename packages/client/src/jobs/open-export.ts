@@ -1,5 +1,7 @@
-import { LIMITS, type TransferStatus } from '@dbcluster/protocol/client'
+import { LIMITS } from '@dbcluster/protocol/client'
+import type { JobStatus } from '../../generated/operations.js'
 import { checkOptions, type OptionNames } from '../check-options.js'
+import { withCamelCase } from '../spelling.js'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
 import { beginJob } from './run-job.js'
@@ -17,7 +19,7 @@ export interface ExportedFile {
 /** How an export is followed. */
 export interface OpenExportOptions {
   /** Called with each stage, and about once a second; at last with `ready` and the size of the file. */
-  readonly onProgress?: ((status: TransferStatus) => void) | undefined
+  readonly onProgress?: ((status: JobStatus) => void) | undefined
   /** Ends the export, also while its file is being read. */
   readonly signal?: AbortSignal | undefined
 }
@@ -44,10 +46,10 @@ export const openExport = async (
   const end = (): void => void ask<'endTransfer'>({ op: 'endTransfer', transfer }).catch(() => undefined)
   try {
     while (status.bytes === null) {
-      onProgress?.(status)
+      onProgress?.(withCamelCase(status))
       status = await ask<'transfer'>({ op: 'transfer', transfer }, signal)
     }
-    onProgress?.(status)
+    onProgress?.(withCamelCase(status))
   } catch (error) {
     end()
     throw error

@@ -6,10 +6,14 @@ import {
   isJobFailure,
   type JobKind,
   mayChange,
-  type TransferStatus,
+  type OperationResults,
 } from '@dbcluster/protocol/client'
-import { type Caller, type CallOptions, randomId } from '../caller.js'
+import type { JobStatus } from '../../generated/operations.js'
+import type { Caller, CallOptions } from '../caller.js'
 import { checkOptions, type OptionNames } from '../check-options.js'
+import { fieldsFrom, optionNames } from '../options.js'
+import { randomId } from '../random-id.js'
+import { withCamelCase } from '../spelling.js'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
 
@@ -18,7 +22,7 @@ export interface JobOptions {
   /** 32 random hex digits. A call with the id of an earlier one gets that job's outcome. @default a new one */
   readonly job?: string | undefined
   /** Called about once a second. */
-  readonly onProgress?: ((status: TransferStatus) => void) | undefined
+  readonly onProgress?: ((status: JobStatus) => void) | undefined
   /** Cancels the job. If it is too late for that, the call succeeds. */
   readonly signal?: AbortSignal | undefined
 }
@@ -33,7 +37,7 @@ export const JOB_OPTIONS: OptionNames<JobOptions> = {
   signal: '',
 }
 /** The names of {@link BackupOptions}. */
-export const BACKUP_OPTIONS: OptionNames<BackupOptions> = { ...JOB_OPTIONS, requestId: '' }
+const BACKUP_OPTIONS: OptionNames<BackupOptions> = { ...JOB_OPTIONS, requestId: '' }
 
 /** Sends the file of a job. It calls `onLastPart` before the node can have all of it. */
 type SendFile = (transfer: string, onLastPart: () => void) => Promise<void>
@@ -43,16 +47,19 @@ const LOST = ['NODE_UNREACHABLE', 'TIMEOUT', 'TRANSFER_NOT_FOUND', 'SHUTTING_DOW
 /** These refuse a poll, while the job goes on. */
 const REFUSED = ['UNAUTHENTICATED', 'RATE_LIMITED', 'CONCURRENCY_LIMITED', 'OVERLOADED']
 
-/** {@link runJob} for a method of the SDK. @param names all options of the method */
+/** {@link runJob} for a method of the SDK. */
 export const follow = async (
   caller: Caller,
   operation: OperationOf<JobKind>,
   options: BackupOptions = {},
-  names: OptionNames<BackupOptions> = BACKUP_OPTIONS,
-): Promise<TransferStatus> => {
-  checkOptions(operation.op, options, names)
+): Promise<JobStatus> => {
+  checkOptions(operation.op, options, optionNames(operation.op, BACKUP_OPTIONS))
   const { requestId, job, onProgress, signal } = options
-  return runJob(caller.steps(requestId), operation, { job, onProgress, signal })
+  return runJob(
+    caller.steps(requestId),
+    { ...operation, ...fieldsFrom(operation.op, options) },
+    { job, onProgress, signal },
+  )
 }
 
 /**
@@ -63,7 +70,7 @@ export const runJob = async (
   ask: AskNodes,
   operation: OperationOf<JobKind>,
   { send, ...options }: JobOptions & { readonly send?: SendFile } = {},
-): Promise<TransferStatus> => {
+): Promise<JobStatus> => {
   checkOptions('runJob', options, JOB_OPTIONS)
   const { signal, onProgress } = options
   let status = await beginJob(ask, operation, options)
@@ -77,11 +84,11 @@ export const runJob = async (
         mayComplete = true
       })
     while (status.phase !== 'done') {
-      if (status.phase !== 'receiving') onProgress?.(status)
+      if (status.phase !== 'receiving') onProgress?.(withCamelCase(status))
       status = await ask<'transfer'>({ op: 'transfer', transfer }, signal)
     }
     void end()
-    return status
+    return withCamelCase(status)
   } catch (error) {
     const ended = end()
     const { code, details } = error as DbClusterError
@@ -91,20 +98,20 @@ export const runJob = async (
     if (!mayComplete || isJobFailure({ details }) || isUnmarkedFailure) throw error
     await ended
     const last = job === undefined ? undefined : await lookUp(ask, { job, transfer }, error)
-    if (last?.phase === 'done') return last
+    if (last?.phase === 'done') return withCamelCase(last)
     throw unknownOutcome(operation, job, error)
   }
 }
 
 /**
  * Sends the request for a job with an id, so that the transport can retry it. An older server gets it without one.
- * An abort waits for the response, which a node gives within a second: only the response names the transfer to end.
+ * An abort waits for the response, which a node gives within a second: only the response names the node on which to end the job.
  */
 export const beginJob = async (
   ask: AskNodes,
   operation: OperationOf<JobKind>,
   { job: given = operation.job, signal }: JobOptions,
-): Promise<TransferStatus> => {
+): Promise<OperationResults[JobKind]> => {
   const job = given ?? randomId()
   try {
     return await ask<JobKind>(
@@ -133,7 +140,7 @@ const lookUp = async (
   ask: AskNodes,
   { job, transfer }: { readonly job: string; readonly transfer?: string },
   last: unknown,
-): Promise<TransferStatus | undefined> => {
+): Promise<OperationResults[JobKind] | undefined> => {
   const list = await ask<'jobs'>({ op: 'jobs', job }).catch(() => undefined)
   const known = decisiveJob(list?.jobs ?? [])
   // This client cancels a job after an error of its own, which then says more.

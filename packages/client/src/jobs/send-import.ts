@@ -1,5 +1,7 @@
-import { type ImportReport, LIMITS, type TransferStatus } from '@dbcluster/protocol/client'
+import { LIMITS } from '@dbcluster/protocol/client'
+import type { JobStatus } from '../../generated/operations.js'
 import { checkOptions, type OptionNames } from '../check-options.js'
+import { withCamelCase } from '../spelling.js'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
 import { type FileSource, partsOf, sizeOf } from './parts-of.js'
@@ -18,14 +20,14 @@ export interface SendImportOptions extends JobOptions {
    */
   readonly bytes?: number | undefined
   /** Called with each stage and about once a second; while the file is sent, `bytes` is how much of it has arrived. */
-  readonly onProgress?: ((status: TransferStatus) => void) | undefined
+  readonly onProgress?: ((status: JobStatus) => void) | undefined
 }
 
 /** The names of {@link SendImportOptions}. */
 export const SEND_IMPORT_OPTIONS: OptionNames<SendImportOptions> = { ...JOB_OPTIONS, bytes: '' }
 
 /** What an import has brought. */
-export interface ImportResult extends ImportReport {
+export interface ImportResult extends Pick<JobStatus, 'leftOut' | 'left_out' | 'orphans' | 'notes'> {
   readonly tables: number
   readonly rows: number
 }
@@ -54,7 +56,13 @@ export const sendImport = async (
     { job, onProgress, signal, send },
   )
   const { tables = 0, rows = 0, left_out, orphans, notes } = done
-  return { tables, rows, ...(left_out && { left_out }), ...(orphans && { orphans }), ...(notes && { notes }) }
+  return withCamelCase({
+    tables,
+    rows,
+    ...(left_out && { left_out }),
+    ...(orphans && { orphans }),
+    ...(notes && { notes }),
+  })
 }
 
 const keepAlive = (ask: AskNodes, transfer: string): (() => void) => {

@@ -1,25 +1,18 @@
-import { createEndpoint } from './create.js'
-import { databaseEndpoints } from './databases.js'
-import type { Endpoint } from './endpoint.js'
-import { historyEndpoints } from './history.js'
-import { jobsEndpoint } from './jobs.js'
-import { keyEndpoints } from './keys.js'
-import { monitorEndpoints } from './monitor.js'
-import { settingsEndpoints } from './settings.js'
-import { statementEndpoints } from './statements.js'
-import { transferEndpoints } from './transfers.js'
-import { watchEndpoint } from './watch.js'
+import type { OperationsWith } from '@dbcluster/protocol'
+import { DECLARED } from '../../generated/operations.js'
+import { deletionEndpoint } from './deletion.js'
+import { createEndpoint, type Endpoint } from './endpoint.js'
+import { IRREGULAR } from './irregular.js'
 
-/** Every endpoint of the API. */
-export const ENDPOINTS: readonly Endpoint[] = [
-  ...statementEndpoints,
-  createEndpoint,
-  watchEndpoint,
-  ...databaseEndpoints,
-  ...settingsEndpoints,
-  ...monitorEndpoints,
-  ...keyEndpoints,
-  ...transferEndpoints,
-  ...historyEndpoints,
-  jobsEndpoint,
-]
+const endpointsOf = <O extends OperationsWith<'http'>>(op: O): Endpoint[] => {
+  if (op === 'delete') return [deletionEndpoint]
+  const endpoint = createEndpoint<O>(op, IRREGULAR[op])
+  if (op !== 'schema') return [endpoint]
+  return [
+    { ...endpoint, method: 'GET', source: 'query' },
+    { ...endpoint, operationId: 'postSchema' },
+  ]
+}
+
+/** The endpoints of all operations that have the trait `http`. */
+export const ENDPOINTS: readonly Endpoint[] = (Object.keys(DECLARED) as OperationsWith<'http'>[]).flatMap(endpointsOf)

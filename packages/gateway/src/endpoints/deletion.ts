@@ -1,50 +1,23 @@
-import { checkDatabaseName, DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
-import { defineEndpoint, type Endpoint } from './endpoint.js'
-import { DatabaseField } from './fields.js'
-import { JOB_FIELDS, TransferOutput } from './transfers.js'
+import { DECLARED } from '../../generated/operations.js'
+import { createEndpoint, type Endpoint } from './endpoint.js'
 
-const Deleted = Type.Object({
-  deleted: Type.Literal(true),
-  keys: Type.Optional(
-    Type.Array(Type.Object({ id: Type.String(), name: Type.Optional(Type.String()) }), {
-      description: 'the keys that still open the name; absent if there are none',
-    }),
-  ),
-})
+const erasure = createEndpoint('erase')
+const { database: _, ...jobFields } = erasure.input.properties
 
-const erasure = defineEndpoint('erase', {
-  summary:
-    'Begin to erase a database, also a deleted one: replicas, quarantine, backups, history, and its name in keys',
-  input: { database: DatabaseField, ...JOB_FIELDS },
-  output: TransferOutput,
-})
-
-const deletion = defineEndpoint('delete', {
-  summary: 'Delete a database with all its rows, on every node',
-  input: {
-    name: DatabaseField,
+/** The endpoint of `delete`. With `erase=true`, it begins an erasure. */
+export const deletionEndpoint: Endpoint = createEndpoint('delete', {
+  moreFields: {
     erase: Type.Optional(Type.Boolean({ description: 'begin an erasure, as POST /v1/transfers/erase does' })),
-    ...JOB_FIELDS,
+    ...jobFields,
   },
-  output: Type.Union([Deleted, TransferOutput]),
-  operation: ({ name, erase, job, repeated }) => {
-    if (erase !== true && (job ?? repeated) !== undefined)
-      throw new DbClusterError('INVALID_REQUEST', 'a plain deletion is no job, so it takes neither job nor repeated', {
-        hint: 'add erase=true, or leave them out',
-      })
-    return { database: checkDatabaseName(name) }
+  adjust: (deletion, { name: database, erase, ...job }, format) => {
+    if (erase === true) return erasure.operation({ database, ...job }, format)
+    if (Object.keys(job).length === 0) return deletion
+    throw new DbClusterError('INVALID_REQUEST', 'a plain deletion is no job, so it takes neither job nor repeated', {
+      hint: 'add erase=true, or leave them out',
+    })
   },
+  output: Type.Union([DECLARED.delete.output, erasure.output]),
 })
-
-const deletionOrErasure: Endpoint = {
-  ...deletion,
-  operation: (input, format) => {
-    const checked = deletion.operation(input, format)
-    const { name: database, erase, ...job } = input as { readonly name: string; readonly erase?: boolean }
-    return erase === true ? erasure.operation({ database, ...job }, format) : checked
-  },
-}
-
-/** Endpoints that end a database. */
-export const deletionEndpoints: readonly Endpoint[] = [deletionOrErasure, erasure]

@@ -1,14 +1,11 @@
 import type { OperationOf } from '@dbcluster/client'
-import {
-  checkDatabaseName,
-  OPERATIONS,
-  type Operation,
-  type OperationResults,
-  type OperationsWith,
-} from '@dbcluster/protocol'
-import { type Static, type TObject, type TProperties, type TSchema, Type } from '@sinclair/typebox'
+import { OPERATIONS, type Operation, type OperationResults, type OperationsWith } from '@dbcluster/protocol'
+import { OPERATION_FIELDS } from '@dbcluster/protocol/internal'
+import type { TObject, TProperties, TSchema } from '@sinclair/typebox'
+import { DECLARED } from '../../generated/operations.js'
 import { createInputChecker } from '../request/input-checker.js'
 import type { Fields, Format } from '../response/body.js'
+import { closedObject, toHttpInput } from './http-input.js'
 
 /** The description of an endpoint in `/openapi.json` and `/docs`. */
 export interface EndpointSpec {
@@ -17,6 +14,7 @@ export interface EndpointSpec {
   readonly path: string
   readonly operationId: string
   readonly summary: string
+  readonly description?: string | undefined
   /** The part of the request that carries the input fields. With `query`, the path may carry some too. */
   readonly source: 'body' | 'query' | 'path'
   /** Whether the body is a file or a part of a file. The input has it in the field `bytes`. */
@@ -43,44 +41,48 @@ export const JSON_TYPE = 'application/json'
 export const TAGGED_TYPE = 'application/vnd.dbcluster+json'
 export const BYTES_TYPE = 'application/octet-stream'
 
-/** The definition of an endpoint. Its method and path come from `OPERATIONS`. */
-interface EndpointInit<F extends TProperties, O extends OperationsWith<'http'>> {
-  readonly summary: string
-  /** Fields of the request. @default none */
-  readonly input?: F
-  readonly output: TSchema
-  /** Returns the fields of the operation. `database` is already validated. @default the fields of the request */
-  operation?(input: Static<TObject<F>>, format: Format): Omit<OperationOf<O>, 'op'>
+/** The parts of an endpoint that do not follow from the declaration of its operation. */
+export interface EndpointInit<O extends OperationsWith<'http'>> {
+  /** Fields that only the HTTP request has. */
+  readonly moreFields?: TProperties
+  /** Returns the operation to send. @throws DbClusterError */
+  adjust?(operation: OperationOf<O>, request: Fields, format: Format): Operation
+  /** @default the declared output */
+  readonly output?: TSchema
+  /** @default both formats of JSON */
+  readonly responseTypes?: readonly string[]
   /** @default the fields of the result */
   respond?(result: OperationResults[O], format: Format): Fields | Uint8Array
 }
 
-/** Creates the endpoint of an operation. */
-export const defineEndpoint = <F extends TProperties, O extends OperationsWith<'http'>>(
-  op: O,
-  { summary, input: fields, output, operation, respond }: EndpointInit<F, O>,
-): Endpoint => {
+/** Creates the endpoint of an operation from its declaration. */
+export const createEndpoint = <O extends OperationsWith<'http'>>(op: O, init: EndpointInit<O> = {}): Endpoint => {
+  const declared = DECLARED[op]
+  const { moreFields, adjust, output = declared.output as TSchema, respond } = init
+  const { schema, read } = toHttpInput(declared.input, OPERATION_FIELDS[op])
+  const input = closedObject({ ...schema.properties, ...moreFields })
+  const check = createInputChecker(input)
   const [method = '', path = ''] = OPERATIONS[op].http?.split(' ') ?? []
   const takesBody = method === 'POST'
   const hasPathValues = path.includes('{')
-  const input: TObject = Type.Object(fields ?? {}, { additionalProperties: false })
-  const check = createInputChecker(input)
   const isAllInPath = Object.keys(input.properties).every((name) => path.includes(`{${name}}`))
   return {
     op,
     method,
     path,
     operationId: op,
-    summary,
+    summary: declared.summary,
+    description: declared.description,
     source: hasPathValues && (takesBody || isAllInPath) ? 'path' : takesBody ? 'body' : 'query',
     takesFile: hasPathValues && takesBody,
     input,
     output,
-    responseTypes: output.format === 'binary' ? [BYTES_TYPE] : [JSON_TYPE, TAGGED_TYPE],
+    responseTypes: init.responseTypes ?? [JSON_TYPE, TAGGED_TYPE],
     operation: (raw, format) => {
-      const checked = check(raw)
-      if ('database' in checked) checkDatabaseName(checked.database)
-      return Object.assign(operation?.(checked as Static<TObject<F>>, format) ?? checked, { op }) as Operation
+      const request = check(raw)
+      const fields = read(request)
+      fields.op = op
+      return adjust?.(fields as OperationOf<O>, request, format) ?? (fields as Operation)
     },
     respond: (result, format) => respond?.(result as OperationResults[O], format) ?? (result as Fields),
   }

@@ -1,7 +1,8 @@
 import type { Readable } from 'node:stream'
 import { type AskNodes, type OperationOf, openExport, sendImport } from '@dbcluster/client'
-import { checkDatabaseName, DbClusterError, type ExportFormat } from '@dbcluster/protocol'
+import { DbClusterError, type ExportFormat } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
+import { DECLARED } from '../../generated/operations.js'
 import type { CallComponents } from '../call-nodes.js'
 import { createStreamingGuard, type GuardComponents } from '../guards/guards.js'
 import { interrupted } from '../request/body.js'
@@ -10,13 +11,13 @@ import { queryInput } from '../request/query-input.js'
 import type { HttpRequest, HttpResponse } from '../request/request.js'
 import type { GuardedRoute } from '../request/route.js'
 import { writeBody } from '../response/body.js'
-import { type EndpointSpec, JSON_TYPE } from './endpoint.js'
-import { DatabaseField } from './fields.js'
-import { BytesOutput, beginExport, ImportReportFields, ImportSettingsFields, JobField, REPLACES } from './transfers.js'
+import { createEndpoint, type EndpointSpec, JSON_TYPE } from './endpoint.js'
+import { closedObject } from './http-input.js'
+import { BytesOutput } from './irregular.js'
 
 /** An endpoint that uploads or downloads a file of any size. Its input is in the query string. */
 export interface FileEndpoint extends EndpointSpec {
-  /** @param nodes `call` sends each step of the transfer, and `signal` aborts when the client disconnects */
+  /** @param nodes `call` sends each step of the job, and `signal` aborts when the client disconnects */
   serve(
     input: unknown,
     nodes: { readonly call: AskNodes; readonly signal: AbortSignal },
@@ -33,15 +34,25 @@ const MEDIA_TYPES: Readonly<Record<ExportFormat, string>> = {
   csv: 'text/csv; charset=utf-8',
 }
 
-const importInput = Type.Object(
-  {
-    database: DatabaseField,
-    job: JobField,
-    replace: Type.Optional(Type.Union([Type.Literal('true'), Type.Literal('false')], { description: REPLACES })),
-    ...ImportSettingsFields,
-  },
-  { additionalProperties: false },
-)
+const beginExport = createEndpoint('export')
+const beginImport = createEndpoint('import')
+
+// The header Content-Length takes the place of `bytes`.
+const { repeated: _, bytes: __, ...importFields } = beginImport.input.properties
+const importInput = closedObject({
+  ...importFields,
+  replace: Type.Optional(
+    Type.Union([Type.Literal('true'), Type.Literal('false')], {
+      description: 'the file takes the place of the database of this name, if there is one',
+    }),
+  ),
+})
+const { tables, rows, left_out, orphans, notes } = DECLARED.import.output.properties
+const ImportOutput = Type.Unsafe({
+  type: 'object',
+  properties: { tables, rows, left_out, orphans, notes },
+  required: ['tables', 'rows'],
+})
 const checkImport = createInputChecker(importInput)
 
 /** All endpoints that upload or download a file. */
@@ -50,7 +61,7 @@ export const FILE_ENDPOINTS: readonly FileEndpoint[] = [
     method: 'GET',
     path: '/v1/database/export',
     operationId: 'exportFile',
-    summary: 'Download a database, as it is at one moment',
+    summary: 'Downloads a database, as it is at one moment',
     source: 'query',
     takesFile: false,
     input: beginExport.input,
@@ -74,20 +85,18 @@ export const FILE_ENDPOINTS: readonly FileEndpoint[] = [
     method: 'POST',
     path: '/v1/database/import',
     operationId: 'importFile',
-    summary: 'Make a database from a SQLite file, SQL text or CSV',
+    summary: 'Makes a database from a SQLite file, SQL text or CSV',
     source: 'query',
     takesFile: true,
     input: importInput,
-    output: Type.Object({ tables: Type.Integer(), rows: Type.Integer(), ...ImportReportFields }),
+    output: ImportOutput,
     responseTypes: [JSON_TYPE],
     serve: async (input, { call, signal }, { headers, openBody }) => {
-      const { database, replace, ...settings } = checkImport(input)
-      const operation = {
-        op: 'import',
-        database: checkDatabaseName(database),
-        replace: replace === 'true',
-        ...settings,
-      } as const
+      const { replace, ...fields } = checkImport(input)
+      const operation = beginImport.operation(
+        { replace: replace === 'true', ...fields },
+        'plain',
+      ) as OperationOf<'import'>
       const length = headers.get('content-length')
       const bytes = length === null ? undefined : Number(length)
       const imported = await sendImport(call, operation, { source: chunksOf(openBody()), bytes, signal })

@@ -22,8 +22,8 @@ import { type Format, writeBody } from '../response/body.js'
 import { hideInternalCause } from '../response/error-response.js'
 import { EVENTS_TYPE, EventStream, eventOf } from '../response/event-stream.js'
 import { metaFields, queryFields } from '../response/results.js'
+import type { Endpoint } from './endpoint.js'
 import { formatOf, readInput } from './serve-endpoint.js'
-import { watchEndpoint } from './watch.js'
 
 /** Streams of this process. That leaves a fifth of the default number of connections to other requests. An app gets half, and a database half of that. */
 const STREAMS_MAX = 8_000
@@ -50,21 +50,21 @@ interface Following {
  * Creates the route of live queries. The first call of the nodes does not wait, so that a bad request gets its HTTP status. Later
  * errors are events.
  */
-export const serveWatch = (given: Components): GuardedRoute => {
+export const serveWatch = (endpoint: Endpoint, given: Components): GuardedRoute => {
   // Streams have a budget of their own, so that they cannot use up that of other requests.
   const limiter = new ResourceLimiter({ keyConcurrency: STREAMS_MAX, bufferedMaxBytes: given.config.bufferedMaxBytes })
   const components = { ...given, limiter }
   const streams = new Shares(STREAMS_MAX)
   const keepAlive = new SharedInterval(LIMITS.streamKeepAliveMs)
   return {
-    method: watchEndpoint.method,
-    path: watchEndpoint.path,
+    method: endpoint.method,
+    path: endpoint.path,
     guard: createStreamingGuard(components),
     handle: async (request, admission) => {
       const { headers, requestId, onDisconnect } = request
       const format = formatOf(headers)
       const timeoutMs = readTimeoutMs(headers, components.config.queryTimeoutMs)
-      const input = watchEndpoint.operation(await readInput(watchEndpoint, request, admission), format)
+      const input = endpoint.operation(await readInput(endpoint, request, admission), format)
       const operation = { ...input, ...lastEventIdOf(request) } as WatchOperation
       const caller = { credential: admission.credential, requestId, onDisconnect }
       const first = await callNodes<'watch'>(components, { ...operation, waitMs: 0 }, { timeoutMs, ...caller })

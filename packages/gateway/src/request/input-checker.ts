@@ -77,7 +77,7 @@ const describe = (error: ErrorObject): string => {
       return `${subject} must not be empty`
     case 'pattern':
       // The message omits the value: users send secrets here by mistake, and errors end up in logs.
-      return `${subject} must be ${String(error.parentSchema?.description ?? `a text that matches ${error.params.pattern}`)}`
+      return `${subject} must be ${String(error.parentSchema?.title ?? `a text that matches ${error.params.pattern}`)}`
     case 'maxLength':
       return `${subject} is longer than ${String(error.params.limit)} characters`
     case 'minItems':

@@ -2,10 +2,8 @@ import { CONSISTENCIES, ERROR_CODES } from '@dbcluster/protocol'
 import { type TSchema, Type } from '@sinclair/typebox'
 import { ENDPOINTS } from '../endpoints/all.js'
 import { BYTES_TYPE, type EndpointSpec, JSON_TYPE, TAGGED_TYPE } from '../endpoints/endpoint.js'
-import { oneOf } from '../endpoints/fields.js'
 import { FILE_ENDPOINTS } from '../endpoints/files.js'
-import { ErrorOutput } from '../endpoints/statements.js'
-import { BytesOutput } from '../endpoints/transfers.js'
+import { BytesOutput, ErrorOutput } from '../endpoints/irregular.js'
 import { LIBSQL_SPECS } from '../libsql/specs.js'
 import { type Json, refTo, toJsonSchema, toTagged } from './json-schemas.js'
 
@@ -47,7 +45,7 @@ const TAGGED_SCHEMAS = {
   Meta: Type.Object({
     served_by: Type.String({ description: 'peer id of the node' }),
     duration_ms: Type.Number(),
-    consistency: Type.Optional(oneOf(CONSISTENCIES)),
+    consistency: Type.Optional(Type.String({ enum: CONSISTENCIES })),
     attempts: Type.Optional(Type.Integer()),
     woke_ms: Type.Optional(Type.Number({ description: 'how long the database took to wake' })),
   }),
@@ -115,6 +113,7 @@ const describe = (endpoint: EndpointSpec, convert: Convert): Json => {
   return {
     operationId,
     summary,
+    description: endpoint.description,
     parameters: [
       ...(source === 'body' ? [] : parametersOf(endpoint, convert)),
       // File transfers have no time limit.

@@ -1,0 +1,63 @@
+/** The page of the manual that lists all endpoints. */
+import { httpNameOf, listedFields } from './names.mjs'
+
+const HEADINGS = {
+  Sql: 'Statements',
+  Schema: 'Schemas',
+  Database: 'Databases',
+  Monitor: 'Usage and health',
+  Key: 'Keys and tokens',
+  Job: 'Jobs',
+  File: 'Files in parts',
+  Backup: 'Backups',
+  History: 'History and branches',
+}
+
+const INTRODUCTION = `# Endpoints
+
+Each operation of the [HTTP API](http-api.md), with the [scope](http-api.md#who-may-do-what) that it takes. \`GET /openapi.json\` has the type, the bounds and the meaning of each field.
+
+Bold fields are required. A field goes into the path if the path names it. The others go into the JSON body of a \`POST\`, and else into the query string.
+A number in brackets is the [level](upgrading.md#levels) from which nodes know the endpoint or the field.`
+
+export const referenceFiles = (all) => {
+  const operations = all.filter(({ traits }) => traits.http)
+  const sections = [...new Set(operations.map(({ area }) => area))].map((area) =>
+    [
+      `## ${HEADINGS[area] ?? area}\n`,
+      '| endpoint | does | scope | request | response |',
+      '|---|---|---|---|---|',
+      ...operations.filter((operation) => operation.area === area).map(rowOf),
+    ].join('\n'),
+  )
+  return { 'docs/endpoints.md': [INTRODUCTION, ...sections].join('\n\n') }
+}
+
+const rowOf = ({ summary, traits: { http, scope, readersToo, level = 1 }, input, output }) => {
+  const cells = [
+    `\`${http}\`${levelAbove(1, level)}`,
+    summary,
+    readersToo ? `\`${scope}\`; \`read\` for reads` : `\`${scope}\``,
+    listedFields(input)
+      .map((field) => requestField(field) + levelAbove(level, field.tags.level))
+      .join(', '),
+    responseOf(output),
+  ]
+  return `| ${cells.join(' | ')} |`
+}
+
+const levelAbove = (known, level) => (level > known ? ` (${level})` : '')
+
+const requestField = (field) => {
+  if (field.tags.form === 'statement') return '**`sql`**, `args`'
+  if (field.primitive === 'unknown') return 'the bytes as the body'
+  return field.isOptional || field.tags.default ? `\`${httpNameOf(field)}\`` : `**\`${httpNameOf(field)}\`**`
+}
+
+const responseOf = (output) => {
+  if (output.tags.irregular) return '[described here](http-api.md#endpoints)'
+  if (output.typeName === 'TransferStatus') return 'the status of a [job](http-api.md#jobs)'
+  return listedFields(output)
+    .map(({ name }) => `\`${name}\``)
+    .join(', ')
+}

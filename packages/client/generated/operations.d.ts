@@ -1,0 +1,1161 @@
+// Written by `pnpm generate` from packages/protocol/src/operations. Do not edit.
+
+/** The fields of results whose keys belong to the user. */
+export declare const USER_KEYED: readonly string[]
+
+/** The options that set fields of each operation. */
+export interface Options {
+  readonly execute: {
+    /** Requests with this key are applied once within an hour, so they can be repeated after any error. At most 256 characters. */
+    readonly idempotencyKey?: string | boolean | undefined
+  }
+  readonly query: {
+    /** How fresh the rows must be. A read is never less fresh. @default 'weak' */
+    readonly consistency?: "none" | "weak" | "linearizable" | "strong" | undefined
+    /** Only look: the read creates no database, wakes none, keeps none awake, and does not count as usage. @default false */
+    readonly peek?: boolean | undefined
+  }
+  readonly batch: {}
+  readonly transaction: {
+    /** False: foreign keys are off, as the rebuild of a table needs it. No statement may then return rows. @default true */
+    readonly foreignKeys?: boolean | undefined
+    /** Requests with this key are applied once within an hour, so they can be repeated after any error. At most 256 characters. */
+    readonly idempotencyKey?: string | boolean | undefined
+  }
+  readonly interact: {
+    /** The name from the last response. Without it, a new transaction begins. At most 64 characters. */
+    readonly transaction?: string | undefined
+    /** A new transaction keeps others from writing from the start, as BEGIN IMMEDIATE does. @default false */
+    readonly immediate?: boolean | undefined
+    /** What to do if no statement fails. @default the transaction stays open */
+    readonly end?: "commit" | "rollback" | undefined
+  }
+  readonly outcome: {}
+  readonly watch: {
+    /** How fresh each result is. `none` counts as `weak`. @default 'weak' */
+    readonly consistency?: "none" | "weak" | "linearizable" | "strong" | undefined
+    /** A column whose values rise. The node binds `:after` to its last value, so each result has only new rows. The feed begins after the argument `after`, or after 0. At most 1024 characters. */
+    readonly cursor?: string | undefined
+  }
+  readonly schema: {
+    /** Only look: the read creates no database, wakes none, keeps none awake, and does not count as usage. @default false */
+    readonly peek?: boolean | undefined
+  }
+  readonly diff: {}
+  readonly createTable: {}
+  readonly dropTable: {}
+  readonly open: {}
+  readonly create: {
+    /** The template: a database whose present rows the new one begins with. @default it is empty */
+    readonly from?: string | undefined
+    /** The labels of a new database: at most 16. They take the scope `admin`. */
+    readonly labels?: Readonly<Record<string, string>> | undefined
+    /** Whose sign-up this is, such as the id of a user. The same name with another owner is a `CONFLICT`. The nodes store only a hash. At most 256 characters. */
+    readonly owner?: string | undefined
+  }
+  readonly list: {
+    /** The beginning of the name. At most 256 characters. */
+    readonly prefix?: string | undefined
+    /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
+    readonly pattern?: string | undefined
+    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    readonly match?: ReadonlyArray<string> | undefined
+    /** Names or patterns, of which none may match. At most 32. */
+    readonly exclude?: ReadonlyArray<string> | undefined
+    /** Whether the patterns of `match` select restored copies too. @default false */
+    readonly copies?: boolean | undefined
+    /** A part of the name. At most 256 characters. */
+    readonly search?: string | undefined
+    /** Labels that the database has, with these values. */
+    readonly labels?: Readonly<Record<string, string>> | undefined
+    readonly status?: "active" | "hibernating" | "waking" | "unavailable" | undefined
+    /** The most databases on the page: from 1 to 1,000. At most 1000. @default all */
+    readonly limit?: number | undefined
+    /** `next_cursor` of the page before. It stays valid while databases are created and deleted. At most 256 characters. @default the first page */
+    readonly cursor?: string | undefined
+  }
+  readonly status: {}
+  readonly hibernate: {}
+  readonly wake: {}
+  readonly settings: {}
+  readonly changeSettings: {
+    /** Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes. At most 64 characters. */
+    readonly hibernationTimeout?: null | string | number | undefined
+    /** Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes. At most 64 characters. */
+    readonly maxSize?: null | string | number | undefined
+    /** Writes, imports and restores fail with `DATABASE_READ_ONLY`. */
+    readonly readOnly?: boolean | null | undefined
+    /** A deletion or replacement fails with `DATABASE_PROTECTED`. */
+    readonly protected?: boolean | null | undefined
+    /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
+    readonly integerArguments?: boolean | null | undefined
+    /** When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never. At most 64 characters. */
+    readonly expiresAt?: null | string | undefined
+    /** In a change, labels that are not named stay. Null removes one, or all. */
+    readonly labels?: null | Readonly<Record<string, null | string>> | undefined
+  }
+  readonly moveReplica: {
+    /** The node that gives it up. At most 128 characters. @default the node in the most crowded zone, or the fullest */
+    readonly from?: string | undefined
+  }
+  readonly delete: {}
+  readonly erase: {}
+  readonly usage: {
+    /** Which statements are the top ones. @default 'own' */
+    readonly sort?: "own" | "mean" | "total" | "p99" | "count" | "rows" | "errors" | undefined
+  }
+  readonly databases: {
+    /** The beginning of the name. At most 256 characters. */
+    readonly prefix?: string | undefined
+    /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
+    readonly pattern?: string | undefined
+    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    readonly match?: ReadonlyArray<string> | undefined
+    /** Names or patterns, of which none may match. At most 32. */
+    readonly exclude?: ReadonlyArray<string> | undefined
+    /** Whether the patterns of `match` select restored copies too. @default false */
+    readonly copies?: boolean | undefined
+    /** A part of the name. At most 256 characters. */
+    readonly search?: string | undefined
+    /** Labels that the database has, with these values. */
+    readonly labels?: Readonly<Record<string, string>> | undefined
+    readonly status?: "active" | "hibernating" | "waking" | "unavailable" | undefined
+    /** The most databases on the page. At most 1000. @default 100 */
+    readonly limit?: number | undefined
+    /** `next_cursor` of the page before. It stays valid while databases are created and deleted. At most 256 characters. @default the first page */
+    readonly cursor?: string | undefined
+    readonly filter?: "awake" | "asleep" | "unhealthy" | undefined
+    /** @default 'name' */
+    readonly sort?: "name" | "size" | "requests" | "time" | "errors" | undefined
+    /** @default 0 */
+    readonly offset?: number | undefined
+  }
+  readonly activity: {}
+  readonly overview: {}
+  readonly replicaMap: {
+    /** The beginning of the name. At most 256 characters. */
+    readonly prefix?: string | undefined
+    /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
+    readonly pattern?: string | undefined
+    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    readonly match?: ReadonlyArray<string> | undefined
+    /** Names or patterns, of which none may match. At most 32. */
+    readonly exclude?: ReadonlyArray<string> | undefined
+    /** Whether the patterns of `match` select restored copies too. @default false */
+    readonly copies?: boolean | undefined
+    /** A part of the name. At most 256 characters. */
+    readonly search?: string | undefined
+    /** Labels that the database has, with these values. */
+    readonly labels?: Readonly<Record<string, string>> | undefined
+    readonly status?: "active" | "hibernating" | "waking" | "unavailable" | undefined
+    /** The most databases on the page: from 1 to 1,000. At most 1000. @default all */
+    readonly limit?: number | undefined
+    /** `next_cursor` of the page before. It stays valid while databases are created and deleted. At most 256 characters. @default the first page */
+    readonly cursor?: string | undefined
+  }
+  readonly whoami: {}
+  readonly createKey: {
+    /** What the key may do. The SDK's default is `write`. */
+    readonly scope?: "read" | "write" | "admin" | undefined
+    /** A label for people. At most 128 characters. */
+    readonly name?: string | undefined
+    /** The key opens only this database, which must exist, and ends when it is deleted. @default all databases of the app */
+    readonly database?: string | undefined
+    /** In place of `database`: the key opens every database that has one of these names, now or later. At most 1000. */
+    readonly databases?: ReadonlyArray<string> | undefined
+    /** Whether the key may create databases. @default true for the scopes `write` and `admin`, except with `database` */
+    readonly mayCreate?: boolean | undefined
+    /** @default never */
+    readonly expiresAt?: Date | string | undefined
+  }
+  readonly createToken: {
+    /** @default 'read' */
+    readonly scope?: "read" | "write" | undefined
+    /** From a second to a day. The token does not outlast the credential that makes it. @default 15 minutes */
+    readonly expiresInSeconds?: number | undefined
+  }
+  readonly listKeys: {
+    /** Only the keys that name this database. */
+    readonly database?: string | undefined
+  }
+  readonly revokeKey: {}
+  readonly jobs: {
+    readonly job?: string | undefined
+    readonly state?: "running" | "done" | "failed" | undefined
+    /** At most 1000. @default 100 */
+    readonly limit?: number | undefined
+  }
+  readonly transfer: {}
+  readonly endTransfer: {}
+  readonly export: {
+    /** How a database is written into a file: as a SQLite database, as SQL text, or one table as CSV. @default 'sqlite' */
+    readonly format?: "sqlite" | "sql" | "csv" | undefined
+    /** The table to write as CSV. At most 1024 characters. */
+    readonly table?: string | undefined
+    /** CSV for a spreadsheet: a text such as `=1+1` or `007` gets an apostrophe before it, and stays a text. @default false */
+    readonly spreadsheet?: boolean | undefined
+  }
+  readonly readPart: {}
+  readonly import: {
+    /** The file takes the place of the database of this name, once all its replicas have it. That takes the scope `admin`. @default false: a database that has tables is left as it is */
+    readonly replace?: boolean | undefined
+    /** What a text file is. A SQLite file is known by its first bytes. @default found from the content */
+    readonly format?: "sql" | "csv" | undefined
+    /** Such as `utf-8`, `utf-16le`, `windows-1252` or `shift_jis`. At most 64 characters. @default a byte order mark, else UTF-8, else windows-1252 */
+    readonly encoding?: string | undefined
+    /** CSV: the name of the table. At most 1024 characters. @default the name of the database */
+    readonly table?: string | undefined
+    /** CSV: one character, or `tab`. At most 64 characters. @default a comma, semicolon, tab or `|`, whichever fits */
+    readonly separator?: string | undefined
+    /** CSV: how many lines stand above the header. @default the titles that are found */
+    readonly skip?: number | undefined
+    /** CSV: the character before the fraction of a number. @default found for each column */
+    readonly decimal?: "." | "," | undefined
+  }
+  readonly writePart: {}
+  readonly backups: {
+    /** The beginning of the name. At most 256 characters. */
+    readonly prefix?: string | undefined
+    /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
+    readonly pattern?: string | undefined
+    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    readonly match?: ReadonlyArray<string> | undefined
+    /** Names or patterns, of which none may match. At most 32. */
+    readonly exclude?: ReadonlyArray<string> | undefined
+    /** Whether the patterns of `match` select restored copies too. @default false */
+    readonly copies?: boolean | undefined
+    /** A part of the name. At most 256 characters. */
+    readonly search?: string | undefined
+    /** Labels that the database has, with these values. */
+    readonly labels?: Readonly<Record<string, string>> | undefined
+    readonly status?: "active" | "hibernating" | "waking" | "unavailable" | undefined
+    /** The most databases on the page: from 1 to 1,000. At most 1000. @default all */
+    readonly limit?: number | undefined
+    /** `next_cursor` of the page before. It stays valid while databases are created and deleted. At most 256 characters. @default the first page */
+    readonly cursor?: string | undefined
+    /** False: only deleted databases. True: only the others. @default both */
+    readonly exists?: boolean | undefined
+  }
+  readonly backupsOf: {}
+  readonly backup: {}
+  readonly checkBackups: {}
+  readonly previewRestore: {
+    /** What the database held at this time. @default a branch: the present. A restore: the last backup, if the database is awake */
+    readonly at?: Date | string | undefined
+    /** The id of the earlier network that made the backup. @default this network, or any other if it has no backup with a table */
+    readonly network?: string | undefined
+  }
+  readonly restore: {
+    /** What the database held at this time. @default a branch: the present. A restore: the last backup, if the database is awake */
+    readonly at?: Date | string | undefined
+    /** In place of a time: the state just before the write at this position, such as `1.0.5812`. At most 64 characters. */
+    readonly before?: string | undefined
+    /** The name of the new database. The SDK's default is the name that was backed up. */
+    readonly as?: string | undefined
+    /** The backup takes the place of a database that has tables. @default false */
+    readonly replace?: boolean | undefined
+    /** The id of the earlier network that made the backup. @default this network, or any other if it has no backup with a table */
+    readonly network?: string | undefined
+  }
+  readonly history: {
+    readonly since?: Date | string | undefined
+    readonly until?: Date | string | undefined
+    /** A part of the statement as it is shown, in any case. At most 256 characters. */
+    readonly match?: string | undefined
+    /** Only writes that are known to have changed at least this many rows. */
+    readonly minRows?: number | undefined
+    /** Whether literals and arguments are shown. @default false */
+    readonly values?: boolean | undefined
+    /** A page ends with the position at which it has this many writes. At most 1000. @default 100 */
+    readonly limit?: number | undefined
+    /** `cursor` of the page before. At most 64 characters. */
+    readonly cursor?: string | undefined
+    /** Only writes after this position, for a caller that follows the history. At most 64 characters. */
+    readonly after?: string | undefined
+  }
+  readonly purgeHistory: {}
+  readonly branch: {
+    /** What the database held at this time. @default a branch: the present. A restore: the last backup, if the database is awake */
+    readonly at?: Date | string | undefined
+    /** In place of a time: the state just before the write at this position, such as `1.0.5812`. At most 64 characters. */
+    readonly before?: string | undefined
+    /** When the nodes delete the branch. @default never */
+    readonly expiresAt?: Date | string | undefined
+    /** Its labels from its first moment, beside `branch_of`. They take the scope `admin`. */
+    readonly labels?: Readonly<Record<string, string>> | undefined
+  }
+  readonly promote: {}
+  readonly networkStatus: {}
+}
+
+/** The result of each regular operation. */
+export interface Results {
+  readonly outcome: OutcomeResult
+  readonly schema: {
+    readonly tables: ReadonlyArray<TableSchema>
+  }
+  readonly diff: SchemaDiff
+  readonly create: CreateResult
+  readonly list: {
+    readonly databases: ReadonlyArray<string>
+    /** The `cursor` of the next page; null on the last. Absent if the request had no filter, limit or cursor. */
+    readonly nextCursor?: string | null
+    /** @deprecated Use `nextCursor`. */ readonly next_cursor?: string | null
+  }
+  readonly status: DatabaseStatusResult
+  readonly hibernate: DatabaseStatusResult
+  readonly wake: DatabaseStatusResult
+  readonly settings: SettingsResult
+  readonly changeSettings: SettingsResult
+  readonly moveReplica: MoveStatus
+  readonly delete: DeleteResult
+  readonly erase: JobStatus
+  readonly usage: UsageResult
+  readonly databases: DatabasePage
+  readonly activity: ActivityResult
+  readonly overview: OverviewResult
+  readonly replicaMap: ReplicaMap
+  readonly whoami: WhoamiResult
+  readonly createKey: {
+    readonly key: KeyInfo
+  }
+  readonly createToken: TokenInfo
+  readonly listKeys: {
+    readonly keys: ReadonlyArray<KeyInfo>
+  }
+  readonly revokeKey: {
+    readonly key: KeyInfo
+  }
+  readonly jobs: JobList
+  readonly transfer: JobStatus
+  readonly endTransfer: {
+    readonly ended: true
+  }
+  readonly export: JobStatus
+  readonly import: JobStatus
+  readonly writePart: {
+    readonly received: true
+  }
+  readonly backups: {
+    /** The `cursor` of the next page; null on the last. Absent if the request had no filter, limit or cursor. */
+    readonly nextCursor?: string | null
+    /** @deprecated Use `nextCursor`. */ readonly next_cursor?: string | null
+    readonly databases: ReadonlyArray<BackupSummary>
+    /** Only between nodes, in place of the databases: why the responding node cannot back up some of them. */
+    readonly failing?: ReadonlyArray<{
+      readonly database: string
+      readonly reason: string
+    }>
+  }
+  readonly backupsOf: {
+    readonly backups: ReadonlyArray<BackupInfo>
+  }
+  readonly backup: JobStatus
+  readonly checkBackups: JobStatus
+  readonly previewRestore: RestorePreview
+  readonly restore: JobStatus
+  readonly history: HistoryPage
+  readonly purgeHistory: JobStatus
+  readonly branch: JobStatus
+  readonly promote: JobStatus
+  readonly networkStatus: NetworkStatus
+}
+
+/** A change of settings. What is absent stays, and null unsets. */
+export interface SettingsChange {
+  /** Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes. */
+  readonly hibernationTimeout?: null | string | number
+  /** @deprecated Use `hibernationTimeout`. */ readonly hibernation_timeout?: null | string | number
+  /** Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes. */
+  readonly maxSize?: null | string | number
+  /** @deprecated Use `maxSize`. */ readonly max_size?: null | string | number
+  /** Writes, imports and restores fail with `DATABASE_READ_ONLY`. */
+  readonly readOnly?: boolean | null
+  /** @deprecated Use `readOnly`. */ readonly read_only?: boolean | null
+  /** A deletion or replacement fails with `DATABASE_PROTECTED`. */
+  readonly protected?: boolean | null
+  /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
+  readonly integerArguments?: boolean | null
+  /** @deprecated Use `integerArguments`. */ readonly integer_arguments?: boolean | null
+  /** When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never. */
+  readonly expiresAt?: null | string
+  /** @deprecated Use `expiresAt`. */ readonly expires_at?: null | string
+  /** In a change, labels that are not named stay. Null removes one, or all. */
+  readonly labels?: null | Readonly<Record<string, null | string>>
+}
+
+/** What has become of an open transaction. */
+export interface OutcomeResult {
+  /** `open`: no commit has arrived, but one may be on its way. `unknown`: only the data can show it. */
+  readonly outcome: "open" | "committed" | "rolled_back" | "unknown"
+}
+
+/** One table of a schema. */
+export interface TableSchema {
+  readonly name: string
+  readonly columns: ReadonlyArray<string>
+  /** The `CREATE` text. */
+  readonly sql: string
+  readonly type: "table" | "view"
+}
+
+/** A table, index, view or trigger whose definition differs. */
+export interface SchemaChange {
+  readonly type: "table" | "index" | "view" | "trigger"
+  readonly name: string
+  /** `added`: only `database` has it. `removed`: only `from` has it. */
+  readonly change: "added" | "removed" | "changed"
+  /** The definition, with a line for each column. Each begins with `+` (only in `database`), `-` (only in `from`), or a space. */
+  readonly lines: ReadonlyArray<string>
+}
+
+/** How one schema differs from another. Comments, spaces, and the case and quotes of names do not count. */
+export interface SchemaDiff {
+  /** Tables first, and then by name. Empty: the schemas are the same. */
+  readonly changes: ReadonlyArray<SchemaChange>
+}
+
+/** An API key as its administrators see it: neither secret nor hash. */
+export interface KeyInfo {
+  /** The part between `dbc_` and the secret. */
+  readonly id: string
+  /** Absent: it has none. */
+  readonly name?: string
+  /** The database with which it ends. Absent: it outlasts its databases. */
+  readonly database?: string
+  /** Empty for a key that only configurations know. */
+  readonly app: string
+  readonly scope: "read" | "write" | "admin" | null
+  /** Null: all of the app's. */
+  readonly databases: ReadonlyArray<string> | null
+  readonly mayCreate: boolean
+  /** @deprecated Use `mayCreate`. */ readonly may_create: boolean
+  /** RFC 3339; null: never. */
+  readonly expiresAt: string | null
+  /** @deprecated Use `expiresAt`. */ readonly expires_at: string | null
+  /** RFC 3339; null for a key that only configurations know. */
+  readonly createdAt: string | null
+  /** @deprecated Use `createdAt`. */ readonly created_at: string | null
+  readonly createdBy: string
+  /** @deprecated Use `createdBy`. */ readonly created_by: string
+  /** Also true if it has ended with its database. */
+  readonly revoked: boolean
+}
+
+/** The outcome of a sign-up. */
+export interface CreateResult {
+  readonly database: string
+  /** False: an earlier call with the same arguments has made it, and this one has left it as it is. */
+  readonly created: boolean
+  /** The key that was asked for. A repeat without `owner` gets none. */
+  readonly key?: KeyInfo
+}
+
+export interface ReplicaStatus {
+  readonly peerId: string
+  /** @deprecated Use `peerId`. */ readonly peer_id: string
+  /** `active`, `stopped` (asleep), `starting`, `failed`, `lost`; `unreachable` when its node does not answer. */
+  readonly status: string
+  /** What it takes on disk, its log and snapshots included. */
+  readonly sizeBytes: number | null
+  /** @deprecated Use `sizeBytes`. */ readonly size_bytes: number | null
+  /** RFC 3339. Null also when the node has served no query since its start. */
+  readonly lastQuery: string | null
+  /** @deprecated Use `lastQuery`. */ readonly last_query: string | null
+  /** What that query was: `execute`, `query`, … */
+  readonly lastOperation: string | null
+  /** @deprecated Use `lastOperation`. */ readonly last_operation: string | null
+  /** Operations under way. */
+  readonly inFlight: number | null
+  /** @deprecated Use `inFlight`. */ readonly in_flight: number | null
+  /** Why it does not agree to sleep. Null also when it sleeps, or would. */
+  readonly awakeBecause: string | null
+  /** @deprecated Use `awakeBecause`. */ readonly awake_because: string | null
+  /** Present while it has been applying one write for over 30 s. Later writes wait for that one. */
+  readonly writeStuck?: true
+  /** @deprecated Use `writeStuck`. */ readonly write_stuck?: true
+  readonly httpPort: number
+  /** @deprecated Use `httpPort`. */ readonly http_port: number
+  readonly raftPort: number
+  /** @deprecated Use `raftPort`. */ readonly raft_port: number
+  readonly leader: boolean
+}
+
+/** A replica that moves. */
+export interface MoveStatus {
+  /** The peer id of the node that the replica leaves. */
+  readonly from: string
+  /** The peer id of the node that gets it. */
+  readonly to: string
+}
+
+/** The settings of one database, as the API shows them. A node omits the settings that its release does not have. */
+export interface Settings {
+  /** In a change, labels that are not named stay. Null removes one, or all. */
+  readonly labels: Readonly<Record<string, string>>
+  /** Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes. */
+  readonly hibernationTimeout: null | string
+  /** @deprecated Use `hibernationTimeout`. */ readonly hibernation_timeout: null | string
+  /** Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes. */
+  readonly maxSize: null | number
+  /** @deprecated Use `maxSize`. */ readonly max_size: null | number
+  /** Writes, imports and restores fail with `DATABASE_READ_ONLY`. */
+  readonly readOnly: boolean
+  /** @deprecated Use `readOnly`. */ readonly read_only: boolean
+  /** A deletion or replacement fails with `DATABASE_PROTECTED`. */
+  readonly protected: boolean
+  /** When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never. */
+  readonly expiresAt: null | string
+  /** @deprecated Use `expiresAt`. */ readonly expires_at: null | string
+  /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
+  readonly integerArguments?: boolean
+  /** @deprecated Use `integerArguments`. */ readonly integer_arguments?: boolean
+}
+
+export interface DatabaseStatusResult {
+  /** In a status the app's own name, in an inventory the full one: `myapp_users`. */
+  readonly database: string
+  /** Statuses that users see. */
+  readonly status: "creating" | "active" | "hibernating" | "waking" | "unavailable"
+  /** For people: `1 of 3 replicas up`. */
+  readonly summary: string
+  readonly replicasUp: number
+  /** @deprecated Use `replicasUp`. */ readonly replicas_up: number
+  /** Those that are lost, failed or out of reach, or not there at all: above 0 somebody should look. */
+  readonly replicasMissing: number
+  /** @deprecated Use `replicasMissing`. */ readonly replicas_missing: number
+  /** How many replicas it should have. */
+  readonly replicationFactor: number
+  /** @deprecated Use `replicationFactor`. */ readonly replication_factor: number
+  /** Why it does not sleep; null when it sleeps. */
+  readonly awakeBecause: string | null
+  /** @deprecated Use `awakeBecause`. */ readonly awake_because: string | null
+  readonly replicas: ReadonlyArray<ReplicaStatus>
+  /** Only in an inventory. Absent if it has none. */
+  readonly labels?: Readonly<Record<string, string>>
+  readonly clusterId: string
+  /** @deprecated Use `clusterId`. */ readonly cluster_id: string
+  readonly rqliteVersion: string
+  /** @deprecated Use `rqliteVersion`. */ readonly rqlite_version: string
+  /** Present while the balancer or an operator moves one of its replicas. */
+  readonly moving?: MoveStatus
+  /** Absent: the node runs a release before 0.3.0. */
+  readonly settings?: Settings
+  /** The `max_size` that applies, its own or that of the nodes. Null: it has no limit. */
+  readonly sizeLimitBytes?: number | null
+  /** @deprecated Use `sizeLimitBytes`. */ readonly size_limit_bytes?: number | null
+}
+
+/** A database with all its settings. */
+export interface SettingsResult {
+  /** In a change, labels that are not named stay. Null removes one, or all. */
+  readonly labels: Readonly<Record<string, string>>
+  /** Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes. */
+  readonly hibernationTimeout: null | string
+  /** @deprecated Use `hibernationTimeout`. */ readonly hibernation_timeout: null | string
+  /** Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes. */
+  readonly maxSize: null | number
+  /** @deprecated Use `maxSize`. */ readonly max_size: null | number
+  /** Writes, imports and restores fail with `DATABASE_READ_ONLY`. */
+  readonly readOnly: boolean
+  /** @deprecated Use `readOnly`. */ readonly read_only: boolean
+  /** A deletion or replacement fails with `DATABASE_PROTECTED`. */
+  readonly protected: boolean
+  /** When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never. */
+  readonly expiresAt: null | string
+  /** @deprecated Use `expiresAt`. */ readonly expires_at: null | string
+  /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
+  readonly integerArguments?: boolean
+  /** @deprecated Use `integerArguments`. */ readonly integer_arguments?: boolean
+  readonly database: string
+}
+
+/** The result of a deletion. */
+export interface DeleteResult {
+  readonly deleted: true
+  /** The valid keys whose lists have the name. They can open the next database of this name. Absent: there are none. */
+  readonly keys?: ReadonlyArray<{
+    /** Absent: it has none. */
+    readonly name?: string
+    /** The part between `dbc_` and the secret. */
+    readonly id: string
+  }>
+}
+
+/** Rows of one table whose foreign key names a row that does not exist. */
+export interface OrphanRows {
+  readonly table: string
+  /** The table that they refer to. */
+  readonly parent: string
+  readonly rows: number
+}
+
+/** How much of a generation's history a copy holds. All replicas apply the same entry at the same index, so these two numbers order the copies of one generation without Raft's term and without a clock. */
+export interface CopyPosition {
+  /** How often an operator had recovered the database from a single replica. Each recovery begins a new history. */
+  readonly recovery: number
+  /** The replica had applied the Raft log up to this index. */
+  readonly index: number
+  /** The replica had crashed, so `index` is the end of its log. It may have applied less. */
+  readonly estimated?: true
+}
+
+/** One backup. */
+export interface BackupInfo {
+  /** RFC 3339, by the clock of the node that made it. */
+  readonly takenAt: string
+  /** @deprecated Use `takenAt`. */ readonly taken_at: string
+  /** What it takes in the store, compressed. */
+  readonly storedBytes: number
+  /** @deprecated Use `storedBytes`. */ readonly stored_bytes: number
+  /** Rises when the database is deleted or replaced. */
+  readonly generation: number
+  /** Absent: a node of version 0.1.0 made the copy. */
+  readonly position?: CopyPosition
+  /** It is exactly the state at its position, so the history can be replayed on it. */
+  readonly image?: true
+  /** The generation had never had a table when it was copied. */
+  readonly empty?: true
+  /** Only in lists: its record cannot be read, or is that of another backup. A check also reads the file. */
+  readonly damaged?: true
+  /** Absent: it is in the store. Else a node still has the replica of the database that was deleted or replaced then. */
+  readonly quarantine?: {
+    readonly peerId: string
+    /** @deprecated Use `peerId`. */ readonly peer_id: string
+    /** 0: of the leader, which had everything. */
+    readonly rank: number
+  }
+}
+
+/** The state that a restore or a branch has reached. */
+export interface Reached {
+  /** The database holds all writes up to this one. Absent: version 0.1.0 made the backup. */
+  readonly position?: string
+  /** RFC 3339: when the source held this state. */
+  readonly time: string
+}
+
+/** What an erasure has done, and what it has left. */
+export interface ErasureReport {
+  /** Ids of the keys out of whose lists it has taken the name. */
+  readonly keys: ReadonlyArray<string>
+  /** Branches, restored copies and their copies, sorted by name: the first 1,000. They still have rows of the database. */
+  readonly copies: ReadonlyArray<{
+    readonly database: string
+    /** It was deleted, so only its backups and its replicas in quarantine have the rows. */
+    readonly deleted: boolean
+  }>
+  /** Ids of other networks that have backups of this name in the store. */
+  readonly otherNetworks: ReadonlyArray<string>
+  /** @deprecated Use `otherNetworks`. */ readonly other_networks: ReadonlyArray<string>
+  /** The nodes that have not erased it yet. Each does so by itself when it can. */
+  readonly pendingNodes: ReadonlyArray<{
+    readonly peerId: string
+    /** @deprecated Use `peerId`. */ readonly peer_id: string
+    readonly name: string
+  }>
+  /** @deprecated Use `pendingNodes`. */ readonly pending_nodes: ReadonlyArray<{
+    readonly peerId: string
+    /** @deprecated Use `peerId`. */ readonly peer_id: string
+    readonly name: string
+  }>
+}
+
+/** A backup that cannot be restored. */
+export interface DamagedBackup {
+  /** RFC 3339. */
+  readonly takenAt: string
+  /** @deprecated Use `takenAt`. */ readonly taken_at: string
+  /** For people. */
+  readonly reason: string
+}
+
+/** Why a node cannot back a database up. */
+export interface BackupFailure {
+  readonly peerId: string
+  /** @deprecated Use `peerId`. */ readonly peer_id: string
+  /** The name of the node, or its peer id if it has none. */
+  readonly node: string
+  /** For people. */
+  readonly reason: string
+}
+
+/** The progress of a job, and in the end its result. */
+export interface JobStatus {
+  /** Internal tables of the file that the import left out, such as `_cf_KV`. */
+  readonly leftOut?: ReadonlyArray<string>
+  /** @deprecated Use `leftOut`. */ readonly left_out?: ReadonlyArray<string>
+  /** The import has kept these rows, as SQLite does. */
+  readonly orphans?: ReadonlyArray<OrphanRows>
+  /** One line for each guess about a text file, and for each kind of value that may surprise. */
+  readonly notes?: ReadonlyArray<string>
+  /** Names the job and its node, for requests that poll or cancel it. */
+  readonly transfer: string
+  /** The id of its job. Absent: the node runs a release before 0.4.0. */
+  readonly job?: string
+  /** The step that the job is in. The last is `done`, or `ready` for an export. */
+  readonly phase: "copying" | "writing" | "ready" | "receiving" | "loading" | "checking" | "storing" | "fetching" | "replicating" | "erasing" | "done"
+  /** Size of the file, or how much of it is done; null while that is not known. */
+  readonly bytes: number | null
+  /** How much of this phase is done, from 0 to 1; absent where nobody can tell. */
+  readonly progress?: number
+  /** What an import or a restore has brought, once it is `done`. */
+  readonly tables?: number
+  readonly rows?: number
+  /** The backup that was made or restored, or the last backup that was checked, once that is `done`. */
+  readonly backup?: BackupInfo
+  /** The state that a restore or a branch holds, once it is `done`. */
+  readonly reached?: Reached
+  /** What a purge has deleted from the store, once it is `done`. */
+  readonly purged?: {
+    readonly backups: number
+    readonly segments: number
+  }
+  /** What an erasure has done and left, once it is `done`. */
+  readonly erased?: ErasureReport
+  /** False when the last backup held the very same already. */
+  readonly isNew?: boolean
+  /** @deprecated Use `isNew`. */ readonly is_new?: boolean
+  /** What a check of backups has found, once it is `done`. */
+  readonly checked?: number
+  readonly damaged?: ReadonlyArray<DamagedBackup>
+  /** Entries of the history that the check has replayed. */
+  readonly replayed?: number
+  /** Times that cannot be restored. `to` is null while no image has followed. */
+  readonly gaps?: ReadonlyArray<{
+    readonly from: string
+    readonly to: string | null
+  }>
+  /** Nodes with a replica that cannot back the database up: its last backup may lack any number of changes. */
+  readonly failures?: ReadonlyArray<BackupFailure>
+}
+
+/** All statements of a database that differ only in their values. */
+export interface StatementUsage {
+  /** The SQL with `?` in place of each literal and parameter. */
+  readonly fingerprint: string
+  readonly count: number
+  readonly errors: number
+  /** Rows returned or changed. */
+  readonly rows: number
+  /** The time that SQLite has worked on them. Releases before 0.4.0 leave it out. */
+  readonly ownMs?: number
+  /** @deprecated Use `ownMs`. */ readonly own_ms?: number
+  /** The time inside the nodes: also the waits for a wake, a lock, other nodes and the commit. */
+  readonly totalMs: number
+  /** @deprecated Use `totalMs`. */ readonly total_ms: number
+  /** Of that time. */
+  readonly p99Ms: number
+  /** @deprecated Use `p99Ms`. */ readonly p99_ms: number
+  /** Whether SQLite's plan reads a whole table. Null: the plan is not known. */
+  readonly fullScan: boolean | null
+  /** @deprecated Use `fullScan`. */ readonly full_scan: boolean | null
+  /** The steps of that plan, with two spaces for each level of the tree. Releases before 0.4.0 leave it out. */
+  readonly plan?: ReadonlyArray<string> | null
+}
+
+/** The usage of one database, summed over the nodes. */
+export interface UsageResult {
+  /** Statements that changed nothing. */
+  readonly reads: number
+  /** Statements that may change something. */
+  readonly writes: number
+  /** Statements that failed. They also count as reads or writes. */
+  readonly errors: number
+  readonly rowsReturned: number
+  /** @deprecated Use `rowsReturned`. */ readonly rows_returned: number
+  readonly rowsChanged: number
+  /** @deprecated Use `rowsChanged`. */ readonly rows_changed: number
+  /** Time inside the nodes, of all requests together. */
+  readonly timeMs: number
+  /** @deprecated Use `timeMs`. */ readonly time_ms: number
+  readonly secondsAwake: number
+  /** @deprecated Use `secondsAwake`. */ readonly seconds_awake: number
+  readonly wakes: number
+  /** The app's own name. */
+  readonly database: string
+  /** RFC 3339. The counts are complete from this time on: the latest start of a node. */
+  readonly since: string
+  /** The top statements, by default those with the most own time. */
+  readonly statements: ReadonlyArray<StatementUsage>
+  /** Peer ids of members that did not answer. Their counts are missing. */
+  readonly silentNodes: ReadonlyArray<string>
+  /** @deprecated Use `silentNodes`. */ readonly silent_nodes: ReadonlyArray<string>
+}
+
+/** One database in a list. */
+export interface DatabaseSummary {
+  /** Statements that changed nothing. */
+  readonly reads: number
+  /** Statements that may change something. */
+  readonly writes: number
+  /** Statements that failed. They also count as reads or writes. */
+  readonly errors: number
+  readonly rowsReturned: number
+  /** @deprecated Use `rowsReturned`. */ readonly rows_returned: number
+  readonly rowsChanged: number
+  /** @deprecated Use `rowsChanged`. */ readonly rows_changed: number
+  /** Time inside the nodes, of all requests together. */
+  readonly timeMs: number
+  /** @deprecated Use `timeMs`. */ readonly time_ms: number
+  readonly secondsAwake: number
+  /** @deprecated Use `secondsAwake`. */ readonly seconds_awake: number
+  readonly wakes: number
+  readonly app: string
+  /** The app's own name. */
+  readonly database: string
+  /** Statuses that users see. */
+  readonly status: "creating" | "active" | "hibernating" | "waking" | "unavailable"
+  /** For people: `1 of 3 replicas up`. */
+  readonly summary: string
+  readonly replicasUp: number
+  /** @deprecated Use `replicasUp`. */ readonly replicas_up: number
+  readonly replicationFactor: number
+  /** @deprecated Use `replicationFactor`. */ readonly replication_factor: number
+  /** Why it does not sleep; null when it sleeps. */
+  readonly awakeBecause: string | null
+  /** @deprecated Use `awakeBecause`. */ readonly awake_because: string | null
+  /** The SQLite file of the largest replica. Null: no node with a replica answered. */
+  readonly dataBytes: number | null
+  /** @deprecated Use `dataBytes`. */ readonly data_bytes: number | null
+  /** All other files of that replica: Raft's log and snapshots. */
+  readonly logBytes: number | null
+  /** @deprecated Use `logBytes`. */ readonly log_bytes: number | null
+  /** RFC 3339. Null: no query since the nodes started. */
+  readonly lastQuery: string | null
+  /** @deprecated Use `lastQuery`. */ readonly last_query: string | null
+  /** Absent if it has none. */
+  readonly labels?: Readonly<Record<string, string>>
+}
+
+/** One page of the databases. */
+export interface DatabasePage {
+  /** The `cursor` of the next page; null on the last. Absent if the request had no filter, limit or cursor. */
+  readonly nextCursor?: string | null
+  /** @deprecated Use `nextCursor`. */ readonly next_cursor?: string | null
+  readonly databases: ReadonlyArray<DatabaseSummary>
+  /** Databases that match, on all pages. */
+  readonly total: number
+  /** Peer ids of members that did not answer. */
+  readonly silentNodes: ReadonlyArray<string>
+  /** @deprecated Use `silentNodes`. */ readonly silent_nodes: ReadonlyArray<string>
+}
+
+/** What happened in one step of time. */
+export interface ActivityPoint {
+  /** RFC 3339: the beginning of the step. */
+  readonly at: string
+  /** Seconds that the point covers. The last one is not complete yet; 0 before the nodes started. */
+  readonly seconds: number
+  /** Requests that ran SQL. */
+  readonly requests: number
+  readonly errors: number
+  /** Null without requests. */
+  readonly p50Ms: number | null
+  /** @deprecated Use `p50Ms`. */ readonly p50_ms: number | null
+  readonly p99Ms: number | null
+  /** @deprecated Use `p99Ms`. */ readonly p99_ms: number | null
+  /** The most databases that were awake at one time. */
+  readonly awake: number
+  readonly wakes: number
+  /** The mean time of these wakes. Null without wakes. */
+  readonly wakeMs: number | null
+  /** @deprecated Use `wakeMs`. */ readonly wake_ms: number | null
+}
+
+/** The last hour or day of one app or of all, summed over the nodes. */
+export interface ActivityResult {
+  readonly stepSeconds: number
+  /** @deprecated Use `stepSeconds`. */ readonly step_seconds: number
+  /** The oldest first. */
+  readonly points: ReadonlyArray<ActivityPoint>
+  /** Peer ids of members that did not answer. */
+  readonly silentNodes: ReadonlyArray<string>
+  /** @deprecated Use `silentNodes`. */ readonly silent_nodes: ReadonlyArray<string>
+}
+
+/** Something that an operator should act on. */
+export interface Problem {
+  /** The name of its alert in `configs/prometheus/alerts.yml`: `DbclusterNodeDown`. */
+  readonly condition: string
+  readonly severity: "critical" | "warning"
+  /** One sentence: what is wrong. */
+  readonly summary: string
+  /** One or two sentences: what to do. Commands stand in backticks. */
+  readonly nextStep: string
+  /** @deprecated Use `nextStep`. */ readonly next_step: string
+  /** RFC 3339: since when the node that answers has seen it. */
+  readonly since: string
+  /** Peer id of the node that it is about. */
+  readonly node?: string
+}
+
+/** Something that happened to a database or a node. */
+export interface NetworkEvent {
+  /** RFC 3339, by the clock of the node that saw it. */
+  readonly at: string
+  /** Later releases may add kinds. */
+  readonly kind: "created" | "deleted" | "slept" | "woke" | "replica_moved" | "node_joined" | "node_down" | "node_up" | "node_draining" | "node_forgotten"
+  /** For people. It does not repeat the name of the database: `woke up`, `moved from db1 to db4`, `db2 is down`. */
+  readonly text: string
+  readonly app?: string
+  /** The app's own name. */
+  readonly database?: string
+  /** Peer id of the node that it is about. */
+  readonly node?: string
+}
+
+/** Whether all is well, for the databases that the caller may see. */
+export interface OverviewResult {
+  /** `214 databases are healthy, 12 are awake` */
+  readonly summary: string
+  readonly databases: {
+    readonly total: number
+    /** All their replicas are up, awake or asleep. */
+    readonly healthy: number
+    readonly awake: number
+    /** They work, and lack a replica. */
+    readonly degraded: number
+    /** A majority of their replicas is missing, or stuck in a write. */
+    readonly unavailable: number
+  }
+  readonly nodes: {
+    readonly total: number
+    readonly up: number
+  }
+  /** The worst first. Empty when all is well. */
+  readonly problems: ReadonlyArray<Problem>
+  /** Risky settings of nodes, each with its next step. Only for operators, and absent if there are none. */
+  readonly warnings?: ReadonlyArray<string>
+  /** The newest first, at most 50. */
+  readonly events: ReadonlyArray<NetworkEvent>
+}
+
+/** The replicas on one node. The two fields have one entry for each replica. */
+export interface NodeReplicas {
+  readonly peerId: string
+  /** @deprecated Use `peerId`. */ readonly peer_id: string
+  /** Indexes into `ReplicaMap.databases`, ascending. */
+  readonly databases: ReadonlyArray<number>
+  /** `L`: awake, and leads. `a`: awake. `s`: asleep. `w`: starting or waking. `x`: failed, lost or out of reach. */
+  readonly states: string
+}
+
+/** Where each replica is, in a form that stays small with 10,000 databases. */
+export interface ReplicaMap {
+  /** The `cursor` of the next page; null on the last. Absent if the request had no filter, limit or cursor. */
+  readonly nextCursor?: string | null
+  /** @deprecated Use `nextCursor`. */ readonly next_cursor?: string | null
+  /** Full names (`myapp_users`), sorted. */
+  readonly databases: ReadonlyArray<string>
+  /** Every member of the network. */
+  readonly nodes: ReadonlyArray<NodeReplicas>
+}
+
+/** What the credential of a request stands for. */
+export interface WhoamiResult {
+  readonly app: string
+  /** What a credential may do; each scope includes those before it. */
+  readonly scope: "read" | "write" | "admin"
+  /** `key:` and the id of the API key, or the subject of the token. */
+  readonly subject: string
+  /** Null: all of the app's. */
+  readonly databases: ReadonlyArray<string> | null
+  readonly mayCreate: boolean
+  /** @deprecated Use `mayCreate`. */ readonly may_create: boolean
+  /** It proves possession of the cluster key. */
+  readonly operator: boolean
+}
+
+/** A short-lived token for one database. */
+export interface TokenInfo {
+  /** A secret. Send it as you would send an API key. */
+  readonly token: string
+  readonly database: string
+  readonly scope: "read" | "write"
+  /** RFC 3339. */
+  readonly expiresAt: string
+  /** @deprecated Use `expiresAt`. */ readonly expires_at: string
+}
+
+/** An error as it travels: in frames between nodes and clients, and under `error` in HTTP bodies. */
+export interface ErrorBody {
+  readonly code: string
+  readonly message: string
+  readonly hint?: string
+  readonly requestId?: string
+  /** @deprecated Use `requestId`. */ readonly request_id?: string
+  readonly statementIndex?: number
+  /** @deprecated Use `statementIndex`. */ readonly statement_index?: number
+  readonly details?: Readonly<Record<string, unknown>>
+}
+
+/** A job, as its node has stored it. */
+export interface JobInfo {
+  readonly job: string
+  /** The request of a sign-up waits for its job, so `create` is none of `JOB_KINDS`. */
+  readonly kind: "export" | "import" | "backup" | "checkBackups" | "restore" | "branch" | "promote" | "purgeHistory" | "erase" | "create"
+  readonly app: string
+  /** The database that it makes or works on, as the app knows it. */
+  readonly database: string
+  /** The database that a restore, a branch, a promotion or a sign-up reads. */
+  readonly source?: string
+  /** The generation that `database` had when the job began, or was to get next. Absent: 1. */
+  readonly generation?: number
+  /** A hash of its request, if the caller chose the id. It tells a retry from another request. */
+  readonly digest?: string
+  readonly state: "running" | "done" | "failed"
+  /** RFC 3339. */
+  readonly startedAt: string
+  /** @deprecated Use `startedAt`. */ readonly started_at: string
+  /** RFC 3339. Null while it runs. */
+  readonly endedAt: string | null
+  /** @deprecated Use `endedAt`. */ readonly ended_at: string | null
+  /** Its progress, and in the end its result. */
+  readonly status: JobStatus
+  /** Why it failed. */
+  readonly error?: ErrorBody
+}
+
+/** The jobs that run, then those that have ended; the newest first. */
+export interface JobList {
+  readonly jobs: ReadonlyArray<JobInfo>
+  /** Peer ids of the nodes that did not answer. Their jobs are missing. */
+  readonly unreachable: ReadonlyArray<string>
+}
+
+/** The backups of one database together. */
+export interface BackupSummary {
+  /** The full name: `myapp_users`. */
+  readonly database: string
+  /** Whether there is a database of this name now. */
+  readonly exists: boolean
+  readonly backups: number
+  readonly storedBytes: number
+  /** @deprecated Use `storedBytes`. */ readonly stored_bytes: number
+  /** Null: there is none. */
+  readonly last: BackupInfo | null
+}
+
+/** The state that a restore would give. */
+export interface RestorePreview {
+  /** RFC 3339: when the database held it. */
+  readonly time: string
+  readonly generation: number
+  /** That generation was deleted or replaced, or its network is gone. */
+  readonly hasEnded: boolean
+  /** @deprecated Use `hasEnded`. */ readonly has_ended: boolean
+  /** The database has had no write since then. False also where that is not known. */
+  readonly isPresent: boolean
+  /** @deprecated Use `isPresent`. */ readonly is_present: boolean
+  /** How the state differs from the requested moment. */
+  readonly notes: ReadonlyArray<string>
+}
+
+/** A write in a history. */
+export interface HistoryEntry {
+  /** Such as `key:ID`, as in the audit log. Null: unknown, or the node itself. */
+  readonly caller: string | null
+  /** Unless `values` are requested, it has `?` in place of each literal. */
+  readonly sql: string
+  /** Only if `values` are requested and the statement has arguments. Each is a SQL literal: `'Ada'`, `42`, `x'00'`. */
+  readonly args?: ReadonlyArray<string> | Readonly<Record<string, string>>
+  /** `rolled_back`: another statement of its transaction failed. `unknown`: the leader's node did not see the result. */
+  readonly outcome: "applied" | "failed" | "rolled_back" | "unknown"
+  /** Rows that it changed. Null: unknown, or it was not applied. */
+  readonly rows: number | null
+  /** The code of its error, if it failed. */
+  readonly error?: string
+  readonly position: string
+  /** RFC 3339, by the clock of the leader's node. */
+  readonly time: string
+}
+
+/** A time whose writes the store lacks. The borders themselves can be restored. */
+export interface HistoryGap {
+  /** RFC 3339. */
+  readonly from: string
+  /** RFC 3339. Null: no image has followed yet. */
+  readonly to: string | null
+}
+
+/** A page of a history. */
+export interface HistoryPage {
+  /** The newest first. Writes that were committed together have the same position. */
+  readonly entries: ReadonlyArray<HistoryEntry>
+  /** The gaps in the part of the history that this page covers, the newest first. */
+  readonly gaps: ReadonlyArray<HistoryGap>
+  /** Leads to older writes; null on the last page. A page that has one may be empty: it searches for a limited time. */
+  readonly cursor: string | null
+}
+
+export interface NodeStatus {
+  /** `node.zone` of its configuration. */
+  readonly zone?: string
+  /** Present while its disk is nearly full: it takes no new replicas. */
+  readonly diskLow?: true
+  /** @deprecated Use `diskLow`. */ readonly disk_low?: true
+  /** Whether its balancer is switched off, waits for its turn, or moves a replica. Absent: it has nothing to move. */
+  readonly balancer?: "off" | "waiting" | "moving"
+  readonly peerId: string
+  /** @deprecated Use `peerId`. */ readonly peer_id: string
+  /** `node.name` of its configuration, by default its host name. Empty for a node of an older version. */
+  readonly name: string
+  /** Host name or IP address by which the other nodes reach it. Empty for a node of an older version. */
+  readonly address: string
+  readonly health: "healthy" | "suspect" | "unhealthy"
+  /** RFC 3339 by the asked node's clock; null when it has not been seen since that node's start. */
+  readonly lastSeen: string | null
+  /** @deprecated Use `lastSeen`. */ readonly last_seen: string | null
+  readonly databases: number
+  readonly maxDatabases: number
+  /** @deprecated Use `maxDatabases`. */ readonly max_databases: number
+  /** Replicas that are awake there. Absent, like `max_awake`, until all nodes are upgraded. */
+  readonly awake?: number
+  readonly maxAwake?: number
+  /** @deprecated Use `maxAwake`. */ readonly max_awake?: number
+  readonly rqliteVersion: string
+  /** @deprecated Use `rqliteVersion`. */ readonly rqlite_version: string
+  /** Its release of dbcluster. Absent: the node that was asked runs 0.1.0, or has no record of this one yet. */
+  readonly version?: string
+  /** The newest level that this release knows. */
+  readonly level?: number
+  /** Present while an operator is emptying it. */
+  readonly draining?: true
+  /** Told to operators of a node that is being emptied: databases with a replica there, by full name, the first 100. */
+  readonly leaving?: ReadonlyArray<string>
+  /** For operators, of a drained node without replicas. Absent also if it does not answer, or a release before 0.5.0 is on the way. */
+  readonly quarantine?: {
+    /** Directories that it deletes once their databases have all replicas. */
+    readonly waiting: number
+    /** Databases of which it may have the only copy, by full name, the first 100. It keeps those. */
+    readonly kept: ReadonlyArray<string>
+  }
+}
+
+/** Databases that lack a replica, or have one on a node that is being drained. Each is counted by one node. */
+export interface RepairProgress {
+  /** They sleep until their turn comes. */
+  readonly waiting: number
+  readonly running: number
+  /** They cannot be repaired now. */
+  readonly stuck: number
+  /** They were repaired. A node forgets this number a minute after its last repair. */
+  readonly done: number
+  /** Why one of them is stuck. */
+  readonly reason?: string
+}
+
+/** The network as one node sees it. */
+export interface NetworkStatus {
+  readonly nodes: ReadonlyArray<NodeStatus>
+  /** The level in use (docs/upgrading.md). Absent: the node that was asked runs 0.1.0. */
+  readonly level?: number
+  /** The sum over the nodes that answer. Absent: nothing is to repair. */
+  readonly repairs?: RepairProgress
+  /** Present where the node that was asked is not admitted yet: why, and what to do. */
+  readonly waiting?: {
+    readonly reason: string
+    readonly advice: string
+  }
+}

@@ -1,0 +1,3 @@
+// Written by `pnpm generate` from packages/protocol/src/operations. Do not edit.
+
+export const USER_KEYED = ["args", "details", "labels"]

@@ -1,0 +1,34 @@
+import { type Results, type SettingsChange, USER_KEYED } from '../generated/operations.js'
+import { fieldsFrom, optionNames } from './options.js'
+
+// The SDK spells all names in camel case. Nodes spell results and settings with underscores.
+
+/** The result of an operation as the SDK's methods return it, such as `ResultOf<'status'>`. */
+export type ResultOf<O extends keyof Results> = Results[O]
+
+/**
+ * Copies a result, and adds each field under its name in camel case. The added names are not enumerable, so a program that prints,
+ * stores or compares a result sees each value once, as the node has named it.
+ * @typeParam T the SDK's type of the result
+ */
+export const withCamelCase = <T>(result: unknown): T => {
+  if (typeof result !== 'object' || result === null) return result as T
+  if (Array.isArray(result)) return result.map(withCamelCase) as T
+  const copy: Record<string, unknown> = { ...result }
+  for (const [name, given] of Object.entries(result)) {
+    const value = USER_KEYED.includes(name) ? given : withCamelCase(given)
+    copy[name] = value
+    if (name.includes('_')) Object.defineProperty(copy, camelCase(name), { value, writable: true, configurable: true })
+  }
+  return copy as T
+}
+
+/** Settings as the nodes spell them. If a setting has both names, camel case wins. An unknown name stays, so the nodes refuse it. */
+export const toNodeSettings = (change: SettingsChange): SettingsChange => {
+  if (typeof change !== 'object') return change
+  const options = optionNames('changeSettings', {})
+  const others = Object.entries({ ...change }).filter(([name]) => !Object.hasOwn(options, name))
+  return { ...Object.fromEntries(others), ...fieldsFrom('changeSettings', { ...change }) }
+}
+
+const camelCase = (name: string): string => name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase())

@@ -1,0 +1,69 @@
+import { expect, test } from '@jest/globals'
+import { type Client, createClientOver, type Operation, type Transport } from '../src/index.js'
+
+const TIME = '2030-01-31T00:00:00.000Z'
+
+const clientThatGets = (result: object, sent: Operation[] = []): Client => {
+  const call = async (operation: Operation): Promise<unknown> => {
+    sent.push(operation)
+    return { result: Object.freeze(result) }
+  }
+  return createClientOver({ call } as unknown as Transport)
+}
+
+test('a result has both spellings at any depth, and the JSON that the node has sent', async () => {
+  const result = { silent_nodes: [], databases: [{ replicas_up: 3, last_query: null }] }
+  const page = await clientThatGets(result).databases.page()
+  const [first] = page.databases
+  expect([page.silentNodes, first?.replicasUp, first?.replicas_up, first?.lastQuery]).toEqual([[], 3, 3, null])
+  expect(JSON.stringify(page)).toBe(JSON.stringify(result))
+})
+
+test('results that the SDK puts together have camel case too', async () => {
+  const job = { phase: 'done', is_new: true, left_out: ['a'], erased: { other_networks: ['b'] } }
+  const client = clientThatGets({ key: { id: '1', expires_at: TIME }, expires_at: TIME, next_cursor: 'c', ...job })
+  expect((await client.tokens.create('a')).expiresAt).toBe(TIME)
+  expect((await client.keys.create()).expiresAt).toBe(TIME)
+  expect((await client.databases.create('a', { key: true })).key?.expiresAt).toBe(TIME)
+  expect((await client.databases.listPage()).nextCursor).toBe('c')
+  expect((await client.databases.listPage({ match: [] })).nextCursor).toBeNull()
+  expect((await client.backups.create('a')).isNew).toBe(true)
+  expect((await client.databases.import('a', '')).leftOut).toEqual(['a'])
+  expect((await client.databases.erase('a')).otherNetworks).toEqual(['b'])
+})
+
+test('columns, labels and arguments keep the names that the user gave them', async () => {
+  const own = { user_id: '1' }
+  const db = await clientThatGets({
+    labels: own,
+    entries: [{ args: own }],
+    columns: ['user_id'],
+    rows: [[1]],
+  }).database('a')
+  const objects = [(await db.settings()).labels, (await db.history()).entries[0]?.args, (await db.query('x')).rows[0]]
+  expect(objects.map(Object.getOwnPropertyNames)).toEqual([['user_id'], ['user_id'], ['user_id']])
+})
+
+test.each([
+  [
+    { maxSize: 5, readOnly: null },
+    { max_size: 5, read_only: null },
+  ],
+  [
+    { max_size: 5, protected: false },
+    { max_size: 5, protected: false },
+  ],
+  [{ maxSize: 5, max_size: 6 }, { max_size: 5 }],
+  [
+    { maxSize: 5, readOnli: true },
+    { max_size: 5, readOnli: true },
+  ],
+])('the settings %j are sent as %j', async (settings, expected) => {
+  const sent: Operation[] = []
+  const { database } = await clientThatGets({}, sent).databases.create('a', { settings })
+  await database.changeSettings({ ...settings, labels: { maxSize: 'x' } })
+  expect(sent).toEqual([
+    { op: 'create', database: 'a', call: expect.any(String), settings: expected },
+    { op: 'changeSettings', database: 'a', ...expected, labels: { maxSize: 'x' } },
+  ])
+})

@@ -1,0 +1,1376 @@
+// Written by `pnpm generate` from packages/protocol/src/operations. Do not edit.
+
+const OutcomeResult = { outcome: { type: "string", enum: ["open", "committed", "rolled_back", "unknown"], description: "`open`: no commit has arrived, but one may be on its way. `unknown`: only the data can show it." } }
+
+const TableSchema = { name: { type: "string" }, columns: { type: "array", items: { type: "string" } }, sql: { type: "string", description: "The `CREATE` text." }, type: { type: "string", enum: ["table", "view"] } }
+
+const SchemaChange = {
+  type: { type: "string", enum: ["table", "index", "view", "trigger"] },
+  name: { type: "string" },
+  change: { type: "string", enum: ["added", "removed", "changed"], description: "`added`: only `database` has it. `removed`: only `from` has it." },
+  lines: { type: "array", items: { type: "string" }, description: "The definition, with a line for each column. Each begins with `+` (only in `database`), `-` (only in `from`), or a space." },
+}
+
+const SchemaDiff = {
+  changes: { type: "array", items: { type: "object", properties: SchemaChange, required: ["type", "name", "change", "lines"] }, description: "Tables first, and then by name. Empty: the schemas are the same." },
+}
+
+const KeyInfo = {
+  id: { type: "string", description: "The part between `dbc_` and the secret." },
+  name: { type: "string", description: "Absent: it has none." },
+  database: { type: "string", description: "The database with which it ends. Absent: it outlasts its databases." },
+  app: { type: "string", description: "Empty for a key that only configurations know." },
+  scope: { anyOf: [{ type: "string", const: "read" }, { type: "string", const: "write" }, { type: "string", const: "admin" }, { type: "null" }] },
+  databases: { type: ["array", "null"], items: { type: "string" }, description: "Null: all of the app's." },
+  may_create: { type: "boolean" },
+  expires_at: { type: ["string", "null"], format: "date-time", description: "RFC 3339; null: never." },
+  created_at: { type: ["string", "null"], format: "date-time", description: "RFC 3339; null for a key that only configurations know." },
+  created_by: { type: "string" },
+  revoked: { type: "boolean", description: "Also true if it has ended with its database." },
+}
+
+const CreateResult = {
+  database: { type: "string" },
+  created: { type: "boolean", description: "False: an earlier call with the same arguments has made it, and this one has left it as it is." },
+  key: {
+    type: "object",
+    properties: KeyInfo,
+    required: ["id", "app", "scope", "databases", "may_create", "expires_at", "created_at", "created_by", "revoked"],
+    description: "The key that was asked for. A repeat without `owner` gets none.",
+  },
+}
+
+const ReplicaStatus = {
+  peer_id: { type: "string" },
+  status: { type: "string", description: "`active`, `stopped` (asleep), `starting`, `failed`, `lost`; `unreachable` when its node does not answer." },
+  size_bytes: { type: ["integer", "null"], description: "What it takes on disk, its log and snapshots included." },
+  last_query: { type: ["string", "null"], format: "date-time", description: "RFC 3339. Null also when the node has served no query since its start." },
+  last_operation: { type: ["string", "null"], description: "What that query was: `execute`, `query`, …" },
+  in_flight: { type: ["integer", "null"], description: "Operations under way." },
+  awake_because: { type: ["string", "null"], description: "Why it does not agree to sleep. Null also when it sleeps, or would." },
+  write_stuck: { type: "boolean", description: "Present while it has been applying one write for over 30 s. Later writes wait for that one." },
+  http_port: { type: "integer" },
+  raft_port: { type: "integer" },
+  leader: { type: "boolean" },
+}
+
+const MoveStatus = { from: { type: "string", description: "The peer id of the node that the replica leaves." }, to: { type: "string", description: "The peer id of the node that gets it." } }
+
+const Settings = {
+  labels: { type: "object", properties: {}, additionalProperties: { type: "string" }, description: "In a change, labels that are not named stay. Null removes one, or all." },
+  hibernation_timeout: { type: ["string", "null"], examples: ["30s"], description: "Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes." },
+  max_size: { type: ["integer", "null"], title: "bytes", description: "Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes." },
+  read_only: { type: "boolean", description: "Writes, imports and restores fail with `DATABASE_READ_ONLY`." },
+  protected: { type: "boolean", description: "A deletion or replacement fails with `DATABASE_PROTECTED`." },
+  expires_at: {
+    type: ["string", "null"],
+    examples: ["2030-01-31T12:00:00.000Z"],
+    description: "When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never.",
+  },
+  integer_arguments: { type: "boolean", description: "A libSQL client's 42 is bound as an INTEGER, and not as 42.0." },
+}
+
+const DatabaseStatusResult = {
+  database: { type: "string", description: "In a status the app's own name, in an inventory the full one: `myapp_users`." },
+  status: { type: "string", enum: ["creating", "active", "hibernating", "waking", "unavailable"], description: "Statuses that users see." },
+  summary: { type: "string", description: "For people: `1 of 3 replicas up`." },
+  replicas_up: { type: "integer" },
+  replicas_missing: { type: "integer", description: "Those that are lost, failed or out of reach, or not there at all: above 0 somebody should look." },
+  replication_factor: { type: "integer", description: "How many replicas it should have." },
+  awake_because: { type: ["string", "null"], description: "Why it does not sleep; null when it sleeps." },
+  replicas: {
+    type: "array",
+    items: { type: "object", properties: ReplicaStatus, required: ["peer_id", "status", "size_bytes", "last_query", "last_operation", "in_flight", "awake_because", "http_port", "raft_port", "leader"] },
+  },
+  cluster_id: { type: "string" },
+  rqlite_version: { type: "string" },
+  moving: { type: "object", properties: MoveStatus, required: ["from", "to"], description: "Present while the balancer or an operator moves one of its replicas." },
+  settings: { type: "object", properties: Settings, required: ["labels", "hibernation_timeout", "max_size", "read_only", "protected", "expires_at"], description: "Absent: the node runs a release before 0.3.0." },
+  size_limit_bytes: { type: ["integer", "null"], description: "The `max_size` that applies, its own or that of the nodes. Null: it has no limit." },
+}
+
+const SettingsResult = {
+  labels: { type: "object", properties: {}, additionalProperties: { type: "string" }, description: "In a change, labels that are not named stay. Null removes one, or all." },
+  hibernation_timeout: { type: ["string", "null"], examples: ["30s"], description: "Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes." },
+  max_size: { type: ["integer", "null"], title: "bytes", description: "Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes." },
+  read_only: { type: "boolean", description: "Writes, imports and restores fail with `DATABASE_READ_ONLY`." },
+  protected: { type: "boolean", description: "A deletion or replacement fails with `DATABASE_PROTECTED`." },
+  expires_at: {
+    type: ["string", "null"],
+    examples: ["2030-01-31T12:00:00.000Z"],
+    description: "When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never.",
+  },
+  integer_arguments: { type: "boolean", description: "A libSQL client's 42 is bound as an INTEGER, and not as 42.0." },
+  database: { type: "string" },
+}
+
+const DeleteResult = {
+  deleted: { type: "boolean", const: true },
+  keys: {
+    type: "array",
+    items: { type: "object", properties: { name: { type: "string", description: "Absent: it has none." }, id: { type: "string", description: "The part between `dbc_` and the secret." } }, required: ["id"] },
+    description: "The valid keys whose lists have the name. They can open the next database of this name. Absent: there are none.",
+  },
+}
+
+const OrphanRows = { table: { type: "string" }, parent: { type: "string", description: "The table that they refer to." }, rows: { type: "integer" } }
+
+const CopyPosition = {
+  recovery: { type: "integer", description: "How often an operator had recovered the database from a single replica. Each recovery begins a new history." },
+  index: { type: "integer", description: "The replica had applied the Raft log up to this index." },
+  estimated: { type: "boolean", const: true, description: "The replica had crashed, so `index` is the end of its log. It may have applied less." },
+}
+
+const BackupInfo = {
+  taken_at: { type: "string", description: "RFC 3339, by the clock of the node that made it." },
+  stored_bytes: { type: "integer", description: "What it takes in the store, compressed." },
+  generation: { type: "integer", description: "Rises when the database is deleted or replaced." },
+  position: { type: "object", properties: CopyPosition, required: ["recovery", "index"], description: "Absent: a node of version 0.1.0 made the copy." },
+  image: { type: "boolean", const: true, description: "It is exactly the state at its position, so the history can be replayed on it." },
+  empty: { type: "boolean", const: true, description: "The generation had never had a table when it was copied." },
+  damaged: { type: "boolean", const: true, description: "Only in lists: its record cannot be read, or is that of another backup. A check also reads the file." },
+  quarantine: {
+    type: "object",
+    properties: { peer_id: { type: "string" }, rank: { type: "integer", description: "0: of the leader, which had everything." } },
+    required: ["peer_id", "rank"],
+    description: "Absent: it is in the store. Else a node still has the replica of the database that was deleted or replaced then.",
+  },
+}
+
+const Reached = {
+  position: { type: "string", description: "The database holds all writes up to this one. Absent: version 0.1.0 made the backup." },
+  time: { type: "string", description: "RFC 3339: when the source held this state." },
+}
+
+const ErasureReport = {
+  keys: { type: "array", items: { type: "string" }, description: "Ids of the keys out of whose lists it has taken the name." },
+  copies: {
+    type: "array",
+    items: {
+      type: "object",
+      properties: { database: { type: "string" }, deleted: { type: "boolean", description: "It was deleted, so only its backups and its replicas in quarantine have the rows." } },
+      required: ["database", "deleted"],
+    },
+    description: "Branches, restored copies and their copies, sorted by name: the first 1,000. They still have rows of the database.",
+  },
+  other_networks: { type: "array", items: { type: "string" }, description: "Ids of other networks that have backups of this name in the store." },
+  pending_nodes: {
+    type: "array",
+    items: { type: "object", properties: { peer_id: { type: "string" }, name: { type: "string" } }, required: ["peer_id", "name"] },
+    description: "The nodes that have not erased it yet. Each does so by itself when it can.",
+  },
+}
+
+const DamagedBackup = { taken_at: { type: "string", description: "RFC 3339." }, reason: { type: "string", description: "For people." } }
+
+const BackupFailure = { peer_id: { type: "string" }, node: { type: "string", description: "The name of the node, or its peer id if it has none." }, reason: { type: "string", description: "For people." } }
+
+const TransferStatus = {
+  left_out: { type: "array", items: { type: "string" }, description: "Internal tables of the file that the import left out, such as `_cf_KV`." },
+  orphans: { type: "array", items: { type: "object", properties: OrphanRows, required: ["table", "parent", "rows"] }, description: "The import has kept these rows, as SQLite does." },
+  notes: { type: "array", items: { type: "string" }, description: "One line for each guess about a text file, and for each kind of value that may surprise." },
+  transfer: { type: "string", description: "Names the job and its node, for requests that poll or cancel it." },
+  job: { type: "string", description: "The id of its job. Absent: the node runs a release before 0.4.0." },
+  phase: {
+    type: "string",
+    enum: ["copying", "writing", "ready", "receiving", "loading", "checking", "storing", "fetching", "replicating", "erasing", "done"],
+    description: "The step that the job is in. The last is `done`, or `ready` for an export.",
+  },
+  bytes: { type: ["integer", "null"], description: "Size of the file, or how much of it is done; null while that is not known." },
+  progress: { type: "number", description: "How much of this phase is done, from 0 to 1; absent where nobody can tell." },
+  tables: { type: "integer", description: "What an import or a restore has brought, once it is `done`." },
+  rows: { type: "integer" },
+  backup: {
+    type: "object",
+    properties: BackupInfo,
+    required: ["taken_at", "stored_bytes", "generation"],
+    description: "The backup that was made or restored, or the last backup that was checked, once that is `done`.",
+  },
+  reached: { type: "object", properties: Reached, required: ["time"], description: "The state that a restore or a branch holds, once it is `done`." },
+  purged: {
+    type: "object",
+    properties: { backups: { type: "integer" }, segments: { type: "integer" } },
+    required: ["backups", "segments"],
+    description: "What a purge has deleted from the store, once it is `done`.",
+  },
+  erased: { type: "object", properties: ErasureReport, required: ["keys", "copies", "other_networks", "pending_nodes"], description: "What an erasure has done and left, once it is `done`." },
+  is_new: { type: "boolean", description: "False when the last backup held the very same already." },
+  checked: { type: "integer", description: "What a check of backups has found, once it is `done`." },
+  damaged: { type: "array", items: { type: "object", properties: DamagedBackup, required: ["taken_at", "reason"] } },
+  replayed: { type: "integer", description: "Entries of the history that the check has replayed." },
+  gaps: {
+    type: "array",
+    items: { type: "object", properties: { from: { type: "string" }, to: { type: ["string", "null"] } }, required: ["from", "to"] },
+    description: "Times that cannot be restored. `to` is null while no image has followed.",
+  },
+  failures: {
+    type: "array",
+    items: { type: "object", properties: BackupFailure, required: ["peer_id", "node", "reason"] },
+    description: "Nodes with a replica that cannot back the database up: its last backup may lack any number of changes.",
+  },
+}
+
+const StatementUsage = {
+  fingerprint: { type: "string", description: "The SQL with `?` in place of each literal and parameter." },
+  count: { type: "integer" },
+  errors: { type: "integer" },
+  rows: { type: "integer", description: "Rows returned or changed." },
+  own_ms: { type: "number", description: "The time that SQLite has worked on them. Releases before 0.4.0 leave it out." },
+  total_ms: { type: "number", description: "The time inside the nodes: also the waits for a wake, a lock, other nodes and the commit." },
+  p99_ms: { type: "number", description: "Of that time." },
+  full_scan: { type: ["boolean", "null"], description: "Whether SQLite's plan reads a whole table. Null: the plan is not known." },
+  plan: { type: ["array", "null"], items: { type: "string" }, description: "The steps of that plan, with two spaces for each level of the tree. Releases before 0.4.0 leave it out." },
+}
+
+const UsageResult = {
+  reads: { type: "integer", description: "Statements that changed nothing." },
+  writes: { type: "integer", description: "Statements that may change something." },
+  errors: { type: "integer", description: "Statements that failed. They also count as reads or writes." },
+  rows_returned: { type: "integer" },
+  rows_changed: { type: "integer" },
+  time_ms: { type: "number", description: "Time inside the nodes, of all requests together." },
+  seconds_awake: { type: "number" },
+  wakes: { type: "integer" },
+  database: { type: "string", description: "The app's own name." },
+  since: { type: "string", format: "date-time", description: "RFC 3339. The counts are complete from this time on: the latest start of a node." },
+  statements: {
+    type: "array",
+    items: { type: "object", properties: StatementUsage, required: ["fingerprint", "count", "errors", "rows", "total_ms", "p99_ms", "full_scan"] },
+    description: "The top statements, by default those with the most own time.",
+  },
+  silent_nodes: { type: "array", items: { type: "string" }, description: "Peer ids of members that did not answer. Their counts are missing." },
+}
+
+const DatabaseSummary = {
+  reads: { type: "integer", description: "Statements that changed nothing." },
+  writes: { type: "integer", description: "Statements that may change something." },
+  errors: { type: "integer", description: "Statements that failed. They also count as reads or writes." },
+  rows_returned: { type: "integer" },
+  rows_changed: { type: "integer" },
+  time_ms: { type: "number", description: "Time inside the nodes, of all requests together." },
+  seconds_awake: { type: "number" },
+  wakes: { type: "integer" },
+  app: { type: "string" },
+  database: { type: "string", description: "The app's own name." },
+  status: { type: "string", enum: ["creating", "active", "hibernating", "waking", "unavailable"], description: "Statuses that users see." },
+  summary: { type: "string", description: "For people: `1 of 3 replicas up`." },
+  replicas_up: { type: "integer" },
+  replication_factor: { type: "integer" },
+  awake_because: { type: ["string", "null"], description: "Why it does not sleep; null when it sleeps." },
+  data_bytes: { type: ["integer", "null"], description: "The SQLite file of the largest replica. Null: no node with a replica answered." },
+  log_bytes: { type: ["integer", "null"], description: "All other files of that replica: Raft's log and snapshots." },
+  last_query: { type: ["string", "null"], format: "date-time", description: "RFC 3339. Null: no query since the nodes started." },
+  labels: { type: "object", additionalProperties: { type: "string" }, description: "Absent if it has none." },
+}
+
+const DatabasePage = {
+  next_cursor: { type: ["string", "null"], description: "The `cursor` of the next page; null on the last. Absent if the request had no filter, limit or cursor." },
+  databases: {
+    type: "array",
+    items: {
+      type: "object",
+      properties: DatabaseSummary,
+      required: ["reads", "writes", "errors", "rows_returned", "rows_changed", "time_ms", "seconds_awake", "wakes", "app", "database", "status", "summary", "replicas_up", "replication_factor", "awake_because", "data_bytes", "log_bytes", "last_query"],
+    },
+  },
+  total: { type: "integer", description: "Databases that match, on all pages." },
+  silent_nodes: { type: "array", items: { type: "string" }, description: "Peer ids of members that did not answer." },
+}
+
+const ActivityPoint = {
+  at: { type: "string", format: "date-time", description: "RFC 3339: the beginning of the step." },
+  seconds: { type: "number", description: "Seconds that the point covers. The last one is not complete yet; 0 before the nodes started." },
+  requests: { type: "integer", description: "Requests that ran SQL." },
+  errors: { type: "integer" },
+  p50_ms: { type: ["number", "null"], description: "Null without requests." },
+  p99_ms: { type: ["number", "null"] },
+  awake: { type: "integer", description: "The most databases that were awake at one time." },
+  wakes: { type: "integer" },
+  wake_ms: { type: ["number", "null"], description: "The mean time of these wakes. Null without wakes." },
+}
+
+const ActivityResult = {
+  step_seconds: { type: "integer" },
+  points: {
+    type: "array",
+    items: { type: "object", properties: ActivityPoint, required: ["at", "seconds", "requests", "errors", "p50_ms", "p99_ms", "awake", "wakes", "wake_ms"] },
+    description: "The oldest first.",
+  },
+  silent_nodes: { type: "array", items: { type: "string" }, description: "Peer ids of members that did not answer." },
+}
+
+const Problem = {
+  condition: { type: "string", description: "The name of its alert in `configs/prometheus/alerts.yml`: `DbclusterNodeDown`." },
+  severity: { type: "string", enum: ["critical", "warning"] },
+  summary: { type: "string", description: "One sentence: what is wrong." },
+  next_step: { type: "string", description: "One or two sentences: what to do. Commands stand in backticks." },
+  since: { type: "string", format: "date-time", description: "RFC 3339: since when the node that answers has seen it." },
+  node: { type: "string", description: "Peer id of the node that it is about." },
+}
+
+const NetworkEvent = {
+  at: { type: "string", format: "date-time", description: "RFC 3339, by the clock of the node that saw it." },
+  kind: { type: "string", examples: ["woke"], description: "Later releases may add kinds." },
+  text: { type: "string", description: "For people. It does not repeat the name of the database: `woke up`, `moved from db1 to db4`, `db2 is down`." },
+  app: { type: "string" },
+  database: { type: "string", description: "The app's own name." },
+  node: { type: "string", description: "Peer id of the node that it is about." },
+}
+
+const OverviewResult = {
+  summary: { type: "string", description: "`214 databases are healthy, 12 are awake`" },
+  databases: {
+    type: "object",
+    properties: {
+      total: { type: "integer" },
+      healthy: { type: "integer", description: "All their replicas are up, awake or asleep." },
+      awake: { type: "integer" },
+      degraded: { type: "integer", description: "They work, and lack a replica." },
+      unavailable: { type: "integer", description: "A majority of their replicas is missing, or stuck in a write." },
+    },
+    required: ["total", "healthy", "awake", "degraded", "unavailable"],
+  },
+  nodes: { type: "object", properties: { total: { type: "integer" }, up: { type: "integer" } }, required: ["total", "up"] },
+  problems: { type: "array", items: { type: "object", properties: Problem, required: ["condition", "severity", "summary", "next_step", "since"] }, description: "The worst first. Empty when all is well." },
+  warnings: { type: "array", items: { type: "string" }, description: "Risky settings of nodes, each with its next step. Only for operators, and absent if there are none." },
+  events: { type: "array", items: { type: "object", properties: NetworkEvent, required: ["at", "kind", "text"] }, description: "The newest first, at most 50." },
+}
+
+const NodeReplicas = {
+  peer_id: { type: "string" },
+  databases: { type: "array", items: { type: "integer" }, description: "Indexes into `ReplicaMap.databases`, ascending." },
+  states: { type: "string", description: "`L`: awake, and leads. `a`: awake. `s`: asleep. `w`: starting or waking. `x`: failed, lost or out of reach." },
+}
+
+const ReplicaMap = {
+  next_cursor: { type: ["string", "null"], description: "The `cursor` of the next page; null on the last. Absent if the request had no filter, limit or cursor." },
+  databases: { type: "array", items: { type: "string" }, description: "Full names (`myapp_users`), sorted." },
+  nodes: { type: "array", items: { type: "object", properties: NodeReplicas, required: ["peer_id", "databases", "states"] }, description: "Every member of the network." },
+}
+
+const WhoamiResult = {
+  app: { type: "string" },
+  scope: { type: "string", enum: ["read", "write", "admin"], description: "What a credential may do; each scope includes those before it." },
+  subject: { type: "string", description: "`key:` and the id of the API key, or the subject of the token." },
+  databases: { type: ["array", "null"], items: { type: "string" }, description: "Null: all of the app's." },
+  may_create: { type: "boolean" },
+  operator: { type: "boolean", description: "It proves possession of the cluster key." },
+}
+
+const TokenInfo = {
+  token: { type: "string", description: "A secret. Send it as you would send an API key." },
+  database: { type: "string" },
+  scope: { type: "string", enum: ["read", "write"] },
+  expires_at: { type: "string", format: "date-time", description: "RFC 3339." },
+}
+
+const JobInfo = {
+  job: { type: "string" },
+  kind: {
+    type: "string",
+    enum: ["export", "import", "backup", "checkBackups", "restore", "branch", "promote", "purgeHistory", "erase", "create"],
+    description: "The request of a sign-up waits for its job, so `create` is none of `JOB_KINDS`.",
+  },
+  app: { type: "string" },
+  database: { type: "string", description: "The database that it makes or works on, as the app knows it." },
+  source: { type: "string", description: "The database that a restore, a branch, a promotion or a sign-up reads." },
+  generation: { type: "integer", description: "The generation that `database` had when the job began, or was to get next. Absent: 1." },
+  digest: { type: "string", description: "A hash of its request, if the caller chose the id. It tells a retry from another request." },
+  state: { type: "string", enum: ["running", "done", "failed"] },
+  started_at: { type: "string", description: "RFC 3339." },
+  ended_at: { type: ["string", "null"], description: "RFC 3339. Null while it runs." },
+  status: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"], description: "Its progress, and in the end its result." },
+  error: { type: "object", properties: { code: { type: "string" }, message: { type: "string" }, hint: { type: "string" } }, required: ["code", "message"], description: "Why it failed." },
+}
+
+const JobList = {
+  jobs: { type: "array", items: { type: "object", properties: JobInfo, required: ["job", "kind", "app", "database", "state", "started_at", "ended_at", "status"] } },
+  unreachable: { type: "array", items: { type: "string" }, description: "Peer ids of the nodes that did not answer. Their jobs are missing." },
+}
+
+const BackupSummary = {
+  database: { type: "string", description: "The full name: `myapp_users`." },
+  exists: { type: "boolean", description: "Whether there is a database of this name now." },
+  backups: { type: "integer" },
+  stored_bytes: { type: "integer" },
+  last: { anyOf: [{ type: "object", properties: BackupInfo, required: ["taken_at", "stored_bytes", "generation"] }, { type: "null" }], description: "Null: there is none." },
+}
+
+const RestorePreview = {
+  time: { type: "string", description: "RFC 3339: when the database held it." },
+  generation: { type: "integer" },
+  has_ended: { type: "boolean", description: "That generation was deleted or replaced, or its network is gone." },
+  is_present: { type: "boolean", description: "The database has had no write since then. False also where that is not known." },
+  notes: { type: "array", items: { type: "string" }, description: "How the state differs from the requested moment." },
+}
+
+const HistoryEntry = {
+  caller: { type: ["string", "null"], description: "Such as `key:ID`, as in the audit log. Null: unknown, or the node itself." },
+  sql: { type: "string", description: "Unless `values` are requested, it has `?` in place of each literal." },
+  args: {
+    anyOf: [{ type: "array", items: { type: "string" } }, { type: "object", patternProperties: { "^(.*)$": { type: "string" } } }],
+    description: "Only if `values` are requested and the statement has arguments. Each is a SQL literal: `'Ada'`, `42`, `x'00'`.",
+  },
+  outcome: {
+    type: "string",
+    enum: ["applied", "failed", "rolled_back", "unknown"],
+    description: "`rolled_back`: another statement of its transaction failed. `unknown`: the leader's node did not see the result.",
+  },
+  rows: { type: ["integer", "null"], description: "Rows that it changed. Null: unknown, or it was not applied." },
+  error: { type: "string", description: "The code of its error, if it failed." },
+  position: { type: "string" },
+  time: { type: "string", description: "RFC 3339, by the clock of the leader's node." },
+}
+
+const HistoryGap = { from: { type: "string", description: "RFC 3339." }, to: { type: ["string", "null"], description: "RFC 3339. Null: no image has followed yet." } }
+
+const HistoryPage = {
+  entries: {
+    type: "array",
+    items: { type: "object", properties: HistoryEntry, required: ["caller", "sql", "outcome", "rows", "position", "time"] },
+    description: "The newest first. Writes that were committed together have the same position.",
+  },
+  gaps: { type: "array", items: { type: "object", properties: HistoryGap, required: ["from", "to"] }, description: "The gaps in the part of the history that this page covers, the newest first." },
+  cursor: { type: ["string", "null"], description: "Leads to older writes; null on the last page. A page that has one may be empty: it searches for a limited time." },
+}
+
+const NodeStatus = {
+  zone: { type: "string", description: "`node.zone` of its configuration." },
+  disk_low: { type: "boolean", description: "Present while its disk is nearly full: it takes no new replicas." },
+  balancer: { type: "string", enum: ["off", "waiting", "moving"], description: "Whether its balancer is switched off, waits for its turn, or moves a replica. Absent: it has nothing to move." },
+  peer_id: { type: "string" },
+  name: { type: "string", description: "`node.name` of its configuration, by default its host name. Empty for a node of an older version." },
+  address: { type: "string", description: "Host name or IP address by which the other nodes reach it. Empty for a node of an older version." },
+  health: { type: "string", enum: ["healthy", "suspect", "unhealthy"] },
+  last_seen: { type: ["string", "null"], format: "date-time", description: "RFC 3339 by the asked node's clock; null when it has not been seen since that node's start." },
+  databases: { type: "integer" },
+  max_databases: { type: "integer" },
+  awake: { type: "integer", description: "Replicas that are awake there. Absent, like `max_awake`, until all nodes are upgraded." },
+  max_awake: { type: "integer" },
+  rqlite_version: { type: "string" },
+  version: { type: "string", description: "Its release of dbcluster. Absent: the node that was asked runs 0.1.0, or has no record of this one yet." },
+  level: { type: "integer", description: "The newest level that this release knows." },
+  draining: { type: "boolean", description: "Present while an operator is emptying it." },
+}
+
+const RepairProgress = {
+  waiting: { type: "integer", description: "They sleep until their turn comes." },
+  running: { type: "integer" },
+  stuck: { type: "integer", description: "They cannot be repaired now." },
+  done: { type: "integer", description: "They were repaired. A node forgets this number a minute after its last repair." },
+  reason: { type: "string", description: "Why one of them is stuck." },
+}
+
+const NetworkStatus = {
+  nodes: { type: "array", items: { type: "object", properties: NodeStatus, required: ["peer_id", "name", "address", "health", "last_seen", "databases", "max_databases", "rqlite_version"] } },
+  level: { type: "integer", description: "The level in use (docs/upgrading.md). Absent: the node that was asked runs 0.1.0." },
+  repairs: { type: "object", properties: RepairProgress, required: ["waiting", "running", "stuck", "done"], description: "The sum over the nodes that answer. Absent: nothing is to repair." },
+}
+
+export const DECLARED = {
+  execute: {
+    summary: "Runs one statement that changes something",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        statement: {
+          type: "object",
+          properties: {
+            sql: { type: "string", maxLength: 1048576 },
+            assert: { type: "boolean", description: "In a transaction: a read whose first value must be true, or everything is rolled back." },
+            types: { type: "boolean", default: false, description: "Whether `types` and `reals` are wanted with the rows." },
+            args: { anyOf: [{ type: "array", items: {} }, { type: "object", patternProperties: { "^(.*)$": {} } }] },
+          },
+          required: ["sql"],
+          additionalProperties: false,
+        },
+        idempotencyKey: { type: "string", minLength: 1, maxLength: 256, description: "Requests with this key are applied once within an hour, so they can be repeated after any error." },
+      },
+      required: ["database", "statement"],
+      additionalProperties: false,
+    },
+  },
+  query: {
+    summary: "Runs one read",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        statement: {
+          type: "object",
+          properties: {
+            sql: { type: "string", maxLength: 1048576 },
+            assert: { type: "boolean", description: "In a transaction: a read whose first value must be true, or everything is rolled back." },
+            types: { type: "boolean", default: false, description: "Whether `types` and `reals` are wanted with the rows." },
+            args: { anyOf: [{ type: "array", items: {} }, { type: "object", patternProperties: { "^(.*)$": {} } }] },
+          },
+          required: ["sql"],
+          additionalProperties: false,
+        },
+        consistency: { type: "string", enum: ["none", "weak", "linearizable", "strong"], default: "weak", description: "How fresh the rows must be. A read is never less fresh." },
+        peek: { type: "boolean", default: false, description: "Only look: the read creates no database, wakes none, keeps none awake, and does not count as usage." },
+      },
+      required: ["database", "statement"],
+      additionalProperties: false,
+    },
+  },
+  batch: {
+    summary: "Runs statements in order, and each succeeds or fails alone",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        statements: {
+          type: "array",
+          items: {
+            type: "object",
+            properties: {
+              sql: { type: "string", maxLength: 1048576 },
+              assert: { type: "boolean", description: "In a transaction: a read whose first value must be true, or everything is rolled back." },
+              types: { type: "boolean", default: false, description: "Whether `types` and `reals` are wanted with the rows." },
+              args: { anyOf: [{ type: "array", items: {} }, { type: "object", patternProperties: { "^(.*)$": {} } }] },
+            },
+            required: ["sql"],
+            additionalProperties: false,
+          },
+          minItems: 1,
+        },
+      },
+      required: ["database", "statements"],
+      additionalProperties: false,
+    },
+  },
+  transaction: {
+    summary: "Runs statements all or nothing",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        statements: {
+          type: "array",
+          items: {
+            type: "object",
+            properties: {
+              sql: { type: "string", maxLength: 1048576 },
+              assert: { type: "boolean", description: "In a transaction: a read whose first value must be true, or everything is rolled back." },
+              types: { type: "boolean", default: false, description: "Whether `types` and `reals` are wanted with the rows." },
+              args: { anyOf: [{ type: "array", items: {} }, { type: "object", patternProperties: { "^(.*)$": {} } }] },
+            },
+            required: ["sql"],
+            additionalProperties: false,
+          },
+          minItems: 1,
+        },
+        foreignKeys: { type: "boolean", default: true, description: "False: foreign keys are off, as the rebuild of a table needs it. No statement may then return rows." },
+        idempotencyKey: { type: "string", minLength: 1, maxLength: 256, description: "Requests with this key are applied once within an hour, so they can be repeated after any error." },
+      },
+      required: ["database", "statements"],
+      additionalProperties: false,
+    },
+  },
+  interact: {
+    summary: "Runs statements in a transaction that stays open",
+    description: "It stops at the first statement that fails, and undoes only that one. SAVEPOINT, RELEASE and ROLLBACK TO are statements too.",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        transaction: { type: "string", maxLength: 64, description: "The name from the last response. Without it, a new transaction begins." },
+        immediate: { type: "boolean", default: false, description: "A new transaction keeps others from writing from the start, as BEGIN IMMEDIATE does." },
+        statements: {
+          type: "array",
+          items: {
+            type: "object",
+            properties: {
+              sql: { type: "string", maxLength: 1048576 },
+              assert: { type: "boolean", description: "In a transaction: a read whose first value must be true, or everything is rolled back." },
+              types: { type: "boolean", default: false, description: "Whether `types` and `reals` are wanted with the rows." },
+              args: { anyOf: [{ type: "array", items: {} }, { type: "object", patternProperties: { "^(.*)$": {} } }] },
+            },
+            required: ["sql"],
+            additionalProperties: false,
+          },
+        },
+        end: { type: "string", enum: ["commit", "rollback"], description: "What to do if no statement fails. Default: the transaction stays open." },
+      },
+      required: ["database", "statements"],
+      additionalProperties: false,
+    },
+  },
+  outcome: {
+    summary: "Reports whether an open transaction has committed",
+    description: "It changes nothing, and wakes no database.",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        transaction: { type: "string", maxLength: 64, description: "Any name that the transaction has had." },
+      },
+      required: ["database", "transaction"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: OutcomeResult, required: ["outcome"] },
+  },
+  watch: {
+    summary: "Follows a read: gives its result, and each change of it",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        statement: {
+          type: "object",
+          properties: {
+            sql: { type: "string", maxLength: 1048576 },
+            assert: { type: "boolean", description: "In a transaction: a read whose first value must be true, or everything is rolled back." },
+            types: { type: "boolean", default: false, description: "Whether `types` and `reals` are wanted with the rows." },
+            args: { anyOf: [{ type: "array", items: {} }, { type: "object", patternProperties: { "^(.*)$": {} } }] },
+          },
+          required: ["sql"],
+          additionalProperties: false,
+        },
+        consistency: { type: "string", enum: ["none", "weak", "linearizable", "strong"], default: "weak", description: "How fresh each result is. `none` counts as `weak`." },
+        cursor: {
+          type: "string",
+          minLength: 1,
+          maxLength: 1024,
+          description: "A column whose values rise. The node binds `:after` to its last value, so each result has only new rows. The feed begins after the argument `after`, or after 0.",
+        },
+        waitMs: { type: "integer", minimum: 0, maximum: 540000, description: "The response ends after its first result, or without one after this time at the latest. Default: 0 over libp2p, and no end over HTTP." },
+      },
+      required: ["database", "statement"],
+      additionalProperties: false,
+    },
+  },
+  schema: {
+    summary: "Lists the tables and views, with their columns",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        peek: { type: "boolean", default: false, description: "Only look: the read creates no database, wakes none, keeps none awake, and does not count as usage." },
+      },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: { tables: { type: "array", items: { type: "object", properties: TableSchema, required: ["name", "columns", "sql", "type"] } } }, required: ["tables"] },
+  },
+  diff: {
+    summary: "Shows how the schema of a database differs from that of another one",
+    description: "It wakes neither.",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        from: { type: "string", maxLength: 256, description: "The database to compare it with, such as its source." },
+      },
+      required: ["database", "from"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: SchemaDiff, required: ["changes"] },
+  },
+  createTable: {
+    summary: "Creates a table",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        schema: { type: "string", maxLength: 1048576, description: "A CREATE TABLE or CREATE VIRTUAL TABLE statement." },
+      },
+      required: ["database", "schema"],
+      additionalProperties: false,
+    },
+  },
+  dropTable: {
+    summary: "Drops a table",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        table: { type: "string", maxLength: 1024 },
+      },
+      required: ["database", "table"],
+      additionalProperties: false,
+    },
+  },
+  open: {
+    summary: "Creates a database unless it exists",
+    input: {
+      type: "object",
+      properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
+      required: ["database"],
+      additionalProperties: false,
+    },
+  },
+  create: {
+    summary: "Makes a database from a template, with labels and settings: whole or not at all, and safe to repeat",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        from: { type: "string", maxLength: 256, description: "The template: a database whose present rows the new one begins with. Default: it is empty." },
+        labels: { type: "object", additionalProperties: { type: "string" }, maxProperties: 1024, description: "The labels of a new database: at most 16. They take the scope `admin`." },
+        settings: {
+          type: "object",
+          properties: {
+            hibernation_timeout: { type: ["string", "number", "null"], maxLength: 64, examples: ["30s"], description: "Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes." },
+            max_size: {
+              type: ["string", "number", "null"],
+              maxLength: 64,
+              examples: ["10MiB"],
+              description: "Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes.",
+            },
+            read_only: { type: ["boolean", "null"], description: "Writes, imports and restores fail with `DATABASE_READ_ONLY`." },
+            protected: { type: ["boolean", "null"], description: "A deletion or replacement fails with `DATABASE_PROTECTED`." },
+            integer_arguments: { type: ["boolean", "null"], description: "A libSQL client's 42 is bound as an INTEGER, and not as 42.0." },
+            expires_at: {
+              type: ["string", "null"],
+              maxLength: 64,
+              examples: ["2030-01-31T12:00:00Z", "2d"],
+              description: "When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never.",
+            },
+          },
+          additionalProperties: false,
+          description: "They take the scope `admin`.",
+        },
+        owner: { type: "string", minLength: 1, maxLength: 256, description: "Whose sign-up this is, such as the id of a user. The same name with another owner is a `CONFLICT`. The nodes store only a hash." },
+        call: {
+          type: "string",
+          pattern: "^[0-9a-f]{32}$",
+          title: "32 random hex digits",
+          description: "The same in all retries of one call. A retry of the request that made the database then has `created: true`.",
+        },
+        key: {
+          type: "object",
+          properties: {
+            hash: { pattern: "^sha256:[0-9a-f]{64}$", type: "string", title: "\"sha256:\" and the SHA-256 of the secret, as 64 lower-case hex digits" },
+            scope: { type: "string", enum: ["read", "write", "admin"], default: "write", description: "What a credential may do; each scope includes those before it." },
+            name: { minLength: 1, maxLength: 128, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$", description: "A label for people.", type: "string", title: "a label for people, without control characters" },
+            expiresAtMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "Default: never." },
+          },
+          required: ["hash"],
+          additionalProperties: false,
+          description: "An API key that ends with the database. A repeat without `owner` gets none.",
+        },
+      },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: CreateResult, required: ["database", "created"] },
+  },
+  list: {
+    summary: "Lists the names of this app's databases: all, or a page of them",
+    input: {
+      type: "object",
+      properties: {
+        prefix: { type: "string", maxLength: 256, description: "The beginning of the name." },
+        pattern: { type: "string", maxLength: 256, description: "The whole name, with `*` for any characters and `?` for one: `tenant-*`." },
+        match: {
+          type: "array",
+          items: { type: "string", maxLength: 256 },
+          maxItems: 32,
+          description: "Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app.",
+        },
+        exclude: { type: "array", items: { type: "string", maxLength: 256 }, maxItems: 32, description: "Names or patterns, of which none may match." },
+        copies: { type: "boolean", default: false, description: "Whether the patterns of `match` select restored copies too." },
+        search: { type: "string", maxLength: 256, description: "A part of the name." },
+        labels: { type: "object", patternProperties: { "^(.*)$": { type: "string", maxLength: 256 } }, maxProperties: 16, description: "Labels that the database has, with these values." },
+        status: { type: "string", enum: ["active", "hibernating", "waking", "unavailable"] },
+        limit: { type: "integer", minimum: 1, maximum: 1000, description: "The most databases on the page: from 1 to 1,000. Default: all." },
+        cursor: { type: "string", maxLength: 256, description: "`next_cursor` of the page before. It stays valid while databases are created and deleted. Default: the first page." },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: "object",
+      properties: {
+        databases: { type: "array", items: { type: "string" } },
+        next_cursor: { type: ["string", "null"], description: "The `cursor` of the next page; null on the last. Absent if the request had no filter, limit or cursor." },
+      },
+      required: ["databases"],
+    },
+  },
+  status: {
+    summary: "Shows where the replicas of a database are, and the state of each",
+    input: {
+      type: "object",
+      properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: {
+      type: "object",
+      properties: DatabaseStatusResult,
+      required: ["database", "status", "summary", "replicas_up", "replicas_missing", "replication_factor", "awake_because", "replicas", "cluster_id", "rqlite_version"],
+    },
+  },
+  hibernate: {
+    summary: "Sends a database to sleep until its next query",
+    input: {
+      type: "object",
+      properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: {
+      type: "object",
+      properties: DatabaseStatusResult,
+      required: ["database", "status", "summary", "replicas_up", "replicas_missing", "replication_factor", "awake_because", "replicas", "cluster_id", "rqlite_version"],
+    },
+  },
+  wake: {
+    summary: "Wakes a database, so that its next query need not wait",
+    input: {
+      type: "object",
+      properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: {
+      type: "object",
+      properties: DatabaseStatusResult,
+      required: ["database", "status", "summary", "replicas_up", "replicas_missing", "replication_factor", "awake_because", "replicas", "cluster_id", "rqlite_version"],
+    },
+  },
+  settings: {
+    summary: "Shows the settings of a database",
+    description: "It does not wake the database.",
+    input: {
+      type: "object",
+      properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: SettingsResult, required: ["labels", "hibernation_timeout", "max_size", "read_only", "protected", "expires_at", "database"] },
+  },
+  changeSettings: {
+    summary: "Changes the settings that are named; null unsets one",
+    description: "It does not wake the database.",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        hibernation_timeout: { type: ["string", "number", "null"], maxLength: 64, examples: ["30s"], description: "Idle time before the database sleeps, such as `30s`; 0 keeps it awake. Null: the default of the nodes." },
+        max_size: {
+          type: ["string", "number", "null"],
+          maxLength: 64,
+          examples: ["10MiB"],
+          description: "Bytes that rows and indexes may take; 0 for no limit. A change also takes `10MiB`. Null: the default of the nodes.",
+        },
+        read_only: { type: ["boolean", "null"], description: "Writes, imports and restores fail with `DATABASE_READ_ONLY`." },
+        protected: { type: ["boolean", "null"], description: "A deletion or replacement fails with `DATABASE_PROTECTED`." },
+        integer_arguments: { type: ["boolean", "null"], description: "A libSQL client's 42 is bound as an INTEGER, and not as 42.0." },
+        expires_at: {
+          type: ["string", "null"],
+          maxLength: 64,
+          examples: ["2030-01-31T12:00:00Z", "2d"],
+          description: "When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never.",
+        },
+        labels: {
+          type: ["object", "null"],
+          additionalProperties: { type: ["string", "null"] },
+          maxProperties: 1024,
+          examples: [{ plan: "pro" }],
+          description: "In a change, labels that are not named stay. Null removes one, or all.",
+        },
+      },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: SettingsResult, required: ["labels", "hibernation_timeout", "max_size", "read_only", "protected", "expires_at", "database"] },
+  },
+  moveReplica: {
+    summary: "Begins to move one replica to another node",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        to: { type: "string", minLength: 1, maxLength: 128, examples: ["db4"], description: "The name or peer id of the node that gets the replica." },
+        from: { type: "string", minLength: 1, maxLength: 128, examples: ["db4"], description: "The node that gives it up. Default: the node in the most crowded zone, or the fullest." },
+      },
+      required: ["database", "to"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: MoveStatus, required: ["from", "to"] },
+  },
+  delete: {
+    summary: "Deletes a database with all its rows, on every node",
+    input: {
+      type: "object",
+      properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: DeleteResult, required: ["deleted"] },
+  },
+  erase: {
+    summary: "Begins to erase a database, also a deleted one: replicas, quarantine, backups, history, and its name in keys",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
+        repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
+      },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
+  },
+  usage: {
+    summary: "Shows what the nodes have counted for a database, and its top statements",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        sort: { type: "string", enum: ["own", "mean", "total", "p99", "count", "rows", "errors"], default: "own", description: "Which statements are the top ones." },
+      },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: {
+      type: "object",
+      properties: UsageResult,
+      required: ["reads", "writes", "errors", "rows_returned", "rows_changed", "time_ms", "seconds_awake", "wakes", "database", "since", "statements", "silent_nodes"],
+    },
+  },
+  databases: {
+    summary: "Gives one page of this app's databases, with health, size and usage",
+    input: {
+      type: "object",
+      properties: {
+        app: { type: "string", maxLength: 32, description: "For operators, who otherwise get all apps." },
+        prefix: { type: "string", maxLength: 256, description: "The beginning of the name." },
+        pattern: { type: "string", maxLength: 256, description: "The whole name, with `*` for any characters and `?` for one: `tenant-*`." },
+        match: {
+          type: "array",
+          items: { type: "string", maxLength: 256 },
+          maxItems: 32,
+          description: "Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app.",
+        },
+        exclude: { type: "array", items: { type: "string", maxLength: 256 }, maxItems: 32, description: "Names or patterns, of which none may match." },
+        copies: { type: "boolean", default: false, description: "Whether the patterns of `match` select restored copies too." },
+        search: { type: "string", maxLength: 256, description: "A part of the name." },
+        labels: { type: "object", patternProperties: { "^(.*)$": { type: "string", maxLength: 256 } }, maxProperties: 16, description: "Labels that the database has, with these values." },
+        status: { type: "string", enum: ["active", "hibernating", "waking", "unavailable"] },
+        limit: { type: "integer", minimum: 1, maximum: 1000, default: 100, description: "The most databases on the page." },
+        cursor: { type: "string", maxLength: 256, description: "`next_cursor` of the page before. It stays valid while databases are created and deleted. Default: the first page." },
+        filter: { type: "string", enum: ["awake", "asleep", "unhealthy"] },
+        sort: { type: "string", enum: ["name", "size", "requests", "time", "errors"], default: "name" },
+        offset: { type: "integer", minimum: 0, default: 0 },
+      },
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: DatabasePage, required: ["databases", "total", "silent_nodes"] },
+  },
+  activity: {
+    summary: "Shows the requests, errors, latency and wakes of this app in the last hour or day",
+    input: {
+      type: "object",
+      properties: {
+        period: { type: "string", enum: ["hour", "day"], default: "hour", description: "An hour has 60 points, a day 96." },
+        app: { type: "string", maxLength: 32, description: "For operators, who otherwise get all apps." },
+      },
+      required: ["period"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: ActivityResult, required: ["step_seconds", "points", "silent_nodes"] },
+  },
+  overview: {
+    summary: "Shows whether this app's databases are well: counts, problems and recent events",
+    input: { type: "object", properties: { app: { type: "string", maxLength: 32, description: "For operators, who otherwise get all apps." } }, additionalProperties: false },
+    output: { type: "object", properties: OverviewResult, required: ["summary", "databases", "nodes", "problems", "events"] },
+  },
+  replicaMap: {
+    summary: "Shows where the replicas of this app's databases are",
+    input: {
+      type: "object",
+      properties: {
+        app: { type: "string", maxLength: 32, description: "For operators, who otherwise get all apps." },
+        prefix: { type: "string", maxLength: 256, description: "The beginning of the name." },
+        pattern: { type: "string", maxLength: 256, description: "The whole name, with `*` for any characters and `?` for one: `tenant-*`." },
+        match: {
+          type: "array",
+          items: { type: "string", maxLength: 256 },
+          maxItems: 32,
+          description: "Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app.",
+        },
+        exclude: { type: "array", items: { type: "string", maxLength: 256 }, maxItems: 32, description: "Names or patterns, of which none may match." },
+        copies: { type: "boolean", default: false, description: "Whether the patterns of `match` select restored copies too." },
+        search: { type: "string", maxLength: 256, description: "A part of the name." },
+        labels: { type: "object", patternProperties: { "^(.*)$": { type: "string", maxLength: 256 } }, maxProperties: 16, description: "Labels that the database has, with these values." },
+        status: { type: "string", enum: ["active", "hibernating", "waking", "unavailable"] },
+        limit: { type: "integer", minimum: 1, maximum: 1000, description: "The most databases on the page: from 1 to 1,000. Default: all." },
+        cursor: { type: "string", maxLength: 256, description: "`next_cursor` of the page before. It stays valid while databases are created and deleted. Default: the first page." },
+      },
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: ReplicaMap, required: ["databases", "nodes"] },
+  },
+  whoami: {
+    summary: "Shows what the credential of this request may do",
+    input: { type: "object", properties: {}, additionalProperties: false },
+    output: { type: "object", properties: WhoamiResult, required: ["app", "scope", "subject", "databases", "may_create", "operator"] },
+  },
+  createKey: {
+    summary: "Makes an API key known, by the hash of its secret",
+    description: "The secret stays with the caller.",
+    input: {
+      type: "object",
+      properties: {
+        hash: { pattern: "^sha256:[0-9a-f]{64}$", type: "string", title: "\"sha256:\" and the SHA-256 of the secret, as 64 lower-case hex digits" },
+        scope: { type: "string", enum: ["read", "write", "admin"], description: "What the key may do. The SDK's default is `write`." },
+        name: { minLength: 1, maxLength: 128, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$", description: "A label for people.", type: "string", title: "a label for people, without control characters" },
+        endsWith: { type: "string", maxLength: 256, description: "The key opens only this database, which must exist, and ends when it is deleted. Default: all databases of the app." },
+        app: { type: "string", maxLength: 32, description: "Another app than the credential's own; for operators." },
+        databases: {
+          maxItems: 1000,
+          type: "array",
+          items: { minLength: 1, maxLength: 64, type: "string" },
+          description: "In place of `database`: the key opens every database that has one of these names, now or later.",
+        },
+        mayCreate: { type: "boolean", description: "Whether the key may create databases. Default: true for the scopes `write` and `admin`, except with `database`." },
+        expiresAtMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "Default: never." },
+      },
+      required: ["hash", "scope"],
+      additionalProperties: false,
+    },
+    output: {
+      type: "object",
+      properties: { key: { type: "object", properties: KeyInfo, required: ["id", "app", "scope", "databases", "may_create", "expires_at", "created_at", "created_by", "revoked"] } },
+      required: ["key"],
+    },
+  },
+  createToken: {
+    summary: "Makes a short-lived token for one database",
+    description: "The token ends with the database, and with the key that makes it.",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        scope: { type: "string", enum: ["read", "write"], default: "read" },
+        lifeMs: { type: "integer", description: "From a second to a day. The token does not outlast the credential that makes it. Default: 15 minutes." },
+      },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: TokenInfo, required: ["token", "database", "scope", "expires_at"] },
+  },
+  listKeys: {
+    summary: "Lists the API keys of this app, also revoked ones, without their hashes",
+    input: {
+      type: "object",
+      properties: {
+        app: { type: "string", maxLength: 32, description: "For operators, who otherwise get all apps." },
+        opening: { type: "string", maxLength: 256, description: "Only the keys that name this database." },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: "object",
+      properties: { keys: { type: "array", items: { type: "object", properties: KeyInfo, required: ["id", "app", "scope", "databases", "may_create", "expires_at", "created_at", "created_by", "revoked"] } } },
+      required: ["keys"],
+    },
+  },
+  revokeKey: {
+    summary: "Ends an API key for good, on every node and gateway",
+    input: {
+      type: "object",
+      properties: { id: { pattern: "^[A-Za-z0-9]{1,64}$", type: "string", title: "the id of an API key: the part between \"dbc_\" and the next \"_\"" } },
+      required: ["id"],
+      additionalProperties: false,
+    },
+    output: {
+      type: "object",
+      properties: { key: { type: "object", properties: KeyInfo, required: ["id", "app", "scope", "databases", "may_create", "expires_at", "created_at", "created_by", "revoked"] } },
+      required: ["key"],
+    },
+  },
+  jobs: {
+    summary: "Lists the jobs that run, then those of the last day; without `job`, it takes the scope `admin`",
+    input: {
+      type: "object",
+      properties: {
+        job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits" },
+        state: { type: "string", enum: ["running", "done", "failed"] },
+        limit: { type: "integer", minimum: 1, maximum: 1000, default: 100 },
+      },
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: JobList, required: ["jobs", "unreachable"] },
+  },
+  transfer: {
+    summary: "Shows the progress of a job, and at the end its result",
+    description: "It responds when the caller can go on, or after a second.",
+    input: {
+      type: "object",
+      properties: { transfer: { type: "string", pattern: "^[A-Za-z0-9]{4,80}-[0-9a-f]{32}$", title: "the id that an export or import was answered with", description: "Names the job and its node." } },
+      required: ["transfer"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
+  },
+  endTransfer: {
+    summary: "Cancels a job unless it is done, and deletes its file",
+    input: {
+      type: "object",
+      properties: { transfer: { type: "string", pattern: "^[A-Za-z0-9]{4,80}-[0-9a-f]{32}$", title: "the id that an export or import was answered with", description: "Names the job and its node." } },
+      required: ["transfer"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: { ended: { type: "boolean", const: true } }, required: ["ended"] },
+  },
+  export: {
+    summary: "Begins an export that is read in parts",
+    description: "The file has what the database holds now.",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
+        repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
+        format: { type: "string", enum: ["sqlite", "sql", "csv"], default: "sqlite", description: "How a database is written into a file: as a SQLite database, as SQL text, or one table as CSV." },
+        table: { type: "string", maxLength: 1024, description: "The table to write as CSV." },
+        spreadsheet: { type: "boolean", default: false, description: "CSV for a spreadsheet: a text such as `=1+1` or `007` gets an apostrophe before it, and stays a text." },
+      },
+      required: ["database", "format"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
+  },
+  readPart: {
+    summary: "Reads a part of a file that is `ready`: 1 MiB, or what is left",
+    input: {
+      type: "object",
+      properties: {
+        transfer: { type: "string", pattern: "^[A-Za-z0-9]{4,80}-[0-9a-f]{32}$", title: "the id that an export or import was answered with", description: "Names the job and its node." },
+        at: { type: "integer", minimum: 0 },
+      },
+      required: ["transfer", "at"],
+      additionalProperties: false,
+    },
+  },
+  import: {
+    summary: "Begins an import whose file is sent in parts",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
+        repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
+        replace: {
+          type: "boolean",
+          description: "The file takes the place of the database of this name, once all its replicas have it. That takes the scope `admin`. Default: false: a database that has tables is left as it is.",
+        },
+        bytes: { type: "integer", minimum: 0, description: "The size of the file. A node refuses a file that is too large before it is sent." },
+        format: { type: "string", enum: ["sql", "csv"], description: "What a text file is. A SQLite file is known by its first bytes. Default: found from the content." },
+        encoding: { type: "string", maxLength: 64, description: "Such as `utf-8`, `utf-16le`, `windows-1252` or `shift_jis`. Default: a byte order mark, else UTF-8, else windows-1252." },
+        table: { type: "string", maxLength: 1024, minLength: 1, description: "CSV: the name of the table. Default: the name of the database." },
+        separator: { type: "string", maxLength: 64, description: "CSV: one character, or `tab`. Default: a comma, semicolon, tab or `|`, whichever fits." },
+        skip: { type: "integer", minimum: 0, description: "CSV: how many lines stand above the header. Default: the titles that are found." },
+        decimal: { type: "string", enum: [".", ","], description: "CSV: the character before the fraction of a number. Default: found for each column." },
+      },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
+  },
+  writePart: {
+    summary: "Sends a part of the file to import: 1 MiB; the first part that is shorter, or empty, is the last",
+    input: {
+      type: "object",
+      properties: {
+        transfer: { type: "string", pattern: "^[A-Za-z0-9]{4,80}-[0-9a-f]{32}$", title: "the id that an export or import was answered with", description: "Names the job and its node." },
+        at: { type: "integer", minimum: 0 },
+        bytes: {},
+      },
+      required: ["transfer", "at", "bytes"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: { received: { type: "boolean", const: true } }, required: ["received"] },
+  },
+  backups: {
+    summary: "Lists every database of this app that exists or has a backup, with its last backup",
+    input: {
+      type: "object",
+      properties: {
+        prefix: { type: "string", maxLength: 256, description: "The beginning of the name." },
+        pattern: { type: "string", maxLength: 256, description: "The whole name, with `*` for any characters and `?` for one: `tenant-*`." },
+        match: {
+          type: "array",
+          items: { type: "string", maxLength: 256 },
+          maxItems: 32,
+          description: "Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app.",
+        },
+        exclude: { type: "array", items: { type: "string", maxLength: 256 }, maxItems: 32, description: "Names or patterns, of which none may match." },
+        copies: { type: "boolean", default: false, description: "Whether the patterns of `match` select restored copies too." },
+        search: { type: "string", maxLength: 256, description: "A part of the name." },
+        labels: { type: "object", patternProperties: { "^(.*)$": { type: "string", maxLength: 256 } }, maxProperties: 16, description: "Labels that the database has, with these values." },
+        status: { type: "string", enum: ["active", "hibernating", "waking", "unavailable"] },
+        limit: { type: "integer", minimum: 1, maximum: 1000, description: "The most databases on the page: from 1 to 1,000. Default: all." },
+        cursor: { type: "string", maxLength: 256, description: "`next_cursor` of the page before. It stays valid while databases are created and deleted. Default: the first page." },
+        exists: { type: "boolean", description: "False: only deleted databases. True: only the others. Default: both." },
+      },
+      additionalProperties: false,
+    },
+    output: {
+      type: "object",
+      properties: {
+        next_cursor: { type: ["string", "null"], description: "The `cursor` of the next page; null on the last. Absent if the request had no filter, limit or cursor." },
+        databases: { type: "array", items: { type: "object", properties: BackupSummary, required: ["database", "exists", "backups", "stored_bytes", "last"] } },
+      },
+      required: ["databases"],
+    },
+  },
+  backupsOf: {
+    summary: "Lists all backups of a database, also of a deleted one; the oldest state first",
+    input: {
+      type: "object",
+      properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: { backups: { type: "array", items: { type: "object", properties: BackupInfo, required: ["taken_at", "stored_bytes", "generation"] } } }, required: ["backups"] },
+  },
+  backup: {
+    summary: "Begins to copy a database into the backup store, unless its last backup holds the same",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
+        repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
+      },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
+  },
+  checkBackups: {
+    summary: "Begins to read all backups of a database, and to open the last one",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
+        repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
+      },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
+  },
+  previewRestore: {
+    summary: "Shows the state that a restore would give",
+    description: "It changes nothing.",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        atMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "What the database held at this time. Default: a branch: the present. A restore: the last backup, if the database is awake." },
+        network: {
+          type: "string",
+          pattern: "^[0-9a-f]{32}$",
+          title: "the id of a network: 32 hex digits",
+          description: "The id of the earlier network that made the backup. Default: this network, or any other if it has no backup with a table.",
+        },
+      },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: RestorePreview, required: ["time", "generation", "has_ended", "is_present", "notes"] },
+  },
+  restore: {
+    summary: "Begins to make a database from a backup and the history since then",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
+        repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
+        atMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "What the database held at this time. Default: a branch: the present. A restore: the last backup, if the database is awake." },
+        before: { type: "string", maxLength: 64, description: "In place of a time: the state just before the write at this position, such as `1.0.5812`." },
+        as: { type: "string", maxLength: 256, description: "The name of the new database. The SDK's default is the name that was backed up." },
+        replace: { type: "boolean", default: false, description: "The backup takes the place of a database that has tables." },
+        network: {
+          type: "string",
+          pattern: "^[0-9a-f]{32}$",
+          title: "the id of a network: 32 hex digits",
+          description: "The id of the earlier network that made the backup. Default: this network, or any other if it has no backup with a table.",
+        },
+      },
+      required: ["database", "as"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
+  },
+  history: {
+    summary: "Gives a page of the writes of a database, also of a deleted one; the newest first",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        sinceMs: { minimum: 0, maximum: 8640000000000000, type: "integer" },
+        untilMs: { minimum: 0, maximum: 8640000000000000, type: "integer" },
+        match: { type: "string", maxLength: 256, description: "A part of the statement as it is shown, in any case." },
+        minRows: { type: "integer", minimum: 0, description: "Only writes that are known to have changed at least this many rows." },
+        values: { type: "boolean", default: false, description: "Whether literals and arguments are shown." },
+        limit: { type: "integer", minimum: 1, maximum: 1000, default: 100, description: "A page ends with the position at which it has this many writes." },
+        cursor: { type: "string", maxLength: 64, description: "`cursor` of the page before." },
+        after: { type: "string", maxLength: 64, description: "Only writes after this position, for a caller that follows the history." },
+      },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: HistoryPage, required: ["entries", "gaps", "cursor"] },
+  },
+  purgeHistory: {
+    summary: "Begins to make an image of a database, and to delete all backups and all history before it",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
+        repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
+      },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
+  },
+  branch: {
+    summary: "Begins to make a database from what another one holds now, or held at a moment",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
+        repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
+        atMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "What the database held at this time. Default: a branch: the present. A restore: the last backup, if the database is awake." },
+        before: { type: "string", maxLength: 64, description: "In place of a time: the state just before the write at this position, such as `1.0.5812`." },
+        as: { type: "string", maxLength: 256, description: "The name of the branch." },
+        expiresAtMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "When the nodes delete the branch. Default: never." },
+        labels: { type: "object", additionalProperties: { type: "string" }, maxProperties: 1024, description: "Its labels from its first moment, beside `branch_of`. They take the scope `admin`." },
+      },
+      required: ["database", "as"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
+  },
+  promote: {
+    summary: "Begins to replace a database with what another one holds now",
+    input: {
+      type: "object",
+      properties: {
+        database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
+        job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
+        repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
+        as: { type: "string", maxLength: 256, description: "The database that is replaced." },
+      },
+      required: ["database", "as"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
+  },
+  networkStatus: { summary: "Lists the nodes of the network", input: { type: "object", properties: {}, additionalProperties: false }, output: { type: "object", properties: NetworkStatus, required: ["nodes"] } },
+}

@@ -1,0 +1,108 @@
+import type { OperationsWith, WriteResult } from '@dbcluster/protocol'
+import { type TSchema, Type } from '@sinclair/typebox'
+import type { Irregular } from '../../generated/operations.js'
+import type { Fields } from '../response/body.js'
+import { EVENTS_TYPE } from '../response/event-stream.js'
+import { queryFields, resultList, writeResultFields } from '../response/results.js'
+import { BYTES_TYPE, type EndpointInit } from './endpoint.js'
+
+const Value = Type.Unknown({
+  description:
+    'null, a number, a text, {"$blob":"<base64>"} or {"$real":"Infinity"}; integers of any size are exact numbers, and {"$int":"…"} when application/vnd.dbcluster+json is accepted',
+})
+
+const rows = {
+  items: Type.Array(Type.Record(Type.String(), Value), {
+    description:
+      'rows as objects; of columns with the same name, the last one. Left out with Accept: application/vnd.dbcluster+json',
+  }),
+  columns: Type.Array(Type.String()),
+  rows: Type.Array(Type.Array(Value), { description: 'the same rows as arrays' }),
+}
+
+const WriteOutput = Type.Object({
+  rows_affected: Type.Integer({ description: '0 for DDL' }),
+  last_insert_id: Type.Integer({ description: 'exact, of up to 64 bits' }),
+  ...Type.Partial(Type.Object(rows)).properties,
+})
+
+const replayed = Type.Optional(
+  Type.Literal(true, { description: 'an earlier request with this idempotency_key has applied the write' }),
+)
+
+/** The body of an error response. */
+export const ErrorOutput = Type.Object({
+  error: Type.Object({
+    code: Type.String({ examples: ['SQL_ERROR'] }),
+    message: Type.String(),
+    hint: Type.Optional(Type.String()),
+    request_id: Type.String(),
+    statement_index: Type.Optional(Type.Integer()),
+    details: Type.Optional(Type.Object({}, { additionalProperties: true })),
+  }),
+})
+
+/** The failure of one statement, in a response with the status 200. */
+const StatementError = Type.Omit(ErrorOutput.properties.error, ['request_id'])
+
+/** The response is JSON, so the nodes may send the rows as JSON text that the gateway copies without parsing. */
+const JSON_ROWS_BY_FORMAT = { plain: 'arraysAndObjects', tagged: 'arrays' } as const
+
+/** A response that is a file or a part of a file. */
+export const BytesOutput = Type.Unsafe<Uint8Array>({ type: 'string', format: 'binary' })
+
+const definition = {
+  output: Type.Pick(WriteOutput, ['rows_affected']),
+  respond: ({ rowsAffected }: WriteResult): Fields => ({ rows_affected: rowsAffected }),
+}
+
+/** The responses that are not the plain result of their operation. Most have SQL values, which depend on the format. */
+export const IRREGULAR: { readonly [O in OperationsWith<'http'>]?: EndpointInit<O> } = {
+  execute: {
+    output: Type.Object({ ...WriteOutput.properties, replayed }),
+    respond: (result, format) => ({ replayed: result.replayed, ...writeResultFields(result, format) }),
+  },
+  query: {
+    adjust: (operation, _, format) => Object.assign(operation, { json: JSON_ROWS_BY_FORMAT[format] }),
+    output: Type.Object({ ...rows, count: Type.Integer() }),
+    respond: queryFields,
+  },
+  batch: {
+    output: Type.Object({ results: Type.Array(Type.Union([WriteOutput, Type.Object({ error: StatementError })])) }),
+    respond: ({ results }, format) => ({ results: resultList(results, format) }),
+  },
+  transaction: {
+    output: Type.Object({ success: Type.Literal(true), results: Type.Array(WriteOutput), replayed }),
+    respond: ({ results, replayed }, format) => ({ success: true, results: resultList(results, format), replayed }),
+  },
+  interact: {
+    output: Type.Object({
+      transaction: Type.Optional(
+        Type.String({ description: 'for the next request; left out when the transaction has ended' }),
+      ),
+      results: Type.Array(WriteOutput, { description: 'of the statements that succeeded' }),
+      failure: Type.Optional(StatementError),
+    }),
+    respond: ({ transaction, results, failure }, format) => ({
+      transaction,
+      results: resultList(results, format),
+      failure,
+    }),
+  },
+  // `serveWatch` writes this response.
+  watch: {
+    moreFields: { peek: Type.Optional(Type.Boolean({ description: 'without effect: a live query always peeks' })) },
+    output: Type.String({
+      description:
+        'server-sent events. A message has an id for the header Last-Event-ID, and the response of a query as its data. An event "error" has the body of an error response, and ends the stream',
+    }),
+    responseTypes: [EVENTS_TYPE],
+  },
+  createTable: definition,
+  dropTable: definition,
+  open: {
+    output: Type.Object({ created: Type.Boolean(), cluster_id: Type.String() }),
+    respond: ({ created, clusterId }) => ({ created, cluster_id: clusterId }),
+  },
+  readPart: { output: BytesOutput, responseTypes: [BYTES_TYPE], respond: ({ bytes }) => bytes },
+} satisfies { [O in Irregular]: EndpointInit<O> & { output: TSchema } }

@@ -1,0 +1,211 @@
+import type { DatabaseStatusResult } from '../database-status.js'
+import type { ListRequest, Paged } from '../lists.js'
+import type { MoveStatus } from '../placement-status.js'
+import type { SettingsChange, SettingsResult } from '../settings-forms.js'
+import type { TransferStatus } from '../transfer.js'
+import type { DatabaseName, ExpiryMs, FirstLabels, OnDatabase, RandomId, ShortText } from './fields.js'
+import type { JobInput } from './jobs.js'
+import type { KeyHash, KeyInfo, KeyName, Scope } from './keys.js'
+
+/** The operations on a database as a whole. */
+export interface DatabaseOperations {
+  /** Creates a database unless it exists. */
+  open: {
+    traits: { scope: 'read'; creates: true; repeatable: true; changes: true; http: 'POST /v1/database/open' }
+    input: OnDatabase
+    /** @irregular */
+    output: { readonly created: boolean; readonly clusterId: string }
+  }
+
+  /** Makes a database from a template, with labels and settings: whole or not at all, and safe to repeat. */
+  create: {
+    traits: {
+      scope: 'write'
+      creates: true
+      repeatable: true
+      changes: true
+      long: true
+      level: 4
+      http: 'POST /v1/database/create'
+    }
+    input: OnDatabase &
+      SignUp & {
+        /** The same in all retries of one call. A retry of the request that made the database then has `created: true`. @option none */
+        call?: RandomId
+        /** An API key that ends with the database. A repeat without `owner` gets none. @option none */
+        key?: FirstKey
+      }
+    output: CreateResult
+  }
+
+  /** Lists the names of this app's databases: all, or a page of them. */
+  list: {
+    traits: { scope: 'read'; repeatable: true; http: 'GET /v1/database/list' }
+    input: ListRequest
+    output: { readonly databases: readonly string[] } & Paged
+  }
+
+  /** Shows where the replicas of a database are, and the state of each. */
+  status: {
+    traits: { scope: 'read'; repeatable: true; http: 'GET /v1/database/status' }
+    input: OnDatabase
+    output: DatabaseStatusResult
+  }
+
+  /** Gives the addresses of the replicas, the leader first, so that a client can go there directly. */
+  locate: {
+    traits: { scope: 'read'; repeatable: true }
+    input: OnDatabase
+    output: {
+      readonly replicas: readonly { readonly peerId: string; readonly multiaddrs: readonly string[] }[]
+      /** From the leader to other nodes: how far it has applied the log. That covers all writes acknowledged before the request. */
+      readonly applied?: { readonly clusterId: string; readonly recovery: number; readonly index: number }
+    }
+  }
+
+  /** Sends a database to sleep until its next query. */
+  hibernate: {
+    traits: { scope: 'write'; repeatable: true; audit: 'hibernateDatabase'; http: 'POST /v1/database/hibernate' }
+    input: OnDatabase
+    output: DatabaseStatusResult
+  }
+
+  /** Wakes a database, so that its next query need not wait. */
+  wake: {
+    traits: { scope: 'read'; repeatable: true; audit: 'wakeDatabase'; http: 'POST /v1/database/wake' }
+    input: OnDatabase
+    output: DatabaseStatusResult
+  }
+
+  /** Shows the settings of a database. It does not wake the database. */
+  settings: {
+    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/database/settings' }
+    input: OnDatabase
+    output: SettingsResult
+  }
+
+  /** Changes the settings that are named; null unsets one. It does not wake the database. */
+  changeSettings: {
+    traits: {
+      scope: 'admin'
+      repeatable: true
+      changes: true
+      level: 3
+      audit: 'changeSettings'
+      http: 'POST /v1/database/settings'
+    }
+    input: OnDatabase & SettingsChange
+    output: SettingsResult
+  }
+
+  /** Changes how many replicas a database has. */
+  setReplication: {
+    traits: { scope: 'admin'; audit: 'setReplication' }
+    input: OnDatabase & {
+      /** @minimum 1 @maximum LIMITS.replicationFactor */
+      replicationFactor: number
+    }
+    output: { readonly database: string; readonly replication_factor: number }
+  }
+
+  /** Begins to move one replica to another node. */
+  moveReplica: {
+    traits: { scope: 'operator'; level: 3; audit: 'moveReplica'; http: 'POST /v1/database/move' }
+    input: OnDatabase & MoveRequest
+    output: MoveStatus
+  }
+
+  /** Shows what is left of a database that has lost its majority. */
+  recover: {
+    traits: { scope: 'admin'; long: true; audit: 'recoverDatabase' }
+    input: OnDatabase & {
+      /** With its name here, the database goes on from the best replica. */
+      confirm?: ShortText
+    }
+    output: RecoveryResult
+  }
+
+  /** Deletes a database with all its rows, on every node. */
+  delete: {
+    traits: { scope: 'admin'; audit: 'deleteDatabase'; http: 'DELETE /v1/database/{name}' }
+    input: {
+      /** @http name */
+      database: DatabaseName
+    }
+    output: DeleteResult
+  }
+
+  /** Begins to erase a database, also a deleted one: replicas, quarantine, backups, history, and its name in keys. */
+  erase: {
+    traits: { scope: 'admin'; level: 4; audit: 'eraseDatabase'; http: 'POST /v1/transfers/erase' }
+    input: JobInput
+    output: TransferStatus
+  }
+}
+
+/** What a database has from its first moment. A repeated sign-up must have the same. */
+export interface SignUp {
+  /** The template: a database whose present rows the new one begins with. @default it is empty @guess template */
+  readonly from?: DatabaseName
+  readonly labels?: FirstLabels
+  /** They take the scope `admin`. @option none */
+  readonly settings?: Omit<SettingsChange, 'labels'>
+  /**
+   * Whose sign-up this is, such as the id of a user. The same name with another owner is a `CONFLICT`. The nodes store only a hash.
+   * @minLength 1 @maxLength LIMITS.ownerChars
+   */
+  readonly owner?: string
+}
+
+interface FirstKey {
+  readonly hash: KeyHash
+  /** @default 'write' */
+  readonly scope?: Scope
+  readonly name?: KeyName
+  readonly expiresAtMs?: ExpiryMs
+}
+
+/** The outcome of a sign-up. */
+export interface CreateResult {
+  readonly database: string
+  /** False: an earlier call with the same arguments has made it, and this one has left it as it is. */
+  readonly created: boolean
+  /** The key that was asked for. A repeat without `owner` gets none. */
+  readonly key?: KeyInfo
+}
+
+/** Moves one replica of a database; for operators. */
+export interface MoveRequest {
+  /** The name or peer id of the node that gets the replica. */
+  readonly to: NodeName
+  /** The node that gives it up. @default the node in the most crowded zone, or the fullest */
+  readonly from?: NodeName
+}
+
+/** @minLength 1 @maxLength 128 @examples ['db4'] */
+type NodeName = string
+
+/** What is left of a database without a majority, the best first, and what was done about it. */
+export interface RecoveryResult {
+  readonly database: string
+  readonly survivors: readonly {
+    readonly peer_id: string
+    /** Last entry of its Raft log: what only those beyond it had may be lost. */
+    readonly last_index: number
+    readonly last_term: number
+    /** Why it cannot be taken. */
+    readonly unusable?: string
+  }[]
+  /** Nodes with a replica that did not answer. */
+  readonly missing: readonly string[]
+  /** Peer id of the one to go on from; null when none can be taken. */
+  readonly chosen: string | null
+  readonly recovered: boolean
+}
+
+/** The result of a deletion. */
+export interface DeleteResult {
+  readonly deleted: true
+  /** The valid keys whose lists have the name. They can open the next database of this name. Absent: there are none. */
+  readonly keys?: readonly Pick<KeyInfo, 'id' | 'name'>[]
+}

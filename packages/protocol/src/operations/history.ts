@@ -1,0 +1,106 @@
+import type { HistoryPage, HistoryPosition } from '../history.js'
+import type { TransferStatus } from '../transfer.js'
+import type {
+  Count,
+  DatabaseName,
+  ExpiryMs,
+  FirstLabels,
+  Flag,
+  OnDatabase,
+  Position,
+  ShortText,
+  TimeMs,
+} from './fields.js'
+import type { JobInput } from './jobs.js'
+
+/** The operations on the history of a database, and on branches. */
+export interface HistoryOperations {
+  /** Gives a page of the writes of a database, also of a deleted one; the newest first. */
+  history: {
+    traits: { scope: 'admin'; repeatable: true; level: 3; http: 'GET /v1/history/{database}' }
+    input: OnDatabase & HistoryRequest
+    output: HistoryPage
+  }
+
+  /** Begins to make an image of a database, and to delete all backups and all history before it. */
+  purgeHistory: {
+    traits: {
+      scope: 'admin'
+      repeatable: true
+      changes: true
+      level: 3
+      audit: 'purgeHistory'
+      http: 'DELETE /v1/history/{database}'
+    }
+    input: JobInput
+    output: TransferStatus
+  }
+
+  /** Between nodes: stores the last writes of a database now. */
+  shipHistory: {
+    traits: { scope: 'admin'; repeatable: true; level: 3 }
+    input: OnDatabase & {
+      /** Chooses a replica in the node's quarantine. @minimum 1 @maximum Number.MAX_SAFE_INTEGER */
+      generation?: number
+    }
+    /** The store has the history up to here. */
+    output: HistoryPosition
+  }
+
+  /** Begins to make a database from what another one holds now, or held at a moment. */
+  branch: {
+    traits: { scope: 'read'; level: 3; http: 'POST /v1/transfers/branch' }
+    input: JobInput &
+      Moment & {
+        /** The name of the branch. */
+        as: DatabaseName
+        /** When the nodes delete the branch. */
+        expiresAtMs?: ExpiryMs
+        /** Its labels from its first moment, beside `branch_of`. They take the scope `admin`. @level 4 */
+        labels?: FirstLabels
+      }
+    output: TransferStatus
+  }
+
+  /** Begins to replace a database with what another one holds now. */
+  promote: {
+    traits: { scope: 'admin'; level: 4; http: 'POST /v1/transfers/promote' }
+    input: JobInput & {
+      /** The database that is replaced. */
+      as: DatabaseName
+    }
+    output: TransferStatus
+  }
+}
+
+/** A past state of a database. It has one of the two fields, or none. */
+export interface Moment {
+  /**
+   * What the database held at this time.
+   * @default a branch: the present. A restore: the last backup, if the database is awake
+   * @http at @guess time timestamp date moment when until before
+   */
+  readonly atMs?: TimeMs
+  /** In place of a time: the state just before the write at this position, such as `1.0.5812`. @level 3 @form before @guess position */
+  readonly before?: Position
+}
+
+/** Selects writes from a history. */
+export interface HistoryRequest {
+  /** @http since @guess from */
+  readonly sinceMs?: TimeMs
+  /** @http until @guess to */
+  readonly untilMs?: TimeMs
+  /** A part of the statement as it is shown, in any case. @guess search */
+  readonly match?: ShortText
+  /** Only writes that are known to have changed at least this many rows. @level 4 */
+  readonly minRows?: Count
+  /** Whether literals and arguments are shown. */
+  readonly values?: Flag
+  /** A page ends with the position at which it has this many writes. @default 100 @minimum 1 @maximum LIMITS.historyPage */
+  readonly limit?: number
+  /** `cursor` of the page before. */
+  readonly cursor?: Position
+  /** Only writes after this position, for a caller that follows the history. @guess follow */
+  readonly after?: Position
+}

@@ -1,0 +1,60 @@
+import type { JOB_STATES, JobList } from '../jobs.js'
+import type { TransferStatus } from '../transfer.js'
+import type { AppName, OnDatabase, RandomId } from './fields.js'
+
+/** The operations that follow and end jobs. */
+export interface JobOperations {
+  /** Lists the jobs that run, then those of the last day; without `job`, it takes the scope `admin`. */
+  jobs: {
+    traits: { scope: 'read'; repeatable: true; level: 4; http: 'GET /v1/jobs' }
+    input: JobFilter & {
+      /** For operators, who otherwise get the jobs of all apps. @unlisted */
+      app?: AppName
+    }
+    output: JobList
+  }
+
+  /** Shows the progress of a job, and at the end its result. It responds when the caller can go on, or after a second. */
+  transfer: {
+    traits: { scope: 'read'; repeatable: true; http: 'GET /v1/transfers/{transfer}' }
+    input: OnJob
+    output: TransferStatus
+  }
+
+  /** Cancels a job unless it is done, and deletes its file. */
+  endTransfer: {
+    traits: { scope: 'read'; repeatable: true; http: 'DELETE /v1/transfers/{transfer}' }
+    input: OnJob
+    output: { readonly ended: true }
+  }
+}
+
+/** The input of every operation that begins a job. */
+export interface JobInput extends OnDatabase {
+  /** The same id gives the same job, so the request can be retried. @default the node chooses one @level 4 @option none */
+  readonly job?: RandomId
+  /**
+   * An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`.
+   * @level 4 @option none
+   */
+  readonly repeated?: boolean
+  /** Set by a node that forwards the request: the `digest` of its job. @unlisted */
+  readonly digest?: RandomId
+}
+
+/** The input of an operation on a job that has begun. */
+export interface OnJob {
+  /**
+   * Names the job and its node.
+   * @pattern '^[A-Za-z0-9]{4,80}-[0-9a-f]{32}$' @title 'the id that an export or import was answered with'
+   */
+  readonly transfer: string
+}
+
+/** Selects jobs. */
+export interface JobFilter {
+  readonly job?: RandomId
+  readonly state?: (typeof JOB_STATES)[number]
+  /** @default 100 @minimum 1 @maximum LIMITS.jobsListed */
+  readonly limit?: number
+}

@@ -1,0 +1,88 @@
+import type { CapacityResult } from '../capacity.js'
+import type { ListRequest, PageSize } from '../lists.js'
+import type { OverviewResult, ReplicaMap } from '../overview.js'
+import type {
+  ActivityPeriod,
+  ActivityResult,
+  DatabaseFilter,
+  DatabasePage,
+  DatabaseSort,
+  StatementSort,
+  UsageResult,
+} from '../usage.js'
+import type { Count, OfApp, OnDatabase, Real } from './fields.js'
+
+/** The operations that report usage, health and capacity. None of them wakes a database or keeps one awake. */
+export interface MonitorOperations {
+  /** Shows what the nodes have counted for a database, and its top statements. */
+  usage: {
+    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/database/usage' }
+    input: OnDatabase & {
+      /** Which statements are the top ones. @default 'own' @level 4 @form ifSet */
+      sort?: StatementSort
+    }
+    output: UsageResult
+  }
+
+  /** Gives one page of this app's databases, with health, size and usage. */
+  databases: {
+    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/databases' }
+    input: DatabasePageRequest
+    output: DatabasePage
+  }
+
+  /** Shows the requests, errors, latency and wakes of this app in the last hour or day. */
+  activity: {
+    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/activity' }
+    input: {
+      /** @default 'hour' */
+      period: ActivityPeriod
+    } & OfApp
+    output: ActivityResult
+  }
+
+  /** Shows whether this app's databases are well: counts, problems and recent events. */
+  overview: {
+    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/overview' }
+    input: OfApp
+    output: OverviewResult
+  }
+
+  /** Shows where the replicas of this app's databases are. */
+  replicaMap: {
+    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/network/map' }
+    input: OfApp & ListRequest
+    output: ReplicaMap
+  }
+
+  /** Shows how much more fits into the network, and what a planned load needs. */
+  capacity: {
+    traits: { scope: 'operator'; repeatable: true; level: 3 }
+    input: { wish?: CapacityWish }
+    output: CapacityResult
+  }
+}
+
+/** Which page of the databases is wanted. Only the order by name has cursors; `offset` works with every order. */
+export interface DatabasePageRequest extends OfApp, ListRequest {
+  readonly filter?: DatabaseFilter
+  /** @default 'name' */
+  readonly sort?: DatabaseSort
+  /** @default 100 */
+  readonly limit?: PageSize
+  /** @default 0 */
+  readonly offset?: Count
+}
+
+/** A load to plan for. */
+export interface CapacityWish {
+  /** @minimum 1 @maximum LIMITS.plannedDatabases */
+  readonly databases: number
+  /**
+   * The share of them that is awake at one time.
+   * @default the highest share of this network in the last day, and at least 0.1 @minimum 0 @maximum 1
+   */
+  readonly awakeShare?: Real
+  /** The size of one. @default as in this network @maximum LIMITS.plannedSizeBytes */
+  readonly sizeBytes?: Count
+}
