@@ -1,9 +1,9 @@
 import type { Deadline } from '@dbcluster/base'
 import type { Dialect } from '@dbcluster/sql'
-import type { CheckedStatement } from './check-statements.js'
 import type { DatabaseComponents } from './components.js'
 import type { SizeLimit } from './entries/size-limit.js'
 import type { LocalDatabase } from './local-database.js'
+import type { Timed } from './own-time.js'
 
 /** One operation on the replica of this node. */
 export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits' | 'reader' | 'transfersDirectory'> {
@@ -15,12 +15,19 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   readonly caller: string
   /** Whether they are enforced. The creation of the database decided that, unless they are suspended. */
   readonly foreignKeys: boolean
-  /** The database enforces foreign keys, but this open transaction does without them. @default false */
+  /** The database enforces foreign keys, but this transaction does without them. @default false */
   readonly suspendsForeignKeys?: boolean
   /** The level of the network. */
   readonly level: number
   /** Absent if the database has none, or if the request only reads. */
   readonly sizeLimit?: SizeLimit
   readonly deadline: Deadline
-  readonly statements: readonly CheckedStatement[]
+  /** The statements of the request, for the time that each takes. */
+  readonly timed: readonly Timed[]
+  /** Waits for one of the caller's slots in the `FairScheduler`. @returns a function that frees the slot */
+  takeSlot(): Promise<() => void>
 }
+
+/** The same execution, for a transaction that does without foreign keys. */
+export const withoutForeignKeys = (execution: Execution): Execution =>
+  execution.foreignKeys ? { ...execution, foreignKeys: false, suspendsForeignKeys: true } : execution

@@ -1,20 +1,22 @@
 import type { Deadline } from '@dbcluster/base'
-import { type DatabaseRecord, type DataOperation, DbClusterError, isKeyed, type Principal } from '@dbcluster/protocol'
+import type { DatabaseRecord, DataOperation, Principal } from '@dbcluster/protocol'
 import { type Dialect, plannerWithoutForeignKeys, VIEW_ENGINE } from '@dbcluster/sql'
 import type { CheckedOperation } from './check-statements.js'
 import type { DatabaseComponents } from './components.js'
 import { USED_BYTES } from './entries/size-limit.js'
-import type { Execution } from './execution.js'
+import { type Execution, withoutForeignKeys } from './execution.js'
 import { notLeader, readFailure } from './failures.js'
 import { callerOf, FairScheduler } from './fair-scheduler.js'
 import type { LocalDatabases } from './local-databases.js'
 import { readForWrite } from './lookups/read-for-write.js'
 import { readThroughRqlited } from './lookups/read-through-rqlited.js'
+import { programOf } from './program.js'
 import { answerRead, isReadOperation, levelOf, type ReadOperation } from './reads/answer-read.js'
 import { type ReadSource, read } from './reads/read.js'
 import { sizeLimitOf } from './restrictions.js'
+import { writeResult } from './results.js'
 import { Transactions } from './transactions/transactions.js'
-import { checkWrites, runWrites } from './writes/run-writes.js'
+import { checkWithoutForeignKeys } from './writes/without-foreign-keys.js'
 import { writeOnce } from './writes/write-once.js'
 
 /** An operation on the rows or the schema of a database, with its checked statements. */
@@ -60,8 +62,7 @@ export class Operations {
     const unlimited = this.#execution(request)
     const execution = limitBytes === 0 ? unlimited : await withSizeLimit(unlimited, request.record, limitBytes)
     if (operation.op === 'interact') return this.transactions.answer(execution, operation, principal)
-    if (!readOnly && isKeyed(operation)) return writeOnce(execution, operation, (keyed) => this.#write(request, keyed))
-    if (!readOnly || !isReadOperation(operation)) return this.#write(request, execution)
+    if (!readOnly || !isReadOperation(operation)) return write(execution, request)
     const result = await this.#read(request, operation, execution)
     if (result === undefined) throw notLeader(request.record.name)
     return result
@@ -90,22 +91,6 @@ export class Operations {
     }
   }
 
-  async #write({ operation, principal }: DataRequest, execution: Execution): Promise<unknown> {
-    if (operation.op === 'export' || operation.op === 'interact' || operation.op === 'schema')
-      throw new DbClusterError('INTERNAL', `${operation.op} is not a write`)
-    const { database, deadline } = execution
-    const failed = await checkWrites(execution, operation)
-    if (failed !== undefined) return failed
-    // The lock comes first. A write that waits for a transaction must not hold the slot that the transaction needs to end.
-    const unlock = await database.writeLock.acquire('shared', deadline)
-    try {
-      const done = await this.#scheduler.take(callerOf(principal), deadline)
-      return await runWrites(execution, operation).finally(done)
-    } finally {
-      unlock()
-    }
-  }
-
   #execution({ record, statements, deadline, principal }: DataRequest): Execution {
     const { planner, limits, reader, coordinator, transfersDirectory } = this.#components
     const { level } = coordinator
@@ -125,9 +110,21 @@ export class Operations {
       foreignKeys,
       level,
       deadline,
-      statements,
+      timed: statements,
+      takeSlot: () => this.#scheduler.take(callerOf(principal), deadline),
     }
   }
+}
+
+const write = async (execution: Execution, { operation, statements }: DataRequest): Promise<object> => {
+  const program = programOf(operation, statements)
+  if (!program.foreignKeys) checkWithoutForeignKeys(statements)
+  const { outcomes, isReplayed } = await writeOnce(
+    program.foreignKeys ? execution : withoutForeignKeys(execution),
+    program,
+  )
+  const result = writeResult(operation, outcomes, execution.limits)
+  return isReplayed ? { ...result, replayed: true } : result
 }
 
 const withSizeLimit = async (execution: Execution, record: DatabaseRecord, limitBytes: number): Promise<Execution> => {

@@ -1,5 +1,6 @@
 import {
-  type DbClusterError,
+  type DataOperation,
+  DbClusterError,
   type ErrorBody,
   type OperationResults,
   type StatementResult,
@@ -30,8 +31,33 @@ export const firstFailure = (
   return outcome !== undefined && 'error' in outcome ? { at, error: outcome.error } : undefined
 }
 
-/** The result of a request with one statement. @throws DbClusterError why it failed */
-export const onlyResult = (outcomes: readonly StatementOutcome[], check: ResultCheck): WriteResult => {
+/** The result of an operation with writes. @throws DbClusterError the failure of a statement, unless the result reports it */
+export const writeResult = (
+  operation: DataOperation,
+  outcomes: readonly StatementOutcome[],
+  limits: QueryLimits,
+): object => {
+  const check = { limits, isApplied: true }
+  if (operation.op === 'batch') return batchResult(outcomes, check)
+  if (operation.op === 'transaction')
+    return transactionResult(ofCaller(outcomes, operation.statements.length), check, operation.reportsFailure === true)
+  if (operation.op === 'dropTable' && outcomes.some(isNoTable))
+    throw new DbClusterError('TABLE_NOT_FOUND', `there is no table ${JSON.stringify(operation.table)} to drop`, {
+      hint: 'GET /v1/database/schema lists the tables',
+    })
+  return onlyResult(outcomes, check)
+}
+
+/** Leaves out the node's drops of temporary tables. If a drop fails, the failure counts for the caller's last statement. */
+const ofCaller = (outcomes: readonly StatementOutcome[], count: number): readonly StatementOutcome[] => {
+  const failure = firstFailure(outcomes.slice(count))
+  return failure === undefined ? outcomes.slice(0, count) : [...outcomes.slice(0, count - 1), { error: failure.error }]
+}
+
+const isNoTable = (outcome: StatementOutcome): boolean =>
+  'error' in outcome && outcome.error.code === 'SQL_ERROR' && outcome.error.message.startsWith('no such table')
+
+const onlyResult = (outcomes: readonly StatementOutcome[], check: ResultCheck): WriteResult => {
   const [outcome] = outcomes as readonly [StatementOutcome]
   if ('error' in outcome) throw withoutIndex(outcome.error)
   checkResultSize([outcome.result], check)

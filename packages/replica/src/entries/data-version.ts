@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto'
+import { DbClusterError } from '@dbcluster/protocol'
 import type { RqliteStatement } from '@dbcluster/rqlite'
 import { isRead } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
@@ -56,3 +57,9 @@ export const checkVersion = (expected: number | undefined): RqliteStatement =>
     : {
         sql: `SELECT CASE (${READ_VERSION}) WHEN ${expected} THEN ${expected} ELSE json_extract('{}','${CHANGED_MARKER}') END`,
       }
+
+/** The error of a transaction whose data another request has changed. */
+export const changed = (): DbClusterError =>
+  new DbClusterError('SQLITE_BUSY_SNAPSHOT', 'database is locked: it has changed since the transaction began to read', {
+    hint: 'nothing of the transaction was applied: run it again from its first statement, with BEGIN IMMEDIATE if it writes',
+  })

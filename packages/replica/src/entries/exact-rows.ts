@@ -23,7 +23,7 @@ const OTHER_COLUMNS = /^table _dbc\d* has \d+ values for/
 
 /**
  * Rewrites statements so that rqlite returns their rows as SQLite holds them: the rows of RETURNING, and of reads.
- * @param descriptions by index. A statement without one is only bound, as by {@link plainly}
+ * @param descriptions by index. A statement without one is only bound, as by {@link plain}
  */
 export const withExactRows = (
   statements: readonly CheckedStatement[],
@@ -37,14 +37,12 @@ export const withExactRows = (
     return statement.plan.returning ? exactWrite(statement, description) : exactRead(statement, description)
   })
 
-/**
- * Binds statements whose rows do not come from rqlite, which cannot send all values. A RETURNING only loses its columns: without the
- * clause, SQLite may visit the rows in another order, or give them other rowids.
- */
-export const plainly = (statements: readonly CheckedStatement[]): readonly PlannedStatement[] => statements.map(plain)
-
 // Each spread stands last: V8 takes microseconds for each property behind one.
 
+/**
+ * Binds a statement whose rows do not come from rqlite, which cannot send all values. A RETURNING only loses its columns: without the
+ * clause, SQLite may visit the rows in another order, or give them other rowids.
+ */
 const plain = (statement: CheckedStatement): PlannedStatement => {
   const { plan, args, assert } = statement
   if (plan.returning) {

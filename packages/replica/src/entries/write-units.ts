@@ -11,7 +11,7 @@ import type { CheckedStatement } from '../check-statements.js'
 import { noteOwnTime } from '../own-time.js'
 import type { StatementOutcome } from '../results.js'
 import { CLEAR_NOTES, countNoter, FORGET_ID, TEMPORARY } from './counts.js'
-import { DIFFERS_MARKER, isWithoutEffect, raiseVersion } from './data-version.js'
+import { CHANGED_MARKER, changed, DIFFERS_MARKER, isWithoutEffect, raiseVersion } from './data-version.js'
 import { keepsCounts, storeKeys } from './key-table.js'
 import { Misses } from './misses.js'
 import type { SentWrites } from './sent-writes.js'
@@ -63,16 +63,16 @@ export interface WriteUnits {
   readonly proof: ExecuteOptions['proof']
   /** Whether none of these outcomes has changed a row or the schema. Triggers are not considered. */
   changesNothing(results: readonly RqliteResult[]): boolean
-  /** What each did; in a transaction up to the first failure. @throws DbClusterError `OUTCOME_UNKNOWN` */
+  /** What each did; in a transaction up to the first failure. @throws DbClusterError `OUTCOME_UNKNOWN`, `SQLITE_BUSY_SNAPSHOT` */
   collect(results: readonly RqliteResult[]): readonly StatementOutcome[]
-  /** Describes them for the history. @param offset how many statements the sender puts before them */
-  sentBy(callers: SentWrites['callers'], offset?: number): SentWrites
+  /** Describes them for the history. */
+  sentBy(callers: SentWrites['callers']): SentWrites
 }
 
 /** What a request needs beside its statements. */
 interface Layout {
-  /** rqlite's endpoint that gives rows, in any case. @default false */
-  readonly wantsRows?: boolean
+  /** A query from `checkVersion`, which comes before all other statements. */
+  readonly versionCheck?: RqliteStatement | undefined
   /** The network has the level for proofs. @default false */
   readonly proves?: boolean
 }
@@ -94,17 +94,19 @@ interface Unit {
 export const writeUnits = (
   planned: readonly PlannedStatement[],
   transaction: boolean,
-  { wantsRows = false, proves = false }: Layout = {},
+  { versionCheck, proves = false }: Layout = {},
 ): WriteUnits => {
   const writes = planned.some(({ plan }) => !isRead(plan))
   const misses = proves && writes && !transaction ? new Misses(planned) : undefined
   const returnsRows =
-    wantsRows || planned.some(({ plan, assert }) => plan.returning || (isRead(plan) && assert !== true))
+    versionCheck !== undefined ||
+    planned.some(({ plan, assert }) => plan.returning || (isRead(plan) && assert !== true))
   const note = planned.some(({ key }) => key !== undefined) ? countNoter(planned) : undefined
   const needsTable =
     returnsRows || note !== undefined || planned.some((one) => mayKeepOldId(one) || one.check !== undefined)
-  // It is also what keeps rqlite from taking the request for a read.
-  const statements: RqliteStatement[] = needsTable ? [TEMPORARY] : []
+  const statements: RqliteStatement[] = versionCheck === undefined ? [] : [versionCheck]
+  // This statement also keeps rqlite from taking the request for a read.
+  if (needsTable) statements.push(TEMPORARY)
   // A stored id must not come from an earlier request, which a restarted replica has not run.
   if (note !== undefined) statements.push(...CLEAR_NOTES, FORGET_ID)
   if (misses !== undefined) statements.push(misses.start)
@@ -156,18 +158,23 @@ export const writeUnits = (
   })
   if (note !== undefined) for (const sql of storeKeys(planned)) push({ sql: returnsRows ? `${AS_QUERY}${sql}` : sql })
   if (writes) push(raiseVersion())
-  const collect = (results: readonly RqliteResult[], read = outcomeOf): readonly StatementOutcome[] =>
-    transaction ? untilFailed(units, results, read) : units.map((unit) => read(unit, results))
-  const sentBy: WriteUnits['sentBy'] = (callers, offset = 0) => ({
+  const collect = (results: readonly RqliteResult[], read = outcomeOf): readonly StatementOutcome[] => {
+    const refusal = versionCheck && results[0]?.error
+    if (refusal !== undefined) throw refusal.message.includes(CHANGED_MARKER) ? changed() : writeError(refusal)
+    return transaction ? untilFailed(units, results, read) : units.map((unit) => read(unit, results))
+  }
+  const sentBy: WriteUnits['sentBy'] = (callers) => ({
     callers,
     isAtomic: transaction,
-    places: () => units.map(({ planned: statement, at }) => ({ statement, at: offset + at, sql: statement.bound.sql })),
-    // Without results, one of the sender's statements has ended the transaction.
-    outcomes: (results) => (results.length > offset ? collect(results.slice(offset), withoutRows) : []),
+    places: () => units.map(({ planned: statement, at }) => ({ statement, at, sql: statement.bound.sql })),
+    // No statement has run if the check of the version has failed.
+    outcomes: (results) => (results.length > (versionCheck ? 1 : 0) ? collect(results, withoutRows) : []),
   })
   const proof = proves && writes ? { misses: misses?.expression } : undefined
   const changesNothing = (results: readonly RqliteResult[]): boolean =>
-    note === undefined && units.every((unit) => isWithoutEffect(unit.planned, withoutRows(unit, results)))
+    note === undefined &&
+    versionCheck === undefined &&
+    units.every((unit) => isWithoutEffect(unit.planned, withoutRows(unit, results)))
   return { statements, returnsRows, proof, changesNothing, collect, sentBy }
 }
 

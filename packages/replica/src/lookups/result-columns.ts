@@ -53,17 +53,16 @@ export const keptWithSchema = async <T>(execution: Execution, key: string, load:
 
 /**
  * The columns that the statements of a request will have in rqlited, each after the definitions before it.
- * @param rewritten the same statements as they are sent
+ * @param statements as the caller gave them, and as they are sent
  * @param from statements before this index need none
  * @returns by index. A definition has an entry if later columns depend on it
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
 export const resultColumns = async (
   execution: Execution,
-  rewritten: readonly CheckedStatement[],
+  { given: statements, sent: rewritten }: Readonly<Record<'given' | 'sent', readonly CheckedStatement[]>>,
   from = 0,
 ): Promise<readonly (Description | undefined)[]> => {
-  const { statements, deadline } = execution
   const isWanted = (statement: CheckedStatement, at: number): boolean => at >= from && needsColumns(statement)
   const last = statements.findLastIndex(isWanted)
   if (last < 0) return []
@@ -81,7 +80,7 @@ export const resultColumns = async (
     let next = 0
     return needed.map((plan) => plan && found[next++])
   } catch (error) {
-    throw readFailure(error, deadline)
+    throw readFailure(error, execution.deadline)
   }
 }
 

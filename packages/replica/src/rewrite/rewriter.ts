@@ -36,6 +36,7 @@ import { STAR } from '../entries/exact-rows.js'
 import type { Execution } from '../execution.js'
 import { atStatement, readFailure } from '../failures.js'
 import { knownSchema } from '../lookups/known-schema.js'
+import type { Atomicity } from '../program.js'
 import { needsColumns } from '../reads/describe.js'
 import { Lessons } from './lessons.js'
 
@@ -54,10 +55,8 @@ const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
 const MAY_FAIL_ON_ROWS = /^(?:ALTER|DROP) TABLE$/
 
 /** How statements are sent. */
-export interface WriteOptions {
-  readonly transaction: boolean
-  /** Whether all of them may be sent again in another form: they are a transaction, or there is only one. */
-  readonly repeatable: boolean
+interface WriteOptions {
+  readonly atomicity: Atomicity
   /** They continue an open transaction. */
   readonly earlier?: {
     readonly state: RewriteState
@@ -143,7 +142,8 @@ export class Rewriter {
    */
   async rewrite(way?: 'withoutView'): Promise<readonly CheckedStatement[]> {
     const { statements } = this
-    const { transaction, repeatable, earlier } = this.options
+    const { atomicity, earlier } = this.options
+    const transaction = atomicity === 'transaction'
     const { level, foreignKeys, database } = this.execution
     const first = earlier?.state ?? FIRST_STATE
     const hasWrites = first.hasWrites || statements.some(({ plan }) => !isRead(plan))
@@ -163,7 +163,7 @@ export class Rewriter {
     let { past, drawn } = first
     let usedChars = 0
     const drawing = this.#drawing ?? statements.filter(({ plan }) => mayDraw(plan)).length
-    const isBatch = !transaction && !repeatable
+    const isBatch = atomicity === 'batch'
     const lastInsert = isBatch
       ? statements.findLastIndex(({ plan }) => plan.isInsert || plan.verb === 'CREATE TRIGGER')
       : -1

@@ -14,9 +14,9 @@ import {
   transactionControl,
 } from '@dbcluster/sql'
 import { type CheckedStatement, planStatements } from '../check-statements.js'
-import { READ_VERSION } from '../entries/data-version.js'
+import { changed, READ_VERSION } from '../entries/data-version.js'
 import { limitTogether, withCeiling } from '../entries/size-limit.js'
-import type { Execution } from '../execution.js'
+import { type Execution, withoutForeignKeys } from '../execution.js'
 import { atIndex, atStatement } from '../failures.js'
 import type { QueryGates } from '../gates.js'
 import type { LocalDatabase } from '../local-database.js'
@@ -24,12 +24,13 @@ import { knownSchema } from '../lookups/known-schema.js'
 import { readForWrite } from '../lookups/read-for-write.js'
 import type { OwnTime } from '../own-time.js'
 import { refusePast } from '../reads/read-statement.js'
-import { checkResultSize, firstFailure, type StatementOutcome } from '../results.js'
+import { checkResultSize, firstFailure } from '../results.js'
+import { type Attempt, forCaller, rewriteAfter } from '../rewrite/attempts.js'
 import { ATTEMPTS_MAX, isGuess, Rewriter } from '../rewrite/rewriter.js'
-import { deterministically } from '../writes/deterministic-writes.js'
+import { runProgram } from '../writes/run-program.js'
+import { commitFailure } from './commit-failure.js'
 import { ViewTrust } from './fallback/view-trust.js'
 import { runWithoutView } from './fallback/without-view.js'
-import { changed, commitFenced } from './fenced.js'
 import { fixedMoment } from './fixed-moment.js'
 import { Journal } from './journal.js'
 import { partsOf, refusePartialFailure } from './parts.js'
@@ -53,10 +54,8 @@ export interface OpenTransactionComponents {
   readonly hold: (bytes: number) => () => void
 }
 
-/** One run of rewritten statements. */
-interface Attempt {
-  readonly sent: readonly CheckedStatement[]
-  readonly outcomes: readonly StatementOutcome[]
+interface OpenAttempt extends Attempt {
+  /** Whether its failure has ended the transaction. */
   readonly isOver: boolean
 }
 
@@ -128,10 +127,10 @@ export class OpenTransaction {
    * @throws DbClusterError what ends the transaction: `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, and why the replica did not answer
    */
   async run(given: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
-    const execution = this.#suspendsForeignKeys ? { ...given, foreignKeys: false, suspendsForeignKeys: true } : given
+    const execution = this.#suspendsForeignKeys ? withoutForeignKeys(given) : given
     const results: WriteResult[] = []
     const timed = statements.filter(({ sql }) => transactionControl(sql) === undefined)
-    this.#ownTimes = new WeakMap(timed.map((one, at) => [one, given.statements[at]?.ownTime]))
+    this.#ownTimes = new WeakMap(timed.map((one, at) => [one, given.timed[at]?.ownTime]))
     try {
       for (const part of partsOf(statements)) {
         const progress = await this.#runPart(execution, part)
@@ -148,11 +147,17 @@ export class OpenTransaction {
   }
 
   async #commit(execution: Execution): Promise<void> {
-    const { writes } = this.#journal
-    const drops = new TemporaryTables(execution.planner, writes).drops()
-    if (writes.length > 0) await commitFenced(execution, [...writes, ...drops], this.#view.version)
-    // Its reads rested on a lease. This proves without any clock that the replica has led.
-    else if (this.#unchanged !== undefined) await this.database.leaseForWrite('strong', execution.deadline)
+    const [{ writes }, { version }] = [this.#journal, this.#view]
+    if (writes.length === 0) {
+      // The reads have relied on a lease. A read through Raft proves, without any clock, that this replica was the leader.
+      if (this.#unchanged !== undefined) await this.database.leaseForWrite('strong', execution.deadline)
+      return
+    }
+    if (version === undefined) throw new DbClusterError('INTERNAL', 'the writes did not run before their commit')
+    const statements = [...writes, ...new TemporaryTables(execution.planner, writes).drops()]
+    const program = { statements, atomicity: 'transaction', foreignKeys: !this.#suspendsForeignKeys, version } as const
+    const failure = firstFailure(await runProgram(execution, program))
+    if (failure !== undefined) throw commitFailure(execution, failure.error)
   }
 
   async #runPart(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
@@ -178,12 +183,14 @@ export class OpenTransaction {
     const { state, kinds } = this.#journal.totals
     const limited = limitTogether([...kinds, ...added], execution.sizeLimit, kinds.length).slice(kinds.length)
     const earlier = { state, readDialect: this.#viewDialect, schema: () => this.#schema(execution) }
-    const rewriter = new Rewriter(execution, limited, { transaction: true, repeatable: true, earlier })
-    let last: Attempt = { sent: [], outcomes: [], isOver: false }
-    const outcomes = await deterministically(rewriter, async (sent) => {
-      last = await this.#attempt(execution, rewriter, sent)
-      return last.outcomes
-    })
+    const rewriter = new Rewriter(execution, limited, { atomicity: 'transaction', earlier })
+    let last = await this.#attempt(execution, rewriter, await rewriter.rewrite())
+    for (let attempt = 1; ; attempt += 1) {
+      const better = await rewriteAfter(rewriter, last, attempt)
+      if (better === undefined) break
+      last = await this.#attempt(execution, rewriter, better)
+    }
+    const outcomes = forCaller(rewriter, last.outcomes)
     const results = outcomes.flatMap((outcome) => ('error' in outcome ? [] : [outcome.result]))
     checkResultSize(results, { limits: execution.limits, isApplied: false })
     const writes = results.flatMap(({ rowsAffected }, at) => {
@@ -212,7 +219,7 @@ export class OpenTransaction {
   }
 
   /** The view runs the statements even if rqlited must give their results: it shows that they end. */
-  async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<Attempt> {
+  async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<OpenAttempt> {
     const view = this.#view
     const viewed = await view.run(execution, sent)
     if (viewed !== undefined && (await this.#trust.accepts(rewriter, sent, viewed)))
@@ -223,7 +230,7 @@ export class OpenTransaction {
   }
 
   /** Only here do reads need a guess at their number of random values, so only here can that be wrong. */
-  async #attemptWithoutView(execution: Execution, rewriter: Rewriter): Promise<Attempt> {
+  async #attemptWithoutView(execution: Execution, rewriter: Rewriter): Promise<OpenAttempt> {
     const [view, { writes: earlier }, { hasWriteLock }] = [this.#view, this.#journal, this]
     for (let attempts = 1; ; attempts += 1) {
       const statements = await rewriter.rewrite('withoutView')

@@ -1,4 +1,5 @@
 import { altersColumn, isRead, type KnownSchema, type StatementPlan, significantTokens } from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
 import type { Execution } from '../execution.js'
 import { knownSchema } from '../lookups/known-schema.js'
 import { type Cost, HAS_QUERY, ShapeCosts } from './shape-costs.js'
@@ -27,8 +28,8 @@ interface Effects {
  * the time of an earlier run.
  * @throws DbClusterError `NOT_LEADER`, `TIMEOUT`, and why the schema cannot be read
  */
-export const needsTrial = async (execution: Execution): Promise<boolean> => {
-  const { statements, foreignKeys, reader } = execution
+export const needsTrial = async (execution: Execution, statements: readonly CheckedStatement[]): Promise<boolean> => {
+  const { foreignKeys, reader } = execution
   if (reader.views === undefined) return false
   // Rows among writes must fit the limits before anything is applied.
   if (statements.some(({ plan, assert }) => plan.kind === 'read' && !plan.explain && assert !== true)) return true

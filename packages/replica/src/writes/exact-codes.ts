@@ -4,6 +4,7 @@ import { type StatementPlan, significantTokens } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
 import { readForWrite } from '../lookups/read-for-write.js'
 import { keptWithSchema, schemaAtLeader } from '../lookups/result-columns.js'
+import type { Program } from '../program.js'
 import {
   asDefinition,
   isDefinition,
@@ -13,7 +14,7 @@ import {
   type SchemaSource,
 } from '../reads/describe.js'
 import type { RowsOutcome } from '../reads/read.js'
-import type { StatementOutcome } from '../results.js'
+import { firstFailure, type StatementOutcome } from '../results.js'
 
 /*
  * rqlite reports the text of an error, and not SQLite's code. The text is the same for a primary key and for a unique index, and a
@@ -51,8 +52,11 @@ type SchemaTexts = RowsResult['rows']
 const changesRows = ({ kind, verb }: StatementPlan): boolean => kind === 'write' || verb === 'DROP TABLE'
 
 /** The schema before a batch, if a definition in it may rename or drop what an earlier write has failed on. */
-export const schemaToKeep = async (execution: Execution): Promise<SchemaTexts | undefined> => {
-  const plans = execution.statements.map(({ plan }) => plan)
+export const schemaToKeep = async (
+  execution: Execution,
+  statements: Program['statements'],
+): Promise<SchemaTexts | undefined> => {
+  const plans = statements.map(({ plan }) => plan)
   const first = plans.findIndex(changesRows)
   if (first < 0 || first >= plans.findLastIndex(({ verb }) => /^(?:ALTER|DROP)/.test(verb))) return undefined
   const limits = { ...execution.limits, ...SCHEMA_LIMITS }
@@ -61,14 +65,16 @@ export const schemaToKeep = async (execution: Execution): Promise<SchemaTexts | 
 
 /**
  * Gives the failures of writes the extended codes that SQLite has for a duplicate primary key and for RAISE.
- * @param ran whether they were a transaction, or the result of {@link schemaToKeep} for a batch
+ * @param program with the result of {@link schemaToKeep}, if it is a batch
  */
 export const withExactCodes = async (
   execution: Execution,
   outcomes: readonly StatementOutcome[],
-  ran: boolean | SchemaTexts,
+  program: Pick<Program, 'statements' | 'atomicity'> & { readonly schemaBefore?: SchemaTexts | undefined },
 ): Promise<readonly StatementOutcome[]> => {
-  const steps = execution.statements.slice(0, outcomes.length).map(({ plan }, at): Step => {
+  if (firstFailure(outcomes) === undefined) return outcomes
+  const { statements, atomicity, schemaBefore } = program
+  const steps = statements.slice(0, outcomes.length).map(({ plan }, at): Step => {
     const outcome = outcomes[at] as StatementOutcome
     const error = 'error' in outcome ? outcome.error : undefined
     return {
@@ -78,10 +84,10 @@ export const withExactCodes = async (
     }
   })
   if (steps.every(({ error }) => error === undefined)) return outcomes
-  const undone = ran === true ? steps.map(({ plan }) => plan).filter(isDefinition) : []
+  const undone = atomicity === 'transaction' ? steps.map(({ plan }) => plan).filter(isDefinition) : []
   const found =
-    typeof ran === 'object'
-      ? constraintsAtEach(onSchemaCopy(execution, ran), steps)
+    schemaBefore !== undefined
+      ? constraintsAtEach(onSchemaCopy(execution, schemaBefore), steps)
       : constraintsAfter(execution, undone).then((one) => steps.map(() => one))
   // The writes have run. Their outcomes must reach the caller even if the schema cannot be read now.
   const constraints = await found.catch(() => undefined)

@@ -26,11 +26,11 @@ const BEFORE = [...CLEAR_NOTES, { sql: 'PRAGMA foreign_keys=OFF' }]
  * @returns a result for each statement. A failure stops none of the others
  */
 export const withForeignKeysOff = async (
-  { database, deadline, foreignKeys, suspendsForeignKeys }: Execution,
+  { database, deadline, suspendsForeignKeys }: Execution,
   statements: readonly RqliteStatement[],
   commit?: Pick<CommitOptions, 'writes' | 'proof'>,
 ): Promise<readonly RqliteResult[]> => {
-  const after = { sql: `PRAGMA foreign_keys=${foreignKeys || suspendsForeignKeys === true ? 'ON' : 'OFF'}` }
+  const after = { sql: `PRAGMA foreign_keys=${suspendsForeignKeys === true ? 'ON' : 'OFF'}` }
   const results = await database.commit([...BEFORE, ...statements, after], {
     deadline,
     returnsRows: true,

@@ -1,11 +1,11 @@
 import { DbClusterError, valuesOf } from '@dbcluster/protocol'
 import { planStatement } from '@dbcluster/sql'
 import type { CheckedStatement } from '../../check-statements.js'
-import { READ_VERSION } from '../../entries/data-version.js'
+import { changed, READ_VERSION } from '../../entries/data-version.js'
 import type { Execution } from '../../execution.js'
 import { readAtLeader } from '../../lookups/read-for-write.js'
 import { asResults, readChecked } from '../../reads/answer-read.js'
-import { changed, type FencedOutcome } from '../fenced.js'
+import type { StatementOutcome } from '../../results.js'
 
 /** What a transaction relies on. */
 export interface Fence {
@@ -13,6 +13,13 @@ export interface Fence {
   readonly version: number | undefined
   /** Whether other writes wait for it. */
   readonly hasWriteLock: boolean
+}
+
+/** The outcomes of statements, up to the first failure. */
+export interface FencedOutcome {
+  /** The version of the data that they found. */
+  readonly version: number
+  readonly outcomes: readonly StatementOutcome[]
 }
 
 const VERSION: CheckedStatement = { plan: planStatement(READ_VERSION) }

@@ -1,12 +1,15 @@
 import { isRead } from '@dbcluster/sql'
 import type { CheckedStatement } from '../../check-statements.js'
+import { checkVersion } from '../../entries/data-version.js'
 import { withExactRows } from '../../entries/exact-rows.js'
+import { UNDO, writeUnits } from '../../entries/write-units.js'
 import type { Execution } from '../../execution.js'
 import { resultColumns } from '../../lookups/result-columns.js'
 import { firstFailure } from '../../results.js'
 import { withExactCodes } from '../../writes/exact-codes.js'
-import { differs, type FencedOutcome, runFenced } from '../fenced.js'
-import { type Fence, readFenced } from './read-fenced.js'
+import { tryWithoutForeignKeys } from '../../writes/without-foreign-keys.js'
+import { differs } from '../commit-failure.js'
+import { type Fence, type FencedOutcome, readFenced } from './read-fenced.js'
 import { rollsBack } from './rolls-back.js'
 
 /** The next statements of a transaction. */
@@ -29,12 +32,17 @@ export const runWithoutView = async (
 ): Promise<FencedOutcome & { readonly isOver: boolean }> => {
   const all = [...earlier, ...statements]
   if (all.every(({ plan }) => isRead(plan))) return { isOver: false, ...(await readFenced(execution, all, fence)) }
-  const asGiven = { ...execution, statements: all.map((one) => one.given ?? one) }
-  const planned = withExactRows(all, await resultColumns(asGiven, all, earlier.length))
-  const ran = await runFenced(execution, planned, { version: fence.version, commits: false })
-  const outcomes = await withExactCodes(asGiven, ran.outcomes, true)
+  const { database, deadline, suspendsForeignKeys } = execution
+  const given = all.map((one) => one.given ?? one)
+  const planned = withExactRows(all, await resultColumns(execution, { given, sent: all }, earlier.length))
+  const units = writeUnits(planned, true, { versionCheck: checkVersion(fence.version) })
+  const results = await (suspendsForeignKeys === true
+    ? tryWithoutForeignKeys(execution, units.statements)
+    : database.commit([...units.statements, UNDO], { deadline, transaction: true, returnsRows: true }))
+  const ran = units.collect(results.slice(0, units.statements.length))
+  const outcomes = await withExactCodes(execution, ran, { statements: given, atomicity: 'transaction' })
   const failure = firstFailure(outcomes)
   if (failure !== undefined && failure.at < earlier.length) throw differs(execution, failure.error)
   const isOver = failure !== undefined && (await rollsBack(execution, all.slice(0, outcomes.length), failure.error))
-  return { version: ran.version, outcomes: outcomes.slice(earlier.length), isOver }
+  return { version: Number(results[0]?.rows[0]?.[0]), outcomes: outcomes.slice(earlier.length), isOver }
 }

@@ -1,0 +1,39 @@
+import { createHash } from 'node:crypto'
+import type { KeyedOperation, Statement } from '@dbcluster/protocol'
+import type { WriteKey } from './key-table.js'
+
+/** Hex digits of a stored hash: 128 bits. */
+const HASH_CHARS = 32
+
+/** An idempotency key, with what the response to a repeated request needs. */
+export interface RequestKey extends WriteKey {
+  /** The key as the caller gave it. */
+  readonly text: string
+  /** How many statements the caller gave. */
+  readonly count: number
+}
+
+/** The key of a write. Databases store its hashes, so later releases must compute the same ones. */
+export const keyOf = (operation: KeyedOperation): RequestKey => {
+  const { op, idempotencyKey: text } = operation
+  const statements = (op === 'execute' ? [operation.statement] : operation.statements) as readonly Statement[]
+  const hasKeysOff = op === 'transaction' && operation.foreignKeys === false
+  const request = hashOf(JSON.stringify([op, hasKeysOff, statements.map(contentOf)]))
+  return { id: hashOf(text), request, nowMs: Date.now(), text, count: statements.length }
+}
+
+const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, HASH_CHARS)
+
+/** The same over HTTP and libp2p, and for any order of named arguments. */
+const contentOf = ({ sql, args = [], assert = false }: Statement): unknown => [
+  sql,
+  assert,
+  Object.entries(args)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, value]) => [name, valueText(value)]),
+]
+
+const valueText = (value: unknown): string => {
+  if (value instanceof Uint8Array) return `x${Buffer.from(value).toString('hex')}`
+  return typeof value === 'number' || typeof value === 'bigint' ? String(value) : JSON.stringify(value)
+}

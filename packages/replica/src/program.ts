@@ -1,0 +1,36 @@
+import { type DataOperation, DbClusterError, isKeyed } from '@dbcluster/protocol'
+import type { CheckedStatement } from './check-statements.js'
+import { keyOf, type RequestKey } from './entries/request-key.js'
+
+/**
+ * What the failure of one statement does. A `batch` goes on behind it, so a batch can never be sent again. A `transaction` is undone as a
+ * whole. A `single` statement may share its commit with those of other callers.
+ */
+export type Atomicity = 'single' | 'batch' | 'transaction'
+
+/** Statements that become one entry of the Raft log. Every write is a program, and `writes/run-program.ts` runs it. */
+export interface Program {
+  readonly statements: readonly CheckedStatement[]
+  readonly atomicity: Atomicity
+  /** If false, foreign keys are switched off around this transaction. Otherwise the setting of the database applies. */
+  readonly foreignKeys: boolean
+  /** The idempotency key. The entry stores it, and fails if the key is in use. */
+  readonly key?: RequestKey
+  /**
+   * The version of the data on which an open transaction has tried and rewritten these statements. The entry fails if the data has
+   * another version.
+   */
+  readonly version?: number
+}
+
+/** The program of an `execute`, a `batch`, a `transaction`, a `createTable` or a `dropTable`. */
+export const programOf = (operation: DataOperation, statements: readonly CheckedStatement[]): Program => {
+  const { op } = operation
+  if (op === 'export' || op === 'schema') throw new DbClusterError('INTERNAL', `${op} is not a write`)
+  const atomicity = op === 'batch' || op === 'transaction' ? op : 'single'
+  const foreignKeys = operation.op !== 'transaction' || operation.foreignKeys !== false
+  if (!isKeyed(operation)) return { statements, atomicity, foreignKeys }
+  const key = keyOf(operation)
+  // Each statement carries the key, because a group mixes the statements of several programs.
+  return { statements: statements.map((one) => ({ key, ...one })), atomicity, foreignKeys, key }
+}

@@ -1,0 +1,60 @@
+import type { DbClusterError } from '@dbcluster/protocol'
+import { markerIn, readsCatalog } from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
+import { explainFull } from '../entries/size-limit.js'
+import type { Execution } from '../execution.js'
+import { explainMarker } from '../failures.js'
+import { asWritten } from '../reads/as-written.js'
+import { firstFailure, type StatementOutcome } from '../results.js'
+import { isForOtherSchema } from './did-not-compile.js'
+import { ATTEMPTS_MAX, isGuess, type Rewriter } from './rewriter.js'
+
+/** One run of rewritten statements. */
+export interface Attempt {
+  readonly sent: readonly CheckedStatement[]
+  readonly outcomes: readonly StatementOutcome[]
+}
+
+/**
+ * Rewrites statements again if one has failed because of its rewrite: it needed more random values, or the schema had changed.
+ * @param attempt the number of this attempt, from 1
+ * @returns undefined if the outcomes are final
+ * @throws DbClusterError as {@link Rewriter.rewrite} does
+ */
+export const rewriteAfter = async (
+  rewriter: Rewriter,
+  { sent, outcomes }: Attempt,
+  attempt: number,
+): Promise<readonly CheckedStatement[] | undefined> => {
+  const failure = firstFailure(outcomes)
+  if (failure === undefined || rewriter.options.atomicity === 'batch' || attempt === ATTEMPTS_MAX) return undefined
+  const hasLearned = isGuess(sent[failure.at]) && rewriter.learn(failure.at, failure.error)
+  if (!hasLearned && (attempt > 1 || !isStale(failure.error))) return undefined
+  const next = await rewriter.rewrite()
+  return next.every((one, at) => isSame(one, sent[at])) ? undefined : next
+}
+
+const isSame = (one: CheckedStatement, other: CheckedStatement | undefined): boolean =>
+  one.plan.sql === other?.plan.sql && one.after?.join() === other.after?.join()
+
+const isStale = (error: DbClusterError): boolean => isForOtherSchema({ error }) || markerIn(error.message) === 'default'
+
+/** Takes the node's own texts out of errors and rows. */
+export const forCaller = (
+  { execution, statements }: Rewriter,
+  outcomes: readonly StatementOutcome[],
+): readonly StatementOutcome[] => outcomes.map((outcome, at) => shown(execution, outcome, statements[at]))
+
+const shown = (
+  { database, sizeLimit }: Execution,
+  outcome: StatementOutcome,
+  statement: CheckedStatement | undefined,
+): StatementOutcome => {
+  if ('error' in outcome) {
+    const full = sizeLimit && explainFull(outcome.error, database.name, sizeLimit)
+    return { error: full ?? explainMarker(outcome.error, statement?.plan) }
+  }
+  const { rows } = outcome.result
+  if (rows === undefined || statement === undefined || !readsCatalog(statement.plan)) return outcome
+  return { result: { ...outcome.result, rows: asWritten(rows) } }
+}

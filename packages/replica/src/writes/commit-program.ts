@@ -1,0 +1,52 @@
+import { returnsOwnRows } from '@dbcluster/sql'
+import type { CheckedStatement } from '../check-statements.js'
+import { checkVersion } from '../entries/data-version.js'
+import { afterFailedDefinition, withExactRows } from '../entries/exact-rows.js'
+import { writeUnits } from '../entries/write-units.js'
+import type { Execution } from '../execution.js'
+import { knownSchema } from '../lookups/known-schema.js'
+import { resultColumns } from '../lookups/result-columns.js'
+import type { Program } from '../program.js'
+import { type Description, needsColumns } from '../reads/describe.js'
+import type { StatementOutcome } from '../results.js'
+import { runWithoutForeignKeys } from './without-foreign-keys.js'
+
+/**
+ * Lays a program out as an entry of the Raft log, and commits the entry: alone, or in a group with the writes of other callers.
+ * @param sent the statements of the program after their rewrite
+ * @throws DbClusterError as `LocalDatabase.commit` does; `SQLITE_BUSY_SNAPSHOT` if the data has another version
+ */
+export const commitProgram = async (
+  execution: Execution,
+  program: Program,
+  sent: readonly CheckedStatement[],
+): Promise<readonly StatementOutcome[]> => {
+  const { database, deadline, caller } = execution
+  const { statements: given, atomicity, key, version } = program
+  const versionCheck = version === undefined ? undefined : checkVersion(version)
+  if (!program.foreignKeys) return runWithoutForeignKeys(execution, sent, versionCheck?.sql)
+
+  // The caller of an open transaction has its rows already.
+  const wantsRows = version === undefined && sent.some(needsColumns)
+  const descriptions = wantsRows ? await resultColumns(execution, { given, sent }) : []
+  const planned = withExactRows(sent, descriptions)
+  const [only] = planned
+  if (only !== undefined && fitsGroup(program, descriptions[0]))
+    return [await database.group.write(only, deadline, caller)]
+
+  const transaction = atomicity === 'transaction' || key !== undefined
+  const units = writeUnits(planned, transaction, { versionCheck, proves: database.proves })
+  const { statements, collect, sentBy, ...layout } = units
+  const outcomes = collect(
+    await database.commit(statements, { deadline, transaction, writes: sentBy(caller), ...layout }),
+  )
+  if (atomicity !== 'batch') return outcomes
+  return afterFailedDefinition(outcomes, { statements: sent, descriptions }, () => knownSchema(execution))
+}
+
+/** A group is a transaction, so VACUUM cannot join one. Nor can a write with large rows, which would fail the whole group. */
+const fitsGroup = ({ atomicity, statements: [only] }: Program, description: Description | undefined): boolean => {
+  if (atomicity !== 'single' || only === undefined) return false
+  if (description === undefined) return only.plan.verb !== 'VACUUM'
+  return 'mayBeLarge' in description && description.mayBeLarge === false && returnsOwnRows(only.plan)
+}
