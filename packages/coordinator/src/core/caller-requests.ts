@@ -14,19 +14,19 @@ interface Named {
   readonly name: string
 }
 
-/** A database that can be used, and whether this request brought it about. */
+/** A usable database, and whether this request created it. */
 export interface EnsuredDatabase {
   readonly record: DatabaseRecord
   readonly created: boolean
 }
 
-/** A seal that a seed waits for. */
+/** A request to seal a database, which stops its writes so that a seed can replace it. */
 export interface DueSeal {
   /** The database to seal. */
   readonly record: DatabaseRecord
-  /** The generation that is to replace it. */
+  /** The generation that will replace the database. */
   readonly generation: number
-  /** The decree lacks `ifEmpty`, so the database needs the seal that nothing lifts. */
+  /** Whether the seal must be permanent, because the decree lacks `ifEmpty`. */
   readonly isFinal: boolean
 }
 
@@ -35,24 +35,30 @@ interface OperatorAnswer {
 }
 
 /**
- * What callers on this node ask of the core. A request has the fields of the parameter, and its answer has those of the result. The
- * comments name the errors that a caller should expect.
+ * The requests that callers on this node can send to the core. Each method describes one request: its parameter has the fields of
+ * the request, and its result has the fields of the answer. The comments name the errors that a caller should expect.
  */
 export interface CallerRequests {
-  /** The database of this name, created if there is none. `INSUFFICIENT_NODES`, `CREATION_FAILED`, `NOT_ADMITTED`, `OVERLOADED` */
+  /**
+   * Returns the database of this name, and creates it if it is missing.
+   * Errors: `INSUFFICIENT_NODES`, `CREATION_FAILED`, `NOT_ADMITTED`, `OVERLOADED`.
+   */
   ensure(about: Named): EnsuredDatabase
   /**
-   * Creates it from the SQLite file `<data_dir>/seeds/<seed>.sqlite` on this node, which has so many bytes; the caller deletes that
-   * afterwards. The answer comes once all replicas hold what the file does. A database of this name serves until then, and is replaced at
-   * that moment; its replicas are set aside. After any error but `OUTCOME_UNKNOWN`, this request changes nothing, now or later.
-   * `DATABASE_PROTECTED`, `DATABASE_READ_ONLY`, `INSUFFICIENT_NODES`, `CREATION_FAILED` with what
-   * rqlited has against the file, `CONFLICT` when another database of this name was created meanwhile.
-   * @param about.seed 32 hex characters. Requests with the same id, on any nodes, make one database, and all get it
-   * @param about.ifEmpty it replaces a database only after `sealSeed`, and then also a protected one
-   * @param about.replacesUpTo the last generation that it may replace, 0 for none; a later one gives `CONFLICT`. Absent: any
-   * @param about.foreignKeys absent: as this node is configured
-   * @param about.settings those that it has from its first moment
-   * @param about.signUp goes into the decree
+   * Creates the database from the SQLite file `<data_dir>/seeds/<seed>.sqlite` on this node. The caller deletes the file
+   * afterwards. The answer comes when all replicas have the content of the file. An existing database of this name serves until
+   * then. At that moment it is replaced, and its replicas go into quarantine.
+   *
+   * Errors: `DATABASE_PROTECTED`, `DATABASE_READ_ONLY`, `INSUFFICIENT_NODES`, `CREATION_FAILED` if rqlited rejects the file, and
+   * `CONFLICT` if another database of this name was created meanwhile. After any error but `OUTCOME_UNKNOWN`, the request changes
+   * nothing, now or later.
+   * @param about.seed 32 hex characters. All requests with the same id, on any node, create and return one database
+   * @param about.bytes the size of the file
+   * @param about.ifEmpty replace a database only after `sealSeed`, but then even if it is protected
+   * @param about.replacesUpTo the last generation that may be replaced, or 0 for none. A later one gives `CONFLICT`. Default: any
+   * @param about.foreignKeys default: the configuration of this node
+   * @param about.settings the initial settings of the database
+   * @param about.signUp is copied into the decree
    */
   seed(
     about: Named & { readonly seed: string; readonly bytes: number; readonly replacesUpTo?: number } & Partial<
@@ -60,41 +66,43 @@ export interface CallerRequests {
       >,
   ): EnsuredDatabase
   /**
-   * Follows a request `seed` with `ifEmpty`. It is answered when a seal is due, or without one when that request has ended. The caller
-   * seals the database and asks again, or cancels the seed.
-   * @param about.sealed the generation for which the caller has sealed it; 0 at first
+   * Waits until a `seed` request with `ifEmpty` needs the existing database sealed. The caller then seals the database and
+   * repeats this request, or cancels the seed. `due` is undefined when the `seed` request has ended.
+   * @param about.sealed the new generation for which the caller has sealed the database; 0 in the first request
    */
   sealSeed(about: Named & { readonly seed: string; readonly sealed: number }): { readonly due: DueSeal | undefined }
   /** Withdraws the request `seed` with this file. That request then fails with `CANCELLED`, unless the final vote has begun. */
   cancelSeed(about: Named & { readonly seed: string }): object
   /**
-   * Ends a database for good. `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`. Without a majority, `TIMEOUT` if nothing has changed, and
-   * `OUTCOME_UNKNOWN` if it may still be deleted
-   * @param about.generation ends only this one, which has the final seal. Its settings do not prevent that, and pass to the next one.
-   * Absent: the live generation
-   * @param about.life ends only a database of this life, also if this node learns of a later one on the way
+   * Deletes a database. Errors: `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`. Without a majority, the error is `TIMEOUT` if nothing
+   * has changed, and `OUTCOME_UNKNOWN` if the database may still be deleted.
+   * @param about.generation delete only this generation, which has the final seal, even if it is protected. The next generation
+   *   inherits its settings. Default: the current generation
+   * @param about.life delete only the database that began with this generation (see `lifeOf`), even if this node learns of a
+   *   newer one meanwhile
    */
   delete(about: Named & { readonly generation?: number; readonly life?: number | undefined }): {
     readonly record: DatabaseRecord
   }
   /**
-   * Sends a database of which this node holds a replica to sleep; answered when all its replicas are stopped. `CONFLICT` while queries
-   * are in progress, `DATABASE_NOT_FOUND`, `OUTCOME_UNKNOWN`
+   * Puts a database to sleep, and answers when all its replicas have stopped. This node must have one of the replicas.
+   * Errors: `CONFLICT` while queries are in progress, `DATABASE_NOT_FOUND`, `OUTCOME_UNKNOWN`.
    */
   hibernate(about: Named): object
   /**
-   * Proves that a database sleeps of which this node holds a replica: how that stopped, if its file holds everything that was acknowledged
-   * before the request. No proof when the database is awake, or too few nodes answer within 2.5 s.
+   * Proves that the database sleeps, and that the local file has every write that was acknowledged before this request. The proof
+   * is the stop record of the local replica. It is undefined if the database is awake, or if too few nodes answer within 2.5 s.
    */
   proveAsleep(about: Named): { readonly proof: StopRecord | undefined }
   /**
-   * Writes an API key, or takes the database `without` out of it, or else revokes it. The answer is the key's record: an id that was there keeps its
-   * grant, a revoked key stays so. It is on disk here and on its way to all nodes. `NOT_ADMITTED`
+   * Changes an API key: `grant` creates the key, `without` removes a database from it, and a request with neither revokes it. An
+   * existing key keeps its grant, and a revoked key stays revoked. The answer comes when this node has stored the record and sent
+   * it to the other nodes. Error: `NOT_ADMITTED`.
    */
   putKey(about: { readonly id: string; readonly grant?: KeyGrant | undefined; readonly without?: string }): {
     readonly key: KeyRecord
   }
-  /** Merges an erasure into the record of a name. It is on disk here and on its way to all nodes. `NOT_ADMITTED` */
+  /** Adds an erasure to the record of a name. Answers when this node has stored and sent the record. Error: `NOT_ADMITTED`. */
   putErasure(about: Named & NonNullable<DatabaseRecord['erasure']>): object
   /**
    * Sets values of a database's settings, and removes those that are null. Answered when a majority and the connected nodes of its
@@ -104,11 +112,11 @@ export interface CallerRequests {
   changeSettings(about: Named & { readonly change: SettingValues<SettingValue | null>; readonly life?: number }): {
     readonly record: DatabaseRecord
   }
-  /** Has the replicas of this node moved away, and places none here; or no longer. */
+  /** Starts or ends the drain of this node. During a drain, its replicas move away and it gets no new ones. */
   drain(about: { readonly on: boolean }): OperatorAnswer
   /** Removes a member from the roster. */
   forget(about: { readonly peerId: string }): OperatorAnswer
-  /** Goes on from this member alone, after the loss of a majority of the nodes. */
+  /** Makes this node the only member of the network, after a majority of the nodes was lost. */
   recoverNetwork(about: object): OperatorAnswer
   /** Changes how many replicas a database has. */
   setReplication(about: Named & { readonly replicationFactor: number }): OperatorAnswer

@@ -6,21 +6,24 @@ const DEFAULTS = {
   createOnMajority: false,
   /** Whether databases created through this node enforce foreign keys. */
   foreignKeys: true,
-  /** Replicas placed on this node at most, reservations included. */
+  /** The most replicas that this node hosts, including those for which it has offered room. */
   maxDatabases: 100,
-  /** Replicas that are awake on this node at most. Each has an rqlited. */
+  /** The most replicas that can be awake on this node. Each runs an rqlited. */
   maxAwake: 128,
-  /** Pairs of ports that the port source has. 0: not known, and sleeping replicas keep their ports. */
+  /** How many pairs of ports the port source has. 0 means unknown; sleeping replicas then keep their ports. */
   portPairs: 0,
-  /** Time a creation may take in all, waiting for a successor of a silent coordinator included. */
+  /** Time limit of a whole creation. It includes the wait for a coordinator that does not answer. */
   creationTimeoutMs: 10_000,
-  /** How long a coordinator may be silent before the next lowest peer id is asked. */
+  /** How long a node waits for another proposer before it proposes by itself. */
   successorAfterMs: 3_000,
-  /** How long promises are collected before those that came must do. */
+  /** How long a proposer collects promises before it decides with those that have arrived. */
   collectMs: 1_000,
-  /** How long the last answers are waited for once enough nodes have offered room. */
+  /** How long a proposer waits for the remaining answers once enough nodes have offered room. */
   spreadMs: 100,
-  /** How long the replicas of a decree may take to gather before another decree supersedes it. At least a third of `creationTimeoutMs`. */
+  /**
+   * How long the replicas of a decree may take to form their cluster, before another decree supersedes it. At least a third of
+   * `creationTimeoutMs`.
+   */
   gatherMs: 6_000,
   /** How long ports stay leased for an offer that is not taken. Shorter than the port source's own limit. */
   offerMs: 20_000,
@@ -30,11 +33,14 @@ const DEFAULTS = {
   antiEntropyMs: 5_000,
   /** Time without a query after which this node votes for a database's sleep; 0: it never does. */
   hibernationTimeoutMs: 60_000,
-  /** How often the network checks each peer; a member that is not connected for two of them is missed. */
+  /** How often the network checks each peer. A member counts as missing after two intervals without a connection. */
   healthCheckIntervalMs: 10_000,
-  /** How long the replicas of a node that stopped in order are kept for it. */
+  /** How long the network waits for a node after a planned stop, before it replaces the node's replicas. */
   replacementGraceMs: 300_000,
-  /** Databases that this node wakes for a repair at once. It brings in as many newcomers, and takes in as many. */
+  /**
+   * Limit of concurrent repairs. It applies separately to the databases that this node wakes for a repair, the replacements that
+   * it leads, and the new replicas that it accepts.
+   */
   replacementsAtOnce: 4,
   /** Whether the balancer moves replicas from and to this node. */
   balance: true,
@@ -56,8 +62,8 @@ export type CoordinatorConfig = Readonly<typeof DEFAULTS> & {
 export type CoordinatorInit = Partial<CoordinatorConfig> & Pick<CoordinatorConfig, 'rqliteMajor'>
 
 /**
- * Fills in the defaults. An operator sets a long `creationTimeoutMs` for slow or busy machines, so replicas get more time to gather then.
- * Otherwise each cluster would be superseded just before it is complete.
+ * Fills in the defaults. `gatherMs` grows with `creationTimeoutMs`, which an operator raises for slow or busy machines. Otherwise
+ * each cluster on those machines would be superseded just before it is complete.
  */
 export const resolveConfig = (init: CoordinatorInit): CoordinatorConfig => {
   const { creationTimeoutMs = DEFAULTS.creationTimeoutMs } = init

@@ -20,7 +20,7 @@ import { AcceptorTable } from './network/consensus/acceptor-table.js'
 /** Records in one gossip or direct message. */
 const RECORDS_PER_MESSAGE = 100
 
-/** Who a core is. */
+/** The configuration and the identity of a core. */
 export type ContextInit = Pick<CoreContext, 'config' | 'self' | 'host'>
 
 /** The state that all parts of the core share, the input of the current step, and its effects. It knows none of the parts. */
@@ -39,23 +39,23 @@ export abstract class CoreContext {
   roster: Roster | undefined
   /** What this node publishes about itself. */
   info: NodeInfo | undefined
-  /** An operator empties this node. */
+  /** Whether an operator is draining this node. */
   isDraining = false
-  /** Whether what is on this node's disk is its newest state: `SetBack` finds out. */
+  /** Whether the disk has the newest state of this node, or is an older copy. `SetBack` decides this. */
   disk: 'unproven' | 'current' | 'old' = 'unproven'
-  /** Whether anything was written to the store since this node counted last. */
+  /** Whether the store was written since `SetBack` last incremented this node's counter. */
   hasChanged = false
   /** Whether replicas may start with what is on the disk. */
   mayStart = false
   /** The time of this step. */
   nowMs = 0
-  /** The same by the wall clock, in milliseconds since 1970. Only the expiry of databases depends on it. */
+  /** The time of this step by the wall clock, in milliseconds since 1970. Only the expiry of databases depends on it. */
   wallMs = 0
   /** The earliest deadline of any part. */
   nextMs = Number.POSITIVE_INFINITY
   /** 32 unguessable hex characters, new in each step. {@link freshId} makes ids of them. */
   entropy = ''
-  /** What the current step has yielded so far. */
+  /** The effects of the current step so far. */
   protected effects: CoordinatorEffect[] = []
   protected freshIds = 0
 
@@ -66,7 +66,7 @@ export abstract class CoreContext {
     this.table = new MetadataTable({ actor: `${self.peerId}/${self.incarnation}` })
   }
 
-  /** Whether a time has come. If not, the core is woken then. */
+  /** Whether `atMs` has been reached. Also schedules a tick for that time. */
   isDue(atMs: number): boolean {
     this.nextMs = Math.min(this.nextMs, atMs)
     return this.nowMs >= atMs
@@ -92,7 +92,7 @@ export abstract class CoreContext {
     this.emit({ type: 'persist', writes: [{ key, value }] })
   }
 
-  /** To one node, ourselves included: the shell brings a message to ourselves back as an event. */
+  /** Sends a message to one node. If that is this node, the shell delivers the message as an event. */
   send(to: string, message: NodeMessage): void {
     if (!this.refuses(to)) this.emit({ type: 'send', to, message })
   }
@@ -125,26 +125,26 @@ export abstract class CoreContext {
     return this.level < OLDEST_LEVEL
   }
 
-  /** Whether this node may vote: what it has promised before is on its disk. */
+  /** Whether this node may vote: it is admitted, and its disk has all its earlier promises. */
   get mayVote(): boolean {
     return this.admitted && this.disk === 'current'
   }
 
-  /** The error of a node that may decide nothing. */
+  /** The error for a task that this node cannot do before its admission. */
   notAdmitted(task: string): DbClusterError {
     return new DbClusterError('NOT_ADMITTED', `this node cannot ${task}: it is not yet admitted to its network`, {
       hint: 'ask another node, or check that one of discovery.bootstrap_peers can be reached and that a majority of the network is up',
     })
   }
 
-  /** What logs and errors call a node. */
+  /** The name of a node in logs and errors. */
   labelOf(peerId: string): string {
     return nodeLabel(peerId, this.table.node(peerId)?.info.value.name)
   }
 
   /**
-   * How full a node is: from 0, empty, to 1, full. Nodes with another SQLite than ours come after the full ones: it may understand a
-   * statement that ours refuses, or the other way round.
+   * How full a node is, from 0 (empty) to 1 (full). A node with a different SQLite version gets 1 more, so it is chosen last. One
+   * version may accept a statement that the other refuses.
    */
   loadOf(peerId: string): number {
     const [own, info] = [this.self.peerId, peerId].map((id) => this.table.node(id)?.info.value)
@@ -159,8 +159,8 @@ export abstract class CoreContext {
   }
 
   /**
-   * This node's place in the roster, from 0 up to, not including, 1: waits that depend on it differ from node to node,
-   * so that proposers do not chase each other, and are bounded however long the roster is.
+   * This node's position in the roster, as a fraction in [0, 1). Proposers scale their waits by it, so they do not keep
+   * overtaking each other. A fraction keeps the waits bounded for a roster of any size.
    */
   get stagger(): number {
     const at = this.members.findIndex((member) => member.peerId === this.self.peerId)
@@ -172,7 +172,7 @@ export abstract class CoreContext {
     return this.members.map(({ peerId }) => peerId).filter((peerId) => this.isLive(peerId))
   }
 
-  /** Whether so many votes, cast in this epoch, are a majority; none are once the roster has moved on. */
+  /** Whether `count` votes are a majority of the roster. Always false if `epoch` is not the current epoch. */
   isMajority(count: number, epoch: number): boolean {
     return this.roster?.epoch === epoch && count > this.roster.members.length / 2
   }
@@ -188,17 +188,17 @@ export abstract class CoreContext {
     this.persist(`acceptor/${entry.name}`, entry)
   }
 
-  /** Takes in records from elsewhere. */
+  /** Merges records from another node, and stores those that changed. */
   merge(records: readonly MetadataRecord[]): void {
     this.#keep(this.table.merge(records).changed)
   }
 
-  /** This node has changed a record, unless there is none: all others learn of it. */
+  /** Stores a record that this node has changed, and sends it to all other nodes. */
   share(changed: MetadataRecord | undefined): void {
     if (changed !== undefined) this.#keep([changed], { type: 'METADATA_UPDATE', records: [changed] })
   }
 
-  /** Records that changed are on disk first. Then the shell, the other nodes and the other parts of the core learn of them. */
+  /** Stores changed records, and then notifies the shell, the other nodes and the other parts of the core. */
   #keep(changed: readonly MetadataRecord[], news?: NodeMessage): void {
     for (const record of changed) {
       this.persist(`record/${recordKey(record)}`, record)
@@ -207,7 +207,7 @@ export abstract class CoreContext {
     if (news !== undefined) {
       const live = this.liveMembers()
       for (const peerId of live) if (peerId !== this.self.peerId) this.send(peerId, news)
-      // Gossip costs each node as much as several messages, and reaches those that are not connected.
+      // Gossip costs each node as much as several direct messages, so use it only to reach members that are not connected.
       if (live.length < this.members.length) this.emit({ type: 'publish', message: news })
     }
     for (const record of changed) if (record.kind === 'database') this.onDatabaseChanged(record)
@@ -222,14 +222,14 @@ export abstract class CoreContext {
       this.send(to, { type: 'METADATA_UPDATE', records: records.slice(at, at + RECORDS_PER_MESSAGE) })
   }
 
-  /** A database that can be used: chosen for good and not deleted. */
+  /** The record of a database, if it is established and not deleted. */
   usable(name: string): DatabaseRecord | undefined {
     const record = this.table.database(name)
     return record?.established && !record.deleted ? record : undefined
   }
 }
 
-/** One job of the core. A part that needs other parts gets them in its constructor. */
+/** A part of the core with one responsibility. It gets the other parts that it needs in its constructor. */
 export abstract class Part {
   protected readonly context: CoreContext
 

@@ -39,7 +39,10 @@ export class CoordinatorCore extends CoreContext {
     return ownReplica(this.#receivers, name)
   }
 
-  /** A `ticked` event is due at `nextMs`, `Infinity` for never. Without `wallMs`, no database expires. */
+  /**
+   * Handles one event, and returns its effects. The caller must send a `ticked` event at `nextMs`, unless that is `Infinity`.
+   * Without `wallMs`, no database expires.
+   */
   step(
     event: CoordinatorEvent,
     { nowMs, entropy, wallMs = 0 }: Pick<CoreContext, 'nowMs' | 'entropy'> & Partial<Pick<CoreContext, 'wallMs'>>,
@@ -64,7 +67,7 @@ export class CoordinatorCore extends CoreContext {
     if (creation !== undefined) creation.hasNews = true
   }
 
-  /** Each part does what is due. That may make something else due at once. */
+  /** Lets each part do its due work. This repeats, because the work of one part can make other work due. */
   #tick(): void {
     for (let rounds = 0; rounds < MAX_ROUNDS; rounds += 1) {
       this.nextMs = Number.POSITIVE_INFINITY
@@ -74,7 +77,7 @@ export class CoordinatorCore extends CoreContext {
     }
   }
 
-  /** This node's own record follows what it hosts. It exists before the admission, because it announces the node's level. */
+  /** Updates this node's own record. The record exists even before the admission, because it announces the node's level. */
   #describeSelf(): void {
     const { info, isDraining, parts, table } = this
     if (info === undefined) return

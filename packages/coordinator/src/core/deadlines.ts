@@ -47,7 +47,7 @@ export class Deadlines {
     return keys
   }
 
-  /** Puts a deadline into a free place, and moves it up or down until the heap is in order. */
+  /** Puts a deadline at a free index, and moves it up or down until the heap is in order. */
   #sift(deadline: Deadline, free: number): void {
     const heap = this.#heap
     let place = free

@@ -7,7 +7,7 @@ import type { CallerRequest } from './caller-requests.js'
 import type { CoreContext } from './context.js'
 import type { Parts } from './parts.js'
 
-/** The parts that act when something is due. */
+/** The only parts of the core that get ticks while the node is dormant. */
 export const DORMANT_PARTS = [
   'rosterChanges',
   'levels',
@@ -24,7 +24,7 @@ export const DORMANT_REQUESTS: ReadonlySet<CallerRequest['kind']> = new Set(['fo
 /** Whether this node ignores a message because it is dormant. */
 export const ignores = (context: CoreContext, type: NodeMessageType): boolean => {
   if (!context.isDormant) return false
-  // Members of every release admit a node only after it has stored these pages.
+  // Ignoring these pages keeps this node out of the old network: members admit a node only after it has stored them.
   if (type === 'NODE_ACCEPTOR_STORE') return !context.admitted
   return type.startsWith('DATABASE_') || type.startsWith('NODE_REPLACEMENT_')
 }

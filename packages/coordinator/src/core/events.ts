@@ -15,28 +15,28 @@ import type { HostedReplicaRequest, ReplicaNews } from '@dbcluster/rqlite'
 import type { CallerRequest, CallerResult } from './caller-requests.js'
 import type { HostAnswer, HostQuestion, PortOffer } from './host-questions.js'
 
-/** What this node remembers of a replica it hosts; on disk before its rqlited is first spawned. */
+/** The stored state of a replica on this node. It is written before the replica's rqlited first starts. */
 export interface LocalReplica {
   readonly name: string
   readonly generation: number
   readonly clusterId: string
   readonly assignment: ReplicaAssignment
-  /** Its rqlited was spawned once: from then on it only ever restarts with the state it has. */
+  /** Whether rqlited has ever been started. If so, the replica only restarts from its existing state. */
   readonly spawned: boolean
-  /** The awake period that it is in, or was in last; only grows. */
+  /** The number of the replica's current or last run (awake period). It only grows. */
   readonly run: number
-  /** It was stopped by plan at the end of `run`. */
+  /** Whether the replica was put to sleep at the end of `run`. */
   readonly asleep: boolean
   /**
-   * `warm`: a newcomer that is a member of nothing. `joining`: a newcomer that got the request to join, and that no placement has held
-   * yet. Absent: a member.
+   * Absent for a member of the cluster. A new replica is `warm` until it gets the request to join, and then `joining` until a
+   * placement lists it.
    */
   readonly role?: 'warm' | 'joining'
-  /** Why its directory counts as lost: it is never started again. Absent: it does not. */
+  /** If set, the reason why the replica is lost. A lost replica is never started again. */
   readonly lost?: string
-  /** The recovery of its cluster that its directory belongs to. @default 0 */
+  /** The lineage of the replica's data: how often its cluster had been recovered. @default 0 */
   readonly recovery?: number
-  /** How it stood when it last fell asleep; it holds for the run that it names. */
+  /** The replica's state when it last fell asleep. The record is valid only for the run that it names. */
   readonly stopped?: StopRecord
 }
 
@@ -47,7 +47,7 @@ export interface RosterVote {
   readonly accepted?: { readonly ballot: Ballot; readonly roster: Roster }
 }
 
-/** How far a node has counted with the store that it has. */
+/** The counter of a node's store. `SetBack` uses it to detect an older copy of a disk. */
 export interface NodeCount {
   readonly member: RosterMember
   readonly count: number
@@ -68,7 +68,7 @@ export interface Memory {
   readonly level?: number | undefined
 }
 
-/** Everything that can happen to a coordinator. Nothing else is read. */
+/** All events that the core handles. The core does no I/O of its own. */
 export type CoordinatorEvent =
   | HostAnswer
   | { readonly type: 'started'; readonly founder: boolean; readonly info: NodeInfo }
@@ -77,16 +77,16 @@ export type CoordinatorEvent =
   | { readonly type: 'selfChanged'; readonly info: NodeInfo }
   | { readonly type: 'peerConnected'; readonly peerId: string }
   | { readonly type: 'peerDisconnected'; readonly peerId: string }
-  /** The network's checks of a peer came to another conclusion. */
+  /** The result of a peer's health check has changed. */
   | { readonly type: 'peerChecked'; readonly peerId: string; readonly healthy: boolean }
   | { readonly type: 'messageReceived'; readonly from: string; readonly message: NodeMessage }
-  /** By a caller on this node. */
+  /** A request from a caller on this node. */
   | { readonly type: 'asked'; readonly askId: string; readonly request: CallerRequest }
   | (ReplicaNews & { readonly name: string; readonly clusterId: string })
-  /** A query waits at a closed gate. Report once for any number of them, and again while they wait. */
+  /** Queries wait at a closed gate. The gate sends one event for all of them, and repeats it while they wait. */
   | { readonly type: 'queryHeld'; readonly name: string }
 
-/** What the shell is to do, in order. A `persist` is on disk before any later `send`, `publish`, start or answer. */
+/** The actions that the shell carries out, in order. A `persist` is on disk before any later `send`, `publish`, start or answer. */
 export type CoordinatorEffect =
   | HostQuestion
   | { readonly type: 'persist'; readonly writes: readonly StoreWrite[] }
@@ -98,16 +98,16 @@ export type CoordinatorEffect =
   | { readonly type: 'closeGate'; readonly name: string; readonly endsTransactions?: true }
   /** Queries pass, also the waiting ones. With `woke` the database was asleep, and its idle time starts at 0. */
   | { readonly type: 'openGate'; readonly name: string; readonly woke: boolean }
-  /** This node can do nothing with its disk any more: it goes on as a new node. */
+  /** The disk is an older copy, and cannot be used. The node must join again as a new node. */
   | { readonly type: 'diskIsOld' }
   | { readonly type: 'levelRose'; readonly level: number }
   /** The network is at a level that this node does not know: the node must stop. */
   | { readonly type: 'networkIsNewer'; readonly error: DbClusterError }
-  /** These are the ports of this replica: no other one gets them. */
+  /** Reserves these ports for the replica. */
   | { readonly type: 'keepPorts'; readonly name: string; readonly ports: PortOffer }
-  /** This replica sleeps. Others get its ports when no other ones are free. */
+  /** Frees the ports of a sleeping replica. Other replicas get them only when no other ports are free. */
   | { readonly type: 'restPorts'; readonly name: string; readonly ports: PortOffer }
-  /** To a caller on this node. */
+  /** The answer to a caller on this node. */
   | { readonly type: 'answer'; readonly askId: string; readonly result: CallerResult }
   | { readonly type: 'recordChanged'; readonly record: MetadataRecord }
   | { readonly type: 'rosterChanged'; readonly roster: Roster }

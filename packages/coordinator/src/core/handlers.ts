@@ -33,7 +33,7 @@ type EventOf<T> = Extract<CoordinatorEvent, { readonly type: T }>
 type EventHandler<T> = (receivers: Receivers, event: EventOf<T>) => void
 type MessageHandler<T extends NodeMessageType> = (receivers: Receivers, from: string, message: NodeMessageOf<T>) => void
 
-/** A message about a replica is for the one of its cluster that is here. */
+/** Passes a message to the local replica, if that belongs to the cluster that the message names. */
 const toReplica =
   <T extends Extract<NodeMessage, Pick<ReplicaRun, 'name' | 'clusterId'>>['type']>(
     hear: (pass: ReconcileContext, from: string, message: NodeMessageOf<T>) => void,
@@ -48,7 +48,7 @@ const fromMember =
     if (receivers.context.isMember(from)) handle(receivers, from, message)
   }
 
-/** Who acts on which message: total, so that a new message without a receiver does not compile. */
+/** The handler of each message. A new message type without a handler does not compile. */
 const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
   DATABASE_CREATE_ASK: ({ creations }, from, message) => creations.onAsk(from, message),
   DATABASE_CREATE_REQUEST: ({ voting }, from, message) => voting.onCreateRequest(from, message),
@@ -132,11 +132,11 @@ const forReplica =
   ({ replicas }, answer) =>
     replicas.update(answer.question, (pass) => hear(pass, answer))
 
-/** Who acts on what this machine answers. */
+/** The handler of each answer from the host. */
 const ANSWERS: { readonly [T in HostQuestion['type']]: AnswerHandler<T> } = {
   leasePorts: ({ leases }, answer) => leases.onPorts(answer),
   findPorts: ({ context, replicas }, answer) => {
-    // If the replica is still there, it keeps them at once.
+    // Release the temporary lease. If the replica still exists, `onPortsFound` reserves the ports for it in this same step.
     context.emit({ type: 'releasePorts', leaseKey: answer.question.leaseKey })
     replicas.update(answer.question, (pass) => onPortsFound(pass, answer))
   },
@@ -194,7 +194,7 @@ const inSteps =
   (receivers, askId, request) =>
     receivers.operating.begin(askId, stepsOf(receivers, request, askId))
 
-/** Who acts on what callers on this node ask. */
+/** The handler of each request from a caller on this node. */
 const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   ensure: ({ creations }, askId, { name }) => creations.ensure(askId, name),
   seed: ({ creations }, askId, request) => creations.seed(askId, request),
@@ -220,7 +220,7 @@ const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   recover: inSteps(recovering),
 }
 
-/** Who acts on which event. */
+/** The handler of each event. */
 const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
   started: onStarted,
   ticked: () => {},
@@ -231,7 +231,7 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
   peerDisconnected: ({ context, levels, replicas }, { peerId }) => {
     context.connected.delete(peerId)
     levels.onDisconnected(peerId)
-    // A replica may be waiting for one on that node.
+    // A local replica may be waiting for a replica on the disconnected node.
     for (const { saved } of replicas.awake()) replicas.update(saved.name)
   },
   peerChecked: ({ health }, { peerId, healthy }) => health.onChecked(peerId, healthy),
@@ -262,13 +262,13 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
   replicaSealed: ({ creations, deletions }, { name, clusterId, isPending }) =>
     isPending ? creations.close(name) : deletions.onSealed(name, clusterId),
   queryHeld: ({ context, replicas }, { name }) => {
-    // Where no replica is, the query finds out for itself.
+    // Without a local replica, let the query pass. It then finds that the replica is missing.
     if (context.isDormant || replicas.get(name) === undefined) context.emit({ type: 'openGate', name, woke: false })
     else replicas.update(name, onQueryHeld)
   },
 }
 
-/** Has an event acted on by the part that it is for. */
+/** Passes an event to its handler. */
 export const receive = (receivers: Receivers, event: CoordinatorEvent): void => {
   const handle = EVENTS[event.type] as EventHandler<CoordinatorEvent['type']>
   handle(receivers, event)

@@ -20,14 +20,14 @@ export interface RaftSeen {
 /** A directory of a replica, found on disk. */
 export type FoundReplica = Pick<ReplicaDirectory, 'name' | 'member'>
 
-/** Where leased ports are, before they become an assignment. */
+/** A host and a pair of leased ports, before they are assigned to a replica. */
 export type PortOffer = Pick<ReplicaAssignment, 'host' | 'httpPort' | 'raftPort'>
 
 /** The Raft ports of one host that a database has used. */
 export interface PortHistory {
-  /** Those of one replica. It takes one of them before a new one. */
+  /** The ports that this replica has used. It prefers them to a new port. */
   readonly own: readonly number[]
-  /** Those of the other replicas. */
+  /** The ports of the other replicas, which this replica must not use. */
   readonly barred: readonly number[]
 }
 
@@ -44,60 +44,61 @@ export interface ReplicaRun {
   readonly run: number
 }
 
-/** The request of an operator, and the node that has it. */
+/** Identifies an operator's request for a recovery, and the node that handles it. */
 interface Survey {
   readonly recoverId: string
   readonly from: string
 }
 
 /**
- * What the core asks of its machine. Each question is an effect with the fields of the parameter. The event `answered` carries
- * the question, and what is returned here.
+ * The questions that the core can ask the local host. Each method describes one effect, which has the fields of the parameter.
+ * The shell responds with the event `answered`, which carries the question and the method's result.
  */
 export interface HostQuestions {
-  /** For an offer. Fails with `PORTS_EXHAUSTED`. */
+  /** Leases ports for an offer. Fails with `PORTS_EXHAUSTED`. */
   leasePorts(about: PortWish & { readonly leaseKey: string }): PortOffer
-  /** The same for a replica that is about to start. */
+  /** Leases ports for a replica that is about to start. */
   findPorts(about: ReplicaRun & PortWish & { readonly leaseKey: string }): PortOffer
   /** Whether the newest snapshot of a sleeping replica names its voters. */
   checkSnapshot(about: ReplicaRun): boolean
-  /** Stops the process, then sets its directory aside. Fails for want of room or rights. */
+  /** Stops the process, then moves its directory into quarantine. Fails if disk space or permissions are missing. */
   removeReplica(about: RemovalReason & Pick<ReplicaRun, 'name' | 'clusterId'>): void
-  /** Operations in progress behind its gate, and the time since the last one. `eviction`: a node needs its place. */
+  /** The replica's operations in progress, and the time since the last one. `eviction` is set when a node needs the replica's place. */
   checkIdle(about: ReplicaRun & { readonly eviction?: { readonly askedBy: string; readonly idleForMs: number } }): {
     readonly inFlight: number
     readonly idleMs: number
   }
   /**
-   * Closes the gate, then reads the view of the local rqlited; undefined when that does not answer. `busy`: a query is in progress, or was
-   * within `idleForMs`, and the gate stays open. With `drains` the gate is closed already, and queries that wait at it do not count.
+   * Closes the gate, then reads the status of the local rqlited; undefined if rqlited does not answer. Returns `busy` and leaves
+   * the gate open if a query is running, or ran within `idleForMs`. With `drains`, the gate is already closed, and only running
+   * queries count.
    */
   holdQueries(
     about: ReplicaRun & { readonly attempt: number; readonly idleForMs: number; readonly drains?: true },
   ): RaftSeen | 'busy' | undefined
-  /** Stops it once it has applied this index. Without a record it did not stop where it was to. */
+  /** Stops the replica once it has applied `lastIndex`. Returns undefined if the replica did not stop cleanly at that index. */
   sleepReplica(about: ReplicaRun & { readonly lastIndex: number }): StopRecord | undefined
-  /** What its file holds; undefined when the database wakes before that is known. */
+  /** Hashes the content of a sleeping replica; undefined if the database wakes first. */
   hashContent(about: ReplicaRun): ContentHash | undefined
   /**
-   * With `prove` by a read through Raft. Undefined when rqlited does not answer, or cannot prove it. `wanted`: replicas, where an operator asks
-   * for another number.
+   * Reads rqlited's view of its cluster; undefined if that fails. With `prove`, a read through Raft confirms the view. `wanted`
+   * is the new replication factor, if an operator has requested one.
    */
   lookAtRaft(about: ReplicaRun & { readonly prove: boolean; readonly wanted?: number }): RaftSeen | undefined
-  /** Whether a replica of this database is reached from here at a newcomer's address. */
+  /** Whether this node can reach a new replica of the database at this address. */
   dialReplica(
     about: ReplicaRun & { readonly repairId: string; readonly host: string; readonly raftPort: number },
   ): boolean
-  /** Makes the way of a newcomer short: it is sent the database, and not all that led to it. */
+  /** Truncates the leader's log, so that a new replica gets a snapshot instead of all past entries. */
   shortenLog(about: ReplicaRun): void
   /**
-   * Through the cluster's leader; answered once that is committed. With `whenQuiet`, queries wait meanwhile, and it fails with
-   * `CONFLICT` if those in progress do not end soon.
+   * Removes a voter through the leader, and answers when the change is committed. With `whenQuiet`, new queries wait meanwhile,
+   * and the removal fails with `CONFLICT` if running queries do not end soon.
    */
   removeVoter(about: ReplicaRun & { readonly raftId: string; readonly whenQuiet?: boolean }): void
-  /** For an operator who may recover the database from here; undefined when rqlited does not answer. */
+  /** Reads the replica's status for an operator who may recover the database from it; undefined if rqlited does not answer. */
   surveyReplica(about: Omit<ReplicaRun, 'run'> & Survey): RaftSeen | undefined
-  /** The directories of replicas on this machine, but for those with these names. */
+  /** Lists the directories of replicas on this machine, except those with the given names. */
   findReplicas(about: { readonly except: readonly string[] }): readonly FoundReplica[]
 }
 

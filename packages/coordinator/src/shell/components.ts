@@ -24,18 +24,18 @@ export type Messenger = Pick<
 
 /** Where ports come from. */
 export interface PortSource {
-  /** Where other nodes reach the ports of this one. */
+  /** The name or address at which other nodes reach this node's ports. */
   readonly host: string
   /** @throws DbClusterError `PORTS_EXHAUSTED` */
   lease(leaseKey: string, wish?: PortWish): PromiseLike<PortOffer>
   release(leaseKey: string): void
-  /** These belong to this database's replica. @throws DbClusterError `CONFLICT` when another one has them */
+  /** Reserves the ports for this database's replica. @throws DbClusterError `CONFLICT` if another replica has them */
   keep(name: string, ports: PortOffer): void
-  /** This replica sleeps: others get its ports last. Needed if `portPairs` is set. */
+  /** Frees the ports of a sleeping replica. Other replicas get these ports last. Required if `portPairs` is set. */
   rest?(name: string, ports: PortOffer): void
 }
 
-/** The gates in front of this node's replicas: every operation on one passes its gate. */
+/** The gates of this node's replicas. Every operation passes the gate of its replica, and waits while that is closed. */
 export interface QueryGates {
   /** Operations in progress, and the time since the last one (0 while there is one). */
   activity(name: string): { readonly inFlight: number; readonly idleMs: number }
@@ -50,51 +50,51 @@ export interface QueryGates {
    * @throws DbClusterError `CONFLICT` if they do not end soon
    */
   whenQuiet?(name: string, work: () => PromiseLike<void>): PromiseLike<void>
-  /** Report of the first query that waits, and from time to time while any waits. */
+  /** Calls the listener when the first query waits at a gate, and periodically while any query waits. */
   onHeld(listener: (name: string) => void): () => void
 }
 
-/** Where rqlited processes run. `HostQuestions` in the core says what is asked of them, and what the answers mean. */
+/** Runs the rqlited processes. `HostQuestions` in the core documents the requests and their answers. */
 export interface ReplicaHost {
   start(request: Omit<EffectOf<'startReplica'>, 'type'>, tell: (news: ReplicaNews) => void): void
-  /** Frees its ports, too. */
+  /** Removes the replica, and frees its ports. */
   remove(name: string, why: Omit<EffectOf<'removeReplica'>, 'type' | 'name'>): PromiseLike<void>
   view(name: string, mayLag?: boolean): PromiseLike<RaftSeen | undefined>
-  /** The same, proved by a read through Raft: the configuration is committed. */
+  /** Like `view`, but a read through Raft proves that the configuration is committed. */
   proveVoters(name: string): PromiseLike<RaftSeen | undefined>
   sleep(name: string, about: { readonly run: number; readonly lastIndex: number }): PromiseLike<StopRecord | undefined>
   removeVoter(name: string, raftId: string): PromiseLike<void>
   dial(host: string, raftPort: number, name?: string): PromiseLike<boolean>
-  /** @default it never has */
+  /** Whether the newest snapshot lists the replica's voters. @default false */
   hasVotersInSnapshot?(name: string): PromiseLike<boolean>
   shortenLog(name: string): PromiseLike<void>
   inspect(except?: readonly string[]): PromiseLike<readonly FoundReplica[]>
 }
 
-/** Time and chance, injected. */
+/** The clocks and timers of a coordinator. */
 export interface CoordinatorClock {
   nowMs(): number
   /** Milliseconds since 1970. @default Date.now */
   wallMs?(): number
-  /** Calls back once; the returned function calls it off. */
+  /** Calls back once after the delay. The returned function cancels the call. */
   callAfter(delayMs: number, callback: () => void): () => void
 }
 
 /** Everything a coordinator works with. */
 export interface CoordinatorComponents {
-  /** Where what must survive a restart is kept. */
+  /** Stores the state that must survive a restart. */
   readonly store: Pick<KeyValueStore, 'entries' | 'write'>
   readonly messenger: Messenger
   readonly ports: PortSource
   readonly replicas: ReplicaHost
   readonly gates: QueryGates
-  /** What the replica of a database that sleeps holds; undefined if it wakes meanwhile. @default nothing is compared */
+  /** Hashes the content of a sleeping replica; undefined if it wakes meanwhile. @default replicas are not compared */
   readonly hashContent?: (name: string) => PromiseLike<ContentHash | undefined>
   readonly clock: CoordinatorClock
   readonly logger: Logger
   /** Unguessable hex characters, two for each byte. */
   randomHex(bytes: number): string
-  /** Incarnation of the store: 16 hex characters made with it. */
+  /** The incarnation of the store: 16 hex characters, chosen when the store was created. */
   readonly incarnation: string
   /** What this node publishes about itself. */
   describeSelf(): NodeInfo

@@ -39,12 +39,12 @@ export const createCoordinator =
   (components: CoordinatorComponents): Coordinator =>
     new Coordinator(init, components)
 
-/** Hears of each record that changed, and of each new roster. */
+/** Called for each changed record and each new roster. */
 export type ChangeListener = (change: EffectOf<'recordChanged' | 'rosterChanged'>) => void
 
 /**
- * Decides with the other nodes where databases live, and sees to it here. This is the shell: it turns what happens into events, and has
- * effects carried out. The core decides.
+ * Agrees with the other nodes on where databases live, and manages the local replicas. This class is only the shell: it passes
+ * events to the core, which decides, and carries out the core's effects.
  */
 export class Coordinator extends DeprecatedMethods {
   readonly #init: CoordinatorInit
@@ -71,7 +71,7 @@ export class Coordinator extends DeprecatedMethods {
     })
   }
 
-  /** @throws DbClusterError `STORE_CORRUPT` when what was remembered cannot be read; `VERSION_TOO_OLD` */
+  /** @throws DbClusterError `STORE_CORRUPT` if the stored state cannot be read; `VERSION_TOO_OLD` */
   async start({ founder }: { readonly founder: boolean }): Promise<void> {
     const { store, messenger, ports, incarnation, describeSelf } = this.#components
     const memory = await loadMemory(store)
@@ -88,7 +88,7 @@ export class Coordinator extends DeprecatedMethods {
       this.#components.gates.onHeld((name) => this.#dispatch({ type: 'queryHeld', name })),
       messenger.onPeerDisconnected((peerId) => this.#dispatch({ type: 'peerDisconnected', peerId })),
       messenger.onHealthChanged((peerId, { state }) => {
-        // "Suspect" is no conclusion: it only says that nothing is certain.
+        // Ignore `suspect`: the peer's health is not known yet.
         if (state !== 'suspect') this.#dispatch({ type: 'peerChecked', peerId, healthy: state === 'healthy' })
       }),
     ]
@@ -100,7 +100,7 @@ export class Coordinator extends DeprecatedMethods {
     for (const peerId of messenger.connectedPeers()) this.#dispatch({ type: 'peerConnected', peerId })
   }
 
-  /** What `describeSelf` gives has changed. */
+  /** Call this when the result of `describeSelf` has changed. */
   refreshSelf(): void {
     this.#dispatch({ type: 'selfChanged', info: this.#withStore(this.#components.describeSelf()) })
   }
@@ -113,7 +113,7 @@ export class Coordinator extends DeprecatedMethods {
     if (info !== undefined) this.#dispatch({ type: 'selfChanged', info: this.#withStore(info) })
   }
 
-  /** From now on nothing new is placed here; running creations go on. */
+  /** Stops accepting new replicas. Creations in progress continue. */
   stopOffering(): void {
     this.#dispatch({
       type: 'selfChanged',
@@ -132,8 +132,9 @@ export class Coordinator extends DeprecatedMethods {
   }
 
   /**
-   * Does what a caller on this node asks for; {@link CallerRequests} says what there is.
-   * @throws DbClusterError `SHUTTING_DOWN`, `STORE_WRITE_FAILED`, and what stood against it; `OUTCOME_UNKNOWN` if this node stops during a change
+   * Sends one of the {@link CallerRequests} to the core, and waits for the answer.
+   * @throws DbClusterError `SHUTTING_DOWN`, `STORE_WRITE_FAILED`, or the request's own error; `OUTCOME_UNKNOWN` if this node
+   *   stops during a change
    */
   async ask<K extends CallerRequest['kind']>(
     request: CallerRequest & { readonly kind: K },

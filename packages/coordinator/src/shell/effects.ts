@@ -5,7 +5,7 @@ import type { CoordinatorEffect, CoordinatorEvent } from '../core/events.js'
 import type { HostAnswer, HostQuestion } from '../core/host-questions.js'
 import type { CoordinatorComponents, EffectOf } from './components.js'
 
-/** What effects are carried out with. The simulation has a performer, too: there, answers come in virtual time. */
+/** The components that carry out effects. The simulation supplies its own, which answer in virtual time. */
 export interface PerformerComponents
   extends Pick<
     CoordinatorComponents,
@@ -23,7 +23,7 @@ export type Notification = EffectOf<'send' | 'publish' | 'answer' | 'recordChang
 export interface EffectSinks {
   readonly dispatch: (event: CoordinatorEvent) => void
   readonly tell: (news: Notification) => void
-  /** The store refused a write: nothing may go on as if it were on disk. */
+  /** Called when the store refuses a write. No later effect is carried out, because it may depend on that write. */
   readonly storeFailed: (error: unknown) => void
 }
 
@@ -37,7 +37,7 @@ export class EffectPerformer {
   readonly #answers: Answers
   #queue: CoordinatorEffect[] = []
   #isDraining = false
-  /** Settles once the latest write is on disk, and the rest of its round is carried out. */
+  /** Settles when the latest write is on disk, and the effects that waited for it are carried out. */
   #round: PromiseLike<void> | undefined
   #closed = false
 
@@ -99,7 +99,7 @@ export class EffectPerformer {
     this.#isDraining = false
   }
 
-  /** Writes to the store, and goes on from there. */
+  /** Writes to the store, then carries out the remaining effects. */
   #write(writes: readonly StoreWrite[], rest: readonly CoordinatorEffect[]): void {
     this.#round = this.#components.store.write(latest(writes)).then(
       () => {
@@ -148,7 +148,7 @@ export class EffectPerformer {
         try {
           return ports.keep(effect.name, effect.ports)
         } catch (error) {
-          // Where another replica has them, this one moves to others when it starts.
+          // Another replica has these ports. This replica gets different ports when it starts.
           return logger.warn('The ports of a replica are taken', { database: effect.name, error: String(error) })
         }
       default:
@@ -156,7 +156,7 @@ export class EffectPerformer {
     }
   }
 
-  /** Has this machine answer a question of the core. */
+  /** Passes a question of the core to the host, and dispatches the answer as an event. */
   #ask<T extends HostQuestion['type']>(question: HostQuestion<T>): void {
     const tell = (outcome: Pick<HostAnswer<T>, 'answer' | 'error'>): void =>
       this.#sinks.dispatch({ type: 'answered', question, ...outcome } as HostAnswer)

@@ -1,7 +1,10 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { CallerRequest } from '../core/caller-requests.js'
 
-/** Whether other nodes may complete a change that the caller must know about. Any query may create an empty database, or wake one. */
+/**
+ * Whether other nodes may complete a request after this node has stopped. `ensure` and `hibernate` count as false, because any
+ * query may create or wake a database anyway.
+ */
 const MAY_GO_ON: Readonly<Record<CallerRequest['kind'], boolean>> = {
   ensure: false,
   seed: true,

@@ -9,7 +9,7 @@ export const loadMemory = async (store: Pick<KeyValueStore, 'entries'>): Promise
   return readMemory(new Map(await store.entries('', (value) => pool.share(value))))
 }
 
-/** What a core remembers, from everything in its store; that itself checks that values are as they were written. */
+/** Builds the core's memory from all entries of its store. The casts are safe, because the store checks the integrity of its values. */
 export const readMemory = (store: ReadonlyMap<string, unknown>): Memory => {
   const all = <T>(prefix: string): readonly T[] => {
     const values: T[] = []

@@ -1,12 +1,12 @@
 import type { NodeMessageType } from '@dbcluster/protocol'
 
-/** Messages whose content a node keeps for each name. */
+/** Messages whose values stay in memory, so it pays to deduplicate them. */
 export const KEPT: ReadonlySet<NodeMessageType> = new Set([
   'METADATA_UPDATE',
   'DATABASE_CREATE_CONFIRM',
   'NODE_ACCEPTOR_STORE',
 ])
-/** The values of about a thousand names. */
+/** Enough for the values of about a thousand databases. */
 export const POOL_LIMIT = 10_000
 
 /** Fields whose objects are often equal: in the record and the vote of one name, or in those of many names. */
@@ -15,21 +15,21 @@ const OFTEN_EQUAL: ReadonlySet<string> = new Set(['decree', 'ballot', 'promised'
 type Fields = Record<string, unknown>
 
 /**
- * Makes equal parts of decoded values one object. Records, votes and replicas repeat the same peer ids, Raft ids and decrees, and the decoder
- * makes a copy of each. A node keeps these values for each name, and never changes one.
+ * Deduplicates decoded values. Records, votes and replicas repeat the same peer ids, Raft ids and decrees, and the decoder makes
+ * a copy of each. A node keeps these values for every database and never changes them, so they can be shared.
  */
 export class ValuePool {
   readonly #limit: number
   readonly #texts = new Map<string, string>()
-  /** By their JSON. */
+  /** The shared objects, keyed by their JSON text. */
   readonly #objects = new Map<string, unknown>()
 
-  /** @param limit texts and objects that it remembers. At this bound it begins again, which costs one more copy of each */
+  /** @param limit the most texts and objects in the pool. At the limit the pool is emptied, which costs one more copy of each value */
   constructor(limit: number) {
     this.#limit = limit
   }
 
-  /** Replaces parts of plain data, in place, by equal ones that were seen before. */
+  /** Modifies plain data: replaces each part by an equal value from the pool. */
   share<T>(value: T): T {
     if (this.#texts.size + this.#objects.size >= this.#limit) {
       this.#texts.clear()
@@ -45,7 +45,7 @@ export class ValuePool {
       return known ?? value
     }
     if (typeof value !== 'object' || value === null) return value
-    // An array that grew by `push` has room for 17 items.
+    // Copy the array to save memory: one that grew by `push` has allocated at least 17 items.
     if (Array.isArray(value)) return value.map((item) => this.#share(item))
     const fields = value as Fields
     for (const key of Object.keys(fields))

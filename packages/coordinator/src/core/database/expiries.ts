@@ -24,7 +24,7 @@ interface ExpiriesComponents {
  * this node may have missed a later time or a protection.
  */
 export class Expiries extends Part {
-  /** By the wall clock. */
+  /** When to delete each database, by the wall clock. */
   readonly #deadlines = new Deadlines()
   readonly #reading = new Set<string>()
   readonly #components: ExpiriesComponents
@@ -68,7 +68,7 @@ export class Expiries extends Part {
       context.log('info', 'Deleting a database that has expired', { database: name, expires_at })
       this.#components.endings.expire(name, record.decree.generation)
     })
-    // The settings have had their tick in this round.
+    // `Settings` has already had its tick in this round. Request another round, so that the read starts now.
     context.isDue(context.nowMs)
   }
 

@@ -2,12 +2,12 @@ import { DbClusterError, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequests } from '../caller-requests.js'
 import { Part } from '../context.js'
 
-/** How often this node goes on with the requests, and asks other nodes again. */
+/** How often this node resumes each request, which then repeats its messages to other nodes. */
 const AGAIN_MS = 100
 /** Concurrent requests. Each one holds a caller's request open. */
 const MAX_REQUESTS = 2_000
 
-/** What one node's replica holds. */
+/** A node's report of its replica during a recovery. */
 export interface Survivor extends NodeMessageOf<'DATABASE_RECOVER_TOLD'> {
   readonly peerId: string
 }
@@ -20,7 +20,7 @@ export type Steps = Generator<undefined, Answer, Survivor | undefined>
 
 export type Answer = ReturnType<CallerRequests['drain' | 'hibernate']> | DbClusterError
 
-/** What operators ask of a node, and users who want a database asleep. */
+/** Runs requests that take several steps: those of operators, and requests to put a database to sleep. */
 export class Operating extends Part {
   readonly #requests = new Map<string, Steps>()
   #nextMs = 0

@@ -3,7 +3,7 @@ import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 
 /*
- * What users read when places are short.
+ * The messages for users when nodes have too few places for awake replicas.
  */
 
 export const PLACES_HINT =
@@ -44,6 +44,6 @@ const staysAwake = (record: DatabaseRecord): boolean =>
 export const nodesOf = (record: DatabaseRecord): readonly string[] =>
   effectiveReplicas(record).map(({ peerId }) => peerId)
 
-/** A node that has not published its limit yet is taken to have ours. */
+/** A node's `max_awake`. If the node has not published it yet, assume the local value. */
 const maxAwakeOf = ({ table, config }: CoreContext, peerId: string): number =>
   table.node(peerId)?.info.value.maxAwake ?? config.maxAwake

@@ -10,7 +10,7 @@ import { refusalToStayAwake } from './place-shortage.js'
 
 /** How long a change waits for connected members that hold no replica of the database. */
 const OTHERS_MS = 2_000
-/** How long it waits for a majority, and for the connected nodes of the replicas. */
+/** How long a change waits for a majority, and for the connected nodes of the replicas. */
 const LIMIT_MS = 15_000
 /** Concurrent changes. Each one holds a caller's request open. */
 const CHANGES_MAX = 2_000
@@ -26,7 +26,7 @@ interface Exchange {
   readonly beganAtMs: number
   /** The change was written a second time. */
   readonly isRepeat: boolean
-  /** Of the database into which it was written. Another one may take the name. */
+  /** The cluster for which the change was written. Another cluster may take the name meanwhile. */
   readonly clusterId: string | undefined
   readonly confirmed: Set<string>
   againMs: number
@@ -72,7 +72,7 @@ export class Settings extends Part {
   onResponse(from: string, { exchangeId, record, epoch = 0 }: NodeMessageOf<'DATABASE_SETTINGS_RESPONSE'>): void {
     this.context.merge([record])
     const { roster } = this.context
-    // A majority of our roster may no longer be one. The sender responds with its newer roster.
+    // The sender has a newer roster, so our count of a majority may be wrong. Send our roster, and the sender responds with its own.
     if (roster !== undefined && epoch > roster.epoch) return this.context.send(from, { type: 'NODE_ROSTER', roster })
     this.#exchanges.get(exchangeId)?.confirmed.add(from)
   }
@@ -87,7 +87,10 @@ export class Settings extends Part {
     }
   }
 
-  /** This node has voted on a deletion or a replacement that may have missed the settings. It confirms them only after the outcome. */
+  /**
+   * Whether this node has voted on a deletion or replacement that may not have seen the new settings. If so, the node confirms
+   * the settings only after that vote has an outcome.
+   */
   #mayComeTooLate(name: string): boolean {
     const { endings, creations } = this.#components
     const record = this.context.usable(name)
@@ -138,8 +141,8 @@ export class Settings extends Part {
   }
 
   /**
-   * Other nodes may have given the last places away at the same time. They shared that before they confirmed this change, so it is
-   * known here now, and this change is undone.
+   * Checks the limit of places again, and undoes the change if it exceeds the limit. Concurrent changes on other nodes may have
+   * taken the last places. This node knows those changes now, because the other nodes sent them before their confirmations.
    */
   #finish({ request, before }: Exchange, record: DatabaseRecord): CallerResult<'changeSettings'> {
     const { context } = this
@@ -179,7 +182,7 @@ const hasChange = (record: DatabaseRecord, { change }: Request): boolean => {
 const lackOfPlaces = (context: CoreContext, record: DatabaseRecord, { change }: Request): DbClusterError | undefined =>
   change.hibernation_timeout === 0 ? refusalToStayAwake(context, record) : undefined
 
-/** Concurrent changes may leave more labels than the limit. Then a change may only not add any. */
+/** Enforces the limit of labels. Concurrent changes can leave a database above the limit; then the count must only not grow. */
 const tooManyLabels = (record: DatabaseRecord, { change }: Request): DbClusterError | undefined => {
   const countOf = (values: Request['change']): number =>
     Object.entries(values).filter(([key, value]) => key.startsWith(LABEL_PREFIX) && value !== null).length
@@ -195,7 +198,7 @@ const tooManyLabels = (record: DatabaseRecord, { change }: Request): DbClusterEr
   )
 }
 
-/** Only its protection keeps such a database. Its admin may have forgotten the expiry. */
+/** Refuses to unprotect a database that has expired. It would be deleted at once, and its admin may have forgotten the expiry. */
 const wouldExpire = (
   { wallMs }: CoreContext,
   record: DatabaseRecord,

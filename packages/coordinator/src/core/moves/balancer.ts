@@ -8,13 +8,13 @@ import type { Hosting } from '../replica/reconcile-context.js'
 import type { Moves } from './moves.js'
 import { type BalancingMove, fillOf, nextMove, searchKey } from './next-move.js'
 
-/** The network must be calm for so many intervals before the first move. A rolling restart moves nothing then. */
+/** The network must be stable for this many intervals before the first move, so that a rolling restart causes no moves. */
 const CALM_INTERVALS = 10
-/** A search that found nothing is repeated after so many intervals, even if no node has changed: a database may have been busy. */
+/** A search that found nothing is repeated after this many intervals, even if no node has changed, because a database may have been busy. */
 const SEARCH_AGAIN_INTERVALS = 100
 /** The longest pause after moves that failed. */
 const PAUSE_MAX_MS = 3_600_000
-/** Databases whose move failed, and that are passed over. At the bound, all get another chance. */
+/** How many databases with a failed move the balancer remembers and skips. At this limit, it forgets them all. */
 const FAILED_MAX = 100
 
 type Components = Pick<Hosting, 'replicas' | 'health' | 'sync'> & { readonly moves: Pick<Moves, 'size' | 'begin'> }
@@ -30,7 +30,10 @@ export class Balancer extends Part {
   #calmChecks = 0
   #epoch: number | undefined
   #move: BalancingMove | undefined
-  /** A search found nothing to mend and, with `isEven`, no move at all. That holds for some time, and for these nodes. */
+  /**
+   * Caches that the last search found no move that improves a spread. With `isEven`, it found no move at all. Valid until
+   * `untilMs`, or until the nodes (`key`) change.
+   */
   #known: { readonly key: string; readonly untilMs: number; readonly isEven: boolean } | undefined
   readonly #failed = new Set<string>()
   #failures = 0
@@ -62,7 +65,7 @@ export class Balancer extends Part {
     else if (this.#isFirst()) this.#begin(this.#search())
   }
 
-  /** Whether all members are well, no repair waits, and the roster is that of the last check. */
+  /** Whether all members are healthy, no repair is pending, and the roster has not changed since the last check. */
   #isCalm(): boolean {
     const { context, sync } = this.#view
     const isWell = ({ peerId }: { readonly peerId: string }): boolean => {

@@ -23,7 +23,7 @@ export function* moving(view: NetworkView, request: CallerRequest<'move'>): Step
       source === undefined
         ? pendingMove(record)
         : { from: source.peerId, ...record.replicas[source.peerId]?.value.move }
-    // A repeated request finds its own move.
+    // If this move is already in the record, the request has succeeded.
     if (move?.to === to && move.from === (request.from ?? move.from)) return { details: { from: move.from } }
     const chosen = chooseSource(view, record, source === undefined ? request : { ...request, from: source.peerId })
     if (chosen instanceof DbClusterError) return chosen

@@ -12,8 +12,8 @@ const MAX_MOVES = 100
 type Components = Pick<Hosting, 'replicas' | 'health'>
 
 /**
- * Replicas that move away from this node. A move is a drain of one replica: its node publishes the target with the replica's state, and
- * the leader's node replaces it through Raft. The mark stays in the record afterwards, so that the balancer does not undo the move.
+ * The replicas that are moving away from this node. This node publishes the target in the replica's state, and the leader's node
+ * then replaces the replica through Raft. The target stays in the record afterwards, so that the balancer does not undo the move.
  */
 export class Moves extends Part {
   readonly #view: Components & { readonly context: CoreContext }
@@ -58,7 +58,7 @@ export class Moves extends Part {
       const record = context.usable(name)
       const own = this.#ownState(name)
       if (record === undefined || own?.move === undefined || !isPlaced(record, context.self.peerId)) {
-        // The move is over when this node no longer counts the replica.
+        // The move ends when this node has finished removing the replica, or at the time limit.
         if (this.#view.replicas.get(name)?.phase !== 'removing' || this.#isLate(name)) this.#untilMs.delete(name)
         continue
       }

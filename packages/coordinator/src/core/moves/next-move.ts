@@ -7,7 +7,7 @@ import { type Candidate, candidateOf, chooseNodes, crowding } from '../database/
 import type { Hosting } from '../replica/reconcile-context.js'
 import type { Replica } from '../replica/replica.js'
 
-/** Two nodes differ little if their loads are within this share of the higher one. */
+/** Two loads count as equal if they differ by at most this fraction of the higher one. */
 const TOLERANCE = 0.05
 
 type View = Pick<Hosting, 'context' | 'replicas' | 'health'>
@@ -16,12 +16,12 @@ type View = Pick<Hosting, 'context' | 'replicas' | 'health'>
 export interface BalancingMove {
   readonly name: string
   readonly to: string
-  /** It improves the spread of the database. Otherwise it evens the load. */
+  /** True if the move spreads the database over more zones or hosts; false if it only evens the load. */
   readonly mends: boolean
 }
 
 interface Target extends Candidate {
-  /** It has so much less load than this node that a replica should move there. */
+  /** Whether the target has so much less load than this node that a replica should move there. */
   readonly isEmptier: boolean
 }
 
@@ -36,7 +36,7 @@ export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boo
   const targets = targetsOf(context)
   const mayMend = !isSpread && canSpreadDiffer(context)
   if (!mayMend && !targets.some(({ isEmptier }) => isEmptier)) return undefined
-  // A sleeping database has no user to disturb. A leader's move holds writes for an election.
+  // Prefer sleeping replicas, whose move disturbs no user. Leaders come last, because their move blocks writes during an election.
   const awake = [...replicas.awake()].sort((a, b) => Number(a.watch.leads === true) - Number(b.watch.leads === true))
   let evening: BalancingMove | undefined
   for (const replica of [...replicas.inPhase('asleep'), ...awake]) {
@@ -47,11 +47,11 @@ export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boo
   return evening
 }
 
-/** What a search depends on besides the databases. Most creations do not change it. */
+/** The cache key of a search: the possible targets without their exact load, so that most creations do not change it. */
 export const searchKey = (context: CoreContext): string =>
   JSON.stringify(targetsOf(context).map(({ load: _, ...target }) => target))
 
-/** Share of a node's room that its replicas take. */
+/** The fraction of `max_databases` that a node would use with `more` additional replicas. */
 export const fillOf = ({ databases, maxDatabases }: NodeInfo, more = 0): number =>
   (databases + more) / Math.max(1, maxDatabases)
 
@@ -67,7 +67,7 @@ const targetsOf = (context: CoreContext): readonly Target[] => {
   })
 }
 
-/** In one zone with one host, or with a host for each node, all placements are spread equally well. */
+/** Whether one placement can be spread better than another. False if there is one zone, and the nodes all share a host or all have their own. */
 const canSpreadDiffer = (context: CoreContext): boolean => {
   const sites = context.members.map(({ peerId }) => candidateOf(context, peerId))
   const hosts = new Set(sites.map(({ host }) => host)).size
@@ -99,7 +99,7 @@ const moveOf = (
   const present = crowding(own, staying)
   const better = targets.filter((target) => {
     if (staying.some(({ peerId }) => peerId === target.peerId)) return false
-    // A replica returns to a node that it left only to mend a spread, and never against an operator.
+    // A replica returns to a node that it has left only to improve the spread, and never if an operator moved it away.
     const left = stateOf(target.peerId)?.move
     const gain = present - crowding(target, staying)
     return gain > 0 ? left?.by !== 'operator' : gain === 0 && target.isEmptier && left === undefined

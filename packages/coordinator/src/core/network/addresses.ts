@@ -3,9 +3,9 @@ import type { CoreContext } from '../context.js'
 import type { PortHistory } from '../host-questions.js'
 
 /*
- * Raft finds a voter by its address, and does not check which replica answers there. A newcomer with an empty log would vote in the
- * place of a voter that has left, and a member at two addresses would count twice. Both lose committed writes. So a Raft address
- * belongs to one replica of a database, for as long as any other replica can have it in its configuration.
+ * Raft finds a voter by its address, and does not check which replica answers there. A new replica with an empty log could vote
+ * instead of a voter that has left, and a member at two addresses would count twice. Both cases lose committed writes. So a Raft
+ * address belongs to one replica of a database, for as long as any other replica can have it in its configuration.
  */
 
 /** A Raft address. */
@@ -16,7 +16,7 @@ type UsedAddress = RaftEndpoint & Pick<ReplicaAssignment, 'peerId' | 'raftId'>
 
 type Roster = Pick<CoreContext, 'isMember'>
 
-/** Replicas that a database has, or had. A node's own report comes before the placement, which is a leader's copy. */
+/** All current and former replicas of a database. The nodes' own reports are listed first, because the placement is only a copy of them. */
 export const replicasKnown = (record: DatabaseRecord): readonly ReplicaAssignment[] => {
   const reported = Object.entries(record.replicas).flatMap(([peerId, { value }]) =>
     value.address === undefined ? [] : [{ peerId, ...value.address }],

@@ -4,18 +4,18 @@ import { Part } from '../context.js'
 const DISCONNECTED_CHECKS = 2
 
 /**
- * Which members are dead. Each node lists in its record the members that it misses. A member is dead when a majority of the roster misses
- * it, this node among them. One observer is never enough.
+ * Decides which members are dead. A node "misses" a member that does not answer it, and lists those members in its record. A
+ * member is dead when a majority of the roster, including this node, misses it.
  */
 export class Health extends Part {
-  /** From when on this node misses a member, unless that answers before. */
+  /** For each member, the time from which it counts as missing, unless it answers first. */
   readonly #missedFromMs = new Map<string, number>()
   /** Members that this node has reached since its start. */
   readonly #met = new Set<string>()
-  /** Members that this node itself misses, sorted. */
+  /** The members that do not answer this node, sorted. */
   missed: string[] = []
 
-  /** The network's checks came to another conclusion, or the peer connected. */
+  /** Called when the result of a peer's health check changes, or when the peer connects. */
   onChecked(peerId: string, healthy: boolean): void {
     if (healthy) this.#met.add(peerId)
     if (healthy) this.#missedFromMs.delete(peerId)
@@ -32,7 +32,7 @@ export class Health extends Part {
     return others.some(({ peerId }) => !this.#met.has(peerId) && !this.misses(peerId))
   }
 
-  /** Whether a majority misses it; after a stop that was announced, for longer than its grace. */
+  /** Whether a majority reports the node as missing. After a planned stop, `replacementGraceMs` must also have passed. */
   isDead(peerId: string): boolean {
     const { connected, config, nowMs, table } = this.context
     if (!this.misses(peerId)) return false

@@ -6,12 +6,15 @@ import type { SetBack } from './roster/set-back.js'
 
 /** Buckets in one message. */
 const BUCKETS_PER_MESSAGE = 50
-/** About so many entries answer one digest. Other buckets that differ follow in later rounds. */
+/** The approximate limit of entries in the answer to one digest. Other differing buckets follow in later rounds. */
 const ENTRIES_PER_ROUND = 20_000
-/** Records that one list of entries makes this node send, and request. Otherwise each member would send a new node all records at once. */
+/**
+ * The most records that this node sends or requests for one list of entries. Without a limit, each member would send a new node
+ * all records at once.
+ */
 const RECORDS_PER_LIST = 2_000
 
-/** How often the next peer is compared with while this node has not caught up since its start. */
+/** The interval between comparisons after a start, until this node has caught up. */
 const UNSYNCED_MS = 1_000
 
 interface SyncComponents {
@@ -25,7 +28,7 @@ interface SyncComponents {
 export class Sync extends Part {
   #nextMs = 0
   #lastPeer = ''
-  /** Members that held the same as this node at some time since its start. */
+  /** Members whose metadata has matched this node's at least once since this node started. */
   readonly #equals = new Set<string>()
   readonly #components: SyncComponents
 
@@ -34,7 +37,7 @@ export class Sync extends Part {
     this.#components = components
   }
 
-  /** Whether this node has, since its start, held the same as others who are a majority of the roster with it. */
+  /** Whether this node's metadata has matched that of a majority (itself included) since its start. */
   get synced(): boolean {
     return this.context.isMajorityWithUs(this.#equals)
   }
@@ -44,7 +47,10 @@ export class Sync extends Part {
     if (this.synced && !this.context.isDormant) this.#components.onSynced()
   }
 
-  /** A majority is another one now. This node may have met the new member before: now they compare their records. */
+  /**
+   * After a change of the roster, checks the majority again and greets all connected members. A new member may have connected
+   * before its admission.
+   */
   onRoster(): void {
     this.onSynced()
     for (const peerId of [...this.context.connected].sort()) if (this.context.isMember(peerId)) this.greet(peerId)
@@ -60,7 +66,7 @@ export class Sync extends Part {
     this.context.send(peerId, { type: 'METADATA_DIGEST', buckets, ...(answer && { answer }) })
   }
 
-  /** Only what differs is listed; an equal peer costs one message and no answer. */
+  /** Responds with the entries of the buckets that differ. If none differs, this node responds only on request. */
   onDigest(from: string, message: NodeMessageOf<'METADATA_DIGEST'>): void {
     const { table } = this.context
     const most = Math.ceil((ENTRIES_PER_ROUND * BUCKETS) / Math.max(1, table.size))
@@ -92,9 +98,9 @@ export class Sync extends Part {
   tick(): void {
     const { nowMs, config } = this.context
     if (!this.context.isDue(this.#nextMs)) return
-    // The first digest hashes all records. That belongs to the start, before this node serves.
+    // The first digest hashes all records, which is slow. Compute it now, before this node serves requests.
     if (this.#nextMs === 0) this.context.table.digest()
-    // After a start, what is here may be acted upon only once others were found to hold the same.
+    // Compare more often until this node has caught up, because it may not act on its metadata before then.
     const { synced } = this
     this.#nextMs = nowMs + (synced ? config.antiEntropyMs : Math.min(config.antiEntropyMs, UNSYNCED_MS))
     const peers = [...this.context.connected].filter((peerId) => this.context.isMember(peerId)).sort()
@@ -104,7 +110,7 @@ export class Sync extends Part {
     this.greet(next, synced ? undefined : true)
   }
 
-  /** So many items at most, from a random place on: peers that work at the same time choose different ones. */
+  /** At most `most` items, from a random offset, so that peers that sync at the same time choose different items. */
   #someOf<T>(items: readonly T[], most: number): T[] {
     if (items.length <= most) return [...items]
     const first = Number.parseInt(this.context.freshId().slice(16, 24), 16) % items.length

@@ -7,14 +7,14 @@ import { close, follow, mayClose, onIdle, onIdleChecked, UNKNOWN_END } from '../
 import type { Eviction } from './policy.js'
 
 /*
- * How a database gives its places up. Its run ends as any other does: the leader's node closes the gate, finds no query in progress, and
- * announces the end. A node that needs a place only requests that early.
+ * How a database gives up its places. It falls asleep in the usual way: the leader's node closes the gate, finds no query in
+ * progress, and announces the end of the run. A node that needs a place only requests this earlier than the idle timeout would.
  */
 
 /** A database that cannot serve has few requests in progress, and those fail soon. */
 const STUCK_DRAIN_MS = 1_000
 
-/** Requests the end of the run from the nodes of all replicas. This node does not know for sure which of them leads. */
+/** Asks the nodes of all replicas to put the database to sleep, because this node does not know for sure which one leads. */
 export const evict = (pass: ReconcileContext, eviction: Eviction): void => {
   pass.log('debug', 'A database is to give its place up', eviction)
   if (eviction.reason === 'stuck') {
@@ -48,7 +48,7 @@ export const onIdleOrEviction = (
   if (endsTransactions) pass.emit({ type: 'closeGate', name: pass.saved.name, endsTransactions })
 }
 
-/** Handles the gate's activity for a node that needs a place. Other answers go to {@link onIdleChecked}. */
+/** Puts the database to sleep for an eviction if it has been idle long enough, and refuses otherwise. Other checks go to {@link onIdleChecked}. */
 export const onActivity = (pass: ReconcileContext, checked: HostAnswer<'checkIdle'>): void => {
   const { question, answer } = checked
   if (question.eviction === undefined) return onIdleChecked(pass, checked)

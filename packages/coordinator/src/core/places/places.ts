@@ -8,7 +8,7 @@ import { type Entry, type Eviction, limitsOf, nextGrant, type PlaceLimits, planE
 
 /** While replicas wait, the policy runs at least this often, because its decisions depend on the time. */
 const PLAN_EVERY_MS = 100
-/** Time for the answer to a request to give a place up, besides the drain. */
+/** How long to wait for the answer to an eviction request, in addition to the time for the drain. */
 const ANSWER_MS = 3_000
 /** Pause after a request without an answer, and after a drain that failed. The database serves undisturbed meanwhile. */
 const ASK_AGAIN_MS = 3_000
@@ -26,14 +26,14 @@ export interface PlaceCounts {
 }
 
 /**
- * The places of this node for awake replicas: `maxAwake` of them. A replica needs one from before its rqlited starts until that has ended.
- * This class indexes the replicas that have a place or wait for one, and carries out what the policy decides. It never sees the others.
+ * Manages this node's `maxAwake` places. A replica holds a place from before its rqlited starts until that process has ended.
+ * This class tracks only the replicas that have a place or wait for one, and carries out the decisions of `policy.ts`.
  */
 export class Places extends Part implements AwakePlaces {
   readonly #limits: PlaceLimits
   readonly #update: LocalReplicas['update']
   readonly #entries = new Map<string, Entry>()
-  /** The last request to each replica to give its place up, unless that was refused. */
+  /** The reason of the last eviction request for each replica. A refusal removes the entry. */
   readonly #asked = new Map<string, Eviction['reason']>()
   readonly #evictions = { idle: 0, busy: 0, stuck: 0 }
   #waiting = 0
@@ -54,7 +54,7 @@ export class Places extends Part implements AwakePlaces {
     return { max: this.#limits.max, used: this.#used, waiting: this.#waiting, evictions: { ...this.#evictions } }
   }
 
-  /** For the record of this node. */
+  /** The figures that this node publishes in its record. */
   get info(): Pick<NodeInfo, 'maxAwake' | 'awake'> {
     return { maxAwake: this.#limits.max, awake: this.#published.awake }
   }

@@ -7,51 +7,54 @@ import type { Claim } from '../replica/place-claim.js'
 
 /** A database without a query for this long is idle. Any app may have its place. */
 const IDLE_MS = 1_000
-/** A database of the app with most places needs only such a pause between two requests. */
+/** The app with most awake databases loses one that has been idle this long. */
 const PAUSE_MS = 250
-/** After this wait, a busy database is drained. It has served at least as long by then. */
+/** When a replica has waited this long for a place, the node drains a busy database that has served at least as long. */
 const DRAIN_AFTER_MS = 2_000
-/** How long a drain may hold new requests. It is half of the wait so far, within these limits. */
+/** Limits on how long a drain may block new requests. Within them, a drain gets half the time that the replica has waited for a place. */
 const DRAIN_MS = { min: 1_000, max: 8_000 } as const
-/** After this wait, a drain for another app ends open transactions, and lasts long enough for that. */
+/** When a replica has waited this long, the drain of another app's database also ends open transactions, and gets the maximum time. */
 const END_TRANSACTIONS_AFTER_MS = 5_000
-/** After this wait, the app with most places seems unable to give one up, and the next one does. */
+/** When a replica has waited this long and the app with most places cannot free one, the next largest app must. */
 const NEXT_APP_AFTER_MS = 5_000
 /** A database that cannot serve keeps its place for this long. Its other nodes may have to drain a database first. */
 const STUCK_MS = 8_000
-/** A database that has begun to serve keeps its place for the queries that woke it, and longer for a replica that has yet to catch up. */
+/**
+ * How long a database is safe from eviction after it begins to serve, so that the queries that woke it can run. The time is
+ * longer if one of its replicas is still waiting or starting.
+ */
 const SERVES_MS = { all: 500, waiting: 2_000, starting: 10_000 } as const
 
 /** A claim, and what this node remembers of it. */
 export interface Entry extends Claim {
   readonly name: string
-  /** When its state began. */
+  /** When the replica entered its current state. */
   readonly sinceMs: number
-  /** Its database was used at this time, or later. */
+  /** The latest known time at which the database was used. */
   readonly usedAtMs: number
-  /** Until then, this node counts on its request to give the place up. */
+  /** Until this time, the node expects its eviction request to free the place. */
   readonly askedUntilMs: number
-  /** Before then, this node does not repeat that request. */
+  /** The earliest time for another eviction request. */
   readonly askAgainAtMs: number
 }
 
 /** How many places a node has. */
 export interface PlaceLimits {
   readonly max: number
-  /** Those that are not kept for repairs. */
+  /** The places that are not reserved for repairs. */
   readonly ordinary: number
 }
 
-/** How a database is to give its place up. */
+/** How a database is made to give up its place. */
 export type Eviction =
-  /** If it has had no query for this long. */
+  /** The database sleeps if it has had no query for `idleForMs`. */
   | { readonly reason: 'idle'; readonly idleForMs: number }
-  /** New requests wait, for this long at most, until those in progress have ended. */
+  /** New requests wait up to `drainMs`, so that running requests can end. */
   | { readonly reason: 'busy'; readonly drainMs: number; readonly endsTransactions?: true }
-  /** It cannot serve, so the replica here stops by itself. */
+  /** The database cannot serve, so the local replica stops without waiting for a leader. */
   | { readonly reason: 'stuck' }
 
-/** A place is kept for repairs only where that leaves two for users, and where the replicas can outnumber the places. */
+/** Reserves one place for repairs, if that leaves at least two for users and the node can have more replicas than places. */
 export const limitsOf = (config: { readonly maxAwake: number; readonly maxDatabases: number }): PlaceLimits => {
   const { maxAwake: max, maxDatabases } = config
   return { max, ordinary: max >= 3 && maxDatabases > max ? max - 1 : max }
@@ -65,7 +68,7 @@ export const nextGrant = (entries: readonly Entry[], limits: PlaceLimits): Entry
   return firstOf(waiters, holders, limits)
 }
 
-/** The replicas that must give their places up for those that wait. Places that are about to be free count first. */
+/** Chooses the replicas that must give up their places to waiting ones. Places that will soon be free are used first. */
 export const planEvictions = (
   entries: readonly Entry[],
   limits: PlaceLimits,
@@ -91,7 +94,7 @@ export const planEvictions = (
   return evictions
 }
 
-/** A removal may hang, so this node does not count on it for long. */
+/** Whether the place will soon be free. A removal may hang, so it counts only for `STUCK_MS`. */
 const isLeaving = ({ state, sinceMs, askedUntilMs }: Entry, nowMs: number): boolean =>
   state === 'leaving' ? nowMs < sinceMs + STUCK_MS : nowMs < askedUntilMs
 
@@ -100,7 +103,10 @@ const roomAmong = (holders: readonly Entry[], { max, ordinary }: PlaceLimits): (
   return ({ isForRepair }) => holders.length < max && (isForRepair || isOrdinaryFree)
 }
 
-/** The head of the queue. A replica that is out of order must leave one place that no incomplete database holds. */
+/**
+ * The first waiting replica. To prevent a deadlock, a replica without `isInOrder` is skipped if incomplete databases would then
+ * hold all places.
+ */
 const firstOf = (waiters: readonly Entry[], holders: readonly Entry[], limits: PlaceLimits): Entry | undefined => {
   const mayBeOutOfOrder = holders.filter(({ state }) => state === 'incomplete').length + 1 < limits.ordinary
   const placesOf = placesByApp(holders)
@@ -116,14 +122,17 @@ const firstOf = (waiters: readonly Entry[], holders: readonly Entry[], limits: P
   return first
 }
 
-/** The database that has been idle longest for its size. If none is idle, one of the app with most places. */
+/**
+ * Chooses the database to evict: the one that has been idle longest relative to its size. If none is idle, it chooses from the
+ * app with most places.
+ */
 const victimFor = (waiter: Entry, holders: readonly Entry[], nowMs: number): [Entry, Eviction] | undefined => {
   const candidates = holders
     .filter((holder) => nowMs >= evictableAtMs(holder))
     .sort((a, b) => a.usedAtMs - b.usedAtMs || compareText(a.name, b.name))
   const placesOf = placesByApp(holders)
   const idle = idlest(candidates, IDLE_MS, { nowMs, placesOf })
-  // A database that serves without the replica here loses nothing by waiting.
+  // Evict no busy database for a spare replica, because the spare's database already serves without it.
   if (idle !== undefined || (waiter.demand === 'spare' && !waiter.isUrgent)) return idle
   const waitedMs = nowMs - waiter.sinceMs
   const rivals = candidates.filter(({ app }) => app === waiter.app || placesOf(app) > placesOf(waiter.app))
@@ -139,11 +148,12 @@ const victimFor = (waiter: Entry, holders: readonly Entry[], nowMs: number): [En
 }
 
 /**
- * Of the candidates that may have been idle for `leastMs`, the one with most idle time for the cost of its wake. It goes instead of the first
- * candidate only if its app has at least as many places, so large databases cannot push a smaller app out (design invariant I10).
+ * Among the candidates that have been idle for `leastMs`, chooses the one with the highest ratio of idle time to wake cost. Its
+ * app must have at least as many places as the app of the first candidate. So large databases cannot push out a smaller app
+ * (invariant I10).
  *
- * Other nodes may have used it since. So it is to sleep only if its real idle time still puts it ahead of the others; otherwise their refusal
- * corrects its place in the order.
+ * Other nodes may have used the database more recently. So `idleForMs` is the idle time that it needs to remain the best choice.
+ * If a node refuses, its answer corrects the known idle time.
  * @param candidates the longest idle first
  */
 const idlest = (

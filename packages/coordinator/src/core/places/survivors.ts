@@ -4,8 +4,8 @@ import { NEVER, type Replica } from '../replica/replica.js'
 import { UNKNOWN_END } from '../replica/sleeping.js'
 
 /**
- * Gives a place to each replica whose rqlited may have outlived this node. If they are more than the places, because `max_awake` was
- * lowered, all of them are to stop. So no process starts before enough have ended.
+ * At the node's start, gives a place to each replica whose rqlited may still be running. If `max_awake` was lowered and these
+ * replicas exceed it, all of them are marked to stop. So no new process starts before enough old ones have ended.
  */
 export const withSurvivors = ({ table, self, config }: CoreContext, found: readonly Replica[]): readonly Replica[] => {
   const mayRun = ({ phase, saved }: Replica): boolean =>
@@ -14,7 +14,7 @@ export const withSurvivors = ({ table, self, config }: CoreContext, found: reado
   return found.map((replica) => (mayRun(replica) ? { ...replica, hasPlace: true, drainUntilMs } : replica))
 }
 
-/** Ends the run of a replica that was found awake among too many. The next query wakes its database again. */
+/** Stops a replica because more than `max_awake` were awake at the node's start. The next query wakes its database again. */
 export const stopSurplus = (pass: ReconcileContext): void => {
   pass.log('info', 'A replica is stopped: more were awake than database.max_awake allows')
   pass.become({ phase: 'stopping', isOpen: false, end: UNKNOWN_END, actAtMs: 0 })

@@ -16,7 +16,7 @@ import { checkIdle, closeAfterRepair, closeWhenIdle, drain, followStopped, stop 
 import { start } from '../replica/starting.js'
 import { bringUp, followAwake, openWithMajority, wakeSleepers } from '../replica/waking.js'
 
-/** Does the one thing that it is about, if that is due. @returns whether it did */
+/** Takes one action on a replica, if that action is due. @returns whether it acted */
 type Rule = (pass: ReconcileContext) => boolean
 
 /** After this node's start, a sleeping replica sleeps on, and an awake one is started. */
@@ -27,7 +27,7 @@ const begin: Rule = (pass) => {
     leave(pass, 'a restart interrupted its replacement')
     return true
   }
-  // Nothing is done on missing knowledge.
+  // Leave the replica alone if its record is missing, or says that the replica is obsolete.
   if (known === undefined || disownedBy(known, saved) !== undefined) return false
   const isSurplus = replica.drainUntilMs === NEVER
   if ((!known.established || isSurplus) && !context.mayStart) return false
@@ -40,7 +40,7 @@ const begin: Rule = (pass) => {
   return true
 }
 
-/** All that a replica does by itself, in the order in which it comes first. */
+/** All rules, in the order of their priority. */
 const RULES: readonly Rule[] = [
   clear,
   leaveWhenDisowned,
@@ -69,10 +69,10 @@ const RULES: readonly Rule[] = [
   abandon,
 ]
 
-/** More rules than apply one after the other: two that undo each other would hold the node up. */
+/** Limits the steps of one pass, so that two rules that undo each other cannot block the node. A normal pass needs fewer. */
 const MAX_STEPS = 50
 
-/** Decides what a replica does next, from what it is and what is known around it, until there is nothing left to do now. */
+/** Applies the first rule that is due for a replica, and repeats until no rule is due. */
 export const reconcile = (pass: ReconcileContext): void => {
   for (let steps = 0; steps < MAX_STEPS; steps += 1) {
     pass.nextMs = Number.POSITIVE_INFINITY

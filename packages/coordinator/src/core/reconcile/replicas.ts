@@ -9,7 +9,7 @@ import { foundReplica, type Replica, type ReplicaKey } from '../replica/replica.
 import { report } from '../replica/report.js'
 import { reconcile } from './reconcile.js'
 
-/** Sleeping replicas that one step reconciles after a change that concerns them all. So many take a few milliseconds. */
+/** How many sleeping replicas one step reconciles after `onChange`. This many take a few milliseconds. */
 const SLEEPERS_PER_STEP = 200
 
 /**
@@ -84,21 +84,21 @@ export class Replicas extends Part implements LocalReplicas {
 
   /** Reconciles all replicas at once, so that their gates are closed and their ports are kept before anything else happens. */
   onStarted(): void {
-    // Those with a place are counted before any other one can take it.
+    // Count the replicas that already have a place first, so that no other replica takes their places.
     for (const replica of this.inPhase('found'))
       if (replica.hasPlace) this.#hosting.places.track(new ReconcileContext(this.#hosting, replica))
     for (const name of [...this.#replicas.keys()]) this.update(name)
     for (const record of this.context.table.databases()) if (!this.#replicas.has(record.name)) this.onRecord(record)
   }
 
-  /** Something changed that concerns them all. Sleeping replicas follow in slices, so that they delay no other event for long. */
+  /** Reconciles all replicas after a change that affects them all. Sleeping replicas follow in batches, so that other events do not wait long. */
   onChange(): void {
     for (const name of this.#phases.asleep.keys()) this.#stale.add(name)
     for (const { saved } of this.inPhase('found', 'up', 'stopping', 'lost', 'removing')) this.onRecord(saved)
     if (this.#stale.size > 0) this.context.isDue(this.#sweepAtMs)
   }
 
-  /** This node has caught up with a majority, so it can judge directories that it does not know as its own. */
+  /** Called when this node's metadata has caught up with a majority. Only now can the node decide about unknown directories. */
   onSynced(): void {
     this.onChange()
     this.context.emit({ type: 'findReplicas', except: [...this.#replicas.keys()] })
@@ -133,7 +133,7 @@ export class Replicas extends Part implements LocalReplicas {
   update(about: string | ReplicaKey, apply?: (pass: ReconcileContext) => void): void {
     const replica = this.get(about)
     if (replica === undefined) return
-    // The event came after the change that this replica has not seen yet.
+    // A stale replica must first handle the earlier `onChange`, and only then this event.
     if (this.#stale.delete(replica.saved.name) && apply !== undefined) {
       this.update(about)
       return this.update(about, apply)
@@ -192,10 +192,10 @@ export class Replicas extends Part implements LocalReplicas {
     if (reported !== undefined)
       report(this.context, name, { clusterId, run, ...recovery, ...reported, assignment, claim })
     if (placement !== undefined) this.#place(replica, placement)
-    // Others acted on that news within this step: it may have taken the place, and the name, of its database.
+    // The report may have made this successor replace its database within this step. The replica then has another name.
     if (!this.#replicas.has(name)) return
     for (const effect of effects) this.context.emit(effect)
-    // The name of a successor is no longer taken: another one may be placed here.
+    // The successor name is free again, so the next successor may start on this node.
     if (before.takesName && !replica.takesName) this.onRecord(saved)
   }
 

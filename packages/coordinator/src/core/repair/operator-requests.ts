@@ -19,11 +19,11 @@ interface Components {
   readonly rosterChanges: Pick<RosterChanges, 'propose' | 'advancedAtMs'>
 }
 
-/** Other nodes may have received the request. */
+/** The outcome of a timeout is unknown, because other nodes may have received the request. */
 const timeout = (what: string, hint: string): DbClusterError =>
   new DbClusterError('OUTCOME_UNKNOWN', `${what} within ${LIMIT_MS} ms; the change may still take effect`, { hint })
 
-/** An operator empties this node, or does so no longer. */
+/** Starts or ends the drain of this node. */
 export const onDrain = (
   { context, replicas }: Pick<Components, 'context' | 'replicas'>,
   askId: string,
@@ -36,7 +36,7 @@ export const onDrain = (
   context.emit({ type: 'answer', askId, result: { ok: true, details } })
 }
 
-/** Removes a member that is gone from the roster. */
+/** Removes a member from the roster. The member must be down. */
 export function* forgetting(
   { context, rosterChanges }: Pick<Components, 'context' | 'rosterChanges'>,
   { peerId }: CallerRequest<'forget'>,
@@ -53,7 +53,7 @@ export function* forgetting(
   if (!context.admitted) return context.notAdmitted('forget nodes')
   const untilMs = context.nowMs + LIMIT_MS
   while (context.isMember(peerId)) {
-    // The copy of very many names takes longer.
+    // Extend the time limit while the copy of the acceptors' memory makes progress. It is slow with many databases.
     if (context.nowMs >= Math.max(untilMs, rosterChanges.advancedAtMs + LIMIT_MS))
       return timeout(
         `no majority of the network agreed to forget ${node}`,
@@ -65,7 +65,7 @@ export function* forgetting(
   return membersOf(context)
 }
 
-/** Goes on from this member alone, after the loss of a majority. */
+/** Makes this node the only member of the network, after a majority was lost. */
 export function* recoveringNetwork({ context, membership }: Pick<Components, 'context' | 'membership'>): Steps {
   const hasMajority = (): boolean => context.isMajority(context.liveMembers().length, context.roster?.epoch ?? 0)
   if (hasMajority()) {

@@ -9,13 +9,13 @@ import { type Replica, runOf } from '../replica/replica.js'
 import { wake } from '../replica/waking.js'
 
 /*
- * Recovery of a database that lost its majority for good. Only an operator starts it. Of the remaining replicas,
- * the one with the most goes on as a cluster of one, in a new history that no replica of the old one belongs to.
+ * Recovery of a database that has permanently lost its majority. Only an operator starts it. The surviving replica with the
+ * newest log continues as a cluster of one. This begins a new lineage, which excludes all other replicas.
  */
 
 /** How long nodes may take to report their replicas. */
 const SURVEY_MS = 4_000
-/** How long all of it may take, until the chosen replica serves alone. */
+/** Time limit of the whole recovery, until the chosen replica serves alone. */
 const LIMIT_MS = 29_000
 
 export function* recovering(
@@ -29,7 +29,7 @@ export function* recovering(
   const about = { name, clusterId: record.decree.clusterId, recoverId }
   const placed = effectiveReplicas(record).map(({ peerId }) => peerId)
   const silent = new Set(placed.filter((peerId) => context.isLive(peerId)))
-  /** The one to go on from comes first. */
+  /** Sorted, with the best replica for the recovery first. */
   let survivors: readonly Survivor[] = []
   while (silent.size > 0 && context.nowMs < nowMs + SURVEY_MS) {
     for (const peerId of silent) context.send(peerId, { type: 'DATABASE_RECOVER_ASK', ...about })
@@ -52,7 +52,7 @@ export function* recovering(
     chosen: chosen?.peerId ?? null,
   }
   if (!confirmed || chosen === undefined) return { details: { ...details, recovered: false } }
-  // The chosen replica may be lost before it reports again. Then the next order begins another history.
+  // Continue a recovery in progress. Otherwise take a number that no earlier attempt has used, even one whose replica was lost.
   const recovery = chosen.recovering ?? latestRecovery(context.usable(name) ?? record) + 1
   context.send(chosen.peerId, { type: 'DATABASE_RECOVER_DO', ...about, recovery })
   while (recoveryOf(context.usable(name) ?? record) < recovery) {
@@ -91,7 +91,8 @@ export const onSurveyed = (
   // A recovery that is in the placement has finished.
   const recovering = record !== undefined && ordered > recoveryOf(record) ? { recovering: ordered } : undefined
   const isSilent = (view ?? stopped ?? recovering) === undefined
-  // It gave its place up without a leader, so only its rqlited knows where its log ends. The other node asks again.
+  // The replica was evicted without a leader, so it has no stop record. Wake it to learn where its log ends. The other node
+  // repeats its request.
   if (isSilent && replica?.phase === 'asleep') return replicas.update(name, wake)
   const isWaking = replica?.failures === 0 && context.nowMs < (replica.wakingSinceMs ?? -SURVEY_MS) + SURVEY_MS / 2
   if (isSilent && isWaking) return
@@ -109,15 +110,15 @@ export const onSurveyed = (
   })
 }
 
-/** Why this replica cannot be what its cluster is recovered from; undefined when it can. */
+/** Why the database cannot be recovered from this replica; undefined if it can. */
 const unusableReplica = (replica: Replica | undefined): string | undefined => {
   if (replica === undefined || replica.phase === 'removing') return 'there is no replica of it'
   return replica.saved.lost ?? (replica.saved.role === undefined ? undefined : 'it never became a member')
 }
 
 /**
- * An operator has the replica here go on as a cluster of one. The number on its disk proves nothing: its rqlited may have failed, or its
- * node stopped, before it started for that recovery.
+ * Restarts the local replica as a cluster of one, at an operator's request. The stored recovery number does not prove that this
+ * was done already: rqlited may have failed, or the node may have stopped, before the restart.
  */
 export const onRecover = (
   pass: ReconcileContext,
@@ -129,11 +130,11 @@ export const onRecover = (
   if (record === undefined || reason !== undefined)
     return pass.log('warn', 'A database is not recovered from this replica', { recovery, reason })
   pass.log('warn', 'An operator recovers a database from this replica alone', { recovery })
-  // It gets a new run, so that reports about the previous run do not put it to sleep.
+  // Begin a new run, so that reports about the previous run do not put the replica to sleep.
   const run = 1 + Math.max(saved.run, ...Object.values(record.replicas).map(({ value }) => runOf(value)))
   pass.save({ run, asleep: false })
   const recovering = Math.max(recovery, saved.recovery ?? 0)
-  // Acknowledged writes must stay, so the gate is closed until this node has the new history on disk.
+  // Keep the gate closed until the new lineage is on disk. Otherwise an acknowledged write could be lost.
   const closed = { isOpen: false, closing: undefined, end: undefined }
   pass.become({ phase: 'up', process: 'down', actAtMs: 0, recovering, ...closed })
   pass.emit({ type: 'closeGate', name: saved.name })

@@ -12,29 +12,29 @@ import type { Replica } from '../replica/replica.js'
 import { wake } from '../replica/waking.js'
 import { UrgencyQueue } from './urgency-queue.js'
 
-/** Databases that one step examines after a change of the network. So many take a few milliseconds. */
+/** How many databases one step examines after a change of the network. This many take a few milliseconds. */
 const EXAMINED_PER_STEP = 200
 /** Interval between attempts to wake a database that gets no place. */
 const WAKE_AGAIN_MS = 1_000
-/** A repair takes places on four nodes, and each node begins repairs. With one for so many places, they fill half at most. */
+/** A node begins one repair for every 8 of its places. Each repair takes a place on four nodes, so repairs fill at most half of all places. */
 const PLACES_PER_REPAIR = 8
-/** Pauses between wakes that change nothing. */
+/** The pauses before a database is woken again, if its repair made no progress. */
 const PAUSES_MS = { firstMs: 30_000, maxMs: 3_600_000 } as const
 /** This node publishes its progress at most this often. */
 const PUBLISH_MS = 1_000
-/** It publishes the number of finished repairs for this long after the last one. */
+/** How long this node keeps publishing the number of finished repairs after the last one. */
 const DONE_KEPT_MS = 60_000
 
 const FAILED = 'an attempt changed nothing: the node of the leader logs "A failed node is not replaced" with the reason'
 
-/** A database that this node has to see repaired. There is at most one for each replica here. */
+/** A repair that this node is responsible for. Each local replica has at most one. */
 interface Job {
   need: RepairNeed
   state: 'waiting' | 'running' | 'stuck'
-  /** Its members when the job began, and when it was last examined. */
+  /** The database's members when the job began. `members` has those of the last examination. */
   readonly firstMembers: string
   members: string
-  /** Wakes since its members or the network last changed. */
+  /** How often the database was woken since its members or the network last changed. */
   wakes: number
   retryAtMs: number
 }
@@ -42,9 +42,9 @@ interface Job {
 type Components = Pick<Hosting, 'replicas' | 'health'>
 
 /**
- * The repairs, drains and moves of this node, the most endangered database first. The queue only decides when a database gets its turn:
- * it wakes a sleeping one, and the node of the leader does the rest. It examines a database when its record changes, and all of them when
- * the condition of a node changes. A database that waits has no timer.
+ * The queue of this node's repairs, drains and moves, with the most endangered database first. The queue only decides when to
+ * wake a sleeping database; the leader's node then repairs it. The queue examines a database when its record changes, and all
+ * databases when the condition of a node changes. A waiting database needs no timer.
  */
 export class RepairQueue extends Part {
   /** What this node publishes; undefined when there is nothing to report. Moves are not counted. */
@@ -52,11 +52,11 @@ export class RepairQueue extends Part {
   readonly #view: Components & { readonly context: CoreContext }
   readonly #jobs = new Map<string, Job>()
   readonly #waiting = new UrgencyQueue()
-  /** Databases that the queue has woken, and when each loses its turn. */
+  /** The databases that the queue has woken. Each holds one of the limited repair slots until the given time. */
   readonly #woken = new Map<string, number>()
   /** The urgency of each awake database that can be repaired, whichever node has its job. */
   readonly #awake = new Map<string, number>()
-  /** Databases to examine, and whether the network has changed for them. */
+  /** The databases to examine. The value is true if the cause is a change of the network. */
   readonly #stale = new Map<string, boolean>()
   readonly #deadlines = new Deadlines()
   #conditions = ''
@@ -88,7 +88,10 @@ export class RepairQueue extends Part {
     if (context.isDue(this.#publishAtMs)) this.#publish()
   }
 
-  /** A node's condition concerns all databases. Its room concerns only those that are stuck, or whose leader pauses. */
+  /**
+   * Marks databases for examination. A change in a node's condition affects all of them. A change in its free room affects only
+   * stuck and awake ones.
+   */
   #watchNetwork(): void {
     const { context, replicas } = this.#view
     let [conditions, room] = ['', '']
@@ -132,7 +135,7 @@ export class RepairQueue extends Part {
     this.#awake.delete(name)
     if (need !== undefined && isAwake) this.#hurry(replica, need, hasNetworkChanged)
     const known = this.#jobs.get(name)
-    // A newcomer does not take over a job that is almost done.
+    // The node of a new replica does not take over a job in which only the removal is left.
     const isOwn = need?.owner === context.self.peerId && !(isAwake && need.hasSurplus)
     if (record === undefined || need === undefined || !(isOwn || (known?.state === 'running' && isAwake)))
       return this.#end(name, need === undefined ? record : undefined)
@@ -145,7 +148,7 @@ export class RepairQueue extends Part {
     this.#schedule(name, job, isAwake)
   }
 
-  /** The leader's node acts on news at once, and not at its next poll. */
+  /** Makes the leader's node poll Raft now, so that the repair does not wait for the next regular poll. */
   #hurry({ saved, watch }: Replica, need: RepairNeed, hasNetworkChanged: boolean): void {
     if (need.obstacle === undefined) this.#awake.set(saved.name, need.urgency)
     if (!hasNetworkChanged && ((watch.leads === false && !need.hasSurplus) || need.obstacle !== undefined)) return
@@ -175,7 +178,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** @param whole its record, if the database needs nothing more from this node */
+  /** @param whole the database's record, if the database needs nothing more from this node */
   #end(name: string, whole: DatabaseRecord | undefined): void {
     const job = this.#jobs.get(name)
     if (job === undefined) return
@@ -185,7 +188,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Gives each turn that an attempt has freed to the most urgent database that this node leads. @returns whether one still waits */
+  /** Gives each freed repair slot to the most urgent awake database that this node leads. @returns whether any was waiting for a slot */
   #serveAwake(): boolean {
     const { replicas } = this.#view
     const watched = [...this.#awake].map(([name, urgency]) => ({ name, urgency, watch: replicas.get(name)?.watch }))

@@ -11,15 +11,16 @@ import { keyOf } from '../replica/replica.js'
 import type { Repair } from '../replica/watch.js'
 
 /*
- * The node that decides brings newcomers in. It asks other nodes for room, chooses one, has it start rqlited, and lets that join.
+ * How the leader's node adds a new replica (a newcomer). It requests offers from other nodes and chooses one. The chosen node
+ * then starts an rqlited, which joins the cluster.
  */
 
 /**
- * How long each phase may take. A slow node has time to answer, since no caller waits for a replacement. A newcomer that would have to
- * wait longer for a short log is as well served by the whole one.
+ * The time limit of each phase. The limits are generous, because no caller waits for a replacement. If shortening the log takes
+ * longer than its limit, sending the whole log is just as fast.
  */
 const PHASE_MS = { asking: 4_000, starting: 25_000, shortening: 5_000, joining: 30_000 } as const
-/** How often the leader's node repeats to the newcomer's node what it is to do: a message may get lost. */
+/** How often the leader's node repeats its request to the newcomer's node, in case a message is lost. */
 const AGAIN_MS = 1_000
 /** The shortest pause between two attempts to reach a newcomer. It grows to an eighth of the time so far. */
 const DIAL_MS = 25
@@ -27,7 +28,7 @@ const DIAL_MS = 25
 const BUSY_PAUSE_MS = 200
 const BUSY_TRIES = 25
 const RETRY_MS = { firstMs: 2_000, maxMs: 60_000 } as const
-/** The log repeats a reason after so many tries: that is every ten minutes. */
+/** The warning for an unchanged reason is repeated after this many attempts, which is every ten minutes. */
 const LOG_EVERY = 10
 
 /** Asks other nodes for room. */
@@ -49,7 +50,7 @@ export const seekNewcomer = (pass: ReconcileContext, { voters, wanted }: RepairF
       asked: asked.map((peerId) => context.labelOf(peerId)),
     })
   const { name, clusterId } = saved
-  // Sent after the placement: a newcomer must not get an address that is in there.
+  // `emit` sends after the placement is published, so the newcomer cannot get an address that the placement uses.
   for (const to of asked)
     pass.emit({ type: 'send', to, message: { type: 'NODE_REPLACEMENT_NEEDED', name, clusterId, repairId, record } })
 }
@@ -76,7 +77,7 @@ export const onDialled = (pass: ReconcileContext, { question, answer: isReached 
   pass.emit({ type: 'shortenLog', ...keyOf(pass.replica) })
 }
 
-/** The log is short now, or that failed: then the newcomer takes longer. */
+/** Continues with the join even if shortening the log has failed. The newcomer then only needs longer to catch up. */
 export const onLogShortened = (pass: ReconcileContext): void => {
   const { repair } = pass.replica.watch
   if (repair?.phase !== 'shortening') return
@@ -84,7 +85,10 @@ export const onLogShortened = (pass: ReconcileContext): void => {
   pollSoon(pass)
 }
 
-/** Requests that the newcomer's node starts it or, with `joins`, joins it. This repeats until Raft lists the newcomer as a voter. */
+/**
+ * Asks the newcomer's node to start the replica or, with `joins`, to join the cluster. The request repeats until Raft lists the
+ * newcomer as a voter.
+ */
 export const instruct = (pass: ReconcileContext, joins: boolean): void => {
   const { repair } = pass.replica.watch
   if (repair?.newcomer === undefined || pass.nowMs < repair.againMs) return
@@ -117,7 +121,7 @@ export const hasJoined = (pass: ReconcileContext, voters: readonly VoterStanding
   return true
 }
 
-/** Has the newcomer started, and finds out whether it is up; or a phase has taken too long. */
+/** Handles the timeout of a phase. In the phase `starting`, it also requests the newcomer's start and tries to reach it. */
 export const continueRepair = (pass: ReconcileContext): boolean => {
   const { repair } = pass.replica.watch
   if (repair === undefined) return false
@@ -142,7 +146,7 @@ export const continueRepair = (pass: ReconcileContext): boolean => {
 export const abandonRepair = (pass: ReconcileContext, reason: string): void => {
   const { repair } = pass.replica.watch
   if (repair === undefined) return
-  // It got no request to join, and would hold a place until the database wakes again.
+  // Cancel a newcomer that was not asked to join yet. Otherwise it would hold a place until the database wakes again.
   if (repair.newcomer !== undefined && repair.phase !== 'joining') cancel(pass, repair.newcomer)
   pass.log('info', 'A replacement was cancelled', { reason })
   pass.watch({ repair: undefined })
@@ -155,7 +159,7 @@ const enter = (
 ): void =>
   pass.watch({ repair: { ...repair, phase, deadlineMs: pass.nowMs + PHASE_MS[phase], againMs: 0, dialAtMs: 0 } })
 
-/** All offers are in that will come. */
+/** Chooses the best offer, after all nodes have answered or the time is over. */
 const choose = (pass: ReconcileContext): void => {
   const { repair, failedOn, busyTries = 0 } = pass.replica.watch
   if (repair === undefined) return
@@ -196,7 +200,7 @@ const pause = (pass: ReconcileContext, reason: string): void => {
   const pauseMs = backoffMs(failures, RETRY_MS)
   pass.watch({ failures: failures + 1, lastReason: reason })
   retryAt(pass, pass.nowMs + pauseMs)
-  // Tries go on for as long as a node is missing.
+  // Attempts repeat for as long as a node is missing, so do not warn about each one.
   const isNews = lastReason !== reason || failures % LOG_EVERY === 0
   pass.log(isNews ? 'warn' : 'debug', 'A failed node is not replaced', { reason, retry_in_ms: pauseMs })
 }

@@ -8,7 +8,7 @@ export class UrgencyQueue {
     return name
   }
 
-  /** Adds a name, changes its urgency, or removes it. With the same urgency it keeps its place. */
+  /** Adds a name, changes its urgency, or removes it (undefined). A name keeps its position if its urgency does not change. */
   set(name: string, urgency: number | undefined): void {
     const before = this.#urgencies.get(name)
     if (before === urgency) return

@@ -25,7 +25,7 @@ import { abandonRepair, cancel, hasJoined, instruct, seekNewcomer } from './repl
 
 /** Interval between polls of Raft during a change. */
 const BUSY_POLL_MS = 150
-/** How soon this node asks an rqlited again that starts and does not answer yet. It may be looking for the others at old addresses. */
+/** The poll interval for an rqlited that is starting and does not answer yet. It may be trying old addresses of the other replicas. */
 const START_POLL_MS = 500
 /** Time limit of a poll or a removal. */
 const ANSWER_MS = 15_000
@@ -37,7 +37,7 @@ const ABSENT_MS = 1_000
 const STARTING_MS = 12_000
 /** Pause before a leader tries again to find a moment without queries, in which it removes its own replica. */
 const HANDOVER_PAUSE_MS = 1_000
-/** After this time a drain no longer waits for that moment. No transaction stays open for longer. */
+/** After this time, a drain removes the leader's replica even while queries run. No transaction stays open for longer. */
 const HANDOVER_MS = 60_000
 
 /** Looks at Raft from time to time, while the replica is awake. */
@@ -50,10 +50,10 @@ export const pollRaft = (pass: ReconcileContext): boolean => {
     pass.become({ watch: UNWATCHED })
     return true
   }
-  // A proof writes an entry to the log. Replicas that already sleep would lack it.
+  // Do not poll while the database falls asleep. A read through Raft adds a log entry, which replicas that already sleep would lack.
   const fallsAsleep = phase === 'stopping' || closing !== undefined
   if (process === 'down' || fallsAsleep || !pass.isDue(watch.pollAtMs)) return false
-  // A proof fails without a leader. The plain poll after it finds that out.
+  // A read through Raft fails without a leader. The next poll is then a plain one, which shows that the leader is missing.
   poll(pass, watch.repair?.phase === 'joining' && watch.leads === true)
   return true
 }
@@ -63,23 +63,24 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const { record, context, saved, nowMs } = pass
   const isBusy = pass.replica.watch.repair !== undefined
   const isComingUp = view === undefined && pass.replica.process === 'starting'
-  // The leader may be about to remove itself. Its successor has to publish that.
+  // With a surplus voter, the leader may remove itself. Poll more often, because the next leader must publish the new placement.
   const mayLeadSoon = record !== undefined && pass.placed.length > wantedReplicas(record)
   const pauseMs = Math.min(
     context.config.repairLookMs,
     isComingUp || mayLeadSoon ? START_POLL_MS : Number.POSITIVE_INFINITY,
   )
-  // Such polls cost less than their timers, so they share one.
+  // Polling an idle replica costs less than a timer does. So round the time, and let all idle replicas share one timer.
   const nextMs = view?.rests === true ? (Math.round(nowMs / pauseMs) + 1) * pauseMs : nowMs + pauseMs
   pass.watch({ pollAtMs: isBusy ? nowMs + BUSY_POLL_MS : nextMs, leads: view?.isLeader === true })
   pass.watch({ isPolling: false, awaitsTurn: false, ...(view && { dataBytes: view.dataBytes }) })
   if (record === undefined || view === undefined) return
-  // Its rqlited runs, so its directory has the name of the database. That may have lost its majority, and then never serves.
+  // rqlited answers, so the directory has been renamed. Do not wait until the replica serves: without a majority, it never will.
   pass.become({ takesName: false })
   // An operator recovered this database from another replica. Ours is obsolete, so its voters are ignored.
   if ((saved.recovery ?? 0) < (record.placement?.recovery ?? 0)) return
   noteLeader(pass, view)
-  // Before that, this node does not know which recovery the directory belongs to. A placement without it would disown this replica.
+  // This node learns the replica's recovery number only when rqlited is ready. A placement without that number would mark the
+  // replica as obsolete.
   if (pass.replica.process !== 'ready') return
   confirmPlacement(pass, view)
   if (isFleetingAbsence(pass, view)) return pass.watch({ pollAtMs: nowMs + BUSY_POLL_MS })
@@ -93,7 +94,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const placement = newPlacement(pass, view, wanted)
   const action = nextAction(pass, facts)
   const leftovers = leftoversOf(pass, voters)
-  // A proof writes to Raft's log, so this node asks for one only when there is something to do.
+  // A read through Raft adds a log entry, so this node requests one only when there is something to do.
   if (action === undefined && placement === undefined && leftovers.length === 0) return
   if (!question.prove) return poll(pass, true, question.wanted)
   pass.placement = placement
@@ -102,7 +103,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   action?.()
 }
 
-/** Replicas left from earlier attempts: their nodes report them, but they are no voters, and this node does not wait for them. */
+/** Replicas left over from earlier attempts. Their nodes report them, but they are neither voters nor the current newcomer. */
 const leftoversOf = ({ context, known, saved, replica }: ReconcileContext, voters: readonly VoterStanding[]) =>
   Object.entries(known?.replicas ?? {}).flatMap(([peerId, { value }]) => {
     const { clusterId, status, address } = value
@@ -113,7 +114,7 @@ const leftoversOf = ({ context, known, saved, replica }: ReconcileContext, voter
     return isWanted ? [] : [{ peerId, raftId }]
   })
 
-/** A voter was removed, or not. */
+/** Handles the result of a request to remove a voter. */
 export const onVoterRemoved = (pass: ReconcileContext, { question, error }: HostAnswer<'removeVoter'>): void => {
   const { raftId, whenQuiet } = question
   if (whenQuiet === true && error?.code === 'CONFLICT') {
@@ -158,8 +159,8 @@ const noteLeader = (pass: ReconcileContext, view: RaftSeen): void => {
 }
 
 /**
- * Whether a placed member is missing among the voters for a moment only. rqlited gives a member a new address by removing
- * it and adding it again: a placement copied in between would have it disown its data (design invariant I5).
+ * Whether a member of the placement may be only briefly absent from the voters. To change a member's address, rqlited removes the
+ * member and adds it again. A placement copied in between would make that member's node discard its data (invariant I5).
  */
 const isFleetingAbsence = (pass: ReconcileContext, view: RaftSeen): boolean => {
   const { context, nowMs, replica } = pass
@@ -174,8 +175,8 @@ const isFleetingAbsence = (pass: ReconcileContext, view: RaftSeen): boolean => {
 }
 
 /**
- * The leader's node acts. A node that died may leave its rqlited behind, which goes on leading. Then the lowest of the
- * others acts through that leader, and removes it first.
+ * Whether this node may change the members. Usually only the leader's node may. If that node is dead but its rqlited still leads,
+ * the live node with the lowest peer id acts through that rqlited, and removes it first.
  */
 const mayAct = ({ context }: ReconcileContext, view: RaftSeen, voters: readonly VoterStanding[]): boolean => {
   if (view.isLeader) return true
@@ -184,8 +185,8 @@ const mayAct = ({ context }: ReconcileContext, view: RaftSeen, voters: readonly 
 }
 
 /**
- * Copies the members from Raft. The placement's epoch is the log's index at the poll, so the configuration is not newer.
- * @returns the placement to publish; undefined if it is known already, or while this node does not know where a voter is
+ * Builds a placement from Raft's voters. Its epoch is the last log index at the poll, which is at least the index of the configuration.
+ * @returns undefined if the placement has not changed, or if this node does not know the address of a voter
  */
 const newPlacement = (
   { record, placed, isAhead, saved }: ReconcileContext,
@@ -227,7 +228,10 @@ const nextAction = (pass: ReconcileContext, facts: RepairFacts): (() => void) | 
   }
 }
 
-/** A leader that removes itself would break open transactions, and leave writes without an outcome. So it holds queries meanwhile. */
+/**
+ * Removes a voter. If that is the leader itself, new queries wait meanwhile. Otherwise open transactions would break, and writes
+ * would have an unknown outcome.
+ */
 const remove = (
   pass: ReconcileContext,
   { raftId, why }: Extract<RepairMove, { kind: 'remove' }>,

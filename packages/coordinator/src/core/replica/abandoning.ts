@@ -3,8 +3,8 @@ import { failedReplica, hasGathered } from '../database/creation/generations.js'
 import type { ReconcileContext } from './reconcile-context.js'
 
 /**
- * No proposer has established its cluster in time, so this node ends the creation. The replica keeps its place until then. So it waits
- * for `abandonMs` only while the proposer has a reason to wait too.
+ * Ends a creation whose cluster no proposer has established in time. The replica holds a place meanwhile, so wait the full
+ * `abandonMs` only while the cluster is still forming.
  */
 export const abandon = (pass: ReconcileContext): boolean => {
   const { replica, known, nowMs } = pass
@@ -22,7 +22,7 @@ export const abandon = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Whether the cluster has gathered, or cannot. */
+/** Whether the cluster has formed or can no longer form. In both cases, the proposer must act next. */
 const needsProposer = ({ context, hosting }: ReconcileContext, record: DatabaseRecord): boolean =>
   hasGathered(record, record.decree) ||
   failedReplica(record, record.decree) !== undefined ||

@@ -6,9 +6,9 @@ import type { ReconcileContext } from './reconcile-context.js'
 import type { AddressClaim } from './replica.js'
 
 /*
- * How a replica comes to own a Raft address (`addresses.ts` says why it must). On a host of its own, the record is enough, because
- * only this node takes addresses there. On a shared host, two nodes could take one address at the same time. So each stores its claim on
- * a majority of the replicas' nodes first. Two majorities share a node, so at least one of the two sees the other claim.
+ * How a replica claims a Raft address; `network/addresses.ts` explains why it must. If this node is alone on its host, checking
+ * the record is enough. On a shared host, two nodes could take one address at the same time. So each node first stores its claim
+ * on a majority of the replicas' nodes. Two majorities share a node, so at least one of the two nodes sees the other's claim.
  */
 
 /** Interval between requests to the nodes that have not answered. */
@@ -45,7 +45,7 @@ export const isNoted = (
 /** Sends the claim to the nodes that have not answered. @returns whether it did */
 export const sendClaim = (pass: ReconcileContext, { address, request }: AddressClaim): boolean => {
   const { record, saved, context, nowMs } = pass
-  // The record gets the claim after the pass in which it was made.
+  // A new claim enters the record only after the current pass, so it cannot be sent before then.
   const isInRecord = isSameAddress(address, pass.stateOf(context.self.peerId)?.claim)
   if (record === undefined || request === undefined || !isInRecord || !pass.isDue(request.againMs)) return false
   const { name, clusterId } = saved
@@ -69,14 +69,14 @@ export const onNoted = (pass: ReconcileContext, from: string, question: number):
   pass.become({ claim: { address, request: { ...request, notedBy: new Set([...request.notedBy, from]) } } })
 }
 
-/** Reports that this replica has forgotten the voters that left, so that their addresses become free. */
+/** Reports that this replica has committed the current placement. When all replicas have, the addresses of removed voters become free. */
 export const confirmPlacement = (pass: ReconcileContext, { commitIndex }: RaftSeen): void => {
   const { record, replica, saved, context } = pass
   if (record?.placement === undefined || replica.phase !== 'up') return
   const { epoch, replicas, recovery = 0 } = record.placement
   const seenEpoch = pass.stateOf(context.self.peerId)?.seenEpoch ?? 0
   if (seenEpoch >= epoch || commitIndex < epoch || recovery !== (saved.recovery ?? 0)) return
-  // Without former addresses, a node holds one address at most. That is not worth a report.
+  // Skip the report if no replica has former addresses. Each node then blocks at most one address.
   const hasFormer = Object.values(record.replicas).some(({ value }) => value.former !== undefined)
   const hasLeft = usedAddresses(record).some(({ raftId }) => !replicas.some((placed) => placed.raftId === raftId))
   if (hasFormer && hasLeft) pass.report({ status: 'active', seenEpoch: epoch })

@@ -14,14 +14,14 @@ export const adopt = (hosting: Pick<Hosting, 'context' | 'replicas' | 'leases'>,
   if (replicas.get(finalName(name))?.takesName === true) return
   const successor = replicas.get({ name: successorName(name), clusterId })
   if (established && successor !== undefined && successor.phase !== 'removing') {
-    // Its directory gets the new name with the next start, so that must come at once.
+    // The directory is renamed at the replica's next start, so rename the replica only if it can start at once.
     if (context.mayStart) succeed(hosting, successor, name)
     return
   }
   const assignment = placedHere(context.self.peerId, record)
   if (assignment === undefined) return
   if (established) {
-    // Its cluster has gathered without us: this store is younger than the replica. It counts as dead.
+    // The cluster is established, but this node's store does not know the replica. So the store was lost, and the replica counts as dead.
     context.log('error', 'The data of a replica is gone: the replica counts as lost', { database: name })
     return report(context, name, { clusterId, status: 'lost', assignment })
   }
@@ -30,24 +30,24 @@ export const adopt = (hosting: Pick<Hosting, 'context' | 'replicas' | 'leases'>,
   report(context, name, { clusterId, status: 'failed', error, assignment })
 }
 
-/** What a record places on a node which hosts nothing of that name; undefined where that is nothing, or was dealt with. */
+/** The replica that the record assigns to this node; undefined if there is none, or if this node has already reported its outcome. */
 const placedHere = (peerId: string, record: DatabaseRecord): ReplicaAssignment | undefined => {
   const { decree, established, deleted, placement, replicas } = record
   const state = replicas[peerId]?.value
   // After a replacing restore, the state may still be that of the old cluster.
   const own = state?.clusterId === decree.clusterId ? state : undefined
   const placed = (placement?.replicas ?? decree.replicas).find((replica) => replica.peerId === peerId)
-  // A newcomer that was lost when this node restarted.
+  // A reported address that is not in the placement belongs to a newcomer that was lost when this node restarted.
   const assignment = placed ?? (own?.address && { peerId, ...own.address })
   const isReported = own !== undefined && (own.address?.raftId ?? assignment?.raftId) === assignment?.raftId
-  // It was started and lost, or refused, before. Waiting for a place does not count.
+  // This node has already reported an outcome for the replica. A replica that only waited for a place has none yet.
   const isDone = isReported && (established ? own?.status === 'lost' : own?.status !== 'starting')
   return deleted || isDone ? undefined : assignment
 }
 
 /**
- * A successor takes this database's place. It gets the name in one write. After a crash at any point, the host
- * finds its directory under either name.
+ * Renames a successor to the database that it replaces, in one write to the store. After a crash at any point, the host finds the
+ * directory under either name.
  */
 const succeed = (
   { context, replicas }: Pick<Hosting, 'context' | 'replicas'>,

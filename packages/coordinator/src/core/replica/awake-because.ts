@@ -10,15 +10,15 @@ import { runOf } from './replica.js'
 
 /** What a node knows of its own replica of a database, beside its record. */
 export interface OwnReplica {
-  /** Why it does not agree to sleep; undefined when it does, or sleeps. */
+  /** Why the replica stays awake; undefined if it sleeps or is ready to sleep. */
   readonly awakeBecause: string | undefined
-  /** Which nodes have no place for its database, while that wakes. It is computed on access. */
+  /** While the database wakes: a message that names the nodes without a free place. It is computed on access. */
   readonly waitsBecause?: string | undefined
-  /** It has known no leader for 10 s, longer than any election takes. */
+  /** Whether the replica has known no leader for 10 s, which is longer than any election takes. */
   readonly leaderless: boolean
-  /** Whether it was the leader some seconds ago at most. For display only: no read may rely on it. */
+  /** Whether the replica was the leader at the last poll, a few seconds ago at most. For display only: no read may rely on it. */
   readonly leads?: boolean
-  /** How it stopped, while it sleeps and its file holds everything that it knew then. */
+  /** The stop record of a sleeping replica. Set only if the file has all writes that the replica knew when it stopped. */
   readonly stopped?: StopRecord | undefined
 }
 
@@ -36,10 +36,7 @@ export const ownReplica = (hosting: Pick<Hosting, 'context' | 'health' | 'replic
   }
 }
 
-/**
- * Why the replica here does not agree to sleep, as far as its coordinator knows; undefined when it sleeps, is about to,
- * or would if the others did.
- */
+/** Why the local replica stays awake; undefined if it sleeps, is stopping, or only waits for the other replicas to become idle. */
 const awakeBecause = (view: NetworkView, replica: Replica | undefined): string | undefined => {
   if (replica?.phase !== 'up' || replica.saved.role === 'warm') return undefined
   if (replica.process !== 'ready') return 'it is waking'
@@ -53,7 +50,7 @@ const awakeBecause = (view: NetworkView, replica: Replica | undefined): string |
   return replica.refusal === undefined ? undefined : `it could not fall asleep: ${replica.refusal}`
 }
 
-/** Which nodes have no place for a database that is to wake; undefined if that is not what it waits for. */
+/** A message that names the nodes on which a waking database waits for a place; undefined if it waits for none. */
 const placeWait = (context: CoreContext, { saved, wish, phase, hasPlace, failures }: Replica): string | undefined => {
   const record = context.usable(saved.name)
   if (record === undefined || (phase !== 'up' && wish === undefined)) return undefined

@@ -10,8 +10,8 @@ const COMPARE_EVERY_MS = 24 * 60 * 60_000
 const QUIET_AFTER_START_MS = 10 * 60_000
 
 /**
- * The `hashedMs` of a replica that sleeps when its node starts. It is compared when it next falls asleep, because a node may never run
- * for a whole day. The first minutes are left out, so that a start does not hash all sleepers at once.
+ * The initial `hashedMs` of a replica that sleeps when its node starts. It makes a comparison due soon, because the node may
+ * never run for a whole day. The delay of `QUIET_AFTER_START_MS` keeps a start from hashing all sleeping replicas at once.
  */
 export const hashedMsAtStart = (nowMs: number): number => nowMs + QUIET_AFTER_START_MS - COMPARE_EVERY_MS
 
@@ -28,13 +28,13 @@ export const compare = (pass: ReconcileContext): boolean => {
     state?.status === 'stopped' && runOf(state) === saved.run && state.content?.lastIndex === stopped.lastIndex
       ? [state.content]
       : []
-  // Without the nodes that hold the same, ours may be needed.
+  // Count only live nodes. While the replicas that agree are down, the local one may still be needed.
   const live = placed.filter(({ peerId }) => context.isLive(peerId))
   const contents = live.flatMap(({ peerId }) => contentOf(pass.stateOf(peerId)))
   const [own] = contentOf(pass.stateOf(context.self.peerId))
   if (own === undefined) {
-    // The time of its stop counts. Otherwise one change that concerns all sleepers would have them all hashed at once.
-    // It is also hashed when another node has begun to compare.
+    // Hash if another node has begun to compare, or if a comparison was due when the replica stopped. Using the current time
+    // instead could make all sleeping replicas hash at once.
     const isWanted = contents.length > 0 || replica.processSinceMs >= replica.hashedMs + COMPARE_EVERY_MS
     if (!isWanted || replica.comparison !== undefined) return false
     pass.become({ comparison: 'hashing' })
@@ -54,7 +54,7 @@ export const compare = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** What its file holds. */
+/** Publishes the hash of the replica's content. */
 export const onHashed = (
   pass: ReconcileContext,
   { question, answer: found, error }: HostAnswer<'hashContent'>,

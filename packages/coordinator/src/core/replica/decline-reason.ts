@@ -12,7 +12,7 @@ export const declineReason = (
   if (context.info?.diskLow) return 'disk'
   // The new replica could not start before the old one with its name is gone, and a removal may hang.
   if (replicas.get(after === undefined ? name : successorName(name))?.phase === 'removing') return 'busy'
-  // A replica of this very name makes room for its successor.
+  // An existing replica of the same database does not count, because the new one replaces it.
   const own = new Set([name, successorName(name)])
   const isHere = (other: string): boolean => replicas.get(other) !== undefined
   const offered = new Set(

@@ -3,10 +3,9 @@ import type { DatabaseRecord, SettingValues } from '@dbcluster/protocol'
 import type { LocalReplica } from '../events.js'
 
 /**
- * Why causally newer metadata says that a local replica is obsolete (design invariant I5); undefined if it does not say so.
- * A placement is a copy of Raft's committed configuration, and a Raft id is never used twice: a replica that was a voter, and
- * is none in a later placement, will never be one again. Of a newcomer that no placement has held yet the record says
- * nothing: it may join in this very moment.
+ * Why newer metadata marks a local replica as obsolete (invariant I5); undefined if it does not. A placement is a copy of Raft's
+ * committed configuration, and Raft ids are never reused. So a former voter that is missing from a later placement never returns.
+ * A newcomer is not obsolete just because the placement lacks it: it may be joining right now.
  */
 export const disownedBy = (record: DatabaseRecord, replica: LocalReplica): string | undefined => {
   const { decree, deleted, placement } = record
@@ -14,18 +13,19 @@ export const disownedBy = (record: DatabaseRecord, replica: LocalReplica): strin
   if (deleted) return 'deleted'
   if (decree.clusterId !== replica.clusterId) return 'another cluster of this name was chosen'
   if (placement === undefined || replica.role !== undefined) return undefined
-  // An operator has recovered the database from this replica since.
+  // The placement is outdated: an operator has since recovered the database from this replica.
   if ((placement.recovery ?? 0) < (replica.recovery ?? 0)) return undefined
   if (placement.replicas.some(({ raftId }) => raftId === replica.assignment.raftId)) return undefined
   return 'it is no member of its cluster any more'
 }
 
-/** Why a replica is lost that holds other rows than its cluster: some of them may have been acknowledged. */
+/** The reason for a replica whose rows differ from the majority. It may be the only one with some acknowledged writes. */
 export const DIFFERS = 'it differs from the majority of the replicas'
 
 /**
- * What its directory is good for once it is removed. `ended`: its database was deleted or replaced, and may be wanted back with its `settings`.
- * `replaced`: only the replica ends, and a majority of its cluster holds all that it held. Neither: that is unknown.
+ * Classifies a removed replica for the quarantine. The result is empty if neither case is certain.
+ * - `ended`: the database was deleted or replaced. A user may want it back, with its `settings`.
+ * - `replaced`: only this replica was removed, and a majority of the cluster has all its data.
  */
 export const fateOf = (
   record: DatabaseRecord | undefined,

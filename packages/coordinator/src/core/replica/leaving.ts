@@ -7,17 +7,20 @@ import { NEVER } from './replica.js'
 import { startLater } from './starting.js'
 import { reopen } from './waking.js'
 
-/** A replica that failed to start so often counts as lost where the others serve, */
+/** A replica counts as lost after this many failed starts, if the other replicas serve and `HOPELESS_MS` has passed. */
 const HOPELESS_FAILURES = 6
-/** but not before so much time: a full disk or a missing program is mended by then. */
+/** How long a replica may fail to start. This leaves time to fix a full disk or a missing program. */
 const HOPELESS_MS = 180_000
 
-/** An operator mends what prevents a removal. Within a minute after that, the removal goes on. */
+/** The pauses between attempts to remove a replica. The removal succeeds within a minute after an operator has fixed the cause. */
 const REMOVAL_PAUSES_MS = { firstMs: 1_000, maxMs: 60_000 } as const
-/** One of so many failures is a warning in the log: that is every ten minutes. */
+/** Every tenth failure is logged as a warning, which is every ten minutes. */
 const LOG_EVERY = 10
 
-/** Gives up what its record disowns, once that is certain; a successor also goes by the record of the database that it is to replace. */
+/**
+ * Removes a replica once the metadata shows for certain that it is obsolete. For a successor, the record of the database that it
+ * would replace counts too.
+ */
 export const leaveWhenDisowned = (pass: ReconcileContext): boolean => {
   const { replica, saved } = pass
   if (replica.phase === 'removing') return false
@@ -29,13 +32,13 @@ export const leaveWhenDisowned = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Removes a replica, and reports that if its database lives on. Otherwise the leader's node would keep waiting for it. */
+/** Removes a replica, and reports it as lost if its database still exists. Otherwise the leader's node would keep waiting for it. */
 export const leave = (pass: ReconcileContext, reason: string): void => {
   remove(pass, reason)
   if (pass.record !== undefined) pass.report({ status: 'lost' })
 }
 
-/** Its process ends, and its directory is set aside. */
+/** Begins the removal of a replica: its process will stop, and its directory will go into quarantine. */
 export const remove = (pass: ReconcileContext, reason: string): void => {
   const removal = { reason, ...fateOf(pass.known, pass.saved) }
   releaseQueries(pass)
@@ -63,7 +66,7 @@ export const onNotRemoved = (pass: ReconcileContext, error: string): void => {
   })
 }
 
-/** Its directory is missing, emptied, or too old. The replica counts as dead, and its cluster replaces it. */
+/** Marks a replica as lost, for example because its directory is missing, empty or too old. Its cluster then replaces it. */
 export const lose = (pass: ReconcileContext, reason: string): void => {
   pass.log('error', 'A replica is lost: its cluster removes it and adds a new one', { reason })
   releaseQueries(pass)
@@ -72,7 +75,7 @@ export const lose = (pass: ReconcileContext, reason: string): void => {
   pass.report({ status: 'lost' })
 }
 
-/** Its rqlited gave up. */
+/** Handles the failure of the replica's rqlited. */
 export const onFailed = (
   pass: ReconcileContext,
   { error, cause }: Extract<CoordinatorEvent, { type: 'replicaFailed' }>,
@@ -87,14 +90,14 @@ export const onFailed = (
   pass.report({ status: 'failed', error: error.slice(-2_000) })
   if (replica.phase !== 'up') return
   if (replica.closing !== undefined) reopen(pass)
-  // The program that has its ports may end in a moment, so the first failure does not move the replica.
+  // Change the ports only from the second failure on, because the program that uses them may end soon.
   if (cause === 'portsTaken' && replica.failures > 0 && pass.record !== undefined)
     pass.become({ ports: 'released', actAtMs: 0 })
 }
 
 /**
- * Whether it has failed to start for so long, while a majority of the others serves, that it is better replaced: its directory
- * may have damage that only rqlited detects. On a full disk it is whole, and waits.
+ * Whether to replace a replica that has long failed to start while a majority serves without it. Its directory may have damage
+ * that only rqlited detects. The caller excludes a full disk, where the replica is intact and can wait.
  */
 const isHopeless = ({ replica, nowMs, isServedWithout }: ReconcileContext): boolean => {
   const { phase, wakingSinceMs, failures } = replica

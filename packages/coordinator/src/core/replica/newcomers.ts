@@ -7,8 +7,8 @@ import { runOf } from './replica.js'
  */
 
 /**
- * After this time an attempt to join has ended: the leader gives a change of members up after 10 s, and reports of Raft's
- * configuration before that has arrived.
+ * How long after an attempt to join its outcome is certain. The leader gives up a change of members after 10 s, and older reports
+ * of Raft's configuration have arrived by this time.
  */
 const OVER_MS = 20_000
 /** No attempt takes this long with any Raft timing. A newcomer without a result by then has stopped trying. */
@@ -17,7 +17,7 @@ const LONGEST_MS = 180_000
 /** How long a newcomer waits for the request to join. Its start and the removal of a dead voter take less. */
 const WAIT_MS = 90_000
 
-/** Removes a newcomer that got no request to join, or no address, or is no member when its database falls asleep. */
+/** Removes a newcomer that cannot join: its address was refused, its database fell asleep without it, or no request to join came. */
 export const stopWaiting = (pass: ReconcileContext): boolean => {
   const { phase, process, processSinceMs, ports, saved } = pass.replica
   if (phase === 'up' && ports === 'refused') {
@@ -35,8 +35,8 @@ export const stopWaiting = (pass: ReconcileContext): boolean => {
 }
 
 /**
- * Whether all placed replicas sleep, and this one is none of them. A leader ends a run only if its voters are the placed replicas, so this
- * newcomer is no voter. No leader is awake that would cancel it.
+ * Whether the database has fallen asleep without this newcomer. A leader ends a run only if its voters match the placement, so
+ * the newcomer is not a voter. It must remove itself, because no leader is awake to cancel it.
  */
 const sleepsWithout = ({ placed, others, states, saved }: ReconcileContext): boolean => {
   const stopped = states.filter((state) => state.status === 'stopped' && runOf(state) >= saved.run)
@@ -63,8 +63,8 @@ export const becomeMember = (pass: ReconcileContext): boolean => {
 }
 
 /**
- * The leader's node found that the newcomer is no member. A joining newcomer may get in right after that (I5), so it is removed only when its
- * attempt has ended. The leader's node repeats the cancellation after each poll of Raft.
+ * Handles the cancellation of a newcomer. A joining newcomer may still become a member (invariant I5), so it is removed only
+ * after its attempt has ended. The leader's node repeats the cancellation after each poll of Raft.
  */
 export const discard = (pass: ReconcileContext): void => {
   const { replica, saved, nowMs } = pass
@@ -73,6 +73,6 @@ export const discard = (pass: ReconcileContext): void => {
   const hasTried = replica.process !== 'starting' && nowMs >= replica.processSinceMs + OVER_MS
   const isOver = hasTried || nowMs >= unwantedMs + LONGEST_MS
   if (saved.role === 'joining' && !isOver) return pass.become({ unwantedMs })
-  // If it is a voter all the same, the leader's node learns from this that it is dead.
+  // If the newcomer became a voter after all, this report shows the leader's node that the voter is dead.
   leave(pass, 'its replacement was cancelled')
 }

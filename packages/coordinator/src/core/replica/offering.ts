@@ -28,7 +28,7 @@ export const onNeeded = (
   leases.begin({ from, name, answer })
 }
 
-/** The leader's node repeats this until there is a place for the replica, until it runs, and until it has joined. */
+/** Starts a newcomer, or lets it join. The leader's node repeats this message until the newcomer has joined. */
 export const onConfirm = (
   components: Components,
   from: string,
@@ -50,7 +50,7 @@ export const onConfirm = (
   }
   if (before !== undefined) return replicas.update(name, (pass) => remove(pass, 'it is replaced by a new one'))
   leases.take(name, assignment)
-  // A fresh copy is no reason to compare all replicas.
+  // Set `hashedMs`, so that a new replica does not trigger a comparison of all replicas.
   const newcomer = { ...newReplica({ ...vacant(record, assignment), role: 'warm' }), hashedMs: context.nowMs }
   replicas.begin(newcomer, (pass) => pass.report({ status: 'starting' }))
 }
@@ -77,7 +77,7 @@ const declines = (components: Components, name: string, clusterId: string): Decl
   return declineReason(components, { name, rqliteMajor }) ?? (isBusy ? 'busy' : undefined)
 }
 
-/** Whether a newcomer may have this name here: there is no replica of it, or it is of no use. */
+/** Whether this node can host a newcomer of this name: any existing replica is lost or being removed. */
 const isFree = (replicas: LocalReplicas, name: string): boolean => {
   const { phase = 'removing' } = replicas.get(name) ?? {}
   return phase === 'removing' || phase === 'lost'

@@ -8,8 +8,8 @@ import { newReplica, vacant } from './replica.js'
 type Components = Pick<Hosting, 'context' | 'replicas'>
 
 /**
- * The host found directories of replicas that this node does not know as its own. The node sets one aside only if newer metadata says that
- * the replica is gone, and only after it has compared its store with the others (invariant I5). It reports all other directories, and keeps them.
+ * Handles directories of replicas that this node has no record of. It quarantines a directory only if the synced metadata marks
+ * the replica as obsolete (invariant I5). It logs and keeps all other directories.
  */
 export const onFound = (components: Components, { answer = [], error }: HostAnswer<'findReplicas'>): void => {
   const { context, replicas } = components

@@ -5,7 +5,7 @@ import type { ReconcileContext } from './reconcile-context.js'
 import { keepsPlaceFor } from './repair-wake.js'
 import { isRecovering, runOf } from './replica.js'
 
-/** rqlite 8 rewrites the whole file at each start. So each such part of a database adds 1 to the cost of its wake. */
+/** The wake cost of a database grows by 1 for every 25 MiB, because rqlite 8 rewrites the whole file at each start. */
 const WAKE_COST_BYTES = 25 * 1024 * 1024
 /** With this bound, even the largest database gives its place up when nobody uses it. */
 const WAKE_COST_MAX = 8
@@ -24,15 +24,18 @@ export interface Claim {
   readonly state: 'waiting' | 'incomplete' | 'stalled' | 'starting' | 'serving' | 'leaving'
   /** A newcomer, or a replica that an operator recovers. It comes first in the queue. */
   readonly isUrgent: boolean
-  /** It may use the place that is kept for repairs. */
+  /** Whether the replica may use the place that is reserved for repairs. */
   readonly isForRepair: boolean
-  /** It keeps its place, whatever waits. */
+  /** Whether the replica is exempt from eviction. */
   readonly isPinned: boolean
-  /** With a place here, its database has enough of them; or its replicas on all nodes with a lower peer id have theirs. */
+  /**
+   * Whether this replica can take a place without the risk of a deadlock. That holds if the database then has enough places to
+   * serve, or if its replicas on all nodes with a lower peer id have places.
+   */
   readonly isInOrder: boolean
-  /** Replicas on other nodes have places: too few without this one (`needed`), or enough (`spare`). */
+  /** How many replicas on other nodes have places: none (`new`), too few to serve (`needed`), or enough (`spare`). */
   readonly demand: 'needed' | 'spare' | 'new'
-  /** The replica of its database that is furthest behind, if not all of them serve. */
+  /** Set if a replica of the database is still starting, or else if one is waiting for a place. */
   readonly laggard: 'waiting' | 'starting' | undefined
   /** The cost of its next wake: 1 for a small database, at most `WAKE_COST_MAX`. */
   readonly wakeCost: number
@@ -44,13 +47,13 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   if (!replica.hasPlace && !wantsPlace(pass)) return undefined
   const isUrgent = saved.role !== undefined || isRecovering(replica)
   const run = replica.wish?.run ?? saved.run
-  // A cluster is established when all its replicas run. Their first reports may come later.
+  // All replicas of a newly established cluster are running, even if their first reports have not arrived yet.
   const unreported =
     record !== undefined && run === 1 ? { clusterId: saved.clusterId, status: 'starting' as const } : undefined
   const peers = peersOf(pass).map(({ peerId }) => ({ peerId, state: pass.stateOf(peerId) ?? unreported }))
   const without = peers.filter(({ state }) => !hasPlace(state, run))
   const elsewhere = peers.length - without.length
-  // A new cluster gathers only with all its replicas.
+  // A new cluster needs all its replicas. An established one needs a majority.
   const needed = record === undefined ? (pass.known?.decree.replicas.length ?? 1) : pass.majority
   const isComplete = isUrgent || elsewhere + 1 >= needed
   const awaited = without.filter(({ state }) => state?.status !== 'lost' && state?.status !== 'failed')
@@ -79,8 +82,9 @@ export const wantsPlace = (pass: ReconcileContext): boolean => {
 }
 
 /**
- * An empty database must be awake for its seal, so its successor takes no place before that. The first replica is on the node that
- * seals. The others wait for its first report.
+ * Whether a successor must wait until the empty database that it replaces is sealed. That database must be awake for the seal, so
+ * the successor takes no place before then. The first replica is on the node that seals; the other replicas wait for its first
+ * report.
  */
 export const awaitsSeal = (pass: ReconcileContext): boolean => {
   const { known, context, hosting } = pass
@@ -89,7 +93,7 @@ export const awaitsSeal = (pass: ReconcileContext): boolean => {
   return first === context.self.peerId ? hosting.creations.lacksSeal(known) : pass.stateOf(first) === undefined
 }
 
-/** Why a database does not give its places up for others; undefined if it does. */
+/** Why a database cannot be evicted; undefined if it can. */
 export const pinnedBy = (pass: ReconcileContext): string | undefined =>
   settingsOf(pass.record).hibernationTimeoutMs === 0 ? 'its hibernation_timeout is 0' : keepsPlaceFor(pass)
 

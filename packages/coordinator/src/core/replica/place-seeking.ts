@@ -4,8 +4,9 @@ import type { ReconcileContext } from './reconcile-context.js'
 import { wake, wakeFor } from './waking.js'
 
 /*
- * How a replica gets a place. A sleeper waits for it asleep, so its file can still be read, and a wake that no query waits for any more
- * is dropped. A replica that is new, or whose database is awake on other nodes, waits in the phase `up`.
+ * How a replica gets a place. A sleeping replica stays asleep while it waits. So its file remains readable, and the wake can be
+ * dropped when no query needs it any more. A replica waits in the phase `up` if it is new, or if its database is awake on other
+ * nodes.
  */
 
 /** Takes a place at once where there are plenty. Otherwise the replica is in the queue after this pass. */
@@ -30,8 +31,8 @@ export const occupy = (pass: ReconcileContext): void => {
 }
 
 /**
- * The replica that bootstraps a new database always reports whether it has a place, because the others wait for that. They report their
- * places only if one of them has to wait: the proposer is patient then.
+ * Reports whether a replica of a new database has a place. The bootstrapping replica always reports, because the other replicas
+ * wait for it. The others report only if some replica has to wait, so that the proposer allows more time.
  */
 export const reportWait = (pass: ReconcileContext): boolean => {
   const { replica, known, context } = pass

@@ -17,7 +17,7 @@ import { wake } from './waking.js'
 
 /** How long a waking replica waits for the addresses of the others: until it knows those of a majority, and for the rest. */
 const EXCHANGE_MS = { majority: 10_000, rest: 100 } as const
-/** Pauses before a sleeping replica wakes to get rid of its ports. */
+/** The pauses before a sleeping replica is woken so that it can release pinned ports. */
 const UNPIN_PAUSES_MS = { firstMs: 2_000, maxMs: 600_000 } as const
 /** Pause after a search for ports that failed. */
 const SEEK_AGAIN_MS = 500
@@ -25,10 +25,13 @@ const SEEK_AGAIN_MS = 500
 /** Whether sleeping replicas give their ports up. */
 const sharesPorts = ({ config }: CoreContext): boolean => config.portPairs > 0
 
-/** After this node's start. Many sleeping replicas may name the same ports. The rqlited of an awake one may still run on its ports. */
+/**
+ * Restores a replica's ports after this node's start. A replica that was awake keeps them, because its rqlited may still run. A
+ * sleeping replica does not, because many sleeping replicas may name the same ports.
+ */
 export const resumePorts = (pass: ReconcileContext): void => {
   const { saved, context } = pass
-  // A replica that woke and still waited for a place has reported nothing.
+  // A replica that was woken but had no place yet is still reported as `stopped`, and has no process.
   const hasStarted = !saved.asleep && pass.stateOf(context.self.peerId)?.status !== 'stopped'
   if (hasStarted || !sharesPorts(context)) return keep(pass, saved.assignment)
   rest(pass)
@@ -56,7 +59,10 @@ export const yieldPorts = (pass: ReconcileContext): boolean => {
 /** The host leaves a stop record only after a snapshot of the whole log. */
 const hasStopRecord = ({ saved }: ReconcileContext): boolean => saved.stopped?.run === saved.run
 
-/** A replica whose snapshot lacks its voters starts with the addresses that it has. It keeps its ports, so that the others find it. */
+/**
+ * Releases the ports if the snapshot lists the voters. Otherwise the addresses cannot be changed at the next start, so the
+ * replica keeps (pins) its ports.
+ */
 export const onSnapshotChecked = (pass: ReconcileContext, { question, answer }: HostAnswer<'checkSnapshot'>): void => {
   const { phase, ports, saved } = pass.replica
   if (phase !== 'asleep' || ports !== 'checking' || question.run !== saved.run) return
@@ -71,7 +77,7 @@ const wakeToUnpin = (pass: ReconcileContext): boolean => {
   if (context.config.portPairs >= context.config.maxDatabases) return false
   if (!pass.isDue(replica.processSinceMs + backoffMs(replica.unpinWakes, UNPIN_PAUSES_MS))) return false
   pass.become({ unpinWakes: replica.unpinWakes + 1, processSinceMs: nowMs })
-  // Without a majority it would stay awake.
+  // Wake only if a majority is up. Without one, the database could not fall asleep again.
   if (placed.filter(({ peerId }) => context.isLive(peerId)).length >= pass.majority) wake(pass)
   return true
 }
@@ -82,7 +88,7 @@ export const hasAddress = ({ replica, saved, context }: ReconcileContext): boole
   replica.claim === undefined &&
   saved.assignment.host === context.host
 
-/** The next step to an address, for a replica that is about to start. @returns whether there was one */
+/** Takes the next step to get an address for a replica that is about to start. @returns whether it took a step */
 export const takeAddress = (pass: ReconcileContext, record: DatabaseRecord): boolean => {
   const { replica, saved, context } = pass
   const { ports, claim } = replica
@@ -100,12 +106,12 @@ export const takeAddress = (pass: ReconcileContext, record: DatabaseRecord): boo
   const leaseKey = `${saved.name}/${context.freshId()}`
   context.emit({ type: 'findPorts', ...keyOf(replica), leaseKey, preferred, history })
   pass.become({ ports: 'seeking' })
-  // The others take that report for its address in this run, so it waits for the ports.
+  // Delay the report `starting` until the ports are known, because other nodes treat its address as final for this run.
   if (pass.reported?.status === 'starting') pass.reported = undefined
   return true
 }
 
-/** The search has ended. The caller has released its lease, and nothing has happened since. */
+/** Handles the result of a search for ports. The caller has just released the temporary lease, so the ports are still free. */
 export const onPortsFound = (pass: ReconcileContext, { answer: found, error }: HostAnswer<'findPorts'>): void => {
   const { replica, saved } = pass
   if (replica.ports !== 'seeking') return
@@ -120,7 +126,7 @@ export const onPortsFound = (pass: ReconcileContext, { answer: found, error }: H
 
 const continueClaim = (pass: ReconcileContext, record: DatabaseRecord, claim: AddressClaim): boolean => {
   const { replica, saved, context } = pass
-  // A recovered replica is the only one of its history.
+  // A recovered replica is alone in its lineage, so its address cannot conflict with another replica's.
   const isAlone = isRecovering(replica)
   if (!isAlone && isBarred(context, record, { ...saved.assignment, ...claim.address })) {
     context.emit({ type: 'releasePorts', leaseKey: saved.name })
@@ -155,14 +161,14 @@ const moveTo = (pass: ReconcileContext, { host, httpPort, raftPort }: PortOffer)
   pass.report({ status: 'starting' })
 }
 
-/** Whether the replica on another node has its place and its address in this run. Without the exchange, this node assumes so. */
+/** Whether the replica on another node has reported its address for this run. Always true if sleeping replicas keep their ports. */
 export const hasReported = (pass: ReconcileContext, peerId: string): boolean => {
   const state = pass.stateOf(peerId)
   if (!sharesPorts(pass.context)) return true
   return state !== undefined && runOf(state) >= pass.saved.run && state.claim === undefined
 }
 
-/** Whether a waking replica still waits for the addresses of the others. A replica that reports too late joins them again. */
+/** Whether a waking replica still waits for the addresses of the others. A replica that reports after the time limit must rejoin the cluster. */
 export const awaitsAddresses = (pass: ReconcileContext): boolean => {
   const { replica, context, others } = pass
   if (!replica.hasSlept) return false

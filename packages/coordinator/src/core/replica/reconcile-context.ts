@@ -28,7 +28,7 @@ export interface LocalReplicas {
   get(about: string | ReplicaKey): Replica | undefined
   /** How many replicas are in this phase. */
   count(phase: Replica['phase']): number
-  /** The replicas in these phases. The cost is that of the result, so avoid `asleep`. */
+  /** The replicas in these phases. The cost grows with their number, so avoid `asleep`. */
   inPhase(...phases: readonly Replica['phase'][]): readonly Replica[]
   /** Replicas that run, or are meant to. */
   awake(): readonly Replica[]
@@ -41,14 +41,14 @@ export interface LocalReplicas {
 
 /** This node's places for awake replicas, as rules and handlers see them. */
 export interface AwakePlaces {
-  /** No replica waits, and one may take a place without the queue. */
+  /** Whether a replica may take a place without queuing: enough places are free, and no replica waits. */
   readonly hasPlenty: boolean
   /** Notes whether the replica has a place after this pass, or waits for one. */
   track(pass: ReconcileContext): void
   forget(name: string): void
 }
 
-/** What the code for this node's replicas works with. A function picks what it needs. */
+/** The components that the code for local replicas uses. Each function picks those that it needs. */
 export interface Hosting {
   readonly context: CoreContext
   readonly replicas: LocalReplicas
@@ -67,18 +67,18 @@ export class ReconcileContext {
   replica: Replica
   readonly hosting: Hosting
   readonly context: CoreContext
-  /** The record of its name, in any state. */
+  /** The record with the replica's name, even if it is deleted or not established. */
   readonly known: DatabaseRecord | undefined
-  /** Its database; undefined while that cannot be used, or is of another cluster. */
+  /** The record of the replica's database; undefined unless it is usable and describes the replica's cluster. */
   readonly record: DatabaseRecord | undefined
   /**
-   * An operator has recovered the database from this replica, and no placement shows that yet. The others belong to a history
-   * that was given up.
+   * Whether an operator has recovered the database from this replica, and no placement shows that yet. The other replicas then
+   * belong to an abandoned lineage.
    */
   readonly isAhead: boolean
   /**
-   * It was made to take the place of a database, and its cluster was chosen for that: now it is the database. It gets its name
-   * as soon as that is free here. Meanwhile the record of its present name may describe the next successor.
+   * Whether this replica is a successor whose cluster has replaced the database. The replica is renamed as soon as the database's
+   * name is free on this node. Until then, `known` may already describe the next successor.
    */
   readonly hasSucceeded: boolean
   readonly placed: readonly ReplicaAssignment[]
@@ -89,7 +89,7 @@ export class ReconcileContext {
   readonly effects: CoordinatorEffect[] = []
   /** What this node reports about the replica after this pass. */
   reported: Report | undefined
-  /** The members of its cluster, where the others do not know them yet. */
+  /** A new placement to publish after this pass. */
   placement: Placement | undefined
   /** When this node reconciles the replica next, unless an event comes first. */
   nextMs = NEVER
@@ -140,7 +140,7 @@ export class ReconcileContext {
     return Math.floor(this.placed.length / 2) + 1
   }
 
-  /** How many other replicas serve in its run, or a later one. */
+  /** How many other replicas serve in this replica's run, or in a later one. */
   get activeOthers(): number {
     return this.others.filter(({ peerId }) => {
       const state = this.stateOf(peerId)
@@ -153,7 +153,7 @@ export class ReconcileContext {
     return this.activeOthers >= this.majority
   }
 
-  /** Whether all others that live have stopped in its run, or a later one. */
+  /** Whether all other replicas have stopped in this run or a later one. Lost replicas and dead nodes do not count. */
   get haveOthersStopped(): boolean {
     return this.others.every(({ peerId }) => {
       const state = this.stateOf(peerId)
@@ -163,19 +163,19 @@ export class ReconcileContext {
   }
 
   /**
-   * How it stood when it fell asleep, if this node can vouch for that. A node that was set back to an older state of its disk finds, once
-   * it has compared its metadata, that it reported a later run.
+   * The stop record of a sleeping replica, if it is certain to be current. The node must first have synced its metadata. If the
+   * disk is an older copy, that metadata shows a later run, and the result is undefined.
    */
   get stopped(): StopRecord | undefined {
     const { record, saved, replica, context } = this
     if (replica.phase !== 'asleep' || record === undefined || !this.hosting.sync.synced) return undefined
-    // It may have stopped in this pass, which is reported only afterwards.
+    // The replica may have stopped in this pass. Its report is then not in the record yet.
     const reported = this.reported ? { ...this.reported, run: saved.run } : this.stateOf(context.self.peerId)
     const holds = reported?.status === 'stopped' && runOf(reported) === saved.run && saved.stopped?.run === saved.run
     return holds ? saved.stopped : undefined
   }
 
-  /** Whether a time has come. If not, the replica is reconciled again then. */
+  /** Whether `atMs` has been reached. If not, schedules another pass for that time. */
   isDue(atMs: number): boolean {
     if (this.nowMs >= atMs) return true
     this.nextMs = Math.min(this.nextMs, atMs)
@@ -191,28 +191,28 @@ export class ReconcileContext {
     this.replica = { ...this.replica, ...change }
   }
 
-  /** Changes what is known of its cluster. */
+  /** Updates what this node has observed of the replica's Raft cluster. */
   watch(change: Partial<Watch>): void {
     this.become({ watch: { ...this.replica.watch, ...change } })
   }
 
-  /** Changes what is on disk. */
+  /** Updates the stored state of the replica. It is written after this pass. */
   save(change: Partial<LocalReplica>): void {
     this.become({ saved: { ...this.saved, ...change } })
   }
 
-  /** Publishes the replica's state after this pass. The mark of a move stays, until another replica takes this one's place. */
+  /** Publishes the replica's state after this pass. The field `move` is kept until this node hosts a new replica of the database. */
   report(reported: Report): void {
     const move = this.saved.role === 'warm' ? undefined : this.stateOf(this.context.self.peerId)?.move
     this.reported = move === undefined ? reported : { move, ...reported }
   }
 
-  /** Before anything is on disk. */
+  /** Sends a message at once, before the changes of this pass are on disk. */
   send(peerId: string, message: NodeMessage): void {
     this.context.send(peerId, message)
   }
 
-  /** To the nodes of the other replicas. */
+  /** Sends a message to the nodes of the other replicas. */
   sendOthers(message: NodeMessage): void {
     for (const { peerId } of this.others) this.send(peerId, message)
   }

@@ -10,9 +10,9 @@ import type { Replica } from './replica.js'
 
 /** How long a database stays awake for a repair that does not begin. */
 export const KEPT_AWAKE_MS = 20_000
-/** How long it keeps its places while it waits for a newcomer: this long to twice as long, depending on the node. */
+/** How long a database keeps its places while it waits for a newcomer. Each node scales this by a factor from 1 to 2. */
 const KEEPS_PLACE_MS = 3_000
-/** A node may learn of the need this long after its replica has woken. */
+/** A wake counts as one for a repair if the node learns of the repair within this time after the replica is ready. */
 const NEWS_MS = 1_000
 /** How often the leader's node tries to end the run after the repair, and the pause before each attempt. Followers commit the last entry meanwhile. */
 const SLEEP_TRIES = 10
@@ -27,8 +27,8 @@ export const staysAwakeFor = (view: NetworkView, { saved, watch }: Replica): str
 }
 
 /**
- * Why a database should not give its places up for others; undefined when it may. Its newcomer may wait for a place that another
- * database holds for the same reason, so a repair that does not advance gives way.
+ * Why a repair protects a database from eviction; undefined if it does not. A repair that makes no progress loses this
+ * protection. Otherwise two repairs could each wait for a place that the other one holds.
  */
 export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   const { repair, woken } = pass.replica.watch
@@ -38,13 +38,13 @@ export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   return pass.isDue(sinceMs + KEEPS_PLACE_MS * (1 + pass.context.stagger)) ? undefined : reason
 }
 
-/** Polls Raft now, unless a poll is in progress. Its answer is judged by what this node knows then. */
+/** Polls Raft now. A poll in progress is enough, because its answer is evaluated with the newest metadata. */
 export const pollSoon = (pass: ReconcileContext): void => {
   const { process, watch } = pass.replica
   if (process === 'ready' && watch.isPolling !== true) pass.watch({ pollAtMs: 0 })
 }
 
-/** Notes that a replica wakes, and then whether it woke for a repair. That begins without the usual delay of the first poll. */
+/** Records when a replica woke. If the database needs a repair, this also polls Raft without the usual delay. */
 export const noteWake = (pass: ReconcileContext): boolean => {
   const { phase, process, processSinceMs, hasSlept, watch } = pass.replica
   if (phase !== 'up') return false
@@ -80,6 +80,6 @@ export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
   const isDue = pass.isDue(atMs)
   pass.watch({ woken: { ...woken, sleep: isDue ? { triesLeft: triesLeft - 1 } : { triesLeft, atMs } } })
   if (!isDue) return undefined
-  // The gate counts from its opening, which came a moment after the replica was ready.
+  // Require only half of the time since the replica became ready. The gate opened a little later, and counts idle time from then.
   return (nowMs - replica.processSinceMs) / 2
 }

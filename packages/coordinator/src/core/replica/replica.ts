@@ -3,7 +3,7 @@ import type { CoordinatorEffect, LocalReplica } from '../events.js'
 import type { PortOffer, ReplicaRun } from '../host-questions.js'
 import { UNWATCHED, type Watch } from './watch.js'
 
-/** In place of a time: not by itself. */
+/** A deadline that never comes. */
 export const NEVER = Number.POSITIVE_INFINITY
 
 /** Where the leader's log ended when it announced the end of a run. */
@@ -26,17 +26,17 @@ interface Reader {
 /** One question to the nodes of the other replicas. */
 interface Question {
   readonly number: number
-  /** How many readers came before it was sent. Its answers prove nothing to later ones. */
+  /** How many readers were waiting when the question was sent. The answers are valid only for those readers. */
   readonly readers: number
-  /** Whether each node's replica would vote for ours. */
+  /** By node: whether that node's replica would vote for the local one. */
   readonly votes: ReadonlyMap<string, boolean>
   readonly againMs: number
 }
 
-/** An address that a replica holds the ports of, and does not own yet. */
+/** A Raft address whose ports a replica has leased, but which it may not use yet. */
 export interface AddressClaim {
   readonly address: PortOffer
-  /** The request to the other nodes, where one of them could want that address too. */
+  /** The request to store the claim on other nodes. Set only if another node could claim the same address. */
   readonly request?: { readonly question: number; readonly notedBy: ReadonlySet<string>; readonly againMs: number }
 }
 
@@ -58,56 +58,60 @@ export interface Replica {
   readonly phase: 'found' | 'up' | 'stopping' | 'asleep' | 'lost' | 'removing'
   /** The state of its rqlited, as the host last reported it: `ready` once a read through Raft has worked. */
   readonly process: 'down' | 'starting' | 'ready'
-  /** Since when. */
+  /** When `process` last changed. */
   readonly processSinceMs: number
-  /** It has one of this node's places for awake replicas. No rqlited starts without one. */
+  /** Whether the replica has one of this node's places for awake replicas. No rqlited starts without one. */
   readonly hasPlace: boolean
-  /** It is to wake in this run when it gets a place. The wish ends at `untilMs`, unless a node repeats it. */
+  /** A pending request to wake in `run`, once the replica gets a place. It expires at `untilMs`, unless a node repeats it. */
   readonly wish?: { readonly run: number; readonly untilMs: number } | undefined
   /**
-   * Until then, its run ends although queries wait, because another database needs its place. Never, once it stops for that reason: it
-   * does not turn back.
+   * Until this time, waiting queries do not keep the replica awake, because another database needs its place. Set to `NEVER` once
+   * the replica is stopping for that reason, so that nothing cancels the stop.
    */
   readonly drainUntilMs: number
   /**
-   * When its rqlited is started (`up`) or stopped (`stopping`), or its directory is set aside (`removing`). Never while that is in progress or
-   * done.
+   * When to take the action of the current phase: start rqlited (`up`), stop it (`stopping`), or quarantine the directory
+   * (`removing`). `NEVER` once that action has begun.
    */
   readonly actAtMs: number
   /** Starts that failed since it served last. */
   readonly failures: number
-  /** When its restart began. Undefined once it serves, and at its first start. */
+  /** When the replica began to wake or restart. Undefined during its first start, and once it serves. */
   readonly wakingSinceMs?: number | undefined
   /**
-   * It slept, and has not been started since. Only such a replica may wait for the others: the rqlited of a replica that was awake may have
-   * outlived its node, and only a start takes it over.
+   * Whether the replica has slept and not been started since. Only then may its start wait for the other replicas. A replica that
+   * was awake may have an rqlited from before the node's restart, and only a start adopts that process.
    */
   readonly hasSlept: boolean
   /**
-   * - `held`: no other replica gets its ports
-   * - `checking`: it sleeps, and the host checks whether its snapshot names its voters
-   * - `pinned`: it sleeps and keeps its ports, because the snapshot does not
-   * - `released`: it must lease ports before it starts
-   * - `seeking`: that is in progress
-   * - `offered`: a newcomer holds them, and has not claimed their address yet
+   * - `held`: the ports are reserved for this replica
+   * - `checking`: the replica sleeps, and the host checks whether its snapshot lists the voters
+   * - `pinned`: the replica sleeps and keeps its ports, because its snapshot lacks the voters
+   * - `released`: the replica must lease ports before it starts
+   * - `seeking`: the search for ports is in progress
+   * - `offered`: a newcomer holds the ports, and has not claimed the address yet
    * - `refused`: a newcomer's address belongs to another replica
    */
   readonly ports: 'held' | 'checking' | 'pinned' | 'released' | 'seeking' | 'offered' | 'refused'
   readonly claim?: AddressClaim | undefined
-  /** How often it has woken in vain to get rid of pinned ports. */
+  /** How often the replica was woken to release its pinned ports, without success. */
   readonly unpinWakes: number
-  /** The others may not know its address: it joins them again if they serve. */
+  /** Whether the other replicas may have an old address of this one. If they are serving, this replica must rejoin. */
   readonly hasMoved: boolean
-  /** The recovery that its rqlited was started for, unless that failed. */
+  /** The number of the recovery for which rqlited was started. Cleared if the start fails. */
   readonly recovering?: number | undefined
-  /** It has succeeded another, and its directory may still have the successor's name: that is taken until its rqlited answers. */
+  /**
+   * Whether the replica has replaced a database, and its directory may still have the successor name. That name stays blocked
+   * until rqlited answers.
+   */
   readonly takesName: boolean
-  /** Queries pass its gate. */
+  /** Whether the replica's gate lets queries pass. */
   readonly isOpen: boolean
   /**
-   * Its gate closes, because its run may be over. `attempt` matches the host's answer to this question. `askedBy` is
-   * the node whose user wants the database asleep, or that needs its place. With `drains` the gate stays closed until the queries in progress have ended, and
-   * the host is asked again at `againAtMs`.
+   * Set while the node closes the gate to check whether the run can end.
+   * - `attempt` matches the host's answer to this check.
+   * - `askedBy` is the node that requested the sleep, for a user or to get the place.
+   * - With `drains`, the gate stays closed until running queries have ended. The node checks again at `againAtMs`.
    */
   readonly closing?:
     | {
@@ -117,7 +121,7 @@ export interface Replica {
         readonly againAtMs: number
       }
     | undefined
-  /** How its run ended, as soon as that is known. */
+  /** Where the leader's log ended in this run. Set when this node learns that the run is over. */
   readonly end?: RunEnd | undefined
   /** This node has reported it as idle. */
   readonly isIdle: boolean
@@ -129,27 +133,27 @@ export interface Replica {
   readonly refusal?: string | undefined
   /** When this node next checks whether it is idle. */
   readonly checkAtMs: number
-  /** When replicas that still sleep are called again. */
+  /** When to repeat the wake request to replicas that still sleep. */
   readonly wakeAgainAtMs: number
   /** When this node ends the creation if the cluster is still not established. */
   readonly abandonAtMs: number
-  /** For a joining newcomer: when its leader first reported that it is no member. */
+  /** For a joining newcomer: when the leader's node first cancelled it. */
   readonly unwantedMs?: number | undefined
-  /** It was on the disk at this node's start. A record that disowns it counts only after this node has compared its metadata. */
+  /** Whether the replica existed before this node started. If so, the node syncs its metadata before it removes the replica as obsolete. */
   readonly isRemembered: boolean
-  /** Why it is removed, and what its directory is good for. */
+  /** Why the replica is being removed, and how the quarantine should treat its directory. */
   readonly removal?: Removal | undefined
   readonly watch: Watch
-  /** Callers who want to read its file while it sleeps, and what the others are asked for them. */
+  /** Callers that wait for a proof of sleep to read the file. `question` is the open request to the other nodes for that proof. */
   readonly readers: readonly Reader[]
   readonly question?: Question | undefined
-  /** When its content was hashed last, to compare it with the other replicas'. */
+  /** When the replica's content was last hashed for a comparison with the other replicas. */
   readonly hashedMs: number
-  /** Since it fell asleep: its content is being hashed, or all replicas were found to differ. */
+  /** The state of the comparison in this sleep: hashing has begun, or the replicas differ and no majority agrees. */
   readonly comparison?: 'hashing' | 'differing' | undefined
 }
 
-/** What is known of a run when it begins, and forgotten when it is over. */
+/** The fields that are reset for each run. */
 export const NEW_RUN = {
   closing: undefined,
   drainUntilMs: 0,
@@ -185,7 +189,7 @@ export const newReplica = (saved: LocalReplica): Replica => ({
   hashedMs: Number.NEGATIVE_INFINITY,
 })
 
-/** A replica that was here before this node's start. @param address where it moved to, if an older version wrote that apart */
+/** A replica that existed before this node started. @param address older releases stored a changed address in this separate field */
 export const foundReplica = ({ address, ...saved }: LocalReplica & { readonly address?: PortOffer }): Replica => ({
   ...newReplica({ ...saved, assignment: { ...saved.assignment, ...address } }),
   phase: saved.lost === undefined ? 'found' : 'lost',
@@ -193,7 +197,7 @@ export const foundReplica = ({ address, ...saved }: LocalReplica & { readonly ad
   isRemembered: true,
 })
 
-/** What is remembered of a replica that a record places here, before it was ever started. */
+/** The stored state of a new replica, before its first start. */
 export const vacant = ({ name, decree }: DatabaseRecord, assignment: ReplicaAssignment): LocalReplica => ({
   name,
   generation: decree.generation,
@@ -204,13 +208,13 @@ export const vacant = ({ name, decree }: DatabaseRecord, assignment: ReplicaAssi
   asleep: false,
 })
 
-/** Whether an operator recovers the database from it, and it has not served since. */
+/** Whether an operator is recovering the database from this replica, and the replica does not serve yet. */
 export const isRecovering = ({ recovering = 0, saved }: Replica): boolean => recovering > (saved.recovery ?? 0)
 
 /** The run that a reported state belongs to. */
 export const runOf = (state: Pick<ReplicaState, 'run'>): number => state.run ?? 1
 
-/** What names one run in a message or an effect. */
+/** The fields that identify a replica's run in a message or an effect. */
 export const keyOf = ({ saved }: Replica): ReplicaRun => {
   const { name, clusterId, run } = saved
   return { name, clusterId, run }

@@ -28,13 +28,13 @@ export const report = (context: CoreContext, name: string, { assignment, claim, 
     ...addressHistory(context, record, { assignment, claim }),
     ...state,
     ...(recovery === 0 ? {} : { recovery }),
-    // A placement may have copied an address that the replica has left since.
+    // Keep reporting the address after a return to the decreed one, because the placement may still have the other address.
     ...(isWhereDecreed && same?.address === undefined ? {} : { address: { raftId, host, httpPort, raftPort } }),
   }
   context.share(context.table.putReplicaState(name, reported))
 }
 
-/** The address of the last report joins the former ones. Those of forgotten replicas are dropped. */
+/** The address fields of a report. Adds the last reported address to `former`, and drops the addresses that are free again. */
 const addressHistory = (
   context: CoreContext,
   record: DatabaseRecord,

@@ -4,14 +4,15 @@ import type { Hosting, ReconcileContext } from './reconcile-context.js'
 import { keyOf } from './replica.js'
 
 /*
- * Proves that the file of a replica here, which sleeps, holds everything that was acknowledged: a majority of the voters
- * sleeps, ours included, and none of them has a longer log. So ours would win an election, and by Raft's election rule
- * (section 5.4.1 of the paper) its log holds every committed entry. A wake needs a majority too, so one voter would report it.
+ * Proves that the file of a sleeping local replica has every acknowledged write. The proof: a majority of the voters sleeps,
+ * including this replica, and none of them has a longer log. This replica would therefore win an election, so its log has every
+ * committed entry (section 5.4.1 of the Raft paper). A wake also needs a majority, so at least one of these voters would report
+ * it.
  */
 
 /** Callers that may wait at once to read one database; each holds a request open already. */
 const MAX_READERS = 2_000
-/** A caller waits no longer. The leader may stop 1.5 s after the others, and is silent until it has. */
+/** The time limit of a proof. The leader may stop 1.5 s after the other replicas, and its node does not answer before that. */
 const ANSWER_WITHIN_MS = 2_500
 /** How often nodes that were silent are asked again. */
 const ASK_AGAIN_MS = 100
@@ -30,8 +31,8 @@ export const onProofAsked = (
 }
 
 /**
- * The node of another replica asks whether ours would vote for that one: then the log of ours is not ahead. It asks again: by then ours may
- * have stopped, and this node compared its metadata.
+ * Answers whether the local replica sleeps and its log is not ahead of the sender's. While this node is unsure, it does not
+ * answer, and the sender repeats the question.
  */
 export const onSleepAsked = (
   pass: ReconcileContext,

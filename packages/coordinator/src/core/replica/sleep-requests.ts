@@ -7,7 +7,7 @@ import { keyOf, runOf } from './replica.js'
 
 /** How long falling asleep on request may take. */
 const LIMIT_MS = 10_000
-/** A database that stays awake for so long after a request to sleep: the user gets the reason. */
+/** If the database is still awake this long after the request, the user gets the reason as an error. */
 const REFUSE_AFTER_MS = 1_000
 
 /** A user wants a database asleep now. */
@@ -32,7 +32,7 @@ export function* hibernating(
   return isUp ? notAsleep(name, `its replicas were not all up within ${LIMIT_MS} ms`) : late(name)
 }
 
-/** Asks the node of the leader to let the database sleep. @returns an error if it does not; undefined while that is open */
+/** Asks the leader's node to put the database to sleep. @returns `{}` once it sleeps, an error if it cannot, and undefined until then */
 const demandSleep = (pass: ReconcileContext, run: number, mayRefuse: boolean): object | undefined => {
   const { replica, saved, record } = pass
   const { phase, refusal } = replica

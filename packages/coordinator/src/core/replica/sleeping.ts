@@ -11,9 +11,9 @@ const IDLE_AGAIN_MS = 5_000
 const IDLE_HOLDS_MS = 12_000
 /** The shortest pause between two checks whether a database is idle. */
 const CHECK_AT_LEAST_MS = 50
-/** The leader waits so long for the others to stop. */
+/** How long the leader waits for the other replicas to stop. */
 const LEADER_WAIT_MS = 1_500
-/** Interval between the checks whether a drained gate is empty. */
+/** During a drain, the interval between checks whether the running queries have ended. */
 const DRAIN_POLL_MS = 25
 
 /*
@@ -22,7 +22,7 @@ const DRAIN_POLL_MS = 25
  * The highest run wins.
  */
 
-/** Other replicas sleep in this run, and this node missed the announcement with the end of the log. */
+/** Used when a run has ended, but this node has no announcement of where the leader's log ended. */
 export const UNKNOWN_END: RunEnd = { lastIndex: 0, lastTerm: Number.MAX_SAFE_INTEGER }
 
 /** Polls the gate for idleness. */
@@ -113,7 +113,7 @@ export const onQueriesHeld = (pass: ReconcileContext, { question, answer }: Host
     pass.send(closing.askedBy, { type: 'DATABASE_STAYS_AWAKE', ...keyOf(pass.replica), reason: refusal })
 }
 
-/** Checks again whether the queries behind a drained gate have ended. */
+/** During a drain, checks again whether the running queries have ended. */
 export const drain = (pass: ReconcileContext): boolean => {
   const { phase, closing } = pass.replica
   if (phase !== 'up' || closing === undefined || !pass.isDue(closing.againAtMs)) return false
@@ -134,7 +134,7 @@ export const onEnd = (
   follow(pass, { lastIndex, lastTerm })
 }
 
-/** Others sleep in our run: so shall we. */
+/** Puts this replica to sleep if another replica has stopped in the same run or a later one. */
 export const followStopped = (pass: ReconcileContext): boolean => {
   const { replica, saved } = pass
   if (replica.phase !== 'up' || replica.end !== undefined || saved.role === 'warm') return false
@@ -143,7 +143,7 @@ export const followStopped = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** The leader stops when all others have, or after a while. */
+/** Stops rqlited at the end of a run. The leader first waits up to `LEADER_WAIT_MS` for the other replicas. */
 export const stop = (pass: ReconcileContext): boolean => {
   const { phase, end, actAtMs } = pass.replica
   if (phase !== 'stopping' || end === undefined || actAtMs === NEVER) return false
@@ -153,7 +153,7 @@ export const stop = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Its process is gone. Without a record it did not stop where it was to. */
+/** Handles the end of the replica's process. The stop record is missing if the replica did not stop cleanly at the requested index. */
 export const onSlept = (
   pass: ReconcileContext,
   { question, answer: record, error }: HostAnswer<'sleepReplica'>,
@@ -169,7 +169,7 @@ export const onSlept = (
   pass.report({ status: 'stopped' })
 }
 
-/** Whether its run could end now. */
+/** Whether the node may now close the replica's gate to end the run. */
 export const mayClose = ({ replica: { phase, process, closing, saved } }: ReconcileContext): boolean =>
   phase === 'up' && process === 'ready' && closing === undefined && saved.role !== 'warm'
 

@@ -10,13 +10,13 @@ import { awaitsAddresses, hasAddress, hasReported, takeAddress } from './ports.j
 import type { ReconcileContext } from './reconcile-context.js'
 import { isRecovering, NEVER } from './replica.js'
 
-/** So long after its start, a replica without a leader is started again if it or the others have moved. */
+/** The earliest time after its start at which a replica without a leader is restarted because addresses have changed. */
 const SEEK_MS = 1_000
-/** The same, if it knows where a majority is. Those replicas may be about to elect a leader, which a restart would delay. */
+/** Replaces `SEEK_MS` if the replica has the right addresses of a majority. They may be about to elect a leader, which a restart would delay. */
 const SEEK_WITH_MAJORITY_MS = 2_500
 /** A replica that knows no leader for this long while the others serve is restarted, because they may have its former address. */
 const STRANDED_MS = 6_000
-/** The same, if it has never had another address. Then its machine is probably overloaded, and a restart adds to the load. */
+/** Replaces `STRANDED_MS` if the replica's address has never changed. Its machine is then probably overloaded, and a restart adds load. */
 const STRANDED_UNMOVED_MS = 60_000
 /** A replica that the majority does not need waits this long for the others to serve. They start faster without it. */
 const SPARE_WAITS_MS = 5_000
@@ -28,10 +28,10 @@ export const start = (pass: ReconcileContext): boolean => {
   const { replica, saved, nowMs, known, context } = pass
   if (replica.phase !== 'up' || !context.mayStart || !pass.isDue(replica.actAtMs)) return false
   if (!replica.hasPlace || (!saved.spawned && awaitsBootstrap(pass))) return false
-  // While its cluster is being created, the coordinator of that proposes again without this node.
+  // Do not retry a failed start during a creation. The proposer tries again with a new cluster.
   if (replica.failures > 0 && pass.record === undefined) return false
-  // What the record disowns goes once records have been compared. Until then it must not join the others again: Raft would have it as a
-  // voter while it goes.
+  // An obsolete replica is removed once the metadata is synced. It must not start before that, or it could rejoin as a voter just
+  // before its removal.
   if (known === undefined || disownedBy(known, saved) !== undefined || replica.unwantedMs !== undefined) return false
   const { name, assignment } = saved
   if (!hasAddress(pass)) return takeAddress(pass, known)
@@ -40,13 +40,14 @@ export const start = (pass: ReconcileContext): boolean => {
   const { decree, established, placement } = known
   const bootstraps = decree.replicas[0]?.raftId === assignment.raftId
   const voters = standingsOf(pass.hosting, known)
-  // The first replica stands for election, so it should be a replica that stays. A repair waits for all, so none is spare then.
+  // The replica with rank 0 stands for election, so rank only replicas that stay. A repair needs all replicas, so none delays its
+  // start then.
   const staying = voters.filter(({ condition }) => condition === 'sound' || condition === 'away')
   const raftIds = (staying.length > 0 ? staying : voters).map(({ raftId }) => raftId)
   const rank = established && how.kind === 'restart' ? startRank(name, raftIds, assignment.raftId) : undefined
   const maySpare = rank !== undefined && staying.length === voters.length
   if (maySpare && letsOthersFirst(pass, rank)) return false
-  // From now on a configuration may name its address, so that is no longer a mere claim.
+  // Report the address without the claim, because Raft's configuration may list it from now on.
   if (saved.role === 'joining' && pass.stateOf(context.self.peerId)?.claim) pass.report({ status: 'starting' })
   const recovery = replica.recovering ?? Math.max(saved.recovery ?? 0, placement?.recovery ?? 0)
   pass.emit({
@@ -60,7 +61,7 @@ export const start = (pass: ReconcileContext): boolean => {
     ...(rank === undefined ? {} : { rank }),
     ...(maySpare && replica.hasSlept && pass.isServedWithout && pass.hosting.places.hasPlenty ? { isSpare: true } : {}),
   })
-  // Who wanted a database made from a file here has gone with this node's last run.
+  // This node has restarted during a creation from a file, so the caller of that creation is gone.
   const hasLostCaller = bootstraps && saved.spawned && decree.seed !== undefined
   const { successorAfterMs, abandonMs } = context.config
   pass.become({
@@ -77,11 +78,11 @@ export const start = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Whether its database can do without it for now: the others are a majority, and about to serve. */
+/** Whether this replica delays its start, because the other replicas are a majority and about to serve. */
 const letsOthersFirst = (pass: ReconcileContext, rank: number): boolean => {
   const { replica, others, majority, context } = pass
   if (rank < majority || !replica.hasSlept || pass.isServedWithout || replica.takesName) return false
-  // The others start without a replica that still waits for a place, and may not know its address then.
+  // Count only replicas that have reported their address. The rest may still wait for a place, and the cluster starts without them.
   const coming = others.filter(
     ({ peerId }) => context.isLive(peerId) && pass.stateOf(peerId)?.status !== 'lost' && hasReported(pass, peerId),
   )
@@ -89,9 +90,9 @@ const letsOthersFirst = (pass: ReconcileContext, rank: number): boolean => {
 }
 
 /**
- * Its rqlited knows no leader. If it has old addresses of the others, this node starts it again with the new ones. If the others serve and
- * have its old address, it joins them again.
- * @param voters as its rqlited has them
+ * Restarts a replica that knows no leader, if old addresses may be the cause. Either its rqlited has old addresses of the other
+ * replicas, or the others serve and have an old address of this one.
+ * @param voters the configuration of the local rqlited
  */
 export const onLeaderless = (pass: ReconcileContext, voters: readonly RaftPeer[], sinceMs: number): void => {
   const { replica, saved, nowMs, record } = pass
@@ -119,7 +120,7 @@ export const startLater = (pass: ReconcileContext): void => {
   if (phase === 'up') pass.become({ actAtMs: nowMs + backoffMs(failures, START_PAUSES_MS) })
 }
 
-/** How its rqlited is started. */
+/** Chooses how to start the replica's rqlited. */
 const startOf = (pass: ReconcileContext, record: DatabaseRecord): ReplicaStart => {
   const { replica, saved } = pass
   const { assignment, role, spawned } = saved
@@ -144,8 +145,8 @@ const votersOf = (record: DatabaseRecord, own: ReplicaAssignment): readonly Raft
 }
 
 /**
- * A replica's place among those of its database that start together, from 0. All nodes compute the same order. Each name has
- * another one, so that the nodes share the work.
+ * A replica's position in the start order of its database, from 0. All nodes compute the same order. The order depends on the
+ * database's name, so that the nodes share the work.
  */
 export const startRank = (name: string, raftIds: readonly string[], own: string): number | undefined => {
   const position = [...raftIds].sort().indexOf(own)

@@ -4,7 +4,7 @@ import { keyOf, NEVER, NEW_RUN, runOf } from './replica.js'
 
 /** A replica that still sleeps gets another request to wake after this time. */
 const WAKE_AGAIN_MS = 500
-/** A sleeper waits this long for a place after the last request to wake. A gate repeats its request twice a second. */
+/** A sleeping replica waits this long for a place after the last request to wake. A gate repeats its request twice a second. */
 const WISH_MS = 2_500
 /** Delay of the first poll after a wake. The members have not changed, and a poll slows down other wakes. */
 const FIRST_POLL_MS = 2_000
@@ -18,8 +18,8 @@ export const bringUp = (pass: ReconcileContext): void => {
 }
 
 /**
- * Its database is awake in this run, or a query wants it to be: so is this replica, without a restart where it still runs.
- * @returns whether that is news
+ * Moves the replica into a later run. It is started if it sleeps, and keeps its process if that still runs.
+ * @returns whether anything changed
  */
 export const wakeFor = (pass: ReconcileContext, run: number): boolean => {
   const { phase, process, actAtMs, saved, hasPlace } = pass.replica
@@ -32,15 +32,15 @@ export const wakeFor = (pass: ReconcileContext, run: number): boolean => {
     pass.become(NEW_RUN)
     if (hasPlace) pass.report({ status: process === 'ready' ? 'active' : 'starting' })
   }
-  // Otherwise its process is about to end. It starts again after that.
+  // In the remaining case, rqlited is already stopping. `onSlept` then starts it again.
   return true
 }
 
-/** It stops for another database. It may wake again only through the queue. */
+/** Whether the replica is stopping to free its place for another database. To wake again, it must queue for a place. */
 const givesPlaceUp = ({ replica }: ReconcileContext): boolean =>
   replica.phase === 'stopping' && replica.drainUntilMs === NEVER
 
-/** A query wants the database awake in this run. A sleeper needs a place first. */
+/** Requests that the replica wakes in this run. A sleeping replica first waits for a place. */
 const wishFor = (pass: ReconcileContext, run: number): void => {
   const { phase, wish } = pass.replica
   if (phase !== 'asleep' && !givesPlaceUp(pass)) wakeFor(pass, run)
@@ -64,7 +64,7 @@ export const reopen = (pass: ReconcileContext): void => {
   pass.emit({ type: 'openGate', name: pass.saved.name, woke: false })
 }
 
-/** A query waits at its gate. */
+/** Handles a query that waits at the replica's gate: wakes the database or reopens the gate, if needed. */
 export const onQueryHeld = (pass: ReconcileContext): void => {
   const { phase, closing, end, isOpen, saved } = pass.replica
   if (closing?.drains === true) return
@@ -107,7 +107,7 @@ export const onReady = (pass: ReconcileContext, recovery?: number): void => {
   pass.emit({ type: 'openGate', name: saved.name, woke: true })
 }
 
-/** This replica follows another replica that is awake, or starts, in a later run. */
+/** Wakes this replica if another replica is active or starting in a later run. */
 export const followAwake = (pass: ReconcileContext): boolean => {
   const awake = pass.states.filter(({ status }) => status === 'active' || status === 'starting')
   if (!pass.isAhead || pass.replica.phase !== 'asleep') return wakeFor(pass, Math.max(0, ...awake.map(runOf)))
@@ -116,7 +116,7 @@ export const followAwake = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Replicas that still sleep are called again: a request may have been lost. */
+/** Repeats the wake request to replicas that still sleep, in case it was lost. */
 export const wakeSleepers = (pass: ReconcileContext): boolean => {
   const { replica, saved, nowMs, context } = pass
   const asleep = pass.others.filter(({ peerId }) => {
@@ -130,8 +130,8 @@ export const wakeSleepers = (pass: ReconcileContext): boolean => {
 }
 
 /**
- * Queries pass when a majority runs for certain. A replica that continued while the others stopped may be alone: as leader it would take
- * a write, find no majority, and leave its caller without an outcome.
+ * Opens the gate once a majority of the replicas is known to run. A leader that kept running while the others stopped would
+ * otherwise accept a write that it cannot commit, and the outcome would be unknown.
  */
 export const openWithMajority = (pass: ReconcileContext): boolean => {
   const { replica, saved } = pass

@@ -6,35 +6,36 @@ import { type Candidate, candidateOf, chooseNodes, totalCrowding } from '../plac
 import type { CreationState } from './creation-state.js'
 import { failedReplica, hasGathered, nodesWithoutPlace } from './generations.js'
 
-/** Starts of one node's replica that may fail within one creation before that node is passed over. */
+/** A creation skips a node after its replica has failed to start this many times. */
 const FAILURES_PER_NODE = 2
 
-/** What a proposer does with the promises that came. */
+/** The next step of a proposer after it has collected promises. */
 export type Decision =
   /**
-   * - `reserving`: it begins a cluster, or continues a proposed cluster that may still gather
-   * - `establishing`: it asks for votes for good. A majority may have given them already, the cluster has gathered, or
-   *   the proposer closes the generation
+   * - `reserving`: propose a new cluster, or continue a proposed cluster that may still form.
+   * - `establishing`: request the final votes. This applies if a majority may have given them already, if the cluster has formed,
+   *   or if the proposer closes the generation.
    */
   | { readonly phase: 'reserving' | 'establishing'; readonly decree: Decree }
-  /** There is nothing to close. */
+  /** The proposer wanted to close the generation, but no acceptor has voted for a decree. */
   | 'nothing'
-  /** No majority promised, or nothing stands in the way of a new cluster but the lack of room. */
+  /** No majority has promised, or too few nodes have offered room. */
   | 'tooFewNodes'
 
-/** Paxos says what must be proposed; where it leaves the choice, what was begun is completed rather than replaced. */
+/** Chooses what to propose by the rules of Paxos. If those leave a choice, it prefers a reserved cluster to a new one. */
 export const decide = (context: CoreContext, creation: CreationState): Decision => {
   const { round, seeding, aim } = creation
   if (!round.isGranted) return 'tooFewNodes'
   const { decree, established } = highestVote(round.tally.votes) ?? {}
   if (decree !== undefined && established) return { phase: 'establishing', decree }
-  // A creation from a file ends with its request.
+  // Only the request that proposed a cluster from a file may continue that cluster.
   const isOurs = seeding?.clusterIds.has(decree?.clusterId ?? '') ?? decree?.seed === undefined
   if (decree !== undefined && mayGather(context, creation, decree)) {
     if (decree.seed === undefined && hasGathered(creation.record, decree)) return { phase: 'establishing', decree }
     if (isOurs && aim !== undefined) return { phase: 'reserving', decree }
   }
-  // A generation beside a living database belongs to one request, because seals and guards refer to it.
+  // If another request reserved this generation to replace a database, close the generation instead of reusing it. The seal and
+  // the checks of that request refer to the generation's number.
   if (decree !== undefined && (aim === undefined || (round.slot.after !== undefined && !isOurs)))
     return { phase: 'establishing', decree: voidDecree(decree, round.ballot) }
   if (aim === undefined) return 'nothing'
@@ -60,7 +61,7 @@ export const decide = (context: CoreContext, creation: CreationState): Decision 
   }
 }
 
-/** Whether a reserved cluster can still gather. If so, this proposer completes it, even if another node proposed it. */
+/** Whether a reserved cluster can still form. If so, this proposer completes it, even if another node proposed it. */
 const mayGather = (context: CoreContext, { abandoned, record }: CreationState, decree: Decree): boolean => {
   if (isVoid(decree) || abandoned.has(decree.clusterId)) return false
   if (failedReplica(record, decree) !== undefined) return false
@@ -74,7 +75,7 @@ export const isQueuedByAnother = (context: CoreContext, { record, aim }: Creatio
   return isAnother && nodesWithoutPlace(context, record, record.decree).length > 0
 }
 
-/** Offers of nodes that may be tried. */
+/** The offers, except those of nodes whose replica has failed too often. */
 export const usableOffers = (creation: CreationState): readonly ReplicaAssignment[] =>
   creation.round.tally.offers.filter((offer) => failuresOf(creation, offer) < FAILURES_PER_NODE)
 
@@ -89,13 +90,13 @@ export const chooseReplicas = (
 ): ReplicaAssignment[] | undefined => {
   const isOwn = ({ peerId }: ReplicaAssignment): boolean => peerId === context.self.peerId
   const chosen = spreadOver(context, creation, offeringNodes(context, creation), count)?.map(({ offer }) => offer)
-  // The first one bootstraps. This node learns first that the decree stands.
+  // The first replica bootstraps the cluster. Prefer the local one, because this node is the first to learn the result of the vote.
   return chosen && [...chosen.filter(isOwn), ...chosen.filter((offer) => !isOwn(offer))]
 }
 
 /**
- * All usable offers, if they are a majority of the replicas and the members that are away could hold the rest. A node that has no room
- * does not count: no repair would follow, and the database would stay short of a replica.
+ * Chooses fewer replicas than wanted, if they are a majority and the absent members could host the rest later. A full node does
+ * not count as absent: no repair could use it, so the database would always lack a replica.
  */
 export const chooseMajority = (context: CoreContext, creation: CreationState): ReplicaAssignment[] | undefined => {
   const { replicationFactor = 0 } = creation.wanted ?? {}
@@ -109,7 +110,7 @@ export const chooseMajority = (context: CoreContext, creation: CreationState): R
   return isEnough ? chooseReplicas(context, creation, count) : undefined
 }
 
-/** Whether offers of these nodes would spread the replicas better than those that came, which are enough. */
+/** Whether offers from `peerIds` would spread the replicas better than the offers so far. False while the offers are too few. */
 export const wouldSpreadBetter = (
   context: CoreContext,
   creation: CreationState,
@@ -130,7 +131,7 @@ const offeringNodes = (context: CoreContext, creation: CreationState) =>
     return { ...node, offer, load: node.load + failuresOf(creation, offer) }
   })
 
-/** A database that begins from a file begins on this node. @returns undefined when the nodes are too few */
+/** Chooses `count` nodes. For a database from a file, this node is always the first. @returns undefined when the nodes are too few */
 const spreadOver = <T extends Candidate>(
   context: CoreContext,
   { aim }: CreationState,

@@ -5,13 +5,13 @@ import { chooseMajority, usableOffers } from './creation-decision.js'
 import type { CreationState } from './creation-state.js'
 import { nextGeneration, nodesWithoutPlace, otherSeeder } from './generations.js'
 
-/** Too few nodes promised or offered room. The error lists the reasons of the others. */
+/** The error when too few nodes promised or offered room. It lists why the other nodes did not. */
 export const tooFewNodes = (context: CoreContext, creation: CreationState): DbClusterError => {
   const { name, wanted, failures, round } = creation
   const failure = failures.at(-1)
   const { declined } = round.tally
   const { peerId: own } = context.self
-  // More nodes would not help: none can take the place of the one with the file, and a bad file fails on all.
+  // More nodes would not help if the node with the file has failed, or if the file is bad and fails on every node.
   const hasRoom = round.isGranted && round.tally.offers.length >= (wanted?.replicationFactor ?? 0) && !declined.has(own)
   if (wanted?.seed !== undefined && failure !== undefined && (failure.peerId === own || hasRoom))
     return gaveUp(context, creation)
@@ -19,7 +19,7 @@ export const tooFewNodes = (context: CoreContext, creation: CreationState): DbCl
     const hint = 'its first replica is on the node with the file: import that through another node'
     const reason = round.busy.includes(own) ? 'it is still removing an earlier one' : declined.get(own)
     const message = `this node cannot hold a replica of ${name}: ${reason}`
-    // A client retries that by itself, and then reaches another node.
+    // A client retries `SHUTTING_DOWN` by itself, and then reaches another node.
     return new DbClusterError(reason === 'stopping' ? 'SHUTTING_DOWN' : 'INSUFFICIENT_NODES', message, { hint })
   }
   const members = context.members.map(({ peerId }) => peerId)
@@ -44,7 +44,7 @@ export const tooFewNodes = (context: CoreContext, creation: CreationState): DbCl
   return new DbClusterError('INSUFFICIENT_NODES', message, { hint, details })
 }
 
-/** Advice for each cause that applies. Fewer replicas are advice only for a network that is smaller than the replication factor. */
+/** Advice for each cause that applies. It suggests fewer replicas only if the network is smaller than the replication factor. */
 const adviceForRoom = (
   { round }: CreationState,
   { got, members, need }: Record<'got' | 'members' | 'need', number>,
@@ -62,7 +62,7 @@ const adviceForRoom = (
   return advice.filter((one) => one !== false).join('; or ')
 }
 
-/** Names the setting only where it would have let this creation go ahead. */
+/** Suggests `create_on_majority`, but only if this creation would have succeeded with it. */
 const adviceForMajority = (context: CoreContext, creation: CreationState): string => {
   if (creation.wanted?.onMajority || chooseMajority(context, creation) === undefined) return ''
   return '; or set database.create_on_majority, which creates it with fewer replicas and adds the rest when a node returns'
@@ -75,7 +75,7 @@ export const undecided = (name: string, cause: DbClusterError): DbClusterError =
     cause,
   })
 
-/** The caller with the file has withdrawn it. */
+/** The error when the caller has cancelled a creation from a file. */
 export const cancelled = (name: string): DbClusterError =>
   new DbClusterError('CANCELLED', `${name} was not made from the file: the caller cancelled that`)
 
@@ -87,7 +87,7 @@ export const beingSeeded = (context: CoreContext, name: string): DbClusterError 
   })
 }
 
-/** Every attempt ended without a cluster that gathered. */
+/** The error when no attempt has formed a cluster. */
 export const gaveUp = (context: CoreContext, creation: CreationState): DbClusterError => {
   if (otherSeeder(context, creation.name) !== undefined) return beingSeeded(context, creation.name)
   const { record } = nextGeneration(context, creation.name)
@@ -105,6 +105,9 @@ export const gaveUp = (context: CoreContext, creation: CreationState): DbCluster
   })
 }
 
-/** Whether the failure of another proposer is ours too. The time limit, the cancellation and the file of its callers are not. */
+/**
+ * Whether the error of another proposer also applies to the callers on this node. The listed codes concern only that proposer's
+ * request: its time limit, its cancellation or its file.
+ */
 export const appliesToAll = ({ code }: DbClusterError): boolean =>
   !['CREATION_FAILED', 'CANCELLED', 'CONFLICT', 'DATABASE_PROTECTED', 'DATABASE_READ_ONLY'].includes(code)

@@ -4,19 +4,19 @@ import type { Seeding } from './seeding.js'
 
 /** A request that waits for a database. */
 export interface Caller {
-  /** Undefined for a caller of another node, which learns from the record or from `DATABASE_CREATE_ABORT` how this ends. */
+  /** Undefined for a caller on another node. That node learns the outcome from the record or from `DATABASE_CREATE_ABORT`. */
   readonly askId: string | undefined
   readonly untilMs: number
-  /** How the database is made, if it is made for this caller. A caller with a `seed` takes no database but the one made from that file. */
+  /** The caller's options for a new database. A caller with a `seed` accepts only the database that is made from that file. */
   readonly wanted: Pick<Decree, 'replicationFactor' | 'foreignKeys' | 'seed' | 'settings' | 'signUp'> & {
     /** A majority of the replicas is enough while nodes are away. */
     readonly onMajority?: true
   }
-  /** Present with a `seed`. Callers with the same id share it. */
+  /** Set only with a `seed`. Callers with the same seed share this object. */
   readonly seeding?: Seeding
 }
 
-/** Any database of the name will do. */
+/** Whether the caller accepts any database of the name, and not only one from its own file. */
 export const takesAny = ({ wanted }: Caller): boolean => wanted.seed === undefined
 
 /** What a proposer knows of a creation in progress. Its decisions and errors follow from this. */
@@ -25,13 +25,16 @@ export interface CreationState {
   /** What the first caller wants. */
   readonly wanted: Caller['wanted'] | undefined
   readonly seeding: Seeding | undefined
-  /** How the database is made. Undefined after a failure: then this proposer closes the generation, unless a majority has chosen its cluster. */
+  /**
+   * The options for the new database; undefined after a failure. The proposer then closes the generation, unless a majority has
+   * already chosen its cluster.
+   */
   readonly aim: Caller['wanted'] | undefined
-  /** What is known of the generation that is decided. */
+  /** The record of the generation that is being created, if there is one yet. */
   readonly record: DatabaseRecord | undefined
-  /** Replicas that did not start, in their order. */
+  /** The replicas that failed to start, oldest first. */
   readonly failures: readonly { readonly peerId: string; readonly error: string }[]
-  /** Clusters that did not gather. They are not proposed again. */
+  /** Ids of clusters that failed to form. They are not proposed again. */
   readonly abandoned: ReadonlySet<string>
   readonly round: Round
 }

@@ -14,7 +14,7 @@ import { tooLateToSeed } from './seeding.js'
 /** Pauses before a proposer asks again for room on a node that still removes an earlier replica. Most removals end within the first. */
 const BUSY_PAUSES_MS = { firstMs: 100, maxMs: 1_000 } as const
 
-/** How much longer than a creation the replicas may take to load a file, while all of them are at work. A busy machine is slow at that. */
+/** Extra time for a creation while all its replicas are loading a file. Loading is slow on a busy machine. */
 const LOADING_GRACE_MS = 10 * 60_000
 
 interface CreationComponents {
@@ -23,17 +23,17 @@ interface CreationComponents {
 }
 
 /**
- * This node as the proposer of the next generation of one name. Events only change its state. The next tick reads
- * that, and takes the next step. SPEC.md has the phases and what ends each.
+ * Proposes the next generation of one database. Events only change the state of this object; the next tick then takes the next
+ * step. SPEC.md lists the phases.
  */
 export class Creation implements CreationState {
   readonly name: string
   callers: Caller[]
   readonly wanted: Caller['wanted'] | undefined
   readonly seeding: Caller['seeding']
-  /** Why the creation is given up. Its callers get the error when their cluster can no longer be chosen. */
+  /** Why the creation was given up. The callers get this error only when it is certain that their cluster cannot be chosen. */
   givenUp: DbClusterError | undefined
-  /** Nothing is left to do in this generation. Callers that still wait get the next one. */
+  /** Whether this proposer has finished. Callers that still wait move to a new creation, for the next generation. */
   isOver = false
   /** The node that was asked to create it. */
   coordinator: string | undefined
@@ -43,23 +43,23 @@ export class Creation implements CreationState {
   round: Round
   /** An event arrived since the last tick. */
   hasNews = false
-  /** When this phase has taken too long. */
+  /** The deadline of the current phase. */
   #phaseUntilMs = 0
   /** When the acceptors were last asked. */
   #askedMs = 0
   #untilMs: number
-  /** Until when replicas that load a file extend `#untilMs`. */
+  /** The limit up to which `#untilMs` is extended while replicas load a file. */
   readonly #loadingUntilMs: number
-  /** The callers at the time when it was given up. Later ones without a file wait for the next generation. */
+  /** The callers that were waiting when the creation was given up. Later callers without a file wait for the next generation. */
   #failedFor: readonly Caller[] | undefined
-  /** A decree of ours was published, so replicas of it may run. */
+  /** Whether this proposer has published a decree, so that replicas may be running. */
   #isPublished = false
-  /** A replica waited for a place at the last check. The time for gathering begins when none does. */
+  /** Whether a replica waited for a place at the last check. `gatherMs` starts to count only when no replica waits. */
   #awaitsPlaces = false
   readonly #context: CoreContext
   readonly #health: CreationComponents['health']
 
-  /** @param callers one with a file is the first; none: the generation is closed */
+  /** @param callers a caller with a file must be first. With no callers, the proposer only closes the generation */
   constructor({ context, health }: CreationComponents, name: string, callers: Caller[]) {
     const [first] = callers
     this.#context = context
@@ -82,7 +82,7 @@ export class Creation implements CreationState {
   }
 
   /**
-   * Phase 1. A node that loads a file for this name is left alone: that takes as long as it takes.
+   * Starts phase 1 of Paxos. If another node is loading a file for this name, this node waits instead.
    * @param isPatient lets another proposer finish first
    */
   propose(isPatient = false): void {
@@ -102,12 +102,12 @@ export class Creation implements CreationState {
     this.hasNews = true
   }
 
-  /** The node that creates the database in our place has failed. */
+  /** Handles the failure of the node that was asked to create the database for this node. */
   onAbort(from: string, error: DbClusterError): void {
     if (this.round.phase === 'waiting' && from === this.coordinator && appliesToAll(error)) this.#fail(error)
   }
 
-  /** Gives up the database from this file, unless a majority may have chosen it. */
+  /** Cancels the creation from this file. The database may still be created if a majority has already chosen it. */
   cancel(seed: string): void {
     if (!this.isOver && this.aim?.seed === seed) this.#fail(cancelled(this.name))
   }
@@ -131,13 +131,13 @@ export class Creation implements CreationState {
       const { generation, seed } = record.decree
       const result = { ok: true, record, created: true } as const
       this.#answer((caller) => takesAny(caller) || caller.wanted.seed === seed, result)
-      // What is to take the place of that one may still be in the making.
+      // End only if this record is newer than the database to replace. Otherwise the successor is still being created.
       if (generation > (slot.after ?? 0))
         return this.#end(seeding?.request.ifEmpty ? this.givenUp : tooLateToSeed(name))
     }
     const refusal = this.aim && seeding?.refusal
     const isLate = this.#context.nowMs >= this.#phaseUntilMs
-    // A proposer whose replicas have all joined tries again at once, the first time; the others wait.
+    // An overtaken proposer usually waits. It retries at once only in its first attempt, and only if all its replicas have joined.
     const isFirst = phase === 'establishing' && attempt === 0
     if (nextGeneration(this.#context, name).generation > slot.generation) this.#end(this.givenUp ?? refusal)
     else if (refusal !== undefined) this.#fail(refusal)
@@ -150,8 +150,9 @@ export class Creation implements CreationState {
   }
 
   /**
-   * Decides when all live members have answered, and those that have yet to connect after this node's start. With enough offers the last
-   * ones have a moment. A node in a zone or on a host that the replicas lack has twice the usual time, unless it is missed.
+   * Decides what to propose once the expected answers have arrived. They are expected from all live members, and from members
+   * that have not connected since this node started. When there are enough offers, the remaining members get only `spreadMs`. A
+   * healthy node that would add a zone or a host gets twice `collectMs`.
    */
   #weigh(isLate: boolean): void {
     const { nowMs, config } = this.#context
@@ -169,13 +170,13 @@ export class Creation implements CreationState {
     const decision = decide(this.#context, this)
     if (decision === 'nothing') this.#end()
     else if (decision !== 'tooFewNodes') this.#ask(decision.phase, decision.decree)
-    // A node that is connected and silent may be busy, or a message got lost: it is asked again while there is time.
+    // A connected node that has not answered may be busy, or a message was lost. Retry while there is time.
     else if (isSomebodySilent && nowMs < this.#untilMs) this.#retry()
     else if (round.busy.length > 0) this.#awaitRemovals()
     else this.#fail(tooFewNodes(this.#context, this))
   }
 
-  /** Asks again after a pause. The last round ends before the time of the callers does, so that their error names the busy nodes. */
+  /** Retries after a pause. It gives up shortly before the callers time out, so that their error can name the busy nodes. */
   #awaitRemovals(): void {
     const { nowMs, config } = this.#context
     const againMs = nowMs + backoffMs(this.attempt, BUSY_PAUSES_MS)
@@ -185,8 +186,8 @@ export class Creation implements CreationState {
   }
 
   /**
-   * A majority voted for this decree. If it reserved, replicas may start from here on. If it established, that is for good: a cluster that
-   * was made beside a database takes its place with this.
+   * Publishes a decree that a majority has voted for. After a reserving vote, the replicas may start. An establishing vote is
+   * final: the new cluster now replaces any existing database of the name.
    */
   #publish(decree: Decree): void {
     const { nowMs, config, table } = this.#context
@@ -201,17 +202,17 @@ export class Creation implements CreationState {
     this.hasNews = true
   }
 
-  /** Whether the replicas have gathered, or can't, or another decree overtook ours. */
+  /** Checks the reserved cluster. Establishes it if it has formed, retries if it has failed, and waits if another decree has superseded it. */
   #observe(decree: Decree, isLate: boolean): void {
     const { nowMs, config } = this.#context
     const { record } = this
     const failed = failedReplica(record, decree)
-    // A file takes as long as it takes to reach all replicas.
+    // A large file needs long to reach all replicas, so extend the time limit while their nodes are up.
     const isLoading = decree.seed !== undefined && decree.replicas.every(({ peerId }) => this.#context.isLive(peerId))
     if (isLoading && failed === undefined && this.abandoned.size === 0 && record?.decree.clusterId === decree.clusterId)
       this.#extend()
     const isGathered = hasGathered(record, decree)
-    // Nothing lifts the seal of a decree without `ifEmpty`, so that one comes as late as possible.
+    // Without `ifEmpty` in the decree, the seal cannot be undone. So request it only after the cluster has formed.
     const awaitsSeal = (isGathered || decree.ifEmpty) && this.seeding?.awaitsSeal(decree)
     if (isGathered && !awaitsSeal) return this.#ask('establishing', decree)
     const hasWaited = this.#awaitsPlaces
@@ -225,7 +226,7 @@ export class Creation implements CreationState {
     this.#retry()
   }
 
-  /** Replicas are loading the file, so the time limit moves on. */
+  /** Extends the time limit, because replicas are still loading the file. */
   #extend(): void {
     const { nowMs, config } = this.#context
     this.#untilMs = Math.max(this.#untilMs, Math.min(nowMs + config.creationTimeoutMs, this.#loadingUntilMs))
@@ -245,7 +246,8 @@ export class Creation implements CreationState {
     if (wanted !== undefined)
       this.#context.log('warn', 'Database creation failed', { database: name, error: error.message })
     if (!this.#isPublished || !this.#context.admitted) return this.#end(error)
-    // Replicas may run: they and their ports are given back, or the cluster is found to be chosen after all.
+    // Replicas may be running. Another round either closes the generation, which frees them and their ports, or finds that the
+    // cluster was chosen after all.
     this.givenUp = error
     this.#failedFor = [...this.callers]
     this.abandoned.clear()
@@ -253,7 +255,7 @@ export class Creation implements CreationState {
     this.#retry()
   }
 
-  /** Callers that wanted this very database get the error. Without an error they continue to wait, like the other callers. */
+  /** Ends the creation, and sends the error, if any, to the callers whose request has failed. The other callers keep waiting. */
   #end(cause = this.givenUp): void {
     const { name, seeding } = this
     this.isOver = true
@@ -279,7 +281,7 @@ export class Creation implements CreationState {
     this.#waitUntil(nowMs + config.successorAfterMs * (0.75 + 1.5 * stagger))
   }
 
-  /** Asks the acceptors. Longer with each attempt: on a busy machine answers to the one before come too late. */
+  /** Sends a request to the acceptors. The timeout grows with each attempt, because a busy machine answers late. */
   #ask(phase: 'promising' | 'reserving' | 'establishing', decree?: Decree): void {
     const { nowMs, config } = this.#context
     if (decree !== undefined) this.seeding?.onProposed(decree, phase === 'establishing')

@@ -12,7 +12,7 @@ import { Seeding } from './seeding.js'
 
 /** Databases that may be created through this node at once. */
 const MAX_NAMES = 10_000
-/** How fast replicas get the file at least: a tenth of what was measured on two processors. */
+/** The lowest expected speed at which replicas load a file: a tenth of the speed measured on two processors. */
 const SEED_BYTES_PER_MS = 2_000
 
 interface CreationsComponents {
@@ -21,8 +21,8 @@ interface CreationsComponents {
 }
 
 /**
- * Creations, with one proposer per name. The coordinator of each creation is the lowest live peer id with room. A node
- * with a caller asks that one, and takes its place when it does not finish in time.
+ * The creations in progress, with one proposer per name. The coordinator of a creation is the live node with the lowest peer id
+ * that has room. The caller's node sends the request to the coordinator, and proposes by itself if no result comes in time.
  */
 export class Creations extends Part {
   readonly #running = new Map<string, Creation>()
@@ -49,7 +49,7 @@ export class Creations extends Part {
     creation.propose(!isOurs || this.#isAnotherAtWork(name))
   }
 
-  /** Another node has a caller, and chose this one as coordinator. Without a result, that node proposes by itself. */
+  /** Handles a request from a node that has chosen this one as coordinator. If no result comes, that node proposes by itself. */
   onAsk(from: string, { type: _, name, ...wanted }: NodeMessageOf<'DATABASE_CREATE_ASK'>): void {
     const record = this.context.usable(name)
     if (record !== undefined) return this.context.sendRecords(from, [record])
@@ -91,7 +91,7 @@ export class Creations extends Part {
     creation.hasNews = true
   }
 
-  /** Whether a request on this node has yet to seal the database that this successor is to fill. */
+  /** Whether a request on this node still has to seal the database that this successor will replace. */
   lacksSeal({ name, decree }: DatabaseRecord): boolean {
     return this.context.usable(finalName(name)) !== undefined && this.of(name)?.seeding?.lacksSeal(decree) === true
   }
@@ -105,13 +105,16 @@ export class Creations extends Part {
     if (nextGeneration(this.context, name).record?.name === recordName) this.close(name)
   }
 
-  /** The same for the next generation of a name, of which this node may have no record. A live node with a file ends its own. */
+  /** Like `resolve`, but works even without a record of the next generation. Does nothing while another live node loads a file for the name. */
   close(name: string): void {
     const isOurs = this.context.admitted && otherSeeder(this.context, name) === undefined
     if (isOurs && !this.#running.has(name)) this.#begin(name, []).propose()
   }
 
-  /** Whether this node has such a vote for a successor of the living database, and lacks the outcome. If so, it gets that decided. */
+  /**
+   * Whether this node has cast a matching vote for a successor of the database, and does not know the outcome. If so, it starts a
+   * round that decides the outcome.
+   */
   awaitsOutcome(name: string, matches: (vote: Accepted) => boolean): boolean {
     const { generation, after } = nextGeneration(this.context, name)
     const entry = this.context.acceptors.get(name)
@@ -153,14 +156,17 @@ export class Creations extends Part {
     return undefined
   }
 
-  /** A caller of this node. If the database is made for it, this node's settings apply. */
+  /** Creates a caller with this node's configuration for new databases. */
   #callerOf(askId: string | undefined): Caller {
     const { replicationFactor, foreignKeys, creationTimeoutMs, createOnMajority: onMajority } = this.context.config
     const wanted = { replicationFactor, foreignKeys, ...(onMajority && { onMajority }) }
     return { askId, untilMs: this.context.nowMs + creationTimeoutMs, wanted }
   }
 
-  /** As many as the database that it replaces. A restore must not fail because a large factor lacks a node. */
+  /**
+   * The replication factor of a database from a file. It keeps the factor of the database that it replaces. A factor above the
+   * default is lowered when too few nodes are up, so that the restore does not fail.
+   */
   #replicasOfSeed(name: string): number {
     const { replicationFactor } = this.context.config
     const replaced = this.context.usable(name)
@@ -185,7 +191,7 @@ export class Creations extends Part {
     return new DbClusterError('OVERLOADED', message, { hint: 'try again in a moment' })
   }
 
-  /** Whether another live node makes this database already: then it can finish first. */
+  /** Whether another live node is already creating this database. That node should finish first. */
   #isAnotherAtWork(name: string): boolean {
     const { self, connected } = this.context
     const proposer = nextGeneration(this.context, name).record?.decree.ballot.proposer

@@ -2,18 +2,18 @@ import { DbClusterError, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerResult } from '../../caller-requests.js'
 import { Part } from '../../context.js'
 
-/** The end of one generation of a name. */
+/** The deletion of one generation of a database. */
 interface Deletion {
   readonly generation: number
   readonly untilMs: number
   /** Waiting callers. There are none if this node completes the deletion of another node. */
   readonly askIds: string[]
-  /** Acceptors that remember the end, and the epoch of their last confirmation. */
+  /** The acceptors that have stored the deletion, each with the epoch of its last confirmation. */
   readonly votes: Map<string, number>
   againMs: number
 }
 
-/** Carries deletions out: a tombstone that a majority of the acceptors remembers before anybody acts on it. */
+/** Carries out deletions. It publishes the tombstone only after a majority of the acceptors has stored the deletion. */
 export class Deletions extends Part {
   readonly #open = new Map<string, Deletion>()
   #nextCheckMs = 0
@@ -28,13 +28,16 @@ export class Deletions extends Part {
     this.context.isDue(0)
   }
 
-  /** Ends a generation with the final seal. The requests carry the record, so any node that completes this keeps the settings too. */
+  /**
+   * Deletes a generation that has the final seal, and keeps its settings for the next one. The requests include the record, so
+   * the settings are kept even if another node completes the deletion.
+   */
   makeWay(name: string, generation: number, askIds: readonly string[] = []): void {
     this.context.share(this.context.table.keepSettings(name))
     this.begin(name, generation, askIds)
   }
 
-  /** This cluster has the final seal, so it can never get a table. The node of its import may have died. */
+  /** Deletes a database that has the final seal, because it can never be written again. The node that sealed it for an import may have died. */
   onSealed(name: string, clusterId: string): void {
     const decree = this.context.usable(name)?.decree
     if (decree?.clusterId === clusterId) this.makeWay(name, decree.generation)
@@ -56,8 +59,8 @@ export class Deletions extends Part {
   }
 
   /**
-   * An acceptor remembers an end, and the record still lives: the node that was asked died, or lost the tombstone with its disk.
-   * The deletion was asked for, so it is completed.
+   * Completes deletions that this acceptor has stored, but that have no tombstone. The node that began them has died, or has lost
+   * the tombstone with its disk.
    */
   #completeUnfinished(): void {
     const { nowMs, config, stagger, acceptors, admitted, table } = this.context
@@ -104,7 +107,7 @@ export class Deletions extends Part {
   }
 }
 
-/** A deletion has votes that any node may complete. */
+/** The error for a deletion that already has votes, so that any node may still complete it. */
 export const mayBeDeleted = (name: string, why: string): DbClusterError =>
   new DbClusterError('OUTCOME_UNKNOWN', `${name} may be deleted, now or later: ${why}`, {
     hint: 'when a majority of the nodes is up, see whether the database exists, and delete it again if need be',

@@ -18,7 +18,7 @@ export class EndRound {
   readonly #granted = new Set<string>()
   #againMs = 0
 
-  /** @param known its ballot is above these */
+  /** @param known ballots that the new ballot must exceed */
   constructor(context: CoreContext, known: readonly (Ballot | undefined)[]) {
     this.#context = context
     this.#epoch = context.roster?.epoch ?? 0
@@ -34,9 +34,9 @@ export class EndRound {
   }
 
   /**
-   * Takes the next step, or repeats this one.
-   * @param wantsEnd by the settings in the record, which has those of all acceptors that have promised
-   * @returns what a majority chose, or `lost` to a higher ballot or a new roster; undefined while the round goes on
+   * Takes the next step, or repeats the request of the current one.
+   * @param wantsEnd whether to propose the deletion. The caller decides by the record, which includes the settings from all promises
+   * @returns what a majority chose, or `lost` after a higher ballot or a new roster; undefined while the round continues
    */
   advance(record: DatabaseRecord, wantsEnd: boolean): 'end' | 'kept' | 'lost' | undefined {
     const context = this.#context

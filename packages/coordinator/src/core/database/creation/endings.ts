@@ -7,12 +7,15 @@ import type { EndState } from '../../network/consensus/end-state.js'
 import { type Deletions, mayBeDeleted } from './deletion.js'
 import { EndRound } from './end-round.js'
 
-/** The question whether one generation ends. Without callers and expiry, this node settles the vote of another. */
+/**
+ * An open decision on whether to delete a generation. If it has no callers and `expires` is false, this node only completes a
+ * vote that another node began.
+ */
 interface Ending {
   readonly generation: number
   callers: { readonly askId: string; readonly untilMs: number; readonly life: number | undefined }[]
   expires: boolean
-  /** This node has asked for votes for the end, and no majority has kept the database since. */
+  /** Whether this node has proposed the deletion, and no majority has voted to keep the database since. */
   isProposed: boolean
   round: EndRound | undefined
   /** The ballot that has overtaken the last round. */
@@ -47,7 +50,7 @@ export class Endings extends Part {
     this.#want(name, generation).expires = true
   }
 
-  /** Whether a deletion that has missed the present settings may still succeed with this node's promise or vote. */
+  /** Whether this node takes part in an unfinished deletion. That deletion may succeed without seeing the current settings. */
   mayEnd({ name, decree }: DatabaseRecord): boolean {
     const memory = memoryOf(this.context.acceptors.get(name), decree.generation)
     return this.#deletions.isOpen(name) || memory?.deleted === true || memory?.ending?.settled === false
@@ -133,7 +136,7 @@ export class Endings extends Part {
     )
   }
 
-  /** Another node has ended the generation, or this node had missed a later one. */
+  /** Answers the callers when the generation is gone: another node has deleted it, or a later generation has replaced it. */
   #onGone(name: string, { generation, callers, isProposed }: Ending): void {
     this.#open.delete(name)
     const record = this.context.table.database(name)

@@ -4,11 +4,11 @@ import type { CoreContext } from '../../context.js'
 /** The generation of a name that is decided next. */
 export interface NextGeneration {
   readonly generation: number
-  /** The record that describes it until it is established: the name's own, or the successor's while a database lives. */
+  /** The name of this generation's record until it is established: the successor name if a database exists, else the plain name. */
   readonly recordName: string
-  /** What is known of it so far. */
+  /** The record of this generation, if there is one yet. */
   readonly record?: DatabaseRecord
-  /** The generation that lives meanwhile. Absent: none does. */
+  /** The generation of the existing database, if there is one. */
   readonly after?: number
 }
 
@@ -54,14 +54,14 @@ export const nodesWithoutPlace = (context: CoreContext, record: DatabaseRecord |
   })
 
 /**
- * The other node that makes this database from a file, while it lives and reports no failure. No other node can finish
- * that, and gathering takes long where the file is big: so the others wait.
+ * The other node that is creating this database from a file, if it is live and no replica has failed. This node must wait for it,
+ * because only that node has the file, and a large file takes long to load.
  */
 export const otherSeeder = (context: CoreContext, name: string): string | undefined => {
   const { record } = nextGeneration(context, name)
   if (record?.decree.seed === undefined || failedReplica(record, record.decree) !== undefined) return undefined
   const [first] = record.decree.replicas
-  // A node that lost its store since cannot finish it either. It has another incarnation now, and each Raft id names that of its node.
+  // A node that has lost its store cannot finish the creation. Its incarnation then differs from the one in the Raft id.
   return context.members.find(({ peerId, incarnation }) => {
     const isSeeder = first?.raftId.startsWith(`${peerId}.${incarnation}.`)
     return isSeeder && peerId !== context.self.peerId && context.isLive(peerId)

@@ -15,7 +15,7 @@ import { type NextGeneration, nextGeneration } from './generations.js'
 /** The questions to the acceptors. */
 type Question = 'promising' | 'reserving' | 'establishing'
 
-/** One ballot of a creation: what the acceptors are asked under it, and what they answer. */
+/** One ballot of a creation, with its requests to the acceptors and their answers. */
 export class Round {
   readonly slot: NextGeneration
   readonly ballot: Ballot
@@ -29,10 +29,10 @@ export class Round {
   readonly #name: string
   readonly #epoch: number
   #question: NodeMessage | undefined
-  /** Acceptors whose roster was behind ours and that were asked again, once. */
+  /** Acceptors that got the request a second time, because their roster was outdated. There is no third time. */
   #askedAgain = new Set<string>()
 
-  /** Its ballot is above all that are known. */
+  /** Chooses a ballot above all ballots that this node knows. */
   constructor(context: CoreContext, name: string, highest?: Ballot) {
     this.#context = context
     this.#name = name
@@ -43,7 +43,7 @@ export class Round {
     this.highest = this.ballot
   }
 
-  /** Asks all members for promises and room, or for their votes on a decree: those that let replicas start, or that choose it for good. */
+  /** Sends the request of a phase to all members. Without a decree, it requests promises and offers. With a decree, it requests votes. */
   ask(phase: Question, decree?: Decree): void {
     this.phase = phase
     this.decree = decree
@@ -77,7 +77,7 @@ export class Round {
     this.tally.refused.add(from)
   }
 
-  /** Whether it is of no use to ask on: votes of an older epoch count for nothing. */
+  /** Whether the roster has changed during this round. Votes of an older epoch do not count. */
   get isOutdated(): boolean {
     return this.#isAsking && (this.#context.roster?.epoch ?? 0) > this.#epoch
   }
@@ -87,7 +87,7 @@ export class Round {
     return this.#isAsking && compareBallots(this.highest, this.ballot) > 0
   }
 
-  /** Whether a majority gave what it was asked for. */
+  /** Whether a majority has granted the current request. */
   get isGranted(): boolean {
     return this.#context.isMajority(this.tally.promises.size, this.#epoch)
   }
@@ -109,7 +109,7 @@ export class Round {
     this.#context.sendToRoster({ type: 'DATABASE_CREATE_ABORT', ...this.#key, error })
   }
 
-  /** What is asked of the acceptors, as their answers repeat it. */
+  /** The value of `established` that answers to the current request must have. */
   get #established(): boolean | undefined {
     return this.phase === 'promising' ? undefined : this.phase === 'establishing'
   }

@@ -11,15 +11,15 @@ export const refusalToReplace = (
   { ifEmpty }: Pick<Decree, 'ifEmpty'>,
 ): DbClusterError | undefined => (ifEmpty ? undefined : refusalIfProtected(record)) ?? refusalIfReadOnly(record)
 
-/** A request `seed`, through all the generations that it tries: what it may replace, and whether it may have done so. */
+/** The state of one `seed` request, across all the generations that it tries to create. */
 export class Seeding {
   readonly request: CallerRequest<'seed'>
   /** The clusters that this request has proposed. It completes no others. */
   readonly clusterIds = new Set<string>()
   readonly #context: CoreContext
-  /** The generation for which the caller has sealed the living database. */
+  /** The new generation for which the caller has sealed the existing database. */
   #sealed = 0
-  /** The open requests `sealSeed`. The first one seals. */
+  /** Ids of the open `sealSeed` requests. The first of them is asked to seal. */
   readonly #sealers: string[] = []
   /** The generation for which a caller was asked to seal. */
   #requested = 0
@@ -31,7 +31,7 @@ export class Seeding {
     this.request = request
   }
 
-  /** Why the file may not replace the database that lives. Promises and votes bring what this node has missed. */
+  /** Why the file may not replace the existing database. This can change, because promises and votes bring newer records. */
   get refusal(): DbClusterError | undefined {
     const { name, seed, replacesUpTo = Number.POSITIVE_INFINITY } = this.request
     const record = this.#context.table.database(name)
@@ -71,12 +71,12 @@ export class Seeding {
     this.#sealed = Math.max(this.#sealed, sealed)
   }
 
-  /** Whether the caller has yet to seal the living database for this decree. */
+  /** Whether the caller still has to seal the existing database for this decree. */
   lacksSeal({ generation }: Decree): boolean {
     return this.#sealed !== generation
   }
 
-  /** Whether a cluster still needs the seal of the living database. If so, the caller is asked for it. */
+  /** Whether the new cluster still waits for the seal of the existing database. If so, this asks the caller to seal it. */
   awaitsSeal({ generation, ifEmpty }: Decree): boolean {
     const record = this.#context.usable(this.request.name)
     if (!this.request.ifEmpty || record === undefined || this.#sealed === generation) return false
@@ -87,7 +87,7 @@ export class Seeding {
     return true
   }
 
-  /** The request has its answer, so no seal is due. */
+  /** Answers the open `sealSeed` requests, because the `seed` request has ended. */
   end(): void {
     for (const askId of this.#sealers.splice(0)) this.#answer(askId, undefined)
   }

@@ -1,6 +1,6 @@
 import type { CoreContext } from '../../context.js'
 
-/** Why a node takes no new replica, by what it publishes, as the end of a sentence about it; undefined if it takes one. */
+/** Why a node accepts no new replica, as a phrase that follows the node's name; undefined if it accepts one. */
 export const refusalOf = (context: CoreContext, peerId: string, needsRoom = true): string | undefined => {
   const info = context.table.node(peerId)?.info.value
   if (!context.isLive(peerId) || !context.isMember(peerId)) return 'does not answer'

@@ -11,7 +11,7 @@ export interface NetworkView {
   readonly health: Pick<Health, 'isDead' | 'misses'>
 }
 
-/** The node that a Raft server is on. Its id begins with the peer id, and has the incarnation of that node's store next. */
+/** The peer id in a Raft id, which has the form `peerId.incarnation.random`. */
 export const peerOfRaftId = (raftId: string): string => raftId.split('.')[0] ?? ''
 
 /** The condition of each voter, as far as this node knows. @param raftIds the voters in Raft's configuration; by default the placed ones */
@@ -26,10 +26,10 @@ export const standingsOf = (
     const peerId = peerOfRaftId(raftId)
     const reported = replicas[peerId]?.value
     const state = reported?.clusterId === decree.clusterId ? reported : undefined
-    // Without an address it is the address in the decree.
+    // A report without an address is about the replica in the decree.
     const subject = state && (state.address ?? decree.replicas.find((replica) => replica.peerId === peerId))
     const status = subject?.raftId === raftId ? state?.status : undefined
-    // A leader places a voter only after that voter's node has reported it. So a report of another replica is newer.
+    // A voter enters the placement only after its node has reported it. If the node now reports another replica, the voter was replaced.
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
     const barsPorts = status === 'lost' && state?.former !== undefined
     const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(view, raftId)
@@ -38,7 +38,7 @@ export const standingsOf = (
   })
   const move = pendingMove(record)
   if (move === undefined || !view.context.isMember(move.to) || nodeCondition(view, move.to) !== 'sound') return voters
-  // The target may have taken the place of another replica. Then the moving one is still needed.
+  // The new replica on the target may have replaced a different voter. Then the moving replica must stay.
   if (voters.some(({ peerId }) => peerId === move.to) && voters.length <= wantedReplicas(record)) return voters
   return voters.map((voter) =>
     voter.peerId === move.from && voter.condition === 'sound'
@@ -55,7 +55,7 @@ export const moveTarget = (voters: readonly VoterStanding[], wanted: number): st
   return needsMore || voters.length < wanted ? undefined : voters.find(({ movesTo }) => movesTo)?.movesTo
 }
 
-/** Nodes that may take the next newcomer: the target of a move, or else live members without a replica that is well. */
+/** Nodes that may host the next new replica: the target of a move, or else all live members without a working replica. */
 export const candidates = (
   context: CoreContext,
   voters: readonly VoterStanding[],
@@ -69,7 +69,7 @@ export const candidates = (
   })
 }
 
-/** Nodes with a voter that are up, the lowest peer id first: that one acts where no leader's node does. */
+/** The voters' nodes that are up, sorted by peer id. The first one acts when the leader's node cannot. */
 export const nodesUp = (voters: readonly VoterStanding[]): readonly string[] => {
   const up = voters.filter(({ condition }) => condition === 'sound' || condition === 'leaving')
   return up.map(({ peerId }) => peerId).sort()
@@ -82,7 +82,7 @@ const conditionOf = (view: NetworkView, raftId: string): VoterCondition => {
   return isKnown ? nodeCondition(view, peerOfRaftId(raftId)) : 'dead'
 }
 
-/** The condition that a member gives to its voters. */
+/** The condition of a node, which applies to all voters on it. */
 export const nodeCondition = ({ context, health }: NetworkView, peerId: string): VoterCondition => {
   if (health.isDead(peerId)) return 'dead'
   if (health.misses(peerId) || !context.isLive(peerId)) return 'away'
@@ -90,9 +90,9 @@ export const nodeCondition = ({ context, health }: NetworkView, peerId: string):
 }
 
 /**
- * The major versions of rqlite that the nodes of these voters run now, in ascending order. Members move to a newer major one by one,
- * so the major in the decree is only that of the creation. A newcomer joins only if this is its own major and no other: the leader
- * sends it a snapshot, and the format of that differs between majors. A dead voter is removed first, so it does not count.
+ * The major versions of rqlite that the nodes of these voters run now, in ascending order. The version in the decree may be
+ * outdated, because nodes are upgraded one by one. A new replica joins only if all voters run its own major version, because the
+ * format of snapshots differs between versions. Dead voters do not count, because they are removed first.
  */
 export const majorsOf = (context: CoreContext, voters: readonly VoterStanding[]): readonly number[] => {
   const living = voters.filter(({ condition }) => condition !== 'dead')

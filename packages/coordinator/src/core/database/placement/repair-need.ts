@@ -5,18 +5,18 @@ import { refusalOf } from './refusal.js'
 import { candidates, majorsOf, moveTarget, type NetworkView, nodesUp, standingsOf } from './repair-facts.js'
 import { planRepair, type VoterStanding } from './repair-plan.js'
 
-/** Urgencies of databases that have all their replicas. Those that lack one come before. */
+/** Urgencies of databases that have all their replicas. A database that lacks a replica has a lower number, and goes first. */
 const URGENCY = { move: 1_000, drain: 1_001 } as const
 
 /** A database whose members must change. Every node with a replica derives it from the metadata. */
 export interface RepairNeed {
-  /** The lower, the sooner: by the further losses that the database survives, then by its copies. */
+  /** Lower numbers go first. Databases are ordered by how many more losses they can survive, then by their live replicas. */
   readonly urgency: number
-  /** Nothing is wrong with it: the balancer or an operator moves a replica. */
+  /** The database is healthy, and the balancer or an operator is moving one of its replicas. */
   readonly isMove: boolean
-  /** It has a voter too many, so only a removal is left to do. */
+  /** The database has too many voters, so only a removal is needed. */
   readonly hasSurplus: boolean
-  /** The node that wakes it, and counts it in its progress. */
+  /** The node that wakes the database and reports the progress of the repair. */
   readonly owner: string | undefined
   /** Why no attempt can succeed now. */
   readonly obstacle: string | undefined
@@ -32,7 +32,7 @@ export const needOf = (view: NetworkView, record: DatabaseRecord): RepairNeed | 
   const spare = up.length - Math.floor(voters.length / 2) - 1
   const isMove = moveTarget(voters, wanted) !== undefined
   const urgency = up.length < wanted ? spare * 16 + up.length : isMove ? URGENCY.move : URGENCY.drain
-  // A node whose replica stays can see the repair through.
+  // Prefer a node whose replica stays, because that node can follow the repair to its end.
   const [owner = up[0]] = nodesUp(voters.filter(({ condition }) => condition === 'sound'))
   const lacksNode = kind === 'seek' ? whyNoNewcomer(view.context, record, voters) : undefined
   const obstacle = spare < 0 ? 'a majority of the replicas is down' : lacksNode
@@ -54,7 +54,7 @@ const whyNoNewcomer = (
   if (majors.length > 1) return `the replicas run rqlite ${majors.join(' and ')}: upgrade rqlite on all their nodes`
   const refusals = candidates(context, voters, wantedReplicas(record)).map((peerId) => {
     const major = context.table.node(peerId)?.info.value.rqliteMajor ?? majors[0]
-    // A lost replica of this name makes room for its successor, and a newcomer has its room already.
+    // A node needs no free room if it replaces its own lost replica, or if it is already starting the new one.
     const isHere =
       voters.some((voter) => voter.peerId === peerId) || record.replicas[peerId]?.value.status === 'starting'
     const refusal = majors.every((own) => own === major) ? refusalOf(context, peerId, !isHere) : `runs rqlite ${major}`

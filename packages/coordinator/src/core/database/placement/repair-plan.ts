@@ -2,10 +2,10 @@ import { compareText } from '@dbcluster/protocol'
 import { type Candidate, worstPlacedFirst } from './spread.js'
 
 /**
- * - `sound`: its node is well.
- * - `away`: its node is missed, but not (yet) taken for dead: it may come back.
- * - `leaving`: its node is well and is being emptied, or the replica is being moved.
- * - `dead`: its node is dead or forgotten, or its store or directory is lost: it will never answer again.
+ * - `sound`: the voter's node is healthy.
+ * - `away`: the node does not answer, but does not count as dead yet.
+ * - `leaving`: the node is healthy, but it is being drained or the replica is being moved.
+ * - `dead`: the voter will never answer again. Its node is dead or forgotten, or has lost its store or the directory.
  */
 export type VoterCondition = 'sound' | 'away' | 'leaving' | 'dead'
 
@@ -13,15 +13,15 @@ export type VoterCondition = 'sound' | 'away' | 'leaving' | 'dead'
 export interface VoterStanding extends Candidate {
   readonly raftId: string
   readonly condition: VoterCondition
-  /** Its node reports that it serves all committed writes. */
+  /** Whether the voter's node reports that the replica serves all committed writes. */
   readonly caughtUp: boolean
-  /** It is lost, and has had several addresses. Its node may have no other port for a newcomer until it is removed. */
+  /** The replica is lost, and blocks several Raft ports that it has used. Its node may have no port for a new replica until it is removed. */
   readonly barsPorts?: boolean
-  /** The node that it is being moved to. */
+  /** The node to which the replica is being moved. */
   readonly movesTo?: string
 }
 
-/** What a repair is decided on. */
+/** The input of `planRepair`. */
 export interface RepairFacts {
   readonly voters: readonly VoterStanding[]
   /** Replicas wanted. */
@@ -30,11 +30,11 @@ export interface RepairFacts {
   readonly leaderRaftId?: string | undefined
   /** The voter on the node that decides. */
   readonly ownRaftId: string
-  /** A newcomer's rqlited is up and was reached from here; it is no voter yet. */
+  /** Whether a new replica is running and reachable, but not a voter yet. */
   readonly newcomerReady: boolean
 }
 
-/** The next step towards the wanted replicas; one at a time, each seen committed before the next is thought of. */
+/** The next step of a repair. The node plans a step only after Raft has committed the previous one. */
 export type RepairMove =
   | { readonly kind: 'nothing' }
   /** A newcomer must be found before anything else. */
@@ -45,8 +45,8 @@ export type RepairMove =
   | { readonly kind: 'wait' }
 
 /**
- * Decides the next step. A dead voter goes before the newcomer comes, so that the same live ones make the quorum all
- * the time, and only once the newcomer is up; a live voter that leaves goes after the newcomer has caught up.
+ * Decides the next step. A dead voter is removed when the new replica is up, but before it joins, so the same live voters form
+ * the quorum all the time. A live voter is removed only after the new replica has caught up.
  */
 export const planRepair = (facts: RepairFacts): RepairMove => {
   const { voters, wanted, newcomerReady } = facts
@@ -62,15 +62,16 @@ export const planRepair = (facts: RepairFacts): RepairMove => {
 }
 
 /**
- * Whether this dead node's rqlited leads one other voter. A leader that removes itself may stop before the other voter has that
- * entry. Then neither gets a vote: one is in no configuration, and the other's log is behind. So a third replica joins first.
+ * Whether this voter, whose node is dead, still leads a cluster of two. Then a third replica must join first. A leader that
+ * removes itself may stop before the follower has that entry. Neither could win an election then: the old leader is no longer a
+ * member, and the follower's log is behind.
  */
 const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStanding | undefined): boolean =>
   voters.length === 2 && voter !== undefined && voter.raftId === leaderRaftId
 
 /**
- * The rqlited of a dead node may still run, and make the quorum. Without it, the leader could need a replica that it has not reached yet,
- * at an old address. So the removal waits until that replica serves, or counts as dead too.
+ * Removes a dead voter, or waits while too many other voters are still starting. The rqlited of a dead node may still run and be
+ * part of the quorum. Without it, the leader could depend on a starting replica whose new address it does not know.
  */
 const removalOf = (dead: VoterStanding, voters: readonly VoterStanding[]): RepairMove => {
   const stay = voters.filter((voter) => voter !== dead)

@@ -9,7 +9,7 @@ import type { CoreContext } from '../../context.js'
 /** A shared zone counts more than any number of shared hosts, because a database has at most 16 voters. */
 const ZONE_WEIGHT = 100
 
-/** Where a node stands. Nodes without a zone count as one zone. */
+/** The location of a node. All nodes without a zone count as one zone. */
 export interface Site {
   readonly zone: string | undefined
   readonly host: string
@@ -32,11 +32,14 @@ export const candidateOf = (context: CoreContext, peerId: string, host = peerId)
 export const crowding = (site: Site, others: readonly Site[]): number =>
   others.reduce((sum, { zone, host }) => sum + (zone === site.zone ? ZONE_WEIGHT : 0) + Number(host === site.host), 0)
 
-/** The same for all replicas together. */
+/** The crowding of all replicas of a database together. */
 export const totalCrowding = (sites: readonly Site[]): number =>
   sites.reduce((sum, site, index) => sum + crowding(site, sites.slice(0, index)), 0)
 
-/** The best nodes for `count` more replicas beside those that stay; fewer if the candidates are too few. All nodes choose alike. */
+/**
+ * The best nodes for `count` more replicas, given the replicas that stay; fewer if there are too few candidates. All nodes get
+ * the same result.
+ */
 export const chooseNodes = <T extends Candidate>(
   candidates: readonly T[],
   staying: readonly Site[],

@@ -28,9 +28,9 @@ export const newestGeneration = (entry: AcceptorEntry | undefined): number =>
   entry?.next?.generation ?? entry?.generation ?? 0
 
 /**
- * Puts what is known of a generation into the entry. When a new generation begins beside a database that lives, the memory of
- * that one stays: so a majority that promised a generation, and never heard of it again, has forgotten nothing.
- * @param after the generation that lives meanwhile; 0 when none does
+ * Stores the memory of one generation in the entry. If a database exists, the entry also keeps the memory of its generation. So
+ * nothing is lost if the new generation is never completed.
+ * @param after the generation of the existing database; 0 if there is none
  */
 export const withMemory = (entry: AcceptorEntry | undefined, memory: AcceptorMemory, after: number): AcceptorEntry => {
   const { name, generation } = memory
@@ -51,13 +51,13 @@ export const erasedEntry = (entry: AcceptorEntry, generation: number): AcceptorE
 }
 
 /**
- * What a new acceptor, or an acceptor that stays when another goes, knows after reading a second memory. This is knowledge
- * and no vote: no proposer counts it under the ballot it came with.
+ * Merges another acceptor's entry into the known one, during a change of the roster. This only copies knowledge: no proposer
+ * counts the result as a vote in the original ballot.
  */
 export const learn = (known: AcceptorEntry | undefined, other: AcceptorEntry): AcceptorEntry => {
   if (known === undefined) return other
   const difference = newestGeneration(known) - newestGeneration(other)
-  // Of equal ones the one counts that knows of no database which still lives.
+  // Start from the entry with the newer generation. On a tie, prefer an entry without `next`: it knows that the older database has ended.
   const isOtherFirst = difference < 0 || (difference === 0 && other.next === undefined)
   const [first, second] = isOtherFirst ? [other, known] : [known, other]
   const { next, ...memory } = first
@@ -79,7 +79,7 @@ const joinMemories = (a: AcceptorMemory, b: AcceptorMemory | undefined): Accepto
   }
 }
 
-/** The vote under the higher ballot; what is known to be established stays so when both are for one cluster. */
+/** The vote with the higher ballot. If both votes are for the same cluster and one is established, the result is established. */
 export const laterVote = (a: Accepted | undefined, b: Accepted | undefined): Accepted | undefined => {
   if (a === undefined || b === undefined) return a ?? b
   const [later, earlier] = compareBallots(a.ballot, b.ballot) >= 0 ? [a, b] : [b, a]

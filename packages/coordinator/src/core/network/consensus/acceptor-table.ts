@@ -7,12 +7,12 @@ export const ENTRIES_PER_PAGE = 200
 /** What an acceptor remembers, by name. It never forgets a name. */
 export class AcceptorTable extends Map<string, AcceptorEntry> {
   readonly #names = new SortedKeys()
-  /** Names whose entries say that they ended. `Deletions` takes out those that are finished. */
+  /** Names whose entry records a deletion. `Deletions` removes a name when its deletion is complete. */
   readonly ended = new Set<string>()
-  /** Names with an open vote on their end. `Endings` takes out those that are finished. */
+  /** Names with an open vote on their deletion. `Endings` removes a name when its vote is settled. */
   readonly unsettled = new Set<string>()
 
-  /** Whether a copy of it takes more than one page. */
+  /** Whether the table needs more than one page. */
   get isLarge(): boolean {
     return this.size > ENTRIES_PER_PAGE
   }

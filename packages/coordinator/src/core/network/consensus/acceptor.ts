@@ -14,7 +14,7 @@ export interface Slot {
   readonly name: string
   readonly generation: number
   readonly ballot: Ballot
-  /** The generation that lives until a cluster of this one is chosen. @default none does */
+  /** The generation of the existing database that this generation would replace. @default none */
   readonly after?: number
 }
 
@@ -22,15 +22,15 @@ export interface Slot {
 export type Verdict =
   | {
       readonly granted: true
-      /** What it remembers of the name from now on. */
+      /** The acceptor's new entry for the name. */
       readonly entry: AcceptorEntry
-      /** What it remembers of this generation. */
+      /** The part of `entry` for the requested generation. */
       readonly memory: AcceptorMemory
     }
-  /** It has promised this ballot. Without one, nothing can be decided any more: the generation is over, or has its cluster. */
+  /** A refusal. `highest` is the ballot that the acceptor has promised. If it is absent, the generation has ended or already has its cluster. */
   | { readonly granted: false; readonly highest?: Ballot }
 
-/** What speaks for this slot's generation; undefined when that is over. */
+/** The acceptor's memory of the slot's generation; undefined if that generation has ended. */
 const memoryFor = (known: AcceptorEntry | undefined, { name, generation }: Slot): AcceptorMemory | undefined => {
   const memory = memoryOf(known, generation)
   if (memory?.deleted || (memory === undefined && newestGeneration(known) > generation)) return undefined
@@ -55,9 +55,9 @@ export const promise = (known: AcceptorEntry | undefined, slot: Slot): Verdict =
 }
 
 /**
- * Phase 2. The first vote (`established: false`) reserves: a higher ballot may still choose another cluster, since no
- * write can have been acknowledged. The second (`established: true`) chooses: a majority of them is
- * final, and every later promise quorum meets at least one.
+ * Phase 2, which has two votes. The first (`established: false`) only reserves the cluster. A higher ballot may still choose
+ * another cluster, because no write has been acknowledged yet. The second (`established: true`) is final once a majority has cast
+ * it, because every later majority of promises includes one of these votes.
  */
 export const accept = (
   known: AcceptorEntry | undefined,
@@ -78,7 +78,7 @@ export const accept = (
   return grant(known, slot, { ...memory, promised: slot.ballot, accepted })
 }
 
-/** The entry with the state of the vote on the end of a generation; undefined if a later generation has lived since. */
+/** Stores the state of a vote on a deletion in the entry; undefined if a later generation has replaced this one. */
 export const withEndState = (
   known: AcceptorEntry | undefined,
   { name, generation }: Omit<Slot, 'ballot'>,
@@ -88,15 +88,15 @@ export const withEndState = (
   const memory = { ...(before ?? blankMemory(name, generation)), ending }
   if (known === undefined || before !== undefined || newestGeneration(known) < generation)
     return withMemory(known, memory, 0)
-  // A proposer that had missed this generation may have asked about a later one.
+  // The entry may be about a later generation, from a proposer that did not know this one. Keep that memory as `next`.
   return known.next === undefined && !known.deleted ? { ...memory, next: known } : undefined
 }
 
-/** Remembers that a generation ended: the only value that slot can take, so no ballot is needed. */
+/** Records that a generation is deleted. This needs no ballot, because no competing value is possible. */
 export const end = (known: AcceptorEntry | undefined, { name, generation }: Omit<Slot, 'ballot'>): AcceptorEntry => {
   const memory = memoryOf(known, generation)
   if (known !== undefined && memory === undefined && newestGeneration(known) > generation) return known
   const ended = { ...(memory ?? blankMemory(name, generation)), deleted: true }
-  // What lived before the newest generation has been replaced by it.
+  // When the newest generation is deleted, also drop the memory of the generation that it replaced.
   return generation === newestGeneration(known) ? ended : withMemory(known, ended, 0)
 }

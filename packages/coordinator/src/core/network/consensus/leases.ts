@@ -8,21 +8,21 @@ import { isVoid } from './proposal.js'
 /** Where a replica would be, or why there is no room for it. */
 export type OfferOutcome = { readonly offer: ReplicaAssignment } | { readonly declined: DeclineReason }
 
-/** OfferOutcome for one replica: leased until the replica takes it, another offer stands, or its time is over. */
+/** An offer of ports for one replica. It ends when the replica takes the ports, another offer is chosen, or it expires. */
 interface Offer {
-  /** Of the replica that it is for. The lease has this name, too. */
+  /** The Raft id of the future replica, and also the key of the port lease. */
   readonly raftId: string
   /** The node that asked. */
   readonly from: string
   readonly name: string
-  /** Of the database that is being made. Absent: the replica takes the place of another. */
+  /** The generation that is being created. Absent if the replica joins an existing database. */
   readonly generation?: number
-  /** Sends the outcome to that node. */
+  /** Sends the outcome to the node that asked. */
   readonly answer: (room: OfferOutcome) => void
   readonly untilMs: number
 }
 
-/** Ports that this node offered and that no replica owns yet. In memory only, as the port source's own leases. */
+/** Ports that this node has offered, and that no replica owns yet. Like the leases of the port source, they are kept in memory only. */
 export class Leases extends Part {
   readonly #offers = new Map<string, Offer>()
 
@@ -34,19 +34,19 @@ export class Leases extends Part {
     return this.#offers.has(raftId)
   }
 
-  /** Looks for ports, and answers when there are some, or none. */
+  /** Starts a search for free ports. `onPorts` then answers the request. */
   begin(request: Omit<Offer, 'raftId' | 'untilMs'>): void {
     const { self, host, nowMs, config } = this.context
     // A Raft id is never used twice in a cluster, so a removed server differs from every later one.
     const raftId = `${self.peerId}.${self.incarnation}.${this.context.freshId()}`
     this.#offers.set(raftId, { ...request, raftId, untilMs: nowMs + config.offerMs })
-    // A new generation is another cluster, with other certificates.
+    // A new generation may reuse any port, because it is another cluster with other certificates.
     const record = request.generation === undefined ? this.context.usable(request.name) : undefined
     const history = record && { history: portHistory(this.context, record, { raftId, host }) }
     this.context.emit({ type: 'leasePorts', leaseKey: raftId, ...history })
   }
 
-  /** Ports came, or there are none. */
+  /** Handles the result of the search: offers the ports, or declines. */
   onPorts({ question, answer: ports, error }: HostAnswer<'leasePorts'>): void {
     const raftId = question.leaseKey
     const offer = this.#offers.get(raftId)
@@ -57,7 +57,7 @@ export class Leases extends Part {
     offer?.answer({ declined: error === undefined || error.code === 'PORTS_EXHAUSTED' ? 'no_ports' : 'disk' })
   }
 
-  /** The ports that were offered are those of this replica from now on. @returns false when they are no longer held */
+  /** Assigns the offered ports to the replica. @returns false if the offer has ended */
   take(name: string, { raftId, host, httpPort, raftPort }: ReplicaAssignment): boolean {
     if (!this.#offers.has(raftId)) return false
     this.release(raftId)
@@ -71,12 +71,12 @@ export class Leases extends Part {
     this.context.emit({ type: 'releasePorts', leaseKey: raftId })
   }
 
-  /** Another node gave up the database that it was offered room for. */
+  /** Releases the ports that were offered to a proposer that has given up. */
   onAbort(from: string, slot: NodeMessageOf<'DATABASE_CREATE_ABORT'>): void {
     for (const offer of this.#offersFor(slot)) if (offer.from === from) this.release(offer.raftId)
   }
 
-  /** This node has voted again: of what it offered before, only this decree may still take something. */
+  /** After a vote, releases all offers for this generation that the decree does not use. */
   onVote(slot: Pick<Slot, 'name' | 'generation'>, decree: Decree | undefined): void {
     const taken = decree === undefined || isVoid(decree) ? [] : decree.replicas.map(({ raftId }) => raftId)
     for (const { raftId } of this.#offersFor(slot)) if (!taken.includes(raftId)) this.release(raftId)

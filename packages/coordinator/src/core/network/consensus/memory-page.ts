@@ -4,13 +4,14 @@ import { type AcceptorTable, ENTRIES_PER_PAGE } from './acceptor-table.js'
 
 type Page = Pick<NodeMessageOf<'NODE_ACCEPTOR_PAGE'>, 'entries' | 'records' | 'last'>
 
-/** The votes and the settings of the first names after this one. A node may have the settings of a name without a vote on it. */
+/** One page of votes and settings, for the names that follow `after`. A name can have settings without a vote. */
 export const pageAfter = ({ table, isDormant }: CoreContext, acceptors: AcceptorTable, after: string): Page => {
   const page = acceptors.page(after)
   // Nodes before 0.4.0 refuse a page with records.
   if (isDormant) return page
   const known = table.usableDatabases('', { after, limit: ENTRIES_PER_PAGE + 1 })
-  // The page ends with the list that is cut first. Its last name must be on it, with settings or without.
+  // End the page where the first of the two lists is cut. Include that last name even without settings, because the next page
+  // starts after it.
   const ends = [page.last ? undefined : page.entries.at(-1), known[ENTRIES_PER_PAGE]]
   const [end] = ends.flatMap((one) => one?.name ?? []).sort()
   const fits = ({ name }: { readonly name: string }): boolean => end === undefined || name <= end

@@ -6,10 +6,11 @@ import { AcceptorTable } from './acceptor-table.js'
 import { lastNameOf, pageAfter } from './memory-page.js'
 
 /**
- * Gathers what a majority of one epoch's acceptors remember, page by page, and hands it over. Whatever that epoch or an earlier one
- * chose is in the result: two majorities of one roster meet, and so do majorities of rosters one change apart.
+ * Reads the memory of a majority of the acceptors, page by page, and copies it to other nodes (the learners). The result includes
+ * every decision of this epoch and earlier ones. That holds because two majorities always share a member, even if their rosters
+ * differ by one change.
  *
- * One page is in flight to or from each node. A request may be repeated, so an answer counts only if it leads further.
+ * One page is in flight to or from each node. Requests may be repeated, so an answer counts only if it advances that node's cursor.
  */
 export class MemoryReader {
   readonly #context: CoreContext
@@ -17,12 +18,12 @@ export class MemoryReader {
   readonly #roster: Roster
   readonly #entries = new AcceptorTable()
   readonly #done = new Set<string>()
-  /** The last name that was read from each acceptor that has more. */
+  /** For each acceptor that is still being read, the last name received. */
   readonly #reading = new Map<string, string>()
-  /** The last name that is on the disk of each learner that needs more. */
+  /** For each learner that still needs pages, the last name that it has stored. */
   readonly #storing = new Map<string, string>()
   readonly #stored = new Set<string>()
-  /** When a page last led further, and was not the last one. */
+  /** When a cursor last advanced. Final pages do not count. */
   advancedAtMs = Number.NEGATIVE_INFINITY
 
   /** Asks each acceptor for its first page. */
@@ -41,7 +42,7 @@ export class MemoryReader {
     return this.#entries.all()
   }
 
-  /** Learners that have all of it on disk. */
+  /** How many learners have stored all pages. */
   get storedCount(): number {
     return this.#stored.size
   }
@@ -76,7 +77,7 @@ export class MemoryReader {
     for (const [peerId, after] of this.#storing) this.#store(peerId, after)
   }
 
-  /** @returns whether a node's answer leads further than its earlier ones */
+  /** @returns whether the answer advances the node's cursor; false for a duplicate */
   #advance(cursors: Map<string, string>, from: string, { after, last }: { after: string; last: boolean }): boolean {
     const before = cursors.get(from)
     if (before === undefined || (!last && after <= before)) return false

@@ -3,7 +3,7 @@ import { laterVote } from './acceptor-memory.js'
 
 type CreatePromise = Pick<NodeMessageOf<'DATABASE_CREATE_RESPONSE'>, 'accepted' | 'offer' | 'declined'>
 
-/** What came back to one proposer under one ballot. */
+/** The answers that a proposer has received for one ballot. */
 export class Tally {
   readonly promises = new Map<string, CreatePromise>()
   /** Acceptors that refused to promise. */
@@ -40,8 +40,8 @@ export class Tally {
 }
 
 /**
- * The highest vote seen. If it is established, a majority may have chosen its decree, which then must be proposed again: everything that is
- * proposed above a chosen decree is that decree, so no other vote can be for one.
+ * The vote with the highest ballot. If it is established, a majority may have chosen its decree, so the proposer must propose
+ * that decree again. Lower votes do not matter: once a decree is chosen, all higher ballots propose the same one.
  */
 export const highestVote = (votes: readonly Accepted[]): Accepted | undefined =>
   votes.reduce<Accepted | undefined>(laterVote, undefined)
@@ -56,8 +56,8 @@ export const nextBallot = (proposer: string, seen: readonly (Ballot | undefined)
 const VOID_CLUSTER_ID = '0'.repeat(32)
 
 /**
- * The value "no cluster": choosing it closes a generation whose cluster never gathered, so that its replicas and ports
- * can be given back safely. It is a value of the same Paxos as any cluster, and so never chosen beside one.
+ * The decree "no cluster". Choosing it closes a generation whose cluster never formed, so that nodes can safely free its replicas
+ * and ports. It competes in the same Paxos vote as the real clusters, so only one of them can be chosen.
  */
 export const voidDecree = (decree: Decree, ballot: Ballot): Decree => ({
   ...decree,

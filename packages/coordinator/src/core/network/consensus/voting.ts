@@ -18,7 +18,7 @@ type Key = Pick<CreateRequest, 'name' | 'generation' | 'ballot' | 'epoch'>
 
 const keyOf = ({ name, generation, ballot, epoch }: Key): Key => ({ name, generation, ballot, epoch })
 
-/** What this node remembers with its vote, if it gives one, and what a proposer has to learn. */
+/** The result of a request for a vote. `memory` is set if this node voted. The other fields bring the proposer up to date. */
 interface Vote {
   readonly memory?: AcceptorMemory
   readonly highest?: Ballot
@@ -51,7 +51,7 @@ export class Voting extends Part {
     const { leases } = this.#components
     leases.onVote(message, memory.accepted?.decree)
     const answer = (room: Partial<NodeMessageOf<'DATABASE_CREATE_RESPONSE'>>): void => {
-      // This node may have voted since, or the generation may be over.
+      // Read the memory again. During the search for ports, this node may have voted, or the generation may have ended.
       const present = memoryOf(this.context.acceptors.get(message.name), message.generation)
       if (present === undefined) return
       const vote = present.accepted && { accepted: present.accepted }
@@ -93,18 +93,18 @@ export class Voting extends Part {
     const reply = { type: 'DATABASE_DELETE_RESPONSE', name, generation, epoch } as const
     const refusal = this.#outOfEpoch(epoch)
     if (refusal !== undefined) return this.context.send(from, { ...reply, done: false, ...refusal })
-    // The acceptor stores the record together with the end. So it can send that record when it refuses a later request.
+    // Store the record together with the deletion, so that this node can send it when it refuses a later request.
     this.context.merge([message.record])
     this.context.rememberAcceptor(end(this.context.acceptors.get(name), message))
     this.context.send(from, { ...reply, done: true })
   }
 
-  /** The memory of the database that lives stays, also if the proposer has missed that database. */
+  /** Fills in `after` from the local record. So the acceptor keeps its memory of an existing database that the proposer does not know. */
   #slotOf(slot: Slot): Slot {
     return { after: this.context.usable(slot.name)?.decree.generation ?? 0, ...slot }
   }
 
-  /** Votes by this rule, if this node may vote at all. @returns what it remembers from now on, or else what the asker has to learn */
+  /** Applies `rule` and stores the vote, if this node may vote. Otherwise it returns the newer roster, ballot or record for the proposer. */
   #vote(
     { name, generation, epoch, after }: Key & Pick<CreateRequest, 'after'>,
     rule: (known: AcceptorEntry | undefined) => Verdict,

@@ -18,7 +18,7 @@ const UNCONDITIONAL: ReadonlySet<NodeMessageType> = new Set(['METADATA_UPDATE', 
 /** A node that asks to join and announces nothing for this long runs release 0.1.0, which has no record before its admission. */
 const ANNOUNCE_WITHIN_MS = 3_000
 
-/** How long the level waits after a member was removed. A node with a new store is removed first, and admitted again afterwards. */
+/** After the removal of a member, the level does not rise for this long. The member may only have a new store, and be admitted again. */
 const READMISSION_MS = 30_000
 
 /** Nodes that a dormant node names in its errors. */
@@ -166,7 +166,7 @@ export class Levels extends Part {
     this.#unannouncedSinceMs.delete(peerId)
     this.#sendLevel(peerId)
     if (this.context.refuses(peerId)) this.#refuse(peerId)
-    // It was upgraded and connected again before its old connection ended.
+    // The peer was upgraded, and reconnected before its old connection ended.
     else if (wasRefused) this.context.connected.add(peerId)
   }
 

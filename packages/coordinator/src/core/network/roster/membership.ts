@@ -8,7 +8,7 @@ import type { Levels } from './levels.js'
 import { rosterOfSurvivor, withMember, withoutMember } from './next-roster.js'
 import { COPY_HOLDS_MS, type RosterChanges } from './roster-changes.js'
 
-/** An admission that nothing stands in the way of takes less than this. */
+/** A normal admission takes less time than this. */
 const USUAL_ADMISSION_MS = 5_000
 /** How often the log repeats that this node still waits. */
 const REMIND_MS = 5 * 60_000
@@ -23,7 +23,7 @@ interface MembershipComponents {
 
 /** The roster as this node knows it. A node that is not in it asks the members to admit it, one after the other. */
 export class Membership extends Part {
-  /** Reads what the members remember that are left, once an operator gave up the others. */
+  /** Reads the memory of the surviving members while an operator recovers the network. */
   #survivors: MemoryReader | undefined
 
   #nextAskMs = 0
@@ -37,7 +37,7 @@ export class Membership extends Part {
     this.#components = components
   }
 
-  /** The first node of a network: a roster of one. */
+  /** Founds a network with this node as its only member. */
   found(): void {
     const { roster, entropy, self } = this.context
     if (roster !== undefined) return
@@ -45,7 +45,7 @@ export class Membership extends Part {
     this.context.log('info', 'Founded a network', { network_id: entropy })
   }
 
-  /** A newer roster of our network replaces the one we know. A peer that knows an older one gets ours. */
+  /** Adopts a newer roster of this network. If the sender's roster is older, the sender gets the current one. */
   adopt(roster: Roster, from?: string): void {
     const { roster: known, admitted } = this.context
     if (known !== undefined && known.networkId !== roster.networkId) {
@@ -63,7 +63,7 @@ export class Membership extends Part {
     if (known?.members.some(({ peerId }) => !this.context.isMember(peerId))) this.#components.levels.onMemberRemoved()
     this.#components.sync.onRoster()
     this.#components.rosterChanges.onRoster()
-    // A change that others waited for may be possible now.
+    // The roster has changed, so a request to join may succeed now.
     this.#nextAskMs = 0
     if (!admitted && this.context.admitted)
       this.context.log('info', 'Admitted to the network', { epoch: roster.epoch, members: roster.members.length })
@@ -98,12 +98,12 @@ export class Membership extends Part {
     this.context.send(from, { type: 'NODE_ROSTER', roster })
     const known = roster.members.find((member) => member.peerId === from)
     if (this.context.isDormant || known?.incarnation === message.member.incarnation) return
-    // What the node was before goes first.
+    // If the roster has an older incarnation of this node, remove that first.
     const next = known === undefined ? withMember(roster, message.member) : withoutMember(roster, from)
     this.#components.rosterChanges.propose(next)
   }
 
-  /** An operator gives up the majority of the members. First, this node reads what the members remember that are up. */
+  /** The first step of a network's recovery: reads the memory of the members that are still up. */
   readSurvivors(roster: Roster): Pick<MemoryReader, 'advancedAtMs'> {
     this.#survivors = new MemoryReader(this.context, roster)
     return this.#survivors
@@ -123,7 +123,7 @@ export class Membership extends Part {
     for (const { peerId } of roster.members) this.context.send(peerId, { type: 'NODE_ROSTER', roster: next })
   }
 
-  /** A proposer copies this node's memory. This node answers only in its own epoch, and serves no older one from then on. */
+  /** Sends a page of this node's memory to a proposer. A proposer in a different epoch gets the roster instead. */
   onRead(from: string, { readId, epoch, after }: NodeMessageOf<'NODE_ACCEPTOR_READ'>): void {
     const { acceptors, mayVote, roster } = this.context
     if (roster === undefined || !mayVote) return
@@ -143,7 +143,7 @@ export class Membership extends Part {
     rememberAll(this.context, entries)
     this.context.merge(records)
     if (!last) {
-      // More pages follow. A request to another member would start a second copy.
+      // More pages follow. Delay the next request to join, because another member would start a second copy.
       this.#nextAskMs = this.context.nowMs + COPY_HOLDS_MS
       this.#components.rosterChanges.onCopyBy(from)
     }

@@ -9,32 +9,31 @@ import {
 } from '@dbcluster/protocol'
 import type { RosterVote } from '../../events.js'
 
-/** The roster with this member; undefined where its peer is in it already, or the roster is full. */
+/** The roster with this member added; undefined if the peer is already a member, or the roster is full. */
 export const withMember = ({ networkId, epoch, members }: Roster, member: RosterMember): Roster | undefined => {
   if (members.length >= LIMITS.rosterMembers || members.some(({ peerId }) => peerId === member.peerId)) return undefined
   const sorted = [...members, member].sort((a, b) => compareText(a.peerId, b.peerId))
   return { networkId, epoch: epoch + 1, members: sorted }
 }
 
-/** The roster without this peer; undefined where that is no member, or the last one. */
+/** The roster without this peer; undefined if the peer is not a member, or is the last one. */
 export const withoutMember = ({ networkId, epoch, members }: Roster, peerId: string): Roster | undefined => {
   const others = members.filter((member) => member.peerId !== peerId)
   if (others.length === members.length || others.length === 0) return undefined
   return { networkId, epoch: epoch + 1, members: others }
 }
 
-/** Epochs between two recoveries of the network by an operator: more than are ever needed. */
+/** The range of epochs for each lineage, far more than it needs. Each recovery of the network begins a new lineage. */
 const EPOCHS = 2 ** 32
-/** Ballots for one name between two recoveries. */
+/** The range of ballot rounds for each lineage. */
 const ROUNDS = 1_000_000
 
 /** How often an operator had recovered the network when this epoch began. */
 const historyOf = (epoch: number): number => Math.floor(epoch / EPOCHS)
 
 /**
- * The roster after an operator gave up a lost majority: this member alone, in a new history. Its epoch is above all that the
- * old history can reach, so members that come back follow it. It is random, so that two survivors that are recovered apart
- * never use the same one.
+ * The roster after an operator has recovered the network: only the survivor, in a new lineage. Its epoch is above all epochs of
+ * the old lineage, so returning members adopt it. The epoch has a random part, so two separate recoveries get different ones.
  */
 export const rosterOfSurvivor = ({ networkId, epoch }: Roster, survivor: RosterMember, entropy: string): Roster => ({
   networkId,
@@ -42,13 +41,12 @@ export const rosterOfSurvivor = ({ networkId, epoch }: Roster, survivor: RosterM
   members: [survivor],
 })
 
-/** Ballots of an epoch are above this one: what a recovered network decides prevails over what the old majority did. */
+/** The lower bound of ballots in an epoch. It grows with each recovery, so a recovered network overrides the decisions of the old majority. */
 export const ballotBefore = (epoch: number): Ballot => ({ round: historyOf(epoch) * ROUNDS, proposer: '' })
 
 /**
- * What an acceptor has promised and accepted for this epoch once it was asked: without a roster in phase 1, with it in phase 2. A promise
- * needs a higher ballot than all before, and a vote needs at least the same ballot: otherwise nothing changes, and the proposer sees which ballot
- * stands in its way.
+ * An acceptor's state after a request for a promise (no `roster`) or for a vote. A promise needs a ballot above the promised one,
+ * and a vote needs at least that ballot. Otherwise the state stays, and shows the proposer which ballot blocks it.
  */
 export const voteAfter = (
   known: RosterVote | undefined,

@@ -9,7 +9,7 @@ import { voteAfter } from './next-roster.js'
 const PAGE_WAIT_MS = 2_000
 /** After a page, other nodes expect the next one for this long. That is more than any proposer waits before it repeats a request. */
 export const COPY_HOLDS_MS = 5_000
-/** Repetitions without progress, after which such an attempt is given up. */
+/** An attempt is given up after this many retries without progress. */
 const MAX_RETRIES = 5
 
 /** What other nodes answer to a proposer. */
@@ -22,24 +22,25 @@ interface Answer {
 type Attempt<T = void> = Generator<undefined, T, Answer>
 
 /**
- * Decides the next roster: one change at a time, each a single-decree Paxos among the members before it. First, the proposer hands over
- * what a majority of the members remembers; DESIGN.md proves why no decision can be lost that way. A change that fails is not tried again
- * from here: the node or operator that needs it asks again.
+ * Decides the next roster, one change at a time. Each change is a single-decree Paxos among the current members. First, the
+ * proposer copies the memory of a majority to the next roster; DESIGN.md proves that this loses no decision. This class does not
+ * retry a failed change: the node or operator that needs it repeats the request.
  *
- * With many names the copy takes many pages. Then one slow answer does not end the attempt, and the members leave the work to one proposer.
+ * With many databases, the copy takes many pages. The proposer then retries slow requests, and other members do not start a
+ * competing attempt.
  */
 export class RosterChanges extends Part {
   readonly #onChosen: (roster: Roster) => void
   #vote: RosterVote | undefined
   #running: Attempt | undefined
-  /** The copy of the running attempt. */
+  /** Copies the acceptors' memory for the running attempt. */
   #reader: MemoryReader | undefined
   /** When the attempt is given up or its request is repeated, if no answer comes before. */
   #deadlineMs = 0
   /** Repeats the request that the attempt waits for. */
   #retry: () => void = () => {}
   #retries = 0
-  /** Until when another member counts as busy with a copy. */
+  /** Until this time, this node proposes nothing, because another member is copying the acceptors' memory. */
   #othersCopyUntilMs = 0
 
   constructor(context: CoreContext, vote: RosterVote | undefined, onChosen: (roster: Roster) => void) {
@@ -48,12 +49,12 @@ export class RosterChanges extends Part {
     this.#vote = vote
   }
 
-  /** When the copy of the running attempt last got further. */
+  /** When the running attempt last copied a page. */
   get advancedAtMs(): number {
     return this.#reader?.advancedAtMs ?? Number.NEGATIVE_INFINITY
   }
 
-  /** @param next the present roster with one member more, or one less; undefined where that cannot be */
+  /** @param next the current roster with one member added or removed; undefined if that change is impossible */
   propose(next: Roster | undefined): void {
     const { roster, mayVote, nowMs } = this.context
     if (this.#running !== undefined || !mayVote || roster === undefined || next === undefined) return
@@ -64,13 +65,13 @@ export class RosterChanges extends Part {
     this.#wait()
   }
 
-  /** The roster moved on. What a newcomer has learnt is what was known under the old one: it asks again. */
+  /** Ends the attempt when the roster changes, because the copied memory may be outdated. The joining node repeats its request. */
   onRoster(): void {
     this.#giveUp()
     this.#othersCopyUntilMs = 0
   }
 
-  /** A member is in the middle of a copy. Of two that began together, the one with the lower peer id goes on. */
+  /** Notes that another member is copying the acceptors' memory. If two members began at once, the one with the lower peer id continues. */
   onCopyBy(proposer: string): void {
     const { self, nowMs } = this.context
     if (proposer === self.peerId || !this.context.isMember(proposer)) return
@@ -110,7 +111,7 @@ export class RosterChanges extends Part {
     this.#retry = () => {}
   }
 
-  /** Deadlines differ from node to node, so that two proposers do not chase each other. */
+  /** Deadlines differ from node to node, so that two proposers do not keep overtaking each other. */
   #wait(): void {
     const { nowMs, config, stagger, acceptors } = this.context
     this.#deadlineMs = nowMs + (acceptors.isLarge ? PAGE_WAIT_MS : config.retryMs) * (1 + 1.2 * stagger)
@@ -132,10 +133,11 @@ export class RosterChanges extends Part {
       const { from, message } = yield
       if (message.type === 'NODE_ACCEPTOR_STORED') reader.onStored(from, message)
     }
-    // Above all that this node has promised, itself included: so it never uses one ballot twice, not even after a restart.
+    // Choose a ballot above this node's stored promise, which covers its own proposals. So it never reuses a ballot, even after a
+    // restart.
     const promised = this.#vote?.epoch === next.epoch ? this.#vote.promised : undefined
     const about = { epoch: next.epoch, ballot: nextBallot(this.context.self.peerId, [promised]) }
-    // Where votes were cast before, the roster of the one under the highest ballot must be proposed again.
+    // If acceptors have already voted, Paxos requires proposing the roster with the highest ballot again.
     let proposed = { ballot: ZERO_BALLOT, roster: next }
     for (const { accepted } of yield* this.#poll(about))
       if (accepted && compareBallots(accepted.ballot, proposed.ballot) > 0) proposed = accepted

@@ -9,17 +9,15 @@ interface SetBackComponents {
 }
 
 /**
- * Finds out whether this machine was set back to an older copy of its whole disk, such as a snapshot of a virtual machine. Its own disk
- * cannot show it, because it is consistent. So each node counts, on disk, while anything changes there, and the others remember how far
- * it came.
- *
- * After a start, a node neither votes nor starts replicas until others, who are a majority together with it, have answered that they know of
- * no higher count.
+ * Detects that this machine runs on an older copy of its whole disk, such as a snapshot of a virtual machine. The copy is
+ * consistent, so only other nodes can notice. Each node increments a stored counter while its disk changes, and the other nodes
+ * remember the highest value. After a start, a node neither votes nor starts replicas until a majority (itself included) confirms
+ * that it knows no higher value.
  */
 export class SetBack extends Part {
-  /** How far each node has counted, this one among them. */
+  /** The highest known counter of each node, including this one. */
   readonly #counts: Map<string, NodeCount>
-  /** Members that know of no higher count than ours. */
+  /** The members that have confirmed that they know no higher counter for this node. */
   readonly #answeredBy = new Set<string>()
   readonly #components: SetBackComponents
   #countAtMs: number | undefined
@@ -28,7 +26,7 @@ export class SetBack extends Part {
     super(context)
     this.#components = components
     this.#counts = new Map(memory?.map((count) => [count.member.peerId, count]))
-    // A node that was no member yet has done nothing that it could have forgotten.
+    // A node that is not a member yet has no votes or replicas that it could have lost.
     if (!context.admitted) context.disk = 'current'
   }
 
@@ -62,7 +60,7 @@ export class SetBack extends Part {
       this.context.hasChanged = false
       for (const peerId of this.context.liveMembers()) if (peerId !== self.peerId) this.sendCount(peerId)
     }
-    // A node that reaches no majority cannot ask. It starts its replicas all the same: without the others they elect no leader.
+    // A node that reaches no majority cannot check its disk. It starts its replicas anyway, because they cannot elect a leader alone.
     const isAlone = isDue && disk === 'unproven' && !this.context.isMajorityWithUs(connected)
     if (mayStart || this.context.isDormant || !(disk === 'current' || isAlone)) return
     this.context.mayStart = true
