@@ -27,7 +27,7 @@ export const openBackupStore = async (store: StoreSettings, components: StoreCom
   if (!('directory' in store))
     return new S3Store({ ...store.s3, secretAccessKey: await secretOf(store.s3, components) })
   const { directory } = store
-  // It may be on a disk that is mounted later.
+  // Only warn, because the directory may be on a disk that is mounted later.
   if (!existsSync(directory))
     components.logger.warn('There is no directory for backups, and none is made until it is there', {
       directory,

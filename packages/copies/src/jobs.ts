@@ -20,9 +20,9 @@ export interface LoadProgress {
 export interface LoadedCopy extends ImportReport {
   readonly tables: number
   readonly rows: number
-  /** Indexes whose entries rqlited's SQLite may compute differently, so that it must compute them again. Absent if there are none. */
+  /** Indexes that rqlited must rebuild, because its SQLite may compute their entries differently. Absent if there are none. */
   readonly computedIndexes?: readonly string[]
-  /** What the tables of the nodes take, such as that of the idempotency keys. Only on request. */
+  /** The size of dbcluster's own tables, such as that of the idempotency keys. Set only with `withHidden`. */
   readonly hiddenBytes?: number
 }
 
@@ -30,11 +30,11 @@ export interface LoadedCopy extends ImportReport {
 export interface RehearsalInit {
   readonly copy: string
   readonly statements: readonly string[]
-  /** Whether foreign keys count. @default false */
+  /** Whether foreign keys are enforced. @default false */
   readonly foreignKeys?: boolean
   /** Whether the statements after a failed one run too. @default false */
   readonly goesOn?: boolean
-  /** What the rows of all statements may have together. @default any size */
+  /** Limits on the results of all statements together. @default no limits */
   readonly limits?: { readonly rowsMax: number; readonly bytesMax: number }
 }
 
@@ -90,7 +90,7 @@ export type Job = { [Type in JobType]: { readonly type: Type } & Jobs[Type] }[Jo
 
 /** The paths and the progress callback of a job. */
 export interface JobContext {
-  /** A folder of its own, empty at first. */
+  /** A private folder for the job, empty at first. */
   readonly folder: string
   /** Path of the file to make, if any, in that folder. */
   readonly result: string
@@ -102,17 +102,17 @@ export interface JobRequest {
   readonly job: Job
   readonly folder: string
   readonly result: string
-  /** The process ends when its memory has grown by more. Undefined: no limit. */
+  /** The process exits when its memory has grown by more than this. Undefined: no limit. */
   readonly growthMaxBytes: number | undefined
 }
 
 /** The methods of a job's process. */
 export interface JobMethods {
-  /** The result is in an object, so that it differs from the missing result of a process that ended. */
+  /** The result is wrapped in an object, so that the caller can distinguish `undefined` from a process that exited without a result. */
   run(request: JobRequest): { readonly value: JobResults[JobType] }
 }
 
-/** The methods of its parent. */
+/** The methods that a job's process can call on its parent. */
 export interface JobParentMethods {
   progress(progress: LoadProgress): void
 }

@@ -10,9 +10,9 @@ import type { ReadJob, ReadsJob } from './types.js'
 import { VIEWS } from './views/messages.js'
 import { serveViews } from './views/serve-views.js'
 
-/** A process ends when its memory has grown by more. The largest result needs about half of it. */
+/** A reader process exits when its memory has grown by more than this. The largest result needs about half as much. */
 const GROWTH_MAX_BYTES = 200 * 1024 * 1024
-/** The same for a process that holds private views. */
+/** The limit of memory growth for a process that holds private views. */
 const VIEWS_GROWTH_MAX_BYTES = 512 * 1024 * 1024
 
 /**

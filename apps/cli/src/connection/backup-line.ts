@@ -3,15 +3,15 @@ import { chooseDataDir } from './choose-data-dir.js'
 import { type DatabaseName, findDatabaseName } from './database-name.js'
 import { type AskNetwork, type ConnectionInit, withNetwork } from './key-connection.js'
 
-/** How a command about backups reaches them. */
+/** The connection options of a command that works with backups. */
 export interface BackupLineInit extends ConnectionInit {
   /** The application whose databases it is about. */
   readonly app?: string | undefined
-  /** The credential that a gateway needs, in words. @default one with the scope admin */
+  /** Describes the required credential, for an error message. @default a credential with the scope admin */
   readonly needs?: string
 }
 
-/** Backups of one application through a gateway, or those of all through a node of this machine. */
+/** A connection for working with backups. A gateway gives access to one application; a local node gives access to all. */
 export interface BackupLine {
   readonly ask: AskNetwork
   /** The database that a name on the command line stands for. @throws DbClusterError `INVALID_NAME` */

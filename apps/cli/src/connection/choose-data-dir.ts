@@ -10,16 +10,16 @@ import { configuredDataDir } from './system-paths.js'
 export interface Workplace {
   /** Relative paths count from here. */
   readonly directory: string
-  /** The folder of `announceCluster`. */
+  /** The folder in which `announceCluster` lists the running clusters. */
   readonly clustersFolder: string
   /** The configuration of this machine's service. */
   readonly serviceConfig?: string
 }
 
 /**
- * The data directory of the node that a command asks: the one that `--data-dir` names, else `./data` if that has
- * keys, else that of the one cluster that `npm start` runs, else that of the service.
- * @throws DbClusterError `NODE_UNREACHABLE` if there is none of them, `INVALID_REQUEST` if several clusters run
+ * Chooses the node that a command connects to, and returns its data directory. The order is: `--data-dir`, `./data` if it has
+ * keys, the cluster of `npm start`, the system service.
+ * @throws DbClusterError `NODE_UNREACHABLE` if none exists, `INVALID_REQUEST` if several clusters run
  */
 export const chooseDataDir = async (
   { directory, clustersFolder, serviceConfig }: Workplace,
@@ -47,7 +47,7 @@ export const chooseDataDir = async (
   })
 }
 
-/** The data directory of the first node that runs; of the first node if none does, so that the error names it. */
+/** The data directory of the first running node. If none runs, that of the first node, so that the error can name it. */
 const runningNode = async ({ nodes }: ClusterFile): Promise<string> => {
   const dataDirs = nodes.map(({ data_dir }) => data_dir)
   for (const dataDir of dataDirs) if ((await ownerOf(dataDir)) !== undefined) return dataDir

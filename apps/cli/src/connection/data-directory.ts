@@ -4,7 +4,7 @@ import { createOperatorToken, OPERATOR_PURPOSE } from '@dbcluster/auth'
 import { DbClusterError } from '@dbcluster/protocol'
 import { createLogger, deriveKey, loadOrCreateKeys } from '@dbcluster/runtime'
 
-/** The app of a token that is for no app in particular. */
+/** The placeholder for the app in a token that is not for a particular app. */
 const NO_APP = 'operator'
 
 /** What a command needs to ask the node of a data directory. */

@@ -6,7 +6,7 @@ import { type NodeConnection, withNode } from './node-connection.js'
 
 /** How a command reaches the data of one database. */
 export interface DatabaseConnectionInit extends ConnectionInit {
-  /** The application that the database belongs to. Optional where something else says it. */
+  /** The application that owns the database. Optional if the credential or the database's full name identifies it. */
   readonly app?: string | undefined
 }
 

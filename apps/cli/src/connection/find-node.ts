@@ -11,7 +11,7 @@ export const labelsFrom = (nodes: readonly NodeStatus[]): LabelOf => {
   return (peerId) => nodeLabel(peerId, names.get(peerId))
 }
 
-/** The same for commands that have not asked for the status yet. */
+/** Fetches the status of the network, and returns the labels of its nodes. */
 export const askForLabels = async (line: OperatorLine): Promise<LabelOf> =>
   labelsFrom((await line.ask({ op: 'networkStatus' })).nodes)
 

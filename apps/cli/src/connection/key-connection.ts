@@ -23,7 +23,7 @@ export interface ProcessInit extends Workplace {
 
 export type ConnectionInit = ConnectionOptions & ProcessInit
 
-/** Asks one thing of the network. Operators name the app that it is about, a gateway takes it from the credential. */
+/** Sends one operation to the network. An operator passes `app`; a gateway takes the app from the credential. */
 export type AskNetwork = <O extends OperationName>(
   operation: OperationOf<O>,
   app?: string,
@@ -32,9 +32,8 @@ export type AskNetwork = <O extends OperationName>(
 const TIMEOUT_MS = 30_000
 
 /**
- * Connects to the network for one task: through a gateway with an administrator's credential, else to the node of a data
- * directory as an operator.
- * @param init `needs` describes the credential, where another one will do. A gateway refuses the credential of another `app`
+ * Connects to the network for one task: with `url`, through a gateway; otherwise to a local node, as an operator.
+ * @param init `needs` describes the required credential for an error message. With `app`, a gateway refuses the credentials of other apps
  * @throws DbClusterError `CONFIG_INVALID`, `KEY_MISSING`, `NODE_UNREACHABLE`
  */
 export const withNetwork = async <T>(

@@ -8,8 +8,8 @@ const PAGE_SIZE = 500
 type List = 'list' | 'inventory' | 'backups' | 'databases'
 
 /**
- * Fetches a list page by page; with a `limit`, only that page. Nodes that know no pages yet send the whole list at once, unless the
- * operation has filters.
+ * Fetches all pages of a list, or only one page if the operation has a `limit`. If an older node does not support pages, this
+ * requests the whole list at once, which works only without filters.
  */
 export const fetchPages = async <O extends List>(
   ask: AskNetwork,

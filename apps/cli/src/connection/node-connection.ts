@@ -5,7 +5,7 @@ import { ownerOf } from '../dev/leftovers.js'
 import { type NodeAccess, notRunning, readNodeAccess } from './data-directory.js'
 
 const CONNECT_MS = 10_000
-/** For a node without a process on this machine. It may still run, in a container. */
+/** A shorter timeout for a node whose process is not visible on this machine. The node may still run in a container. */
 const CONNECT_TO_STOPPED_MS = 2_000
 
 /** The node of a data directory, and a connection to it. */

@@ -48,7 +48,7 @@ const ask = async <O extends OperationName>(
   }
 }
 
-/** Gives a missing database the name that an operator uses. Other errors stay as they are. */
+/** Rewrites `DATABASE_NOT_FOUND` to show the full name (`app_database`) that an operator uses. Other errors are unchanged. */
 export const withFullName = (error: unknown, operation: object, app: string | undefined): unknown => {
   if (!isDbClusterError(error) || error.code !== 'DATABASE_NOT_FOUND' || !('database' in operation)) return error
   const isSource = 'from' in operation && error.message.includes(JSON.stringify(operation.from))

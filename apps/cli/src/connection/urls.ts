@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
 
 /**
- * Makes `url` the default of `--url` in all commands. A data directory wins over it, and so does an option that cannot stand beside
- * `--url`: both ask for a node of this machine.
+ * Makes `url` the default of `--url` in all commands. The default does not apply with `--data-dir`, or with an option that
+ * conflicts with `--url`, because both select a local node.
  */
 export const useDefaultUrl = (program: Command, url: string | undefined): void => {
   if (url === undefined || url === '') return

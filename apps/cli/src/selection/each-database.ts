@@ -1,7 +1,7 @@
 import { type DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import { ProgressLine } from '../terminal/progress-line.js'
 
-/** How the databases are gone through. */
+/** The options of `eachDatabase`. */
 export interface EachInit<T> {
   readonly concurrency: number
   /** After this many failures, no further database is begun. */
@@ -9,7 +9,7 @@ export interface EachInit<T> {
   readonly onOutcome: (outcome: T) => void
 }
 
-/** Works on some databases at a time. @returns the outcomes of those that it has begun, in the order of `names` */
+/** Runs `work` for each database, several at a time. @returns the outcomes of the databases that were begun, in the order of `names` */
 export const eachDatabase = async <T extends { readonly error?: DbClusterError }>(
   names: readonly string[],
   { concurrency, maxFailures, onOutcome }: EachInit<T>,
@@ -43,7 +43,7 @@ export const eachDatabase = async <T extends { readonly error?: DbClusterError }
   }
 }
 
-/** Below the four jobs that a node runs for one application. */
+/** Stays below the limit of four concurrent jobs that a node has for each application. */
 const CHANGES_AT_ONCE = 3
 
 /**

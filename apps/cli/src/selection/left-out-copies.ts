@@ -4,7 +4,7 @@ import { listed } from '../terminal/listed.js'
 
 type NamesOf = (filters: ListFilters) => Promise<readonly string[]>
 
-/** Names on standard error the restored copies that the patterns of `--match` leave out. @param selected if the caller has them */
+/** Prints on standard error which restored copies the patterns of `--match` leave out. @param selected the selected names, if known */
 export const noteCopies = async (
   filters: ListFilters,
   namesOf: NamesOf,
@@ -13,14 +13,14 @@ export const noteCopies = async (
   if (filters.copies === true || filters.match?.some(isPattern) !== true) return
   const known = new Set(selected)
   const others = (await namesOf({ ...filters, copies: true })).filter((name) => !known.has(name))
-  // A later list, so that a database that was created meanwhile is not taken for a copy.
+  // List again without copies, so that a database that was created meanwhile is not mistaken for a copy.
   const own = new Set(others.length === 0 ? [] : await namesOf(filters))
   const copies = others.filter((name) => !own.has(name))
   if (copies.length > 0)
     process.stderr.write(`Left out as restored copies, which --copies selects: ${listed(copies)}\n`)
 }
 
-/** The cheapest list of names that an operator gets for all apps. @param isOwn whether names are shown without their app */
+/** Lists names with `replicaMap`, the cheapest operation that covers all apps. @param isOwn whether to strip the app from each name */
 export const namesInMap =
   (ask: AskNetwork, isOwn: boolean): NamesOf =>
   async (filters) => {

@@ -10,14 +10,14 @@ export interface MomentOptions {
   readonly before?: string | undefined
 }
 
-/** `--at`. @param otherwise what the command takes without it */
+/** `--at`. @param otherwise the default, for the help text */
 export const atOption = (otherwise: string): Option =>
   timeOption(
     '--at <time>',
     `the state at this time, such as 2026-12-17T16:30Z, now, or 10m for 10 minutes ago (default: ${otherwise})`,
   )
 
-/** Adds `--at` and `--before`. @param otherwise what the command takes without them */
+/** Adds `--at` and `--before`. @param otherwise the default, for the help text */
 export const momentOptions = (command: Command, otherwise: string): Command =>
   command
     .addOption(atOption(otherwise))
@@ -27,13 +27,13 @@ export const momentOptions = (command: Command, otherwise: string): Command =>
         .conflicts('at'),
     )
 
-/** The fields of an operation. */
+/** Converts `--at` and `--before` into the fields of an operation. */
 export const momentOf = ({ at, before }: MomentOptions): Moment => ({
   ...(at !== undefined && { atMs: at }),
   ...(before !== undefined && { before }),
 })
 
-/** The app's name for a database that is made from another one. @throws DbClusterError `INVALID_NAME`, `INVALID_REQUEST` */
+/** The name of a target database without its app, which must be the app of the source. @throws DbClusterError `INVALID_NAME`, `INVALID_REQUEST` */
 export const findTarget = async (line: BackupLine, given: string, source: DatabaseName): Promise<string> => {
   // A full name has an underscore. A name without one belongs to the app of the source.
   if (!given.includes('_')) return given

@@ -25,7 +25,7 @@ export const selectorOptions = (command: Command): Command =>
     .option('--label <key=value>', 'only databases with this label; may be repeated', repeated)
     .option('--prefix <text>', 'only databases whose name begins with this')
 
-/** Adds the selector, and the further options of lists. */
+/** Adds the options of {@link selectorOptions}, and those that only lists have. */
 export const filterOptions = (command: Command): Command =>
   selectorOptions(command)
     .option('--pattern <pattern>', 'as one --match with --copies')

@@ -11,11 +11,11 @@ import { hasFilters, type SelectorOptions, selectorOf } from './selector.js'
 type Init = DatabaseConnectionInit & SelectorOptions
 
 /**
- * Connects for one task on the databases that a command line names or selects. They belong to one application.
- * @param names in place of filters
- * @param task gets the application's names for them. Those that were given in `names` may not exist. It also gets the filters as the application writes them
- * @throws DbClusterError `INVALID_REQUEST`, `INVALID_NAME`; `DATABASE_NOT_FOUND` if the filters select none, or a name in `--match` is
- * missing; and what `withDatabase` throws
+ * Connects for one task on the databases that a command line names or selects. They must belong to one application.
+ * @param names the databases to use instead of filters. They need not exist
+ * @param task gets the names and the filters without the prefix of the application
+ * @throws DbClusterError `INVALID_REQUEST`, `INVALID_NAME`; `DATABASE_NOT_FOUND` if the filters select none, or a name in
+ *   `--match` is missing; and what `withDatabase` throws
  */
 export const withTargets = async <T>(
   names: readonly string[],
@@ -31,7 +31,7 @@ export const withTargets = async <T>(
       },
     )
   }
-  // A script's variable that is not set must not select every database.
+  // An empty prefix, as from an unset variable in a script, must not select every database.
   if (init.prefix === '')
     throw new DbClusterError('INVALID_REQUEST', '--prefix is empty', { hint: "to select all, write --match '*'" })
   const given = { names, filters: selectorOf(init) }
@@ -95,7 +95,8 @@ const select = async (client: Client, filters: ListFilters): Promise<readonly st
 }
 
 /**
- * `db list` shows names with their application. Copied into `--exclude` beside `--app` or `--url`, such a name would spare nothing.
+ * Refuses an `--exclude` that has no effect because it begins with the app's name. Users copy such names from `db list`, but with
+ * `--app` or `--url`, names have no prefix.
  * @returns `names`
  */
 const checkExclusions = async (

@@ -2,8 +2,8 @@ import { parsePosition, type TransferStatus } from '@dbcluster/protocol'
 import { formatCount } from './units.js'
 
 /**
- * The state that a restore or a branch holds: `at position 2.0.58, TIME (generation 2): 10 rows in 1 table`.
- * A node of version 0.1.0 has no positions, and does not count.
+ * Describes the state that a restore or a branch holds: `at position 2.0.58, TIME (generation 2): 10 rows in 1 table`. A node of
+ * version 0.1.0 reports neither the position nor the counts.
  */
 export const describeRestored = ({ reached, backup, tables, rows }: TransferStatus): string => {
   const position = reached?.position
@@ -18,5 +18,5 @@ export const describeRestored = ({ reached, backup, tables, rows }: TransferStat
   ].join('')
 }
 
-/** The end of the question before a replacement. */
+/** The last sentence of the confirmation prompt before a database is replaced. */
 export const KEPT_IN_QUARANTINE = 'The nodes keep what it holds now for 7 days (database.quarantine_retention).\n'

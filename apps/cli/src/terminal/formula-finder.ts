@@ -17,19 +17,19 @@ export const formulaWarning = (finder: FormulaFinder): string =>
 export class FormulaFinder {
   readonly #decoder = new TextDecoder()
   #isInText = false
-  /** Whether the last character closed a text. A quote behind it is a doubled one. */
+  /** Whether the last character was a closing quote. If another quote follows, the two are an escaped quote. */
   #hasJustClosed = false
-  /** The beginning of the text that is being read; undefined once it has been judged. */
+  /** The beginning of the current text; undefined once it has been checked. */
   #start: string | undefined
   count = 0
   first: string | undefined
 
-  /** Takes the values of a result. */
+  /** Checks the values of a result. */
   addRows(rows: readonly (readonly SqlValue[])[]): void {
     for (const row of rows) for (const value of row) if (typeof value === 'string') this.#judge(value)
   }
 
-  /** Takes the next part of an export. Each text stands in quotes there. */
+  /** Checks the next chunk of a CSV export, in which every text is quoted. */
   add(part: Uint8Array): void {
     for (const [at, piece] of this.#decoder.decode(part, { stream: true }).split('"').entries()) {
       if (at > 0) this.#passQuote()

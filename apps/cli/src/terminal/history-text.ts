@@ -3,7 +3,7 @@ import { cutTo, widthOf, withoutControls } from './text-width.js'
 import { formatCount } from './units.js'
 
 const HEADER = ['POSITION', 'TIME', 'CALLER', 'RESULT', 'STATEMENT'] as const
-/** One long caller must not push all statements off the screen. It only shifts its own line. */
+/** Limits the width of a column, so that one long caller name does not push all statements off the screen. */
 const COLUMN_MAX_CELLS = 40
 /** In a narrow terminal, a statement takes this many cells and wraps. */
 const STATEMENT_MIN_CELLS = 60
@@ -75,7 +75,7 @@ const resultOf = ({ outcome, rows, error }: HistoryEntry): string => {
   }
 }
 
-/** A string, or a name in quotes: white space in it is content. Else a comment to the end of its line, or white space. */
+/** Matches white space, which can be collapsed. Group 1 matches what must stay unchanged: strings, quoted names and line comments. */
 const QUOTED_OR_SPACE = /('[^']*'|"[^"]*"|`[^`]*`|--[^\n]*\n?)|[ \t\r\n]+/g
 
 const statementOf = ({ sql, args }: HistoryEntry): string => {
@@ -85,7 +85,7 @@ const statementOf = ({ sql, args }: HistoryEntry): string => {
   return `${text}  -- ${values.join(', ')}`
 }
 
-/** JSON that a terminal shows as it is. `JSON.stringify` escapes only the control characters of ASCII. */
+/** JSON with all control characters escaped, so that it is safe to print. `JSON.stringify` escapes only those of ASCII. */
 export const toSafeJson = (value: unknown, indent?: number): string =>
   JSON.stringify(value, undefined, indent).replace(
     /[\u007f-\u009f\u200e\u200f\u2028-\u202e\u2066-\u2069]/g,

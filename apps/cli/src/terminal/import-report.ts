@@ -12,8 +12,8 @@ export const describeOrphans = ({ table, parent, rows }: OrphanRows): string =>
   `${formatCount(rows, 'orphan row')} kept in ${table}, without a parent row in ${parent}; PRAGMA foreign_key_check lists them`
 
 /**
- * Adds the name of a file to an error about its content. Nodes do not know the name.
- * @param place `last` keeps the beginning of the message, which scripts around `db import` match
+ * Adds the name of a file to an error about its content, because nodes do not know the name.
+ * @param position `last` appends the name, for scripts that match the beginning of the messages of `db import`
  */
 export const inFile = (file: string, thrown: unknown, place: 'first' | 'last' = 'first'): unknown => {
   if (!isDbClusterError(thrown) || thrown.message.includes(file)) return thrown

@@ -1,6 +1,6 @@
 import { withoutControls } from './text-width.js'
 
-/** Names that a line lists. `--json` has all. */
+/** The most names that one line shows. `--json` prints all. */
 const SHOWN_NAMES = 10
 
 /** The first names of a list, safe for a terminal. */

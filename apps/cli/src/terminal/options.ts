@@ -25,7 +25,7 @@ export const filesOption = (): Option => dataDirOption().default('./data')
 /** For commands about one node. Without it, `chooseDataDir` finds a node. */
 export const nodeOption = (): Option => dataDirOption(' (default: ./data, or a node of `npm start`)')
 
-/** For commands that also work over HTTP. @param credential what they need there */
+/** `--url`, for commands that also work over HTTP. @param credential describes the required credential, for the help text */
 export const gatewayOption = (credential: string): Option =>
   new Option(
     '--url <url>',

@@ -1,7 +1,7 @@
 import type { Screen } from './screen.js'
 import { formatBytes } from './units.js'
 
-/** How far work is that takes a while. */
+/** The progress of a job. */
 export interface ShownStatus {
   readonly phase: string
   readonly bytes: number | null
@@ -9,7 +9,7 @@ export interface ShownStatus {
   readonly progress?: number
 }
 
-/** One line of a terminal that says how far something is. Shows nothing where there is no terminal. */
+/** Shows progress in one line of a terminal. Shows nothing if the stream is not a terminal. */
 export class ProgressLine {
   readonly #stream: Screen
   #shown = ''

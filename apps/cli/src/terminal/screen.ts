@@ -1,4 +1,4 @@
-/** Where text goes. `process.stdout` is one. */
+/** An output for text, such as `process.stdout`. */
 export interface Screen {
   write(text: string): unknown
   readonly isTTY?: boolean | undefined

@@ -15,7 +15,7 @@ const TEXT_MAX_CHARS = 80
 
 /** RFC 3339. The seconds, the zone and the whole time of day are optional. */
 const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?) ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?)?$/i
-/** A date as `date` and mail write it, or with slashes. */
+/** Matches the date formats of the `date` command and of email, and dates with slashes. */
 const OTHER_DATE = /^(?=.*\b\d{4}\b).*(?:[a-z]{3}|\d\/\d+\/\d)/i
 const CLOCK_AND_ZONE = /\d{1,2}:\d\d\S*(?: [AP]M)?|\b(?:GMT|UTC?|[ECMP][SD]T)\b\S*|\s[+-]\d{4}/gi
 
@@ -64,7 +64,7 @@ const readDate = (text: string): TypedTime | undefined => {
   return { ms: exists ? Date.parse(text) : Number.NaN, isGuessed: true }
 }
 
-/** An option whose value is a time, in milliseconds since 1970. It reports a guess on standard error. */
+/** An option whose value is a time, in milliseconds since 1970. For an ambiguous text, it prints on standard error how it was read. */
 export const timeOption = (flags: string, description: string, direction: 1 | -1 = -1): Option => {
   const option = new Option(flags, description)
   return option.argParser((text) => {

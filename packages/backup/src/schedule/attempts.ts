@@ -14,7 +14,7 @@ export class Attempts {
     this.#backoff = backoff
   }
 
-  /** A clock that goes back ends the pause, which would otherwise grow by that step. */
+  /** Whether the pause is over. It also ends if the clock was set back, which would otherwise prolong it. */
   isDue(nowMs: number): boolean {
     return nowMs >= this.#pause.untilMs || nowMs < this.#pause.fromMs
   }
@@ -28,7 +28,7 @@ export class Attempts {
     this.reason = undefined
   }
 
-  /** @param thrown absent if the task could not be done here, which is no fault */
+  /** @param thrown absent if there was no error, and this node just could not do the task */
   onFailed(nowMs: number, thrown?: unknown): void {
     this.pause(nowMs, backoffMs(this.failures, this.#backoff))
     this.failures += 1

@@ -12,7 +12,7 @@ import { type LastBackup, restAfter, type Subject } from '../schedule/backup-pla
 
 /** The settings of a {@link Copier}. */
 export interface CopierConfig {
-  /** For copies on their way. */
+  /** The directory for temporary copies before their upload. */
   readonly directory: string
   /** Without a history: how often a database is copied while it is awake. */
   readonly intervalMs: number
@@ -32,7 +32,7 @@ export interface CopyOptions extends Pick<Copy, 'onStored' | 'needsPosition'> {
   readonly signal: AbortSignal
 }
 
-/** Copies databases to the store, unless it has what a restore needs. */
+/** Copies a database to the backup store, unless the store can already restore its current state. */
 export class Copier {
   readonly #config: CopierConfig
   readonly #components: CopierComponents
@@ -42,14 +42,14 @@ export class Copier {
     this.#components = components
   }
 
-  /** Makes sure that the store has a database as it is now. @returns undefined when another node or the history has to do that */
+  /** Makes sure that the store has the current state of a database. @returns undefined if another node or the history writer must do that */
   async backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const { database, clusterId, rest } = subject
     const history = this.#components.history()
     if (rest === undefined && history?.follows(subject) === true) return undefined
     const settle = async () =>
       history !== undefined && rest !== undefined && rest !== 'ended' ? history.settle(subject, signal) : 'unreadable'
-    // What the history knows needs no listing.
+    // If the history writer already knows this database, ask it first. That saves a listing of the store.
     const isKnown = history?.knows(subject) === true
     const known = isKnown ? await settle() : 'unreadable'
     if (known !== 'unreadable') return known
@@ -68,8 +68,8 @@ export class Copier {
   }
 
   /**
-   * Copies a database and stores the copy. With a history, that of an existing database is an image.
-   * @returns undefined if this node's replica may lack something, or if the database was purged meanwhile
+   * Copies a database and stores the copy. If the history is on and the database still exists, the copy is an image.
+   * @returns undefined if this node's replica may lack writes, or if the database was purged meanwhile
    */
   async copy(
     wanted: WantedCopy,
@@ -85,7 +85,8 @@ export class Copier {
       if (copied === undefined) return undefined
       const { about, endedAtMs, position } = copied
       const isImage = history !== undefined && position !== undefined && copied.isImage === true
-      // A restore to a time starts from an image before that time, so an image must have no entry from after its own.
+      // An image gets the time at which the copy ended. A restore to a time starts from an earlier image, so an image must
+      // contain no write that is newer than its time.
       const takenAtMs = endedAtMs ?? (isImage ? this.#components.nowMs() : nowMs)
       if (isImage) await history.cover(database, position.index, signal)
       const needsPosition =
@@ -110,7 +111,7 @@ export class Copier {
     return undefined
   }
 
-  /** A backup that makes another one needless: another node may have made it, or this one before its restart. */
+  /** Finds a backup that is current, so that no new one is needed. Another node may have made it, or this node before a restart. */
   async #findCurrent(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const { clusterId, rest } = subject
     const found = await this.#components.catalog().latest(subject, signal)
@@ -127,7 +128,7 @@ export class Copier {
     return { rest, currentAtMs: backup.takenAtMs, backup }
   }
 
-  /** The same for a replica that was set aside: an intact backup with at least its state. The rest of its log is stored first. */
+  /** Finds an intact backup that is at least as new as a quarantined replica. Before that, it stores the rest of the replica's log. */
   async #findEnded(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const catalog = this.#components.catalog()
     const nowMs = this.#components.nowMs()

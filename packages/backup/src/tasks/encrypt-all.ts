@@ -12,14 +12,14 @@ import { type BackupStore, deleteAllIn } from '../store/backup-store.js'
 import { fetchAhead } from '../store/fetch-ahead.js'
 import { Marks } from '../store/marks.js'
 
-/** The folders whose entries have content of a network. */
+/** The folders of the store that contain a network's data. */
 const FOLDERS = ['databases', 'history', 'packs', 'networks'] as const
 
 /** What {@link encryptAll} has done. */
 export interface Encrypted {
-  /** Entries that it has written again. */
+  /** How many entries were rewritten. */
   readonly rewritten: number
-  /** The keys of entries that no key opens. They stay as they are. */
+  /** The names of the entries that no encryption key can decrypt. They are left unchanged. */
   readonly damaged: readonly string[]
   /** Old versions that a bucket has refused to erase. */
   readonly keptVersions: number
@@ -31,8 +31,8 @@ interface Encrypting {
 }
 
 /**
- * Encrypts each entry of a store with the first key, in its place. Afterwards the store needs no other key. Nodes may use it meanwhile,
- * if they have the same first key. It can be repeated after an interruption.
+ * Overwrites each entry of a store with a version that is encrypted with the first key. Afterwards the store needs no other key.
+ * Nodes may use the store meanwhile, if they have the same first key. An interrupted run can be repeated.
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const encryptAll = async (
@@ -58,7 +58,7 @@ export const encryptAll = async (
     } catch (error) {
       const code = isDbClusterError(error) ? error.code : undefined
       if (code === 'BACKUP_DAMAGED') damaged.push(key)
-      // A node has deleted it meanwhile.
+      // `BACKUP_NOT_FOUND` means that a node has deleted the entry meanwhile.
       else if (code !== 'BACKUP_NOT_FOUND') throw error
     }
   }
@@ -70,7 +70,7 @@ export const encryptAll = async (
     done += 1
     onProgress?.(done, entries.length)
   }
-  // An upload may have brought back what a purge had just deleted.
+  // Enforce all purges again, because a rewrite may have brought back an entry that a purge had just deleted.
   const purges = rewritten === 0 ? [] : readListing(await encrypted.list(DATABASES, signal)).purges
   for (const mark of await new Marks(encrypted).genuine(purges, purgeKeyOf, signal)) {
     const stores = { catalog: new BackupCatalog(encrypted, mark.network), segments: new HistoryStore(encrypted) }
@@ -83,7 +83,7 @@ export const encryptAll = async (
   return { rewritten, damaged, keptVersions }
 }
 
-/** It reads only the beginning of the content. */
+/** Whether the content is encrypted with this key. Reads only its beginning. */
 const opensWith = async (source: AsyncIterable<Uint8Array>, key: BackupKey): Promise<boolean> => {
   const { isEncrypted, content, close } = await peek(source)
   try {

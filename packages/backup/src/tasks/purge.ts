@@ -16,10 +16,10 @@ interface PurgeComponents extends Stores, Pick<BackupsComponents, 'stateOf' | 'g
   readonly writer: HistoryWriter | undefined
 }
 
-/** How a purge is watched and ended. */
+/** The options of a purge. */
 export interface PurgeOptions {
   readonly signal: AbortSignal
-  /** It deletes this generation and all earlier ones, which have ended, and leaves later ones alone. @default all of the past */
+  /** Deletes only this generation and earlier ones, which must have ended. @default everything before the current state */
   readonly through?: number | undefined
   /** Called with the share of the work that is done, from 0 to 1. */
   readonly onProgress?: ((progress: number) => void) | undefined
@@ -29,7 +29,7 @@ export interface PurgeOptions {
 const DONE = { image: 0.3, merge: 0.5, deletion: 0.9 } as const
 
 /**
- * Makes an image of a database unless it was deleted, and deletes all before that.
+ * Stores an image of a database, unless it was deleted. Then deletes all earlier backups and history.
  * @throws DbClusterError `NOT_REPLICA`, `BACKUP_STORE_FAILED`, `DISK_FULL`
  */
 export const purgeDatabase = async (
@@ -42,9 +42,9 @@ export const purgeDatabase = async (
   if (position === undefined) return erasePurged(catalog, database, signal).then(() => ({ backups: 0, segments: 0 }))
   onProgress?.(DONE.image)
   const mark = { network: catalog.network, database, position, purgedAtMs: nowMs() }
-  // The mark comes first: from then on no node stores the past again, and the cleaner completes a purge that was interrupted.
+  // Write the mark first. It stops nodes from storing purged data again, and lets the cleaner complete an interrupted purge.
   for (const key of [purgeKeyOf(mark), noticeKeyOf(mark)]) await new Marks(catalog.store).write(key, signal)
-  // The last leader of a sleeping database may be about to store its rest.
+  // Wait until the other nodes are notified. The last leader of a sleeping database may be about to store the rest of its log.
   await parts.writer?.reporter.sent()
   const packed = await merger.merge(signal, { marks: [mark], dropsDamaged: true })
   onProgress?.(DONE.merge)
@@ -56,7 +56,7 @@ export const purgeDatabase = async (
 
 const after = (generation: number): HistoryPosition => ({ generation: generation + 1, recovery: 0, index: 0 })
 
-/** @returns the position before which all goes; undefined if the name has never had a database */
+/** @returns the position before which everything is deleted; undefined if the name has never had a database */
 const imageForPurge = async (
   { catalog, copier, stateOf, generationOf }: PurgeComponents,
   database: string,

@@ -4,13 +4,16 @@ import type { KnownStore } from '../store/known-store.js'
 
 const POLL_EVERY_MS = 10_000
 const CLEAN_EVERY_MS = 6 * 3_600_000
-/** A node may never run for six hours. So it first cleans after once to twice this time, when the work of its start is over. */
+/**
+ * The first cleanup comes 1 to 2 minutes after the start, when the node is less busy. It cannot wait six hours, because the node
+ * may never run that long.
+ */
 const FIRST_CLEAN_MS = 60_000
 
 interface UpkeepComponents extends Pick<BackupsComponents, 'logger' | 'random'> {
   readonly store: KnownStore | undefined
   deleteExpired(): Promise<void>
-  /** Makes all that the store lacks due. */
+  /** Schedules a backup of everything that the store lacks. */
   recheck(): Promise<void>
 }
 
@@ -36,7 +39,7 @@ const keepCleaning = async (
   }
 }
 
-/** The store logs when it is the wrong one, and backups log its other failures. */
+/** Polls the store's identity. Errors are ignored here: the store logs a wrong identity, and backups log all other failures. */
 const keepPolling = async ({ store, recheck }: UpkeepComponents, signal: AbortSignal): Promise<void> => {
   if (store === undefined) return
   do await store.poll(recheck, signal).catch(() => undefined)

@@ -16,7 +16,7 @@ export interface GaugeSources extends Pick<Watched, 'backups' | 'version' | 'rql
   /** Bytes of a replica's directory. */
   readonly diskBytes: (name: string) => Promise<number>
   readonly dataDir: string
-  /** Of new databases. @default 3 */
+  /** The replication factor of new databases. @default 3 */
   readonly replicationFactor?: number
 }
 
@@ -32,7 +32,7 @@ export const nodeGauges = ({
   backups,
   replicationFactor = 3,
 }: GaugeSources): NodeGauges => {
-  /** All replicas here, if each can have a label. Otherwise those that are awake, and these recently used ones. */
+  /** The replicas whose size is reported: all local ones, or only awake and recently used ones if they exceed the limit of labels. */
   const measured = (used: readonly string[]): readonly string[] => {
     const groups = census.groupsOn(network.peerId)
     if (groups.reduce((sum, { names }) => sum + names.size, 0) <= DATABASE_LABELS_MAX) return namesOf(groups)
@@ -80,7 +80,7 @@ const healthOf = ({
   census,
   network,
 }: Pick<GaugeSources, 'coordinator' | 'census' | 'network'>): DatabasesHealth => {
-  // A node that is not a member yet may reach none of the others: it has no say.
+  // A node that is not a member yet may reach no other node, so it cannot judge the health of databases.
   if (!coordinator.admitted) return { unavailable: 0, replicasMissing: 0 }
   const answering = new Set(network.connectedPeers().filter((peerId) => network.health(peerId).state !== 'unhealthy'))
   answering.add(network.peerId)

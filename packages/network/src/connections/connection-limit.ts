@@ -22,14 +22,14 @@ export interface ConnectionLimitParts {
 export class ConnectionLimit {
   readonly #parts: ConnectionLimitParts
   readonly #handshakes = new Set<MultiaddrConnection>()
-  /** Accepted in this turn of the event loop, not yet among the connections. */
+  /** Connections that were accepted in this iteration of the event loop, and that libp2p does not list yet. */
   #accepted = 0
 
   constructor(parts: ConnectionLimitParts) {
     this.#parts = parts
   }
 
-  /** Why one more connection to this peer isn't possible, if so. */
+  /** Why another connection to this peer is refused; undefined if it is allowed. */
   refusal(peerId: string): string | undefined {
     const { violations, connections, redialer, config } = this.#parts
     const bannedForMs = violations.bannedForMs(peerId)
@@ -44,7 +44,7 @@ export class ConnectionLimit {
       : `max_connections (${config.maxConnections}) is reached`
   }
 
-  /** For libp2p. The peer is known only after encryption; before it nobody is refused for want of a place. */
+  /** The connection gater for libp2p. It applies the limit only after encryption, because the peer is unknown before. */
   gater(): ConnectionGater {
     const { violations, redialer } = this.#parts
     return {
@@ -54,7 +54,7 @@ export class ConnectionLimit {
         this.#handshakes.delete(connection)
         if (this.#deny(this.refusal(peerId.toString()) !== undefined)) return true
         if (redialer.isWanted(peerId.toString())) return false
-        // Connections that come at once must not all find the same last slot free.
+        // Count the connection now, so that simultaneous connections cannot all take the last free slot.
         this.#accepted++
         setImmediate(() => this.#accepted--)
         return false
@@ -63,8 +63,8 @@ export class ConnectionLimit {
   }
 
   /**
-   * The oldest handshake gives way to the newest: an honest one takes milliseconds, so a flood of connections that say
-   * nothing can't keep it out, as it would if the newest was refused.
+   * Tracks a new handshake, and aborts the oldest one at the limit. A real handshake takes milliseconds, so it completes even
+   * during a flood of silent connections. Refusing the newest one would let such a flood lock peers out.
    */
   #begin(connection: MultiaddrConnection): false {
     this.#handshakes.add(connection)

@@ -28,12 +28,12 @@ export interface ConnectionsParts {
   readonly disconnected: Listeners<[peerId: string]>
 }
 
-/** The connections of the running host, by peer. Of a node, a peer counts as connected once both sides have proven that they are members. */
+/** The connections of the running host, by peer. On a node, a peer counts as connected once both sides have proven that they are members. */
 export class Connections {
   /** Undefined while the host is stopped. */
   libp2p: Libp2p | undefined
   readonly #parts: ConnectionsParts
-  /** Sorted. Each request asks for them, and libp2p would build each id again. */
+  /** A sorted cache of the peer ids. Every request reads them, and libp2p would encode each id again. */
   #peers: readonly string[] = []
 
   constructor(parts: ConnectionsParts) {
@@ -63,7 +63,7 @@ export class Connections {
    */
   async connect(peerId: string, patience: Patience = 'shared'): Promise<Connection> {
     const open = this.of(peerId).filter(({ status }) => status === 'open')
-    // The newest one: after a peer's restart the older one may only look open.
+    // Prefer the newest connection. After a peer's restart, an older one may look open although it is dead.
     const existing = open.findLast((connection) => this.#isUsable(connection)) ?? open.at(-1)
     const connection = existing ?? (await this.#dial(peerId, patience))
     await this.#parts.admission.ready(connection)
@@ -81,7 +81,7 @@ export class Connections {
     this.#parts.addresses.learn(peerId, found?.multiaddrs.map(bareAddress) ?? [])
   }
 
-  /** The first usable connection to this peer is there. */
+  /** Called when the first usable connection to this peer opens. */
   gained(peerId: string): void {
     const { redialer, health, connected } = this.#parts
     this.#peers = [...this.#peers, peerId].sort()
@@ -90,7 +90,7 @@ export class Connections {
     connected.emit(peerId)
   }
 
-  /** The last usable connection to this peer is gone. */
+  /** Called when the last usable connection to this peer closes. */
   lost(peerId: string): void {
     const { redialer, health, gossip, disconnected } = this.#parts
     this.#peers = this.#peers.filter((peer) => peer !== peerId)

@@ -3,7 +3,7 @@ import type { NetworkConfig } from '../config.js'
 import type { NetworkCounts } from '../network.js'
 import type { Connections } from './connections.js'
 
-/** The part of the bound that may pass between two counts: a count visits each stream. */
+/** Memory is counted again after traffic of this fraction of the limit. Counting more often is costly, because it visits every stream. */
 const COUNT_EVERY = 1 / 16
 
 /** The memory that one incoming stream takes. */
@@ -23,8 +23,8 @@ export interface GuestMemoryParts {
 }
 
 /**
- * Bounds what is held for peers that are no members, all of them together. A holder of the network key may be many
- * peers at once, so a bound for each is none; the one with the largest part is disconnected until the rest fits.
+ * Limits the total memory held for guests (peers that are not members). A limit per peer would not help, because anyone with the
+ * network key can connect as many peers. At the limit, the guests with the most memory are disconnected.
  */
 export class GuestMemory {
   readonly #parts: GuestMemoryParts
@@ -34,7 +34,7 @@ export class GuestMemory {
     this.#parts = parts
   }
 
-  /** So many bytes have come, or wait to go, on some stream. */
+  /** Records that a stream has received these bytes, or queued them for sending. */
   passed(bytes: number): void {
     this.#sinceCount += bytes
     if (this.#sinceCount < this.#parts.config.guestMaxBytes * COUNT_EVERY) return

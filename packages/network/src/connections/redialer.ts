@@ -3,9 +3,9 @@ import type { Logger } from '@dbcluster/protocol'
 import { BOUNDS } from '../bounds.js'
 import type { Connections } from './connections.js'
 
-/** Failed dials after which the peer is looked up in the routing table, and again after as many more. */
+/** After every third failed dial, the peer is looked up in the routing table. */
 const LOOKUP_EVERY = 3
-/** Failed dials after which the reason is worth a warning, once: a node that starts beside this one is up by then. */
+/** One warning is logged after this many failed dials. A node that started at the same time as this one is up by then. */
 const TOLD_AFTER = 5
 
 interface Wanted {
@@ -45,7 +45,7 @@ export class Redialer {
     return this.#wanted.has(peerId)
   }
 
-  /** Also when it was wanted before: new addresses are tried at once. */
+  /** Keeps a connection to this peer. Dials at once even if the peer was already wanted, because it may have new addresses. */
   want(peerId: string): void {
     const fresh = { failures: 0, connectedMs: undefined, timer: undefined, dialling: false }
     this.#wanted.set(peerId, Object.assign(this.#wanted.get(peerId) ?? fresh, { failures: 0 }))
@@ -85,8 +85,9 @@ export class Redialer {
     if (wanted === undefined || !this.#running || wanted.dialling || connections.isConnected(peerId)) return
     clearTimeout(wanted.timer)
     wanted.dialling = true
-    // libp2p tries one address after the other, so an old address that drops packets can take all the time of a dial.
-    // Every second dial waits for each address. The others stay short, to find a peer soon that returns to its first address.
+    // libp2p tries the addresses in order, so an old address that drops packets can use up the whole timeout. So every second
+    // dial allows time for each address. The other dials stay short, to reconnect quickly when a peer returns to its first
+    // address.
     connections
       .connect(peerId, wanted.failures % 2 === 1 ? 'each' : 'shared')
       .catch((error: unknown) => this.#failed(peerId, wanted, error))
@@ -109,8 +110,8 @@ export class Redialer {
 }
 
 /**
- * How long to wait before the next dial after `failures` in a row: doubled each time between the two bounds, and then
- * spread over the upper half, so that the members of a restarted network don't dial in step.
+ * The delay before the next dial. It doubles with each failure, up to a limit. Jitter reduces it by up to half, so that the
+ * members of a restarted network do not all dial at once.
  * @param random 0 (included) to 1 (excluded)
  */
 export const redialDelayMs = (failures: number, random: number): number => {

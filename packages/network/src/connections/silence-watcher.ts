@@ -3,9 +3,12 @@ import type { NetworkConfig } from '../config.js'
 import { Listeners } from '../listeners.js'
 import type { Connections } from './connections.js'
 
-/** `silenceMs` has so many ticks. The watcher counts ticks and not time, so a stall of this process counts as one at most. */
+/**
+ * `silenceMs` is divided into this many ticks. The watcher counts ticks instead of time, so a stall of this process counts as one
+ * tick at most.
+ */
 const SILENT_TICKS = 6
-/** The first tick may come right after the request. */
+/** Probe only from the second tick on, because the first may come right after the request. */
 const PROBE_TICKS = 2
 
 interface Watched {
@@ -71,7 +74,7 @@ export class SilenceWatcher {
   #tick(): void {
     const connected = this.#parts.connections.peers()
     for (const [peerId, watched] of [...this.#peers]) {
-      // A dial has its own timeout, and a new connection shows that the peer responds.
+      // A disconnected peer does not count as silent. A dial has its own timeout, and a new connection shows that the peer responds.
       if (!connected.includes(peerId)) this.heard(peerId)
       if (watched.listeners.size === 0 && !watched.owesResponse) {
         this.#peers.delete(peerId)

@@ -1,21 +1,21 @@
 import { PeerMap } from './peer-map.js'
 import { ReplayWindow } from './replay-window.js'
 
-/** Runs of one author that are told apart; of the oldest beyond it, messages count as replayed. */
+/** How many runs (process starts) of one author are tracked. Beyond that, the messages of the oldest run count as replays. */
 const RUNS_MAX = 4
 
 interface Author {
-  /** The run that the author itself, connected, has proven to be its present one. */
+  /** The author's current run, as its handshake has proven. Undefined while the author is not connected. */
   present: string | undefined
   readonly windows: Map<string, ReplayWindow>
-  /** Runs that were followed by another one: nothing of theirs is taken again. */
+  /** The author's earlier runs. Their messages are rejected. */
   readonly ended: Set<string>
 }
 
 /**
- * Which gossip has been seen. While its author is connected, its present run is known from the handshake, and messages
- * of any other are old ones. Of an author that isn't connected any run is taken, each message once. No clock has a part
- * in this, and a restarted author needs to remember nothing.
+ * Detects replayed gossip. Each start of an author's process is a new "run". While an author is connected, only messages of the
+ * run from its handshake are accepted. Otherwise any run that has not ended is accepted. Each message is accepted once. This
+ * needs no clock, and no stored state on the author's side.
  */
 export class Authors {
   readonly #authors = new PeerMap<Author>(
@@ -23,12 +23,12 @@ export class Authors {
     (_, { present }) => present !== undefined,
   )
 
-  /** Authors remembered. */
+  /** How many authors are tracked. */
   get size(): number {
     return this.#authors.size
   }
 
-  /** The author is connected and in this run. */
+  /** Records the run of an author that has connected, and ends all its other runs. */
   connected(peerId: string, run: Uint8Array): void {
     const author = this.#authors.of(peerId)
     const name = nameOf(run)
@@ -38,13 +38,13 @@ export class Authors {
     author.present = name
   }
 
-  /** The author may come back in another run. */
+  /** Forgets which run is current, because the author may restart. */
   disconnected(peerId: string): void {
     const author = this.#authors.get(peerId)
     if (author !== undefined) author.present = undefined
   }
 
-  /** Whether this message is new; the second time it isn't. Call it only for authenticated ones: it costs memory. */
+  /** Records a message, and returns whether it is new. Call this only for authenticated messages, because it uses memory. */
   take(peerId: string, run: Uint8Array, counter: bigint): boolean {
     const author = this.#authors.of(peerId)
     const name = nameOf(run)

@@ -1,12 +1,12 @@
-/** Counters below the highest counter that are tracked; older ones count as seen. */
+/** How many counters below the highest one are tracked. Older ones count as seen. */
 export const WINDOW = 1_024n
 
-/** Lets each counter pass once, in any order within the window. A few hundred bytes, whatever comes. */
+/** Accepts each counter once, in any order within the window. Its memory is bounded for any input. */
 export class ReplayWindow {
   readonly #seen = new Set<bigint>()
   #highest = 0n
 
-  /** True the first time, false for what has been seen or may have been. */
+  /** Whether the counter is new. False if it was seen before, or is too old to be sure. */
   take(counter: bigint): boolean {
     if (counter <= 0n || counter + WINDOW <= this.#highest || this.#seen.has(counter)) return false
     this.#seen.add(counter)

@@ -17,7 +17,7 @@ import { PeerMap } from '../peers/peer-map.js'
 import type { Protocols } from './protocols.js'
 import type { Requests } from './requests.js'
 
-/** Every node answers on it, applications too. */
+/** Every node answers this protocol, for members and for applications. */
 const HEALTH_PROTOCOL = '/dbcluster/health/1'
 const NOTHING = new Uint8Array(0)
 
@@ -26,7 +26,7 @@ interface Checked {
   lastHeardMs: number
   isChecking: boolean
   readonly delay: RecentDelay
-  /** When the first check began that has had no answer on the present connection. */
+  /** When the oldest unanswered check on the current connection began. */
   owesSinceMs: number | undefined
 }
 
@@ -42,7 +42,7 @@ export interface HealthCheckerParts {
   readonly healthChanged: Listeners<[peerId: string, health: PeerHealth]>
 }
 
-/** Checks peers at a fixed interval and keeps what `nextHealth` makes of it: a node all members, a client its wanted peers. */
+/** Checks the health of peers at a fixed interval. A node checks all members, and a client checks the peers that it wants to stay connected to. */
 export class HealthChecker {
   readonly #parts: HealthCheckerParts
   readonly #peers: PeerMap<Checked>
@@ -104,7 +104,7 @@ export class HealthChecker {
     this.#peers.delete(peerId)
   }
 
-  /** Any frame from a peer is a sign of life. */
+  /** Records that a frame has arrived from the peer, which shows that it is up. */
   heard(peerId: string): void {
     const checked = this.#peers.get(peerId)
     if (checked === undefined) return

@@ -18,7 +18,7 @@ export const securityArguments = (spec: ReplicaSpec): readonly string[] => {
     ...['-node-ca-cert', files.authorities],
     ...['-node-verify-server-name', raftServerName(spec)],
     '-node-verify-client',
-    // Read only by a start that joins, of whichever kind.
+    // rqlited uses this flag only when it joins or rejoins a cluster.
     ...['-join-as', username],
   ]
 }

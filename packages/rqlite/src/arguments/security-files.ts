@@ -5,7 +5,7 @@ import { replaceFile } from '../internals/replica-files.js'
 import { CERTIFICATE_LIFETIME_MS } from '../security/raft-authority.js'
 import type { ReplicaSpec } from './replica-spec.js'
 
-/** What rqlited reads about its own security, in a directory of the replica's. */
+/** The paths of the credentials and certificates that rqlited reads. */
 export interface SecurityFiles {
   readonly directory: string
   /** Users and passwords: https://rqlite.io/docs/guides/security/. */
@@ -15,7 +15,7 @@ export interface SecurityFiles {
   readonly authorities: string
 }
 
-/** Where those files of a replica are. */
+/** The paths of a replica's security files. */
 export const securityFiles = (replicaDirectory: string): SecurityFiles => {
   const directory = join(replicaDirectory, 'security')
   return {
@@ -27,16 +27,13 @@ export const securityFiles = (replicaDirectory: string): SecurityFiles => {
   }
 }
 
-/**
- * Makes them ready for the start of an rqlited. They are rewritten unless this run of the node has written them lately. A spec without
- * security has none.
- */
+/** Writes the security files before rqlited starts, unless they are up to date. Does nothing for a spec without security. */
 export const writeSecurityFiles = async (spec: ReplicaSpec, nowMs: number): Promise<void> => {
   const { security, clusterId, certificateLifetimeMs = CERTIFICATE_LIFETIME_MS } = spec
   if (security === undefined) return
   const files = securityFiles(spec.directory)
   const raft = security.certificates(spec, nowMs, certificateLifetimeMs)
-  // It is written last.
+  // The certificate is written last. If it is current, all other files are too.
   if ((await readFile(files.certificate, 'utf8').catch(() => '')) === raft.certificate) return
   const users = security.credentials(clusterId).map((credential) => ({ ...credential, perms: ['all'] }))
   await mkdir(files.directory, { recursive: true, mode: 0o700 })

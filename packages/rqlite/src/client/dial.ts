@@ -20,8 +20,8 @@ export interface Address {
 export type DialOutcome = 'up' | 'silent' | 'absent'
 
 /**
- * Connects to a Raft port. Ports change hands, so an open port proves nothing. Only the certificate names the database.
- * @param sibling a replica of the database that is expected there. @default any process will do
+ * Connects to a Raft port, and checks its certificate. An open port alone proves nothing, because another database may have it now.
+ * @param sibling any replica of the expected database. Without it, any listening process counts as `up`
  */
 export const dial = async (to: Address, sibling?: ReplicaSpec, limitMs = DIAL_LIMIT_MS): Promise<DialOutcome> => {
   const signal = AbortSignal.timeout(limitMs)

@@ -2,7 +2,7 @@ import { type ConnectionOptions, createSecureContext, type SecureContext } from 
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { CERTIFICATE_LIFETIME_MS, raftServerName } from '../security/raft-authority.js'
 
-/** What a TLS connection between replicas needs, in the words of Node.js; texts in PEM. */
+/** The Node.js options for a TLS connection between replicas. Keys and certificates are in PEM. */
 export interface RaftTls {
   readonly cert: string
   readonly key: string
@@ -23,7 +23,7 @@ export const raftTls = (spec: ReplicaSpec): RaftTls | undefined => {
 
 const contexts = new WeakMap<ReplicaSpec, { readonly cert: string; readonly secureContext: SecureContext }>()
 
-/** {@link raftTls} for frequent connections. It keeps the parsed certificates, which cost more than a handshake. */
+/** Like {@link raftTls}, for frequent connections. It caches the parsed certificates, because parsing costs more than a handshake. */
 export const raftClientTls = (spec: ReplicaSpec): ConnectionOptions | undefined => {
   const tls = raftTls(spec)
   if (tls === undefined) return undefined

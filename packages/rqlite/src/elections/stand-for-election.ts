@@ -6,21 +6,21 @@ import type { RqliteClient } from '../client/rqlite-client.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { raftPortOf } from './raft-port.js'
 
-/** The voters must have been seen down within one heartbeat timeout, which is 500 ms at least. */
+/** The poll intervals. They must be far below the heartbeat timeout (at least 500 ms); see `isMajorityUp`. */
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const
 
 /**
- * Makes a replica that is being started stand for election as soon as it can win. By itself, a follower first waits for a leader, for
- * up to twice the heartbeat timeout. That was most of the time in which a database woke.
+ * Makes a starting replica stand for election as soon as it can win. A follower would otherwise wait up to twice the heartbeat
+ * timeout for a leader, which would be most of the time of a wake.
  *
- * Of the replicas that start together, only one may do this: two candidates would take each other's votes.
+ * Only one of the replicas that start together may do this, because two candidates would split the votes.
  */
 export const standForElection = async (spec: ReplicaSpec, client: RqliteClient, signal: AbortSignal): Promise<void> => {
   const canWin = spec.start.kind === 'bootstrap' ? isFounded(client, signal) : isMajorityUp(spec, signal)
   if (await canWin) await raftPortOf(spec).stand()
 }
 
-/** Lets the replica {@link standForElection} if it is the one to do so: the first in rank, or the first of a new database. */
+/** Calls {@link standForElection} only for the replica with rank 0, or for the first replica of a new database. */
 export const standIfFirst = async (
   request: { readonly rank?: number; readonly start: ReplicaStart },
   spec: ReplicaSpec,
@@ -32,7 +32,7 @@ export const standIfFirst = async (
   else if (request.rank === 0 || start.kind === 'bootstrap') await standForElection(spec, client, signal)
 }
 
-/** Resolves when this rqlited has founded its cluster, as the only voter. A candidate could not found one. */
+/** Waits until this rqlited has bootstrapped its cluster as the only voter. An earlier election would make the bootstrap fail. */
 const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boolean> => {
   const beganMs = performance.now()
   while (!signal.aborted) {
@@ -44,10 +44,11 @@ const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boo
 }
 
 /**
- * Resolves when a majority of the voters is up, this one included. An election deposes the leader, if there is one. There can
- * be none while each voter was down within the last heartbeat timeout. Where this node cannot be sure of that, it answers false,
- * and the followers elect a leader by themselves.
- * @param options.mayDepose the database serves no request yet. The other replicas of a seed start before the first one
+ * Waits until a majority of the voters is up, including this one. Returns false if a leader may already exist, because an
+ * election would depose it. No leader can exist if every voter was seen down within the last heartbeat timeout. After false,
+ * Raft's normal election applies.
+ * @param options.mayDepose skips the check for a leader. Used for a new database from a file, which serves no requests yet, and
+ *   whose other replicas start first
  */
 const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose = false } = {}): Promise<boolean> => {
   const { start, timing } = own
@@ -59,7 +60,7 @@ const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose =
   const downAtMs = all.map(() => Number.NEGATIVE_INFINITY)
   const look = async (index: number, address: Address): Promise<void> => {
     const nowMs = performance.now()
-    // Another database may have the port of a voter that is down. This node has reserved its own port.
+    // Check the certificates of the other voters, because another database may have their ports. The local port is reserved.
     if ((await dial(address, index === 0 ? undefined : own, heartbeatMs / 4)) === 'absent') downAtMs[index] = nowMs
     else up.add(index)
   }

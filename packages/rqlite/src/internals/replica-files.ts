@@ -8,33 +8,33 @@ import { rqliteFiles } from './data-directory.js'
 /** The directory that rqlited is started with. */
 const DATA = 'rqlite'
 
-/** Where a replica keeps what. */
+/** The paths of a replica's files. */
 export interface ReplicaFiles {
-  /** rqlited's own: SQLite file, Raft log, snapshots. */
+  /** rqlited's data directory, with the SQLite file, the Raft log and the snapshots. */
   readonly data: string
-  /** The running process, for adoption. */
+  /** Describes the running process, so that a restarted node can adopt it. */
   readonly process: string
   /** Written once this replica was first seen ready as a member. */
   readonly member: string
-  /** How this replica stood when it was last stopped by plan; gone as soon as it may run again. */
+  /** The replica's state at its last planned stop. Removed before the next start. */
   readonly stopped: string
   /** What a replica held when it was removed; in quarantine only. */
   readonly removed: string
-  /** Which launch of this replica the directory is of. */
+  /** Counts the launches of this replica. */
   readonly launch: string
-  /** Which history of its cluster the directory is of: how often that was recovered from one replica alone. */
+  /** The lineage of the directory: how often its cluster was recovered from a single replica. */
   readonly history: string
-  /** A recovery that was ordered, until it is carried out. */
+  /** Exists while a requested recovery is not complete. */
   readonly recover: string
-  /** There while a snapshot is in progress, and after a snapshot whose success is unconfirmed. */
+  /** Exists during a snapshot, and stays if the snapshot's success is unconfirmed. */
   readonly snapshotOpen: string
-  /** There from before a snapshot until that is synced. It names the boot of the machine, and the way back. */
+  /** Exists from before a snapshot until it is synced. It names the machine's boot, and the fallback for a power cut. */
   readonly snapshotUnsynced: string
   /** Names the newest snapshot that is synced. */
   readonly snapshotSynced: string
   /** The SQLite file. rqlited rebuilds it when it starts, and when it installs a snapshot. */
   readonly database: string
-  /** What rqlited's SQLite file will be brought up to by the next checkpoint. */
+  /** The write-ahead log of the SQLite file. */
   readonly wal: string
   readonly log: string
   readonly previousLog: string
@@ -64,7 +64,7 @@ export const replicaFiles = (directory: string): ReplicaFiles => {
   }
 }
 
-/** Makes the replica's directories, closed to others; those that were open are closed. */
+/** Creates the replica's directories with mode 0700, and sets that mode on existing ones. */
 export const makeReplicaDirectories = async (files: ReplicaFiles): Promise<void> => {
   await mkdir(files.data, { recursive: true, mode: 0o700 })
   await Promise.all([chmod(dirname(files.data), 0o700), chmod(files.data, 0o700)])
@@ -74,13 +74,10 @@ export const makeReplicaDirectories = async (files: ReplicaFiles): Promise<void>
 export const writeJsonFile = (path: string, value: unknown): Promise<void> =>
   replaceDurably(path, `${JSON.stringify(value)}\n`)
 
-/**
- * Replaces a file. A reader finds the old text or the new one. After a loss of power the old text may be back: use this only for what
- * nobody needs then.
- */
+/** Replaces a file atomically, but without a sync. A power cut may bring the old text back, so use this only where that is harmless. */
 export const replaceFile = async (path: string, text: string): Promise<void> => {
   const draft = `${path}.new`
-  await rm(draft, { force: true }) // its mode is ours, whatever was there
+  await rm(draft, { force: true }) // an existing file would keep its old mode
   await writeFile(draft, text, { mode: 0o600 })
   await rename(draft, path)
 }
@@ -97,8 +94,8 @@ export const removeFile = async (path: string): Promise<void> => {
 }
 
 /**
- * The content of a small JSON file; undefined when it is missing or not JSON. A start reads a dozen of them. Through the thread pool,
- * each read would wait four times for a processor, which many starts at once keep busy.
+ * Reads a small JSON file; undefined if it is missing or invalid. The read is synchronous, because a start reads a dozen such
+ * files. In the thread pool, each read would wait four times for a processor, which is slow while many replicas start.
  * @throws as {@link absent} does
  */
 export const readJsonFile = async (path: string): Promise<unknown> => {
@@ -117,14 +114,14 @@ export const rotateLog = async (files: ReplicaFiles): Promise<void> => {
   await rename(files.log, files.previousLog).catch(() => undefined)
 }
 
-/** Empties a log that has outgrown its bound while rqlited writes; it appends, so it goes on at the start. */
+/** Empties a log that exceeds `maxBytes`. This is safe while rqlited runs, because rqlited writes in append mode. */
 export const boundLog = async (files: ReplicaFiles, maxBytes: number): Promise<void> => {
   if ((await bytesOf(files.log)) > maxBytes) await truncate(files.log, 0).catch(() => undefined)
 }
 
 const TAIL_BYTES = 8 * 1024
 
-/** rqlited's last words: the last lines of its log, of this run or else of the one before. */
+/** The last lines of rqlited's log. If that is empty, the last lines of the previous run's log. */
 export const lastLogLines = async (files: ReplicaFiles, lines: number): Promise<string> => {
   for (const path of [files.log, files.previousLog]) {
     const text = (await tailOf(path)).trim()

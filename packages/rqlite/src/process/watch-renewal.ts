@@ -4,16 +4,16 @@ import { CERTIFICATE_LIFETIME_MS } from '../security/raft-authority.js'
 import type { Clock } from './clock.js'
 
 /**
- * The last part of a certificate's life in which it is renewed, as shares of the whole. Where in it is chosen by chance,
- * so that the replicas of one database, which were made together, don't restart together.
+ * A certificate is renewed when between 40% and 25% of its lifetime is left. The point is random, so that the replicas of one
+ * database do not all restart at once.
  */
 const RENEWAL_SHARES = { first: 0.4, last: 0.25 } as const
-/** Timers of Node.js end at 24 days; and a clock may be set. */
+/** Check every hour, because Node.js timers are limited to 24 days, and the clock may be changed. */
 const LOOK_EVERY_MS = 3_600_000
 
 /**
- * Calls `renew` when the certificate of a running replica is due, and again every hour while that changed nothing.
- * @returns what ends that
+ * Calls `renew` when the certificate of a running replica is due for renewal, and then every hour until it is renewed.
+ * @returns a function that stops watching
  */
 export const watchRenewal = (spec: ReplicaSpec, clock: Clock, renew: () => void): (() => void) => {
   if (spec.security === undefined) return () => undefined
@@ -24,7 +24,7 @@ export const watchRenewal = (spec: ReplicaSpec, clock: Clock, renew: () => void)
   let cancel = (): void => undefined
 
   const look = async (): Promise<void> => {
-    // A file that isn't there or can't be read is rewritten too.
+    // A missing or unreadable certificate counts as expired.
     const endsAtMs = (await certificateEnd(spec.directory)) ?? 0
     if (ended) return
     const waitMs = endsAtMs - aheadMs - Date.now()

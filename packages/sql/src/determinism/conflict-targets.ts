@@ -11,8 +11,9 @@ import type { KnownSchema } from './known-schema.js'
 import type { SchemaRow } from './schema-row.js'
 
 /*
- * SQLite finds the index of an upsert by comparing expressions. The stored form of an index depends on the release and the rqlited
- * that created it. So a conflict target is compared with each index as its owner wrote it, and then takes the stored form.
+ * SQLite finds the index of an upsert by comparing expressions. But an index may be stored in a rewritten form, which depends on
+ * the release and the rqlited that created it. So this code compares a conflict target with the original text of each index, and
+ * replaces the target with the stored form of the matching index.
  */
 
 /** A list of terms in parentheses, and perhaps a WHERE behind it: the end of CREATE INDEX, or a conflict target. */
@@ -21,7 +22,7 @@ interface Target {
   readonly key: Node
 }
 
-/** The text of an INSERT whose conflict targets name rewritten indexes by their stored form. */
+/** Rewrites the conflict targets of an INSERT to match the stored form of their indexes. */
 export const withStoredTargets = (sql: string, plan: StatementPlan, schema: KnownSchema): string => {
   if (plan.insertsEachRow || !/conflict/i.test(sql)) return sql
   const indexes = uniqueIndexes(schema, asciiLower(plan.target ?? ''), true)
@@ -39,7 +40,7 @@ export const withStoredTargets = (sql: string, plan: StatementPlan, schema: Know
   return applyEdits(sql, edits)
 }
 
-/** Makes a test of whether a conflict target names an index of this table that is stored as it was written. */
+/** Returns a function that tests whether a conflict target matches an index of this table that was not rewritten. */
 export const namesPlainIndex = (schema: KnownSchema, table: string): ((target: Target) => boolean) => {
   const named = finder(uniqueIndexes(schema, table, false))
   return (target) => named(target) !== undefined
@@ -56,7 +57,7 @@ const uniqueIndexes = ({ definitions = [] }: KnownSchema, table: string, isRewri
 
 const isUnique = (sql: string): boolean => /unique/i.test(sql) && new Source(sql).keyword(1) === 'UNIQUE'
 
-/** An index without a condition serves a target with any. */
+/** Returns a function that finds the index of a conflict target. An index without a WHERE clause matches a target with any WHERE clause. */
 const finder = (indexes: readonly SchemaRow[]): ((target: Target) => SchemaRow | undefined) => {
   const byKey = new Map(
     indexes.flatMap((index) => {
@@ -73,7 +74,7 @@ const targetOf = (index: string): Target | undefined => {
   return tree && key && { tree, key }
 }
 
-/** SQLite takes the terms in any order, and without their collation and direction. */
+/** The terms in a normal form. SQLite matches them regardless of their order, collation and direction. */
 const termsOf = ({ tree, key }: Target): string =>
   childrenOf(key, 'sortTerm')
     .map(({ from, children: [term] }) => {
@@ -87,14 +88,14 @@ const conditionOf = ({ tree, key }: Target): string => keyOf(tree, child(key, 'w
 
 const SPELLINGS: Readonly<Record<string, string>> = { '==': '=', '!=': '<>' }
 
-/** The same for all spellings of an expression. */
+/** A key that is equal for all spellings of an expression. */
 const keyOf = (source: Source, range: TokenRange): string =>
   unqualified(source, range)
     .filter((at) => source.type(at) !== 'lparen' && source.type(at) !== 'rparen')
     .map((at) => ` ${source.name(at) || (SPELLINGS[source.text(at)] ?? source.text(at))}`)
     .join('')
 
-/** The tokens without the names of tables before columns. An INSERT may give its table an alias. */
+/** The tokens without table qualifiers (`t.`), because an INSERT may give its table an alias. */
 const unqualified = (source: Source, { from, end }: TokenRange): readonly number[] =>
   Array.from({ length: end - from }, (_, at) => from + at).filter(
     (at) => source.type(at) !== 'dot' && source.type(at + 1) !== 'dot',

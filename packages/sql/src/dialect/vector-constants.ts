@@ -10,13 +10,13 @@ import type { Expression } from './expressions.js'
 import { MATH_FUNCTION } from './missing-functions.js'
 import type { Statement } from './statement.js'
 
-/** The node's own process computes a constant, so each function must take time in proportion to its arguments. */
+/** The functions that a constant may use. The node's main process evaluates them, so they must run in linear time. */
 const LINEAR = /^(?:abs|coalesce|concat|ifnull|iif|json|json_array|length|lower|nullif|round|substr(?:ing)?|upper)$/
 const KINDS = /^(?:case|cast|literal|operation|parameter|parentheses|type)$/
 
 /**
- * Replaces `vector32()` of an expression without columns by its bytes. A definition keeps the call, because a node of level 4 could not
- * store it again.
+ * Replaces `vector32()` of a constant expression by its bytes. CREATE and ALTER statements keep the call, because a node of level
+ * 4 could not store the result again.
  * @returns false if the call is not of that kind
  * @throws DbClusterError `SQL_ERROR` for a value that is no vector; `SQL_TOO_LARGE`
  */
@@ -33,7 +33,7 @@ export const foldVector = (statement: Statement, call: Expression): boolean => {
     return isConstant ? undefined : 'skip'
   })
   if (!isConstant) return false
-  // Each step may copy all zeros, and an array of JSON may double them.
+  // Charge for the worst case: each operation may copy all bytes of `zeroblob()`, and each `json_array()` may double them.
   if (zeros > 0) spend(statement, zeros * (operand.end - operand.from) * 2 ** arrays)
   const expression = expressionWithArguments(statement, call, operand)
   if (expression === undefined) return true

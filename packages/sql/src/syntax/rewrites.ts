@@ -20,18 +20,18 @@ export const joined = (items: readonly (TokenRange | Template)[], separator = ',
 
 interface Rewrite extends TokenRange {
   readonly template: Template
-  /** Its template shows parts of the statement with the rewrites before it. */
+  /** The sequence number. Only rewrites with a lower number apply to the token ranges in this template. */
   readonly order: number
 }
 
-/** The replacements in one statement. They may lie within each other; the inner ones must come first. */
+/** The replacements in one statement. They may be nested, and inner ones must be added first. */
 export class Rewrites {
   readonly #source: Source
   readonly #byStart = new Map<number, Rewrite[]>()
   #count = 0
   #charsLeft: number
 
-  /** @param charsMax what all texts that are written may have together */
+  /** @param charsMax the limit on the total length of all generated text */
   constructor(source: Source, charsMax: number) {
     this.#source = source
     this.#charsLeft = charsMax
@@ -81,7 +81,10 @@ export class Rewrites {
       .join('')
   }
 
-  /** One copy of each operand stays the owner's text. All that stands between these is a piece of the rewrite. */
+  /**
+   * Writes a rewrite in its reversible form. One copy of each operand stays as the user wrote it. The generated text between the
+   * operands is marked with `storedPiece`.
+   */
   #stored({ from, end, template, order }: Rewrite): string {
     const operands = template
       .filter((part) => typeof part !== 'string')

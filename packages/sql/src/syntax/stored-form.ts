@@ -1,21 +1,22 @@
 import { significantTokens, tokenAt } from '../lexer.js'
 
 /*
- * In a definition, a comment stands before each piece of text that a rewrite wrote. It has the number of tokens in the piece, and
- * the text that the piece replaced. The names in the owner's text stay outside of these comments, so ALTER TABLE renames them.
+ * In a stored definition, an SQL comment precedes each piece of generated text. The comment has the number of tokens in the
+ * piece, and the original text that the piece replaced. The user's table and column names stay outside these comments, so that
+ * ALTER TABLE can rename them.
  */
 
 const OPENING = '/*dbcluster '
 const MARK = /^\/\*dbcluster (\d{1,9}) (.*)\*\/$/s
 
-/** The stored form of a piece that replaces a text. It must not end with white space. */
+/** Prefixes a generated piece with the comment that records the replaced text. The piece must not end with white space. */
 export const storedPiece = (piece: string, replaced: string): string =>
   `${OPENING}${significantTokens(piece).length} ${replaced.replace(/[\\/]/g, '\\$&')}*/${piece}`
 
 /** Whether a definition may have been rewritten. */
 export const hasRewrites = (sql: string): boolean => sql.includes(OPENING)
 
-/** A definition, or a part of one, as it was before it was rewritten for rqlited's SQLite. */
+/** Restores the original text of a definition, or of a part of one, that was rewritten for rqlited's SQLite. */
 export const withoutRewrites = (sql: string): string => {
   if (!hasRewrites(sql)) return sql
   let original = ''

@@ -3,7 +3,7 @@ import { child, childrenOf } from './node.js'
 import { tryParse } from './parse.js'
 import type { Tree } from './tree.js'
 
-/** A CREATE TABLE or CREATE INDEX as SQLite stores it: from the name on, behind its own words. */
+/** A CREATE TABLE or CREATE INDEX as SQLite stores it: normalized keywords, then the original text from the object's name on. */
 export const asStored = (sql: string): string => {
   const tree = tryParse(sql)
   const name = child(tree?.root, 'objectName')
@@ -13,7 +13,7 @@ export const asStored = (sql: string): string => {
   return head + sql.slice(tree.span({ from: name.end - 1, end: name.end }).start)
 }
 
-/** The text that SQLite gives a table at an ADD COLUMN. */
+/** The CREATE TABLE text that SQLite stores after an ADD COLUMN. */
 export const withAddedColumn = (sql: string, alter: Tree): string => {
   const tree = tryParse(sql)
   const last = childrenOf(tree?.root, 'columnDefinition').at(-1)

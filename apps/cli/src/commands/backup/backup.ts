@@ -131,7 +131,7 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
     )
 }
 
-/** A filter that was ignored would look as if it had been applied. */
+/** Refuses names together with filters. If the filters were ignored, the user would think that they had been applied. */
 const refuseNamesWithFilters = (command: Command): void => {
   const { app: _, deleted, ...options } = command.opts<BackupOptions>()
   if (command.args.length === 0 || (deleted !== true && Object.keys(filtersOf(options)).length === 0)) return
@@ -168,7 +168,7 @@ const describeDatabases = (databases: readonly BackupSummary[], { nameOf }: Back
     ]),
   ])
 
-/** A table of backups, the newest first. The history can be replayed on an image, and not on a copy. */
+/** A table of backups, the newest first. KIND is `image` if the history can be replayed on the backup, and `copy` if not. */
 const describeBackups = (backups: readonly BackupInfo[]): string =>
   table([
     ['TIME', 'SIZE', 'GENERATION', 'IN', 'KIND'],
@@ -183,7 +183,7 @@ const describeBackups = (backups: readonly BackupInfo[]): string =>
       ]),
   ])
 
-/** One database that fails does not keep the others from being backed up. @returns whether all were */
+/** Backs up each database, and continues after a failure. @returns whether all succeeded */
 const backUpAll = async (line: BackupLine, databases: readonly NamedDatabase[]): Promise<boolean> => {
   const failed: string[] = []
   for (const one of databases) {

@@ -62,7 +62,7 @@ const resultOf = ({ last_backup, damaged, failures, gaps }: Checked): string => 
     ...(last_backup === null ? ['NO BACKUP'] : []),
     ...(damaged.length > 0 ? [`${damaged.length} DAMAGED`] : []),
     ...(failures.length > 0 ? ['FAILING'] : []),
-    // Nothing can repair a closed gap, so it would fail each check until it is out of the retention.
+    // Only an open gap is a fault. A closed gap cannot be repaired, and would fail every check until its retention ends.
     ...(gaps.some(({ to }) => to === null) ? ['OPEN GAP'] : []),
   ]
   return faults.length === 0 ? 'ok' : faults.join(', ')

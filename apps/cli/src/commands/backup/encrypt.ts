@@ -30,7 +30,7 @@ export const writeNewKey = async (file: string): Promise<void> => {
 
 /**
  * `dbcluster backup encrypt`.
- * @returns whether the store is left with nothing that the first key has not encrypted
+ * @returns whether everything in the store is now encrypted with the first key
  * @throws DbClusterError `CONFIG_INVALID`, `KEY_MISSING`, `KEY_INVALID`, `BACKUP_STORE_FAILED`, `CANCELLED`
  */
 export const encryptStore = async (

@@ -18,7 +18,7 @@ import { formatCount } from '../../terminal/units.js'
 import { untilInterrupted } from '../../terminal/until-interrupted.js'
 import { RestoreQueue } from './restore-queue.js'
 
-/** Half of the jobs that a node admits. */
+/** Concurrent restores: half of the jobs that a node allows. */
 const AT_ONCE = 8
 /** The shortest time between two polls for requested names, and between two requests for a free slot. */
 const POLL_MS = 500
@@ -51,7 +51,7 @@ type Failures = Record<'missing' | 'taken', string[]>
  * @returns whether all databases are there, and from the backup
  */
 export const restoreAll = async ({ ask }: OperatorLine, { network, at }: RestoreAllOptions): Promise<boolean> => {
-  // First, so that a job that ends meanwhile is in one of the two responses.
+  // List the running jobs first. A job that ends between the two requests then appears in at least one response.
   const running = await runningRestores(ask)
   const found = await ask({ op: 'restoreNetwork', ...(network === undefined ? {} : { network }) })
   printStart(found, at)
@@ -92,7 +92,7 @@ const printStart = (
   )
 }
 
-/** None in a network that cannot list its jobs. */
+/** The job ids of running restores, by database. Empty if the network cannot list its jobs. */
 const runningRestores = async (ask: Run['ask']): Promise<Run['running']> => {
   const list = await ask({ op: 'jobs', state: 'running', limit: LIMITS.jobsListed }).catch(() => undefined)
   const restores = (list?.jobs ?? []).filter(({ kind, database, source }) => kind === 'restore' && source === database)
@@ -112,7 +112,7 @@ const restoreEach = async (all: readonly Database[], run: Run): Promise<Failures
   const next = async (): Promise<Database | undefined> => {
     if (performance.now() >= nextPollMs) {
       nextPollMs = performance.now() + POLL_MS
-      // Only the order depends on the response.
+      // A failure is harmless, because the response only changes the order of the restores.
       polled = ask({ op: 'reservations' }).then(
         ({ requested }) => queue.prefer(requested),
         () => undefined,
@@ -144,7 +144,7 @@ const restoreEach = async (all: readonly Database[], run: Run): Promise<Failures
   return failures
 }
 
-/** False where that cannot be learnt: the database then counts as missing. */
+/** Whether the database has tables. False if the request fails, so that the database is reported as missing. */
 const hasTables = async (ask: Run['ask'], name: string): Promise<boolean> => {
   const { app, database } = splitInternalName(name)
   return ask<'schema'>({ op: 'schema', database }, app).then(

@@ -1,6 +1,6 @@
 import { splitInternalName } from '@dbcluster/protocol'
 
-/** A node admits so many restores of one app. */
+/** How many concurrent restores a node allows for one app. */
 const PER_APP = 4
 
 interface App {
@@ -25,7 +25,7 @@ export class RestoreQueue {
     }
   }
 
-  /** The next name whose app has room; undefined if there is none now. */
+  /** The next name whose app is below its limit of restores; undefined if there is none now. */
   take(): string | undefined {
     for (const [name, app] of this.#preferred) if (app.running < PER_APP) return this.#begin(name, app)
     for (const app of this.#apps.values()) {

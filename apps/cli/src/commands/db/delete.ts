@@ -47,8 +47,8 @@ export const addDeleteCommand = (db: Command, init: ProcessInit): void => {
 }
 
 /**
- * Deletes or erases one database. It sets the exit code if a node has yet to erase it.
- * @param how `given` is the name that other commands take
+ * Deletes or erases one database. Sets the exit code to 1 if some node has not erased it yet.
+ * @param how `given` is the name as the user would type it in another command
  * @returns the outcome, to print
  */
 const deleteOne = async (

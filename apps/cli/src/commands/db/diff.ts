@@ -32,7 +32,7 @@ export const addDiffCommand = (db: Command, init: ProcessInit): void => {
     )
 }
 
-/** Each change with a heading, and its lines. */
+/** Formats each change of the schema as a heading, followed by its lines. */
 export const describeDiff = ({ changes }: SchemaDiff): string =>
   changes
     .map(({ type, name, change, lines }) =>

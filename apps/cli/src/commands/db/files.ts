@@ -16,7 +16,7 @@ import { ProgressLine } from '../../terminal/progress-line.js'
 import { formatBytes, formatCount } from '../../terminal/units.js'
 import { untilInterrupted } from '../../terminal/until-interrupted.js'
 
-/** Standard output or input, in place of a file. */
+/** The file name that means standard input or output. */
 const STANDARD = '-'
 
 const FORMATS: Readonly<Record<string, ExportFormat>> = {
@@ -140,15 +140,15 @@ const exportFile = (given: string, file: string, init: ProcessInit & ExportOptio
     process.stdout.write(`${text}\n`)
   })
 
-/** The file appears under its name when it is complete; until then it has another. */
+/** The temporary name of an export until it is complete. */
 const partOf = (path: string): string => `${path}.part`
 
-/** Before a long export, not after it, a user learns that the file cannot be written. */
+/** Opens the temporary file before the export begins, so that the user learns at once if it cannot be written. */
 const openPart = async (path: string): Promise<FileHandle> => {
   const hint = 'name a file in a directory that exists and that you may write to'
   const found = await stat(path).catch(() => undefined)
   if (found?.isDirectory()) throw new DbClusterError('INVALID_REQUEST', `${path} is a directory`, { hint })
-  // Also when the user stops it with Ctrl-C.
+  // Remove the temporary file at exit, even after Ctrl-C.
   process.once('exit', () => rmSync(partOf(path), { force: true }))
   process.once('SIGINT', () => process.exit(130))
   return await open(partOf(path), 'w', 0o600).catch((cause: unknown) => {
@@ -198,13 +198,14 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
   })
 
 /**
- * While a program uses a SQLite file, some changes are only in a second file beside it, or must be undone with what that holds.
+ * Refuses a SQLite file that has a write-ahead log or an active journal beside it. The main file alone may lack changes, or have
+ * uncommitted ones.
  * @throws DbClusterError `FILE_INVALID`
  */
 const refuseCompanions = async (path: string): Promise<void> => {
   for (const companion of [`${path}-wal`, `${path}-journal`]) {
     const head = await readHead(companion)
-    // SQLite may keep a journal that is over: then it begins with zeros.
+    // SQLite may keep the journal of a finished transaction. Such a journal begins with zeros.
     if (head.every((byte) => byte === 0)) continue
     throw new DbClusterError('FILE_INVALID', `${path} is incomplete: ${companion} has changes that belong to it`, {
       hint: `copy the database with: sqlite3 '${path}' ".backup 'copy.sqlite'" and import copy.sqlite`,

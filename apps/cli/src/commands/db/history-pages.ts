@@ -18,7 +18,8 @@ export type HistorySelection = HistoryRequest & { readonly limit: number }
 export const WRITES_MAX = 100_000
 
 /**
- * Joins pages, also empty ones, until they have `limit` writes or the history ends. Writes that share a position stay together.
+ * Fetches and joins pages until they have `limit` writes or the history ends. An empty page is not the end. Writes that share a
+ * position stay together.
  * @param onPage called before each further page, with the writes so far
  */
 export const readHistory = async (
@@ -42,7 +43,7 @@ export const readHistory = async (
   }
 }
 
-/** Reads a history again and again, and returns each write and each state of a gap once. */
+/** Polls a history. It returns each write once, and a gap again only if the gap has changed. */
 export class HistoryFollower {
   readonly #fetchPage: FetchPage
   readonly #selection: HistorySelection

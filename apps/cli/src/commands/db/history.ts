@@ -37,7 +37,7 @@ Find a write, and undo it:
 Delete all history and all backups of a database, except a new image of what it holds now:
   dbcluster db history purge shop`
 
-/** `dbcluster db history`. `purge` is no subcommand, because a database may have that name. */
+/** `dbcluster db history`. `purge` is not a subcommand, because a database may have that name. */
 export const addHistoryCommand = (db: Command, init: ProcessInit): void => {
   databaseOptions(db.command('history'))
     .description('show the writes of a database: when, by whom, and how many rows; or purge them')
@@ -75,7 +75,7 @@ export const readWords = (
       'write `db history NAME` or `db history purge NAME`',
     )
   }
-  // An option that was ignored would look as if it had limited the purge.
+  // Refuse filters with a purge. If they were ignored, the user would think that only part of the history is purged.
   const stray = READ_OPTIONS.find((name) => options[name] !== undefined)
   if (isPurge && stray !== undefined)
     throw invalid(`a purge takes no --${stray.replace('minRows', 'min-rows')}`, 'it always deletes the whole history')

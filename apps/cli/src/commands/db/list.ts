@@ -88,7 +88,7 @@ export const addListCommand = (db: Command, place: ProcessInit): void => {
 const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<InventoryResult> => {
   const { url, unhealthy, sort = 'name', limit, cursor } = options
   const filters = filtersOf(options)
-  // The command applies --unhealthy and the other orders itself, so it needs all databases for the first few.
+  // This command, and not the node, applies --unhealthy and any order except by name. It then needs all pages, even with --limit.
   const isOnePage = limit !== undefined && sort === 'name' && unhealthy !== true
   const request = { ...filters, ...(isOnePage && { limit }), ...(cursor !== undefined && { cursor }) }
   const pages = await (url === undefined
@@ -105,7 +105,7 @@ const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<Invento
   return { databases, silent_nodes, ...(isOnePage && { next_cursor: pages[0]?.next_cursor ?? null }) }
 }
 
-/** A replica that still starts counts as lacking: operators wait for an empty list before they restart the next node. */
+/** A replica that is still starting counts as missing, because operators wait for an empty list before they restart the next node. */
 export const lacksReplica = ({ replicas_up, replication_factor, replicas }: DatabaseOverview): boolean =>
   replicas_up < replication_factor || replicas.some(({ write_stuck }) => write_stuck)
 
@@ -134,7 +134,7 @@ const inventoryOfApp = async (ask: AskNetwork, request: ListRequest): Promise<re
   ]
 }
 
-/** The usage of the databases, under the names that the list has: full ones for an operator. */
+/** The usage of each database, keyed by its name in the list. For an operator, that name includes the app. */
 const usageByName = async (
   ask: AskNetwork,
   filters: ListFilters,

@@ -29,7 +29,7 @@ export const addPromoteCommand = (db: Command, init: ProcessInit): void => {
         const as = await findTarget(line, target, { app, database })
         const consequences = `${target} will hold what ${branch} holds now. Its own rows are not merged.\n${KEPT_IN_QUARANTINE}`
         if (options.yes !== true) {
-          // A target that cannot be read may be the reason for the promotion.
+          // Continue if the diff fails. The user may be promoting the branch because the target is unreadable.
           const diff = await line
             .ask<'diff'>({ op: 'diff', database, from: as }, app)
             .then(describeDiff, (error: unknown) => `The schemas were not compared: ${toDbClusterError(error).message}`)

@@ -79,7 +79,7 @@ const printAll = async (
   reportFailures(errors, done)
 }
 
-/** A box needs its rows to find its widths. After so many, it is printed and another one begins. */
+/** The mode `box` buffers rows to compute the column widths. After this many rows, it prints them and begins a new box. */
 const BOX_MAX_ROWS = 1_000
 
 /** Prints the rows of many databases as one result. */
@@ -96,7 +96,7 @@ class RowPrinter {
     this.#headers = headers
   }
 
-  /** @returns why the rows do not fit under the columns of the first database */
+  /** Adds the rows of one database. @returns an error if its columns differ from those of the first database */
   add(result: {
     readonly database: string
     readonly columns: readonly string[]

@@ -53,7 +53,7 @@ const recoverOne = async (line: OperatorLine, name: string, given: string | unde
   )
 }
 
-/** Recovers what has no majority. A failed recovery does not stop the others; the command can be repeated. */
+/** Recovers all unavailable databases. A failed recovery does not stop the others; the command can be repeated. */
 const recoverAll = async (line: OperatorLine, isSure: boolean): Promise<void> => {
   const databases = (await fetchPages<'inventory'>(line.ask, { op: 'inventory' })).flatMap((page) => page.databases)
   const names = databases.filter(({ status }) => status === 'unavailable').map(({ database }) => database)
@@ -75,7 +75,7 @@ const recoverAll = async (line: OperatorLine, isSure: boolean): Promise<void> =>
         process.stdout.write(`${name}: recovered from the replica of ${labelOf(chosen)}\n`)
       } catch (thrown) {
         const { code, message } = toDbClusterError(thrown)
-        // Its replicas have found each other meanwhile.
+        // `CONFLICT` means that the replicas have elected a leader meanwhile.
         if (code === 'CONFLICT') process.stdout.write(`${name}: has a leader again, and needs no recovery\n`)
         else process.stderr.write(`${name}: ${message}\n`)
         if (code !== 'CONFLICT') failures += 1

@@ -55,7 +55,7 @@ const restore = async (line: BackupLine, name: string, options: RestoreOptions):
   process.stdout.write(`${as} holds what ${name} held ${describeRestored(done)}\n`)
 }
 
-/** The state that the user is asked to agree to, in words and as the moment that selects it. */
+/** Finds the state that the restore will produce. Returns a description for the user to confirm, and the moment that selects this state. */
 export const chooseState = async (
   { ask }: Pick<BackupLine, 'ask'>,
   { name, app, database }: DatabaseName & { readonly name: string },
@@ -72,7 +72,7 @@ export const chooseState = async (
   if (preview !== undefined) {
     const { time, generation, has_ended } = preview
     const text = `what ${source} held at ${time} (generation ${generation})`
-    // A living database may fall asleep or get a newer backup before the job begins.
+    // Fix the time if the database still exists, because it may fall asleep or get a newer backup before the job begins.
     return { text, moment: has_ended ? moment : { atMs: Date.parse(time) }, remarks: remarksOn(name, preview) }
   }
   const text =
@@ -80,13 +80,13 @@ export const chooseState = async (
   if (network !== undefined) return { text, moment }
   const { backups } = await ask<'backupsOf'>({ op: 'backupsOf', database }, app)
   const backup = chooseBackup(backups, at ?? Number.POSITIVE_INFINITY)
-  // The history goes on after an image, so the time of a backup would lose the writes since then.
+  // With a history, do not restore to the backup's time: that would lose the writes after the backup.
   const hasHistory = backups.some(({ image, generation }) => image === true && generation === backup?.generation)
   if (backup === undefined || (hasHistory && at !== undefined)) return { text, moment }
   const backedUp = `what the backup of ${backup.taken_at} (generation ${backup.generation}) has`
   if (hasHistory)
     return { text: `${backedUp} (or a later state, if that backup is old or ${name} is not awake)`, moment }
-  // A newer backup may appear while the question waits.
+  // Fix the time, because a newer backup may appear before the user confirms.
   return { text: backedUp, moment: { atMs: Date.parse(backup.taken_at) } }
 }
 
@@ -95,7 +95,7 @@ const remarksOn = (name: string, { is_present, notes }: RestorePreview): string 
     .map((remark) => `${name}: ${remark}\n`)
     .join('')
 
-/** A server before 0.4.0 has no preview. The list of backups comes close. */
+/** Ignores the error of a server before 0.4.0, which has no preview. The caller then uses the list of backups. */
 const unlessTooOld = (error: unknown): undefined => {
   if (!['UPGRADE_REQUIRED', 'ROUTE_NOT_FOUND'].includes(toDbClusterError(error).code)) throw error
 }

@@ -91,7 +91,7 @@ export const readPairs = (pairs: readonly string[]): SettingsChange => {
   return Object.fromEntries(change)
 }
 
-/** The labels of a change that have a text. A new database has none to remove. */
+/** The labels that a change sets. Removals are dropped, because a new database has no labels. */
 export const withTexts = (labels: SettingsChange['labels']): Record<string, string> =>
   Object.fromEntries(Object.entries(labels ?? {}).flatMap(([key, text]) => (text === null ? [] : [[key, text]])))
 

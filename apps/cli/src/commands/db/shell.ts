@@ -26,14 +26,14 @@ interface ShellOptions extends ConnectionOptions {
   readonly headers?: true
   readonly create?: true
   readonly idempotencyKey?: string
-  /** `--no-bail` */
+  /** False with `--no-bail`. */
   readonly bail: boolean
 }
 
-/** Leaves room for the number of the write in a key of 256 characters. */
+/** The shell appends the number of each write to the key, and the result may have 256 characters. */
 const KEY_MAX_CHARS = 200
 
-/** All writes are applied, but the output lacks the rows of a repeated one. */
+/** The exit code when all writes were applied, but the rows returned by a repeated write are missing from the output. */
 const LOST_ROWS_EXIT_CODE = 2
 
 /** `dbcluster db shell`: SQL that is typed, given as arguments, or read from a pipe. */
@@ -55,7 +55,7 @@ export const addShellCommand = (db: Command, init: ProcessInit): void => {
       keyOption,
     )
     .action(async (name: string, sql: readonly string[], options: ShellOptions) => {
-      // Files in dot commands are named from where the command was typed.
+      // Paths in dot commands are relative to the directory where the user typed the command.
       process.chdir(init.directory)
       process.exitCode = await withDatabase(name, { ...init, ...options }, (place) => runShell(place, sql, options))
     })
@@ -70,7 +70,7 @@ const keyOption = (key: string): string => {
 const runShell = async (place: DatabasePlace, sql: readonly string[], options: ShellOptions): Promise<number> => {
   const { stdin, stdout, stderr } = process
   const interactive = sql.length === 0 && stdin.isTTY && stdout.isTTY
-  // With several URLs, a write has to outlive the loss of one.
+  // With several URLs, writes get idempotency keys, so that they can be retried at another URL.
   const keys = new WriteKeys(options.idempotencyKey ?? hasSeveralUrls(options.url), stderr)
   if (interactive) keys.refuse('the prompt')
   const database = await open(place, options.create === true, interactive)
@@ -90,7 +90,7 @@ const runShell = async (place: DatabasePlace, sql: readonly string[], options: S
   return keys.hasLostRows && !interactive ? LOST_ROWS_EXIT_CODE : 0
 }
 
-/** Asks a person before it creates a database. */
+/** Opens the database. If it is missing, an interactive shell offers to create it. */
 const open = async ({ client, name }: DatabasePlace, create: boolean, interactive: boolean): Promise<Database> => {
   if (create) return await client.database(name)
   try {
@@ -116,7 +116,7 @@ const runAll = async (shell: Shell, sql: readonly string[]): Promise<boolean> =>
   const { signal } = new AbortController()
   if (sql.length === 0) {
     const name = 'standard input'
-    // The encoding of a file is found first. The statements of a pipe run as they arrive.
+    // For a file, detect the encoding first. From a pipe, run the statements as they arrive.
     const lines = fstatSync(0).isFile() ? linesOfFile('/dev/stdin', name, shell.notes) : linesOf(process.stdin, name)
     return await new SessionInput(shell, name).takeAll(lines, signal)
   }

@@ -69,7 +69,7 @@ const printerOf = ({ json, mode, cursor }: WatchOptions): ((result: WatchResult<
   return ({ id, rows, columns, values }) => {
     if (json === true) stdout.write(writeJson({ id, rows }, { bigIntegers: 'digits', infinities: 'tagged' }))
     else results.printRows({ columns, rows: values })
-    // An empty line ends a result, which may have no rows. The rows of a feed follow each other.
+    // An empty line ends each result, so that a result without rows is visible. With --cursor, the rows form one continuous list.
     return new Promise((resolve) => stdout.write(json === true || cursor === undefined ? '\n' : '', () => resolve()))
   }
 }

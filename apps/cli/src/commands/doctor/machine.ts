@@ -44,16 +44,16 @@ interface SystemReport {
   readonly userLimits?: { readonly open_files?: { readonly soft: number | 'unlimited' } }
 }
 
-/** Call it before any socket is open: the report looks up the name of each. */
+/** Call this before opening any socket, because the report does a name lookup for each open socket. */
 const systemReport = (): SystemReport => process.report.getReport() as SystemReport
 
 /** Undefined on a system without glibc. */
 export const glibcVersion = (): string | undefined => systemReport().header.glibcVersionRuntime
 
-/** Loads SQLite's native binding, which other commands do without. */
+/** Loads SQLite's native binding on demand, because other commands do not need it. */
 export const loadReader = (): Promise<typeof import('@dbcluster/reader')> => import('@dbcluster/reader')
 
-/** Whether SQLite's binding loads, with which a node reads its databases. */
+/** Checks that SQLite's native binding loads. A node needs it to read its databases. */
 export const checkLibc = async (): Promise<Finding> => {
   const glibc = glibcVersion()
   const system = `${process.platform}-${process.arch}${glibc === undefined ? '' : ` with glibc ${glibc}`}`
@@ -75,11 +75,11 @@ export const checkLibc = async (): Promise<Finding> => {
 /** Only awake replicas take ports and files. */
 const awakeMaxOf = ({ maxAwake, maxDatabases }: NodeConfig['database']): number => Math.min(maxAwake, maxDatabases)
 
-/** A node has up to 32 connections to each of its replicas, and three files of each open. */
+/** For each replica, a node has up to 32 connections and three open files. */
 const FILES_PER_DATABASE = 40
 const FILES_BESIDE = 500
 
-/** Node.js has raised its soft limit to the hard one, as it does in a node. */
+/** Checks the limit of open files. Node.js raises the soft limit to the hard limit, both here and in a node. */
 export const checkFileDescriptors = (config: NodeConfig | undefined): Finding => {
   const limit = systemReport().userLimits?.open_files?.soft
   if (limit === undefined || config === undefined)
@@ -156,7 +156,7 @@ export const checkWritable = async (directory: string, key: string): Promise<Fin
   }
 }
 
-/** Binds each port for a moment. That could take a port from a running node, so then nothing is tried. */
+/** Checks the ports by binding each one briefly. Skipped while the node runs, because the check could take a port that the node needs. */
 export const checkPorts = async ({ node, database, http, metrics }: NodeConfig): Promise<Finding> => {
   if (await isDataDirectoryLocked(node.dataDir))
     return { status: 'skipped', message: 'the node runs, and uses its ports' }
@@ -185,7 +185,7 @@ export const checkPorts = async ({ node, database, http, metrics }: NodeConfig):
   }
 }
 
-/** Of `/ip4/HOST/tcp/PORT`. */
+/** Parses `/ip4/HOST/tcp/PORT`. */
 const hostPortOf = (multiaddr: string): HostPort => {
   const [, , host = '', , port] = multiaddr.split('/')
   return { host, port: Number(port) }

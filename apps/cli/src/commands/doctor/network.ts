@@ -93,11 +93,14 @@ export const checkPeers = async (config: NodeConfig, signal: AbortSignal): Promi
 
 const NO_PEERS: Finding = { status: 'skipped', message: 'discovery.bootstrap_peers names no other node' }
 
-/** A token is valid for a minute, and `auth.clock_tolerance` longer. */
+/** The age of the token that detects a slow clock. A correct clock rejects it: a token is valid for a minute plus `auth.clock_tolerance`. */
 const BEHIND_MS = 10 * 60_000
 const CENTURY_MS = 100 * 365 * 86_400_000
 
-/** A node does not report its time. But it accepts a token only until that expires by its own clock. */
+/**
+ * Checks a peer's keys and clock. A node does not report its time, so this sends tokens with different times and sees which ones
+ * the node accepts.
+ */
 const checkPeer = async (
   peer: string,
   keys: NetworkKeys,
@@ -155,7 +158,7 @@ const checkPeer = async (
   }
 }
 
-/** Whether the store has the identity that the node remembers, needs no other keys than its own, and takes a small entry. */
+/** Checks that the store is the one that the node remembers, that the node has all its keys, and that it can be written. */
 export const checkBackupStore = async ({ backup, node }: NodeConfig, signal: AbortSignal): Promise<Finding> => {
   if (backup === undefined)
     return {
@@ -175,7 +178,7 @@ export const checkBackupStore = async ({ backup, node }: NodeConfig, signal: Abo
       ? finding
       : { ...finding, message: `${finding.message}; the node encrypts with the key ${keys[0].id}` }
   if ('directory' in backup.store) {
-    // Not through the store: folders that it made for another user would lock the node out.
+    // Test the directory directly. The store would create folders, which the node could not use if another user runs this command.
     const writable = await checkWritable(backup.store.directory, 'backup.directory')
     if (writable.status === 'failed') return writable
     await checkMarks(new DirectoryStore(backup.store.directory))

@@ -57,7 +57,7 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
     .option('--no-create', 'the key may not create databases')
     .action(async ({ app, scope, database, for: endsWith, name, expires, create, ...connection }: CreateOptions) => {
       if (app === undefined && connection.url === undefined) throw appMissing()
-      // The app is only checked here: neither the key nor its hash depends on it.
+      // `createApiKey` only validates the app's name. Neither the key nor its hash depends on it, so a placeholder is enough.
       const { key, record } = createApiKey({ app: app ?? 'any', scope, databases: database })
       const { key: made } = await withNetwork({ ...init, ...connection }, (ask) =>
         ask({
@@ -100,7 +100,7 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
       // The whole key works too: an operator who finds a leaked key has no other form of it.
       const wanted = /^dbc_([A-Za-z0-9]+)_/.exec(id)?.[1] ?? id
       const { key } = await withNetwork({ ...init, ...connection }, async (ask) => {
-        // Any id can be revoked. So a typing error would leave a leaked key valid, and say that it is not.
+        // Check that the key exists. The nodes revoke any id, so a typing error would report success and leave a leaked key valid.
         const { keys: known } = configured ? { keys: [] } : await ask({ op: 'listKeys' })
         if (!configured && !known.some((one) => one.id === wanted)) throw unknownKey(wanted)
         return await ask({ op: 'revokeKey', id: wanted })

@@ -4,14 +4,14 @@ import { type DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 /** What was found in one database, or done to it. All lists hold names of migrations. */
 export interface Outcome {
   readonly database: string
-  /** This run has applied them, also if a later one has failed. */
+  /** The migrations that this run has applied, even if a later one failed. */
   readonly applied: readonly string[]
-  /** This run has recorded them without running them. */
+  /** The migrations that this run has recorded without running them. */
   readonly recorded: readonly string[]
-  /** The database has them, and the folder does not. */
+  /** The migrations that the database has, but the folder lacks. */
   readonly missing: readonly string[]
   readonly notes?: readonly string[] | undefined
-  /** Only of a run that changes nothing. */
+  /** Set only with `--status` or `--dry-run`. */
   readonly status?: MigrationStatus
   readonly error?: DbClusterError
 }
@@ -25,7 +25,7 @@ export interface Job {
   readonly options: MigrateOptions
 }
 
-/** Reads how a database stands. Never throws. */
+/** Reads the migration status of a database. Never throws. */
 export const inspectOne = async ({ client, migrations, options }: Job, database: string): Promise<Outcome> => {
   try {
     const status = await migrations.status(await client.database(database, { open: false }), options)
@@ -43,7 +43,7 @@ export const migrateOne = async ({ client, migrations, options }: Job, database:
     const db = await client.database(database, { open: false })
     const onApplied = (name: string): void => void applied.push(name)
     const { recorded, missing, woke, notes } = await migrations.apply(db, { ...options, create: false, onApplied })
-    // Otherwise thousands of idle databases would push out those in use. A database that is in use by now refuses, and stays awake.
+    // Put the database back to sleep, or thousands of idle databases would evict those in use. A database that is in use by now refuses.
     if (woke) await db.hibernate().catch(() => undefined)
     return { database, applied, recorded, missing, notes }
   } catch (error) {

@@ -7,19 +7,19 @@ import { formatBytes } from '../../terminal/units.js'
 /** The migrations of a folder. */
 export interface MigrationFolder {
   readonly migrations: Migrations
-  /** SQL files that are not applied: those that undo a migration or that their tool omits, and those of other folders in it. */
+  /** SQL files that are not applied: rollback scripts, files that the migration tool omits, and files in other subfolders. */
   readonly skipped: readonly string[]
 }
 
 /** All files are in memory at once. */
 const FOLDER_MAX_BYTES = 256 * 1024 * 1024
 const SQL_FILE = /\.sql$/i
-/** A file of the folder itself; one in a folder of its own, as Prisma, Drizzle and Diesel write it; or Flyway's, in any folder. */
+/** Matches a file at the top level, a `migration.sql` or `up.sql` in a subfolder (Prisma, Drizzle, Diesel), or a Flyway file at any depth. */
 const MIGRATION = /^[^/]*$|^[^/]*\/(?:migration|up)\.sql$|\/(?:V\d[\d._]*|R)__[^/]*$/i
 /** With these, Drizzle and Prisma decide which files run, and in which order. */
 const TOOL_FILES = ['meta/_journal.json', 'migration_lock.toml']
 const PROGRAM = /^V?\d[^/]*\.(?:go|[cm]?[jt]s|py|rb|java|kt|php|sh)$/i
-/** Links may form a circle. */
+/** Limits the depth, because symbolic links may form a cycle. */
 const DEPTH_MAX = 5
 const LAYOUT_HINT = 'name the folder that has files such as 0001_create_users.sql, or folders with a migration.sql'
 
@@ -69,7 +69,7 @@ export const readMigrationFolder = async (directory: string, given: string): Pro
   throw new DbClusterError('INVALID_REQUEST', `${given} has no migrations`, { hint: LAYOUT_HINT })
 }
 
-/** Later files may depend on what such a migration does. */
+/** Refuses a folder with migrations that are programs. Skipping them is unsafe, because later files may depend on them. */
 const refusePrograms = (paths: readonly string[]): void => {
   const program = paths.find((path) => PROGRAM.test(path))
   if (program === undefined) return

@@ -34,7 +34,7 @@ interface Options extends ConnectionOptions, MigrationRules, SelectorOptions {
   readonly timeout: number
 }
 
-/** Of `--status`, if nothing has failed and a database lacks a migration. */
+/** The exit code of `--status` if nothing has failed, but a database lacks a migration. */
 const PENDING_EXIT_CODE = 2
 /** Seconds between two lines of progress where there is no terminal. */
 const LOG_EVERY_SECONDS = 10
@@ -128,7 +128,7 @@ const goThrough = async ({ names, filters }: Targets, job: Job, options: Options
     line.clear()
     print(process.stderr, [text])
   }
-  // A closed pipe may end the command between two rounds too (invariant I15).
+  // A closed pipe can end the command between two rounds. That must not look like success (invariant I15).
   const onExit = (): void => {
     process.exitCode ||= 1
   }

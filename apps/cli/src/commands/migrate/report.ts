@@ -8,9 +8,9 @@ import type { Outcome } from './each.js'
 /** What a run has found or done. */
 export interface Run {
   readonly outcomes: readonly Outcome[]
-  /** Databases that it did not begin, because too many had failed, or as `unfinished` says. */
+  /** Databases that the run did not begin, because of too many failures or for the reason in `unfinished`. */
   readonly notTried: readonly string[]
-  /** Why new databases may still be behind. */
+  /** If set, the reason why newly created databases may still lack migrations. */
   readonly unfinished?: string
 }
 
@@ -55,7 +55,7 @@ export const statementLines = ({ outcomes }: Run, { list }: Migrations): readonl
     ])
 }
 
-/** The failures, with all databases that have the same one; and the migrations that only databases have. */
+/** The notes, the migrations that the folder lacks, and the failures. Databases with the same message are grouped. */
 export const problemLines = ({ outcomes, notTried, unfinished }: Run): readonly string[] => {
   const failed = outcomes.filter(({ error }) => error !== undefined)
   const ahead = outcomes.filter(({ error, missing }) => error === undefined && missing.length > 0)

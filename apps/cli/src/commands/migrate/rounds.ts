@@ -5,7 +5,7 @@ import { listed } from '../../terminal/listed.js'
 import type { Outcome } from './each.js'
 import { counted, hasChanged, type Run } from './report.js'
 
-/** The selection of a run, and the ways to work on it. */
+/** The filters of a run, and the functions that migrate and report. */
 export interface Rounds {
   readonly client: Client
   readonly filters: ListFilters
@@ -14,17 +14,17 @@ export interface Rounds {
   readonly note: (text: string) => void
 }
 
-/** New databases keep arriving behind if their template is not selected. */
+/** Limits the rounds. If a template is not selected, new databases without the migrations would appear without end. */
 const ROUNDS_MAX = 10
 const POLL_MS = 250
-/** The longest wait for the sign-ups and branches that run. */
+/** The longest wait for running jobs that create a database from a template (sign-ups) or as a branch. */
 const WAIT_MAX_MS = 600_000
-/** The time that they get if the credential cannot list them. A sign-up usually takes about a second. */
+/** How long to wait for sign-ups if the credential cannot list jobs. A sign-up usually takes about a second. */
 const UNSEEN_MS = 10_000
 
 /**
- * Migrates the selected databases, templates first, and then those that have appeared meanwhile. It ends with a round that changes
- * nothing. Every later sign-up copies a template that has all files.
+ * Migrates the selected databases, templates first. It repeats this for databases that were created meanwhile, until a round
+ * changes nothing. Any database created after that copies a fully migrated template.
  */
 export const migrateInRounds = async (names: readonly string[], rounds: Rounds): Promise<Run> => {
   const { client, filters, migrate, note } = rounds
@@ -46,7 +46,7 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
     const unseenUntilMs = templates.length === 0 ? 0 : performance.now() + UNSEEN_MS
     const changed = new Set([...templates, ...(await work(todo.filter((name) => !isTemplate(name))))])
     const left = todo.filter((name) => !outcomes.has(name))
-    // An earlier run may have changed a template, and ended before the sign-ups from its old state did.
+    // In round 1, wait for copies of any selected database. An earlier run may have migrated a template while it was being copied.
     const sources = round === 1 ? new Set(todo) : changed
     if (left.length > 0 || sources.size === 0) return end(left)
     try {
@@ -67,7 +67,7 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
   }
 }
 
-/** No database is marked as a template. A wrong guess costs only a further round. */
+/** Guesses which databases are templates, because nothing marks them. A wrong guess only costs another round. */
 const findTemplates = async ({ client, filters }: Rounds): Promise<(name: string) => boolean> => {
   const recent = await client.jobs.list({ limit: LIMITS.jobsListed }).catch(() => undefined)
   const sources = recent?.jobs.flatMap(({ kind, source }) => (kind === 'create' && source) || []) ?? []
@@ -76,8 +76,8 @@ const findTemplates = async ({ client, filters }: Rounds): Promise<(name: string
 }
 
 /**
- * Waits for the sign-ups and branches that may have copied one of `sources` before it changed. They are in no list yet.
- * @returns the databases that are still being made, and whether all jobs could be seen
+ * Waits for jobs that may have copied one of `sources` before its migration. Their new databases are not listed yet.
+ * @returns the databases that are still being created, and whether all jobs were visible
  */
 const waitForCopies = async (
   { client, note }: Rounds,
@@ -88,7 +88,7 @@ const waitForCopies = async (
   for (;;) {
     const list = await client.jobs.list({ state: 'running', limit: LIMITS.jobsListed }).catch((error: unknown) => {
       const { code } = toDbClusterError(error)
-      // Nodes that list no jobs have no sign-ups either.
+      // A release that cannot list jobs cannot create databases from templates either.
       if (code === 'UPGRADE_REQUIRED') return { jobs: [], unreachable: [] }
       if (code === 'FORBIDDEN') return undefined
       throw error

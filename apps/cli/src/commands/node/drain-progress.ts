@@ -18,7 +18,7 @@ export class DrainProgress {
   #toldMs: number
   #wasDraining = false
 
-  /** @param about - replicas at the beginning, and the time in milliseconds, by any clock that only goes forward */
+  /** @param about the node's replicas when the drain began, and the current time of a monotonic clock */
   constructor(peerId: string, about: { readonly databases: number; readonly nowMs: number }) {
     this.#peerId = peerId
     this.#left = about.databases
@@ -40,7 +40,7 @@ export class DrainProgress {
     const node = nodes.find((one) => one.peer_id === this.#peerId)
     if (node?.draining === true) this.#wasDraining = true
     else if (node !== undefined && this.#wasDraining) throw undone(node, nodes)
-    // A node that is missing from the status has not moved its replicas.
+    // If the status lacks the node, assume that no replica has moved.
     const left = node?.databases ?? this.#left
     if (left !== this.#left) {
       this.#left = left
@@ -79,7 +79,7 @@ export const quarantineOf = (
     return `It has no replicas. Its data_dir/quarantine may have the only copy of rows of ${kept.join(', ')}: save what you need.`
   if (waiting === undefined && level < QUARANTINE_LEVEL)
     return 'It has no replicas. Before release 0.5.0, their rows stay in its data_dir/quarantine.'
-  // Another node learns of a new drain a moment later.
+  // Wait before concluding that the drain was undone. The node that answers may not know of a new drain yet.
   if (node !== undefined && node.draining !== true && waitedMs >= TELL_MS) throw undone(node, nodes)
   if (waitedMs < GIVE_UP_MS) return undefined
   throw new DbClusterError(

@@ -9,7 +9,7 @@ import { DrainProgress, quarantineOf, replicas } from './drain-progress.js'
 
 /** How often to check the progress of a drain. */
 const LOOK_EVERY_MS = 1_000
-/** A quarantine is usually empty before so many checks. */
+/** After this many polls, the command explains why it is waiting. The quarantine is usually empty sooner. */
 const QUIET_LOOKS = 5
 
 const NODE_ARGUMENT = 'name of the node, or the beginning of its peer id'

@@ -23,9 +23,9 @@ export interface DatabaseRates {
   readonly reads_per_second: number
   readonly writes_per_second: number
   readonly errors_per_second: number
-  /** Returned and changed. */
+  /** Rows returned plus rows changed. */
   readonly rows_per_second: number
-  /** Time of its requests in each second. Requests overlap, so it may exceed 1,000. */
+  /** Milliseconds spent on requests per second. Requests overlap, so this may exceed 1,000. */
   readonly time_ms_per_second: number
   readonly data_bytes: number | null
 }
@@ -62,7 +62,7 @@ export const takeSample = async (ask: AskNetwork, filters: DatabasePageRequest):
 /** The rates between two samples. They are 0 where the samples cannot be compared. */
 export const ratesBetween = (before: Sample, after: Sample): Rates => {
   const seconds = (after.atMs - before.atMs) / 1_000
-  // A node that answers again adds all its counts at once.
+  // Skip this interval if a silent node answers again, because all its counts would appear as one jump.
   const isComparable = before.silentNodes.every((peerId) => after.silentNodes.includes(peerId))
   const databases = [...after.databases].map(([name, now]): DatabaseRates => {
     const earlier = before.databases.get(name)

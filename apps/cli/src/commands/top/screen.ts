@@ -2,18 +2,18 @@ import type { ReadStream, WriteStream } from 'node:tty'
 import { cutTo, withoutControls } from '../../terminal/text-width.js'
 import { describeRates, type Rates, sortRates, TOP_SORTS, type TopSort } from './rates.js'
 
-/** The alternate screen, without a cursor; and back. */
+/** Escape codes that enter and leave the alternate screen, and hide and show the cursor. */
 const [ENTER, LEAVE] = ['\x1b[?1049h\x1b[?25l', '\x1b[?25h\x1b[?1049l']
 const [HOME, CLEAR_LINE, CLEAR_BELOW] = ['\x1b[H', '\x1b[2K', '\x1b[J']
 /** q, Escape, Ctrl-C and Ctrl-D. */
 const QUIT_KEYS = ['q', 'Q', '\x1b', '\x03', '\x04']
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-/** The sums, the keys, a line for an error, and the header. */
+/** The lines above the rows: the sums, the help for keys, an error, and the header. */
 const FIXED_LINES = 4
 
 const SORTS = Object.keys(TOP_SORTS) as TopSort[]
 
-/** The live table of `dbcluster top`. The first letter of an order sorts by it. */
+/** The live table of `dbcluster top`. The user changes the sort order by pressing its first letter. */
 export class TopScreen {
   readonly #input: ReadStream
   readonly #output: WriteStream

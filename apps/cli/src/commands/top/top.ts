@@ -70,7 +70,7 @@ const watch = async (first: Sample, sample: () => Promise<Sample>, { interval, s
   }
   screen.open()
   try {
-    // The user does not wait for a node that is slow to answer.
+    // Quit at once, even while a poll waits for a slow node.
     await Promise.race([poll(), once(signal, 'abort')])
   } finally {
     screen.close()

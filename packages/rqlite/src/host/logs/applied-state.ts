@@ -2,22 +2,22 @@ import { LiveRaftLog } from '../../internals/live-raft-log.js'
 import type { Hosted } from '../hosted.js'
 import { viewOf } from '../view-of.js'
 
-/** While a log does not grow, a status can only show that a leader has lost its role. */
+/** How long a status is reused while the log does not grow. A new status could only show that the leader has lost its role. */
 const STATUS_AGE_MAX_MS = 10_000
 
 /** How far a running replica has applied its log. */
 export interface AppliedState {
   readonly appliedIndex: number
-  /** It leads, and has applied all entries of earlier leaders. */
+  /** Whether the replica leads, and has applied all entries of earlier leaders. */
   readonly isLeader: boolean
-  /** Which process of the replica reported this, and when. */
+  /** The number of the replica's process that reported this state. */
   readonly launch: number
   readonly askedAtMs: number
 }
 
 /**
- * Asks a replica how far it has applied its log. The status comes first, because the log of an isolated leader has entries that are never
- * committed. A status takes far more time than a read of the log, so the last answer counts while the log ends at its index.
+ * Finds how far a replica has applied its log. This needs rqlited's status, because the log of an isolated leader has entries
+ * that are never committed. A status is much slower than a read of the log, so `last` is reused while the log has not grown.
  * @returns undefined when rqlited does not answer
  */
 export const appliedStateOf = async (

@@ -23,7 +23,7 @@ import { LogHolds } from './log-holds.js'
 import { Replays, type ReplaysInit } from './replays.js'
 import { takeImage } from './take-image.js'
 
-/** A replica that is not among these reads its log to the end once more. */
+/** For how many replicas the verified range of the log is cached. After a cache miss, the log is read to its end again. */
 const VERIFIED_RUNS_MAX = 1_000
 
 /** The parts of a host that its logs need. */
@@ -63,7 +63,7 @@ export class HostedLogs implements ReplicaLogs {
   hold(name: string, afterIndex: number | undefined): void {
     const { hosted, turns, snapshots } = this.#components
     if (!this.holds.set(name, afterIndex) || afterIndex === 0 || hosted.has(name)) return
-    // A sleeping replica may have kept a large log for the last hold.
+    // A sleeping replica may have kept a large log because of the previous hold. Try to shrink the log now.
     const free = async (): Promise<void> => {
       const directory = this.#directory(name)
       if (!hosted.has(name) && (await readStopRecord(directory)) !== undefined) await snapshots.freeLog(name, directory)
@@ -108,7 +108,7 @@ export class HostedLogs implements ReplicaLogs {
       { directory, appliedIndex, verified: this.#run(clusterId, raftId, recovery) },
       range,
     )
-    // After its end, the directory may be that of another replica.
+    // Discard the result if the replica has stopped meanwhile, because the directory may now belong to another replica.
     return hosted.end.signal.aborted ? undefined : { ...read, clusterId, recovery, isLeader, isAsleep: false }
   }
 

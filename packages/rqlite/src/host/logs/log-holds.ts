@@ -1,9 +1,9 @@
 import type { ReplicaStart } from '../../arguments/replica-spec.js'
 
-/** The shipper of a node that has just started needs time to find out what the store has. */
+/** How long a replica keeps its whole log after a start. The history writer needs this time to find out what the backup store has. */
 const UNKNOWN_HOLD_MS = 10 * 60_000
 
-/** After which index each replica keeps its log entries. This is in memory only. */
+/** For each replica, the index after which it must keep its log entries for the history. Kept in memory only. */
 export class LogHolds {
   readonly #holdsAtFirst: boolean
   readonly #holds = new Map<string, number | undefined>()
@@ -22,20 +22,20 @@ export class LogHolds {
       : undefined
   }
 
-  /** @returns whether that is a change */
+  /** @returns whether the hold has changed */
   set(name: string, afterIndex: number | undefined): boolean {
     const isChange = !this.#holds.has(name) || this.#holds.get(name) !== afterIndex
     this.#holds.set(name, afterIndex)
     return isChange
   }
 
-  /** A recovery uses indexes again, so it keeps all entries until the next `set`. */
+  /** Records the start of a replica. A recovery reuses log indexes, so the replica then keeps all entries until the next `set`. */
   onLaunch(name: string, { kind }: ReplicaStart): void {
     if (kind === 'recover' && this.#holds.get(name) !== undefined) this.#holds.set(name, 0)
     this.#launchedAtMs.set(name, performance.now())
   }
 
-  /** The indexes of this name mean something else from now on. */
+  /** Drops the hold, because the name will refer to another log. */
   forget(name: string): void {
     this.#holds.delete(name)
     this.#launchedAtMs.delete(name)

@@ -11,21 +11,21 @@ import type { ProcessHost } from '../../process/process-host.js'
 import type { ReplicaHostInit } from '../replica-host.js'
 import { FLOOR_BYTES } from '../room-watch.js'
 
-/** In the data directory. No database can have this name. */
+/** The folder for replays in the data directory. No database can have this name. */
 const REPLAYS = 'replays'
 
 /** Each replay keeps a processor busy, and holds its database twice on disk. */
 const RUNNING_MAX = 2
 const WAITING_MAX = 64
 
-/** A replay gives up at this multiple of the free space at which the host stops its replicas. */
+/** A replay aborts when the free disk space falls below this many times the minimum at which the host stops its replicas. */
 const FLOORS = 4
 
 /** What the replays of a host work with. */
 export type ReplaysInit = Pick<ReplicaHostInit, 'dataDir' | 'roomFloorBytes'> &
   Pick<ReplaySetting, 'binary' | 'security' | 'processes' | 'logger'>
 
-/** The replays of one host: it limits them, and leaves no process or file of them behind. */
+/** Runs the replays of one host. It limits how many run at once, and cleans up their processes and files. */
 export class Replays {
   readonly #init: ReplaysInit
   readonly #stop = new AbortController()
@@ -94,7 +94,8 @@ export class Replays {
       throw new DbClusterError('OVERLOADED', `${WAITING_MAX} replays are waiting on this node`, {
         hint: 'try again when some restores have ended',
       })
-    // The queue frees the place of an aborted task at once. A running replay must keep it until its process and files are gone.
+    // Pass the abort to the queue only while the replay waits. The queue frees the slot of an aborted task at once, but a running
+    // replay must keep its slot until its process and files are gone.
     const waiting = new AbortController()
     const giveUp = (): void => waiting.abort(signal.reason)
     signal.addEventListener('abort', giveUp, { once: true })

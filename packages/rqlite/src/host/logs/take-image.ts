@@ -8,7 +8,7 @@ import { VIEW_LIMIT_MS, viewOf } from '../view-of.js'
 
 const PIECE_BYTES = 1024 * 1024
 
-/** What an image is taken with. */
+/** What `takeImage` needs besides the replica. */
 export interface ImageTools {
   readonly snapshots: Snapshots
   /** rqlited takes snapshots by itself too. */
@@ -17,16 +17,17 @@ export interface ImageTools {
 }
 
 /**
- * Takes a snapshot, and copies the SQLite file without its write-ahead log. Only a snapshot changes that file, between two entries. So it
- * holds exactly the entries up to the snapshot's index until the next one. The caller must keep the host from taking that.
- * @returns the index; undefined when there is no snapshot, or the file has changed during the copy
- * @throws Error when the copy fails, or is aborted. It is removed then
+ * Takes a snapshot, and copies the SQLite file without its write-ahead log. Only a snapshot changes that file, so the copy has
+ * exactly the entries up to the snapshot's index. The caller must prevent the host from taking another snapshot meanwhile.
+ * @returns the index; undefined if there is no snapshot, or if the file changed during the copy
+ * @throws Error if the copy fails or is aborted. The partial copy is removed
  */
 export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): Promise<number | undefined> => {
   const { snapshots, hasOwnSnapshots, signal } = tools
   const [{ file }, subject] = [hosted, subjectOf(hosted)]
   const { directory, client } = subject
-  // Raft takes no snapshot before a command has followed the last change of members, as in a new database.
+  // Raft refuses a snapshot until a command follows the last change of members, as in a new database. A read through Raft is such
+  // a command.
   if (await snapshots.isRefused(subject))
     await client
       .readThroughRaft({ timeoutMs: VIEW_LIMIT_MS, signal })
@@ -35,10 +36,10 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
   if (!(await snapshots.takeAmidWrites(subject))) return undefined
 
   const snapshot = await newestSnapshotName(directory)
-  // A snapshot from the leader is on disk before it replaces the SQLite file.
+  // A snapshot from the leader appears on disk before it replaces the SQLite file, so check that it has been applied.
   if (snapshot === undefined || ((await viewOf(client))?.fsmIndex ?? 0) < snapshot.index) return undefined
   const before = await statOf(file)
-  // A snapshot that rqlited has begun by itself changes the file before it has a name.
+  // A newer file means that rqlited has begun its own snapshot, which changes the file before the snapshot is listed.
   if (before === undefined || (hasOwnSnapshots && before.mtimeMs > snapshot.takenAtMs)) return undefined
   let isExact = false
   try {
@@ -46,7 +47,7 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
     await pipeline(source, createWriteStream(to, { mode: 0o600 }), { signal })
     const after = await statOf(file)
     const isSameFile = after?.ino === before.ino && after.mtimeNs === before.mtimeNs
-    // A snapshot without a way back is not proved yet.
+    // Also prove that the file has missed no write. A snapshot that cannot be rolled back may not be proved yet.
     isExact = isSameFile && (await newestSnapshotName(directory))?.index === snapshot.index && (await hosted.prove())
     return isExact ? snapshot.index : undefined
   } finally {

@@ -8,30 +8,27 @@ import type { RemovalReason } from '../replica-host.js'
 import { readStopRecord } from '../stop-record.js'
 import { viewOf } from '../view-of.js'
 
-/** How a replica stood when its database ended. */
+/** The state of a replica when its database was deleted or replaced. */
 export interface LastState {
   /** The generation of the database that ended. */
   readonly generation: number
-  /**
-   * Which of the cluster's replicas to copy first: 0 is that of the leader, which has everything that was acknowledged. Followers may
-   * lack the last moment.
-   */
+  /** The order in which the cluster's replicas are backed up. The leader has rank 0, because followers may lack the last acknowledged writes. */
   readonly rank: number
-  /** It had applied the Raft log at least up to here. Absent: no process could say, or version 0.1.0 removed the replica. */
+  /** The replica had applied its log at least up to this index. Absent if no rqlited answered, or if release 0.1.0 removed the replica. */
   readonly appliedIndex?: number
-  /** The settings of the database. Its record forgets them when the next one of its name gets some. */
+  /** The settings of the database. They are kept here because the next database of this name overwrites them in the metadata. */
   readonly settings?: SettingValues | undefined
 }
 
-/** A majority of its cluster holds all that it held. */
+/** Marks a removed replica whose data a majority of its cluster still has. */
 export interface Replaced {
   readonly replaced: true
 }
 
-/** Of a replica that does not say how it stands. */
+/** The rank of a replica whose state is unknown or unproved. */
 const LAST_RANK = 15
 
-/** Asks a replica that is about to be removed. Undefined unless its database has ended. */
+/** Reads the state of a replica before its removal. Undefined unless its database was deleted or replaced. */
 export const lastStateOf = async (
   directory: string,
   hosted: Hosted | undefined,
@@ -44,7 +41,7 @@ export const lastStateOf = async (
   const order = hosted === undefined ? await orderAsleep(directory) : orderAwake(view)
   const own = hosted?.raftId ?? (await readMember(directory))?.raftId
   const at = own === undefined ? -1 : order.indexOf(own)
-  // Not the end of its log: an rqlited that has just started has only its snapshot in the file.
+  // Use the applied index, not the end of the log: the file of an rqlited that has just started contains only its snapshot.
   const applied = view && { appliedIndex: Math.max(view.fsmIndex, view.snapshotIndex) }
   return { generation, rank: at < 0 ? LAST_RANK : at, ...applied, ...(settings && { settings }) }
 }
@@ -55,16 +52,16 @@ const orderAwake = (view: RaftView | undefined): readonly string[] => {
   return [leaderId, ...others.sort()]
 }
 
-/** All have the same. */
+/** Sleeping replicas all have the same data, so the order of the voters is good enough. */
 const orderAsleep = async (directory: string): Promise<readonly string[]> =>
   (await readStopRecord(directory))?.voters.map(({ id }) => id) ?? []
 
-/** Notes it beside the replica's files, as well as that works: a full disk must not keep a replica from being removed. */
+/** Writes the state into the replica's directory. Errors are ignored, because a full disk must not prevent the removal. */
 export const leaveLastState = async (directory: string, state: LastState | Replaced): Promise<void> => {
   await writeMarkedFile(replicaFiles(directory).removed, state).catch(() => undefined)
 }
 
-/** Undefined when there is none, or what is there isn't one. */
+/** Undefined if the file is missing, or does not contain a `LastState`. */
 export const readLastState = async (directory: string): Promise<LastState | undefined> => {
   const value = (await readMarkedFile(replicaFiles(directory).removed)) as Partial<LastState> | undefined
   const { generation, rank, appliedIndex, settings } = value ?? {}
@@ -72,6 +69,6 @@ export const readLastState = async (directory: string): Promise<LastState | unde
   return { generation, rank, ...(appliedIndex === undefined ? {} : { appliedIndex }), ...(settings && { settings }) }
 }
 
-/** Whether a directory that was set aside is of a replica whose cluster holds all that it held. */
+/** Whether a quarantined replica is marked as {@link Replaced}. */
 export const wasReplaced = async (directory: string): Promise<boolean> =>
   ((await readMarkedFile(replicaFiles(directory).removed)) as Partial<Replaced> | undefined)?.replaced === true

@@ -1,21 +1,20 @@
 import { isDbClusterError, type Logger } from '@dbcluster/protocol'
 import { purgeQuarantine } from './quarantine.js'
 
-/** How often old directories are looked for, where they are not kept for less. */
+/** The interval between purges. A shorter retention shortens it, down to `LEAST_MS`. */
 const LOOK_EVERY_MS = 3_600_000
 const LEAST_MS = 60_000
 
-/** What is deleted when, and where that is reported. */
+/** The options for purging the quarantine. */
 export interface PurgeInit {
-  /** How long directories are kept; 0 for good. */
+  /** How long directories are kept; 0 keeps them forever. */
   readonly retentionMs: number
   readonly logger: Logger
 }
 
 /**
- * Deletes directories that were set aside longer ago than the retention: now, and every hour, or as often as a shorter
- * retention asks for.
- * @returns how to end that
+ * Deletes quarantined directories that are older than the retention, now and then periodically.
+ * @returns a function that stops the timer
  */
 export const keepQuarantinePurged = (dataDir: string, init: PurgeInit): (() => void) => {
   const { retentionMs } = init
@@ -26,8 +25,8 @@ export const keepQuarantinePurged = (dataDir: string, init: PurgeInit): (() => v
 }
 
 /**
- * Opens the metadata store. Where its disk is full, what has been in quarantine for long enough goes first: a node that
- * ended for want of room could not start otherwise, and so never delete it.
+ * Opens the metadata store. If the disk is full, this purges expired directories from the quarantine and tries again. Otherwise a
+ * node with a full disk could never start, and so never purge them.
  * @throws what `open` throws
  */
 export const openWithRoom = async <T>(open: () => Promise<T>, dataDir: string, init: PurgeInit): Promise<T> => {

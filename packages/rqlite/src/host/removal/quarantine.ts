@@ -4,13 +4,13 @@ import { basename, join } from 'node:path'
 import type { Logger } from '@dbcluster/protocol'
 import { type LastState, leaveLastState, type Replaced, wasReplaced } from './last-state.js'
 
-/** Where directories of replicas that ended are kept until they are purged. No database can have this name. */
+/** The folder that keeps removed replicas until they are purged. No database can have this name. */
 const QUARANTINE = 'quarantine'
 
 /**
- * Moves a replica's directory out of the way; nothing is deleted.
- * @param last how the replica stood, if `RemovedReplicas` is to find it; or that its cluster has replaced it
- * @returns where it went, or undefined when there was none
+ * Moves a replica's directory into quarantine. Nothing is deleted.
+ * @param last the replica's last state, which `RemovedReplicas` needs to list it; or the mark that its cluster has replaced it
+ * @returns the new path; undefined if there was no directory
  */
 export const setAside = async (
   dataDir: string,
@@ -31,17 +31,17 @@ export const setAside = async (
   }
 }
 
-/** Name of the database, and the time by the clock of when it was set aside. */
+/** The name of a quarantined directory: the database, the time of its removal, and a random suffix. */
 const ENTRY = /^(.+)\.(\d{4}-\d{2}-\d{2})T(\d{2})-(\d{2})-(\d{2})-(\d{3})Z\.[0-9a-f]{6}$/
 
-/** One directory that was set aside. */
+/** One directory in quarantine. */
 export interface QuarantineEntry {
   readonly name: string
   readonly setAsideMs: number
   readonly directory: string
 }
 
-/** All that was set aside, the oldest first. Entries whose names don't say when are not ours. */
+/** All quarantined directories, the oldest first. Entries with other names are ignored, because dbcluster did not create them. */
 export const quarantined = async (dataDir: string): Promise<readonly QuarantineEntry[]> => {
   const quarantine = join(dataDir, QUARANTINE)
   const entries = await readdir(quarantine).catch(() => [])
@@ -56,8 +56,8 @@ export const quarantined = async (dataDir: string): Promise<readonly QuarantineE
 }
 
 /**
- * Deletes what was set aside longer ago than this. Entries whose names don't say when are not ours, and are kept.
- * @returns the names of what was deleted
+ * Deletes the quarantined directories that are older than `retentionMs`. Entries that dbcluster did not create are kept.
+ * @returns the names of the deleted directories
  */
 export const purgeQuarantine = async (
   dataDir: string,
@@ -72,7 +72,7 @@ export const purgeQuarantine = async (
   return purged
 }
 
-/** Deletes what clusters have replaced, however new it is: the disk is full. */
+/** Frees space on a full disk: deletes all quarantined replicas that their clusters have replaced, regardless of age. */
 export const purgeReplaced = async (dataDir: string, logger: Logger): Promise<void> => {
   for (const { directory } of await quarantined(dataDir)) {
     if (!(await wasReplaced(directory).catch(() => false))) continue

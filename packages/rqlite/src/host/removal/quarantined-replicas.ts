@@ -7,21 +7,21 @@ import { launchedMember } from '../start/launch-mark.js'
 import { readLastState, wasReplaced } from './last-state.js'
 import { quarantined } from './quarantine.js'
 
-/** What a directory says about its replica. Each field is absent if it does not say that. */
+/** What the files in a directory record about its replica. A field is absent if they do not record it. */
 export interface Remnant {
   /** The internal name of its database, or that of a successor. */
   readonly name: string
   readonly clusterId?: string | undefined
   /** The generation that has ended. */
   readonly generation?: number | undefined
-  /** Its cluster has gone on without it, and a majority holds all that it held. */
+  /** Whether the cluster has replaced this replica, and a majority has all its data. */
   readonly isReplaced?: boolean | undefined
 }
 
-/** The directories of replicas on a node, for an erasure or a drain. */
+/** Lists and deletes the quarantined replicas of a node, for an erasure or a drain. */
 export class Remains {
   readonly #dataDir: string
-  /** A directory that is half deleted would be listed as one without marks. */
+  /** Keeps `list` from seeing a half-deleted directory, which would look like an unknown replica. */
   readonly #turns = new Mutex()
 
   constructor(dataDir: string) {
@@ -60,7 +60,7 @@ export class Remains {
   }
 }
 
-/** The marks go last. After a crash, they still say that the rest may go. */
+/** Deletes the JSON files last. After a crash, they still identify the directory as one to erase. */
 const removeReplica = async (directory: string): Promise<void> => {
   const entries = await readdir(directory).catch(() => [])
   const contents = entries.filter((entry) => !entry.endsWith('.json')).map((entry) => join(directory, entry))

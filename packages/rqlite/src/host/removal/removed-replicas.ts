@@ -20,31 +20,31 @@ export interface RemovedReplica {
   /** The generation of the database that ended. */
   readonly generation: number
   readonly removedAtMs: number
-  /** Which of the cluster's replicas to copy first: 0 is that of the leader, which has everything that was acknowledged. */
+  /** The order in which the cluster's replicas are backed up. The leader has rank 0, because it has every acknowledged write. */
   readonly rank: number
-  /** How much of the database's history its file holds. Absent: its Raft log cannot be read. */
+  /** The log position that the file has reached. Absent if the Raft log cannot be read. */
   readonly position?: CopyPosition | undefined
-  /** Those that the database had in the end. */
+  /** The last settings of the database. */
   readonly settings?: SettingValues | undefined
   /** Whether its rqlited enforced foreign keys. Absent: the record of that process is lost. */
   readonly foreignKeys?: boolean | undefined
   /** Path of its SQLite file. */
   readonly file: string
-  /** Its size, with that of its log. */
+  /** The size of the SQLite file and its write-ahead log. */
   readonly bytes: number
 }
 
 /** Finds the replicas in a node's quarantine whose databases have ended. */
 export class RemovedReplicas {
   readonly #dataDir: string
-  /** By directory: what lies in quarantine does not change. Undefined for other directories. */
+  /** A cache by directory, since quarantined files do not change. The value is undefined if the directory is not a {@link RemovedReplica}. */
   #known = new Map<string, RemovedReplica | undefined>()
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir
   }
 
-  /** All of them, the oldest first. */
+  /** All quarantined replicas of deleted or replaced databases, the oldest first. */
   async list(): Promise<readonly RemovedReplica[]> {
     const found = new Map<string, RemovedReplica | undefined>()
     for (const entry of await quarantined(this.#dataDir)) {

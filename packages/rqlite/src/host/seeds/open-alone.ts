@@ -10,7 +10,7 @@ import { replicaFiles } from '../../internals/replica-files.js'
 import { createReplicaProcess } from '../../process/create-replica-process.js'
 import type { ProcessHost } from '../../process/process-host.js'
 
-/** What an rqlited is started with that is alone. */
+/** What `openAlone` needs to start an rqlited. */
 export interface LoneStart {
   readonly binary: RqliteBinary
   readonly logger: Logger
@@ -19,15 +19,15 @@ export interface LoneStart {
 }
 
 /**
- * Has an rqlited open the SQLite file of a first snapshot, as the only voter, before any other replica gets the file: a schema that a
- * newer SQLite has written would keep all of them from starting. Nothing of it stays.
- * @throws DbClusterError what rqlited has against the file
+ * Tests the SQLite file of a first snapshot by starting one rqlited on it, as the only voter. This runs before other replicas get
+ * the file, because a schema from a newer SQLite would keep all of them from starting. The test removes its data afterwards.
+ * @throws DbClusterError if rqlited rejects the file
  */
 export const openAlone = async (spec: ReplicaSpec, { binary, logger, processes, signal }: LoneStart): Promise<void> => {
   const { directory, raftId, raftHost: host, raftPort, httpPort } = spec
   const { data, member } = replicaFiles(directory)
   await completeFirstSnapshot(directory, [{ peerId: '', raftId, host, raftPort, httpPort }])
-  // Without a log it counts as a first start.
+  // Remove the log, so that this counts as a first start.
   await rm(raftLogFile(directory))
   const first: ReplicaSpec = { ...spec, start: { kind: 'bootstrap' } }
   const alone = createReplicaProcess({ binary, spec: first })({ logger, host: processes })
@@ -49,8 +49,8 @@ export const openAlone = async (spec: ReplicaSpec, { binary, logger, processes, 
 }
 
 /**
- * Whether an rqlited with this SQLite has left the file as it is, so that {@link openAlone} would neither find nor change anything. The
- * header names the version that wrote last, and the journal mode (https://sqlite.org/fileformat2.html#the_database_header).
+ * Whether the file was last written in WAL mode by rqlited's version of SQLite. If so, {@link openAlone} is not needed. Both
+ * facts are in the file's header (https://sqlite.org/fileformat2.html#the_database_header).
  */
 export const isWrittenBy = async (
   { sqliteVersion }: Pick<RqliteBinary, 'sqliteVersion'>,

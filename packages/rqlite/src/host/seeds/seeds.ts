@@ -9,23 +9,23 @@ import { recordMembership } from '../../process/raft-state.js'
 import { isWrittenBy, type LoneStart, openAlone } from './open-alone.js'
 import { receiveSeed, type SeedPace, sendSeed } from './send-seed.js'
 
-/** Where the files are that databases begin from. No database can have this name. */
+/** The folder for the initial files of new databases. No database can have this name. */
 const SEEDS = 'seeds'
 
 /** What {@link Seeds} work with. */
 export interface SeedsInit extends Omit<LoneStart, 'signal'> {
   readonly dataDir: string
-  /** How fast files are brought to other nodes, and taken from them. */
+  /** Creates the throttle for sending or receiving one file. */
   readonly pace: () => SeedPace
 }
 
-/** What {@link Seeds.prepareReplica} needs of the start that it belongs to. */
+/** What the caller of {@link Seeds.prepareReplica} supplies. */
 export interface SeedPreparation {
-  /** Ends whatever may run on the replica's directory. */
+  /** Stops any process that still uses the replica's directory. */
   readonly stopStrays: () => Promise<void>
   /** Called before the file is copied or sent, which can take minutes: other replicas may start meanwhile. */
   readonly onWait: () => void
-  /** Ends it before its time; the next attempt starts from the beginning. */
+  /** Aborts the preparation. The next attempt starts from the beginning. */
   readonly signal: AbortSignal
 }
 
@@ -56,9 +56,9 @@ export class Seeds {
   }
 
   /**
-   * Gives a replica the file that its database begins from, if this is its first start and the database has one.
-   * The replica is a member only when it has all of it.
-   * @returns how its rqlited is to start now; undefined when the start was called off
+   * At the first start of a replica, installs the initial file of its database, if there is one. The replica counts as a member
+   * only when it has the whole file.
+   * @returns how to start rqlited; undefined if the start was aborted
    */
   async prepareReplica(spec: ReplicaSpec, decree: Decree, how: SeedPreparation): Promise<ReplicaStart | undefined> {
     const { directory, start, raftId } = spec
@@ -94,7 +94,7 @@ export class Seeds {
       throw error
     }
     if (start.kind === 'join') return { kind: 'restart' }
-    // With them, the first replica can stand for election.
+    // The first replica needs the addresses of the voters to stand for election.
     const voters = replicas.map(({ raftId: id, host, raftPort }) => ({ id, address: hostAndPort(host, raftPort) }))
     return { kind: 'restart', voters }
   }
@@ -105,7 +105,7 @@ export class Seeds {
     return shares && shares.reduce((sum, share) => sum + share, 0) / shares.length
   }
 
-  /** Makes the file that of a replica's first snapshot, without a copy where the file system can do that. */
+  /** Installs the file as the replica's first snapshot: with a hard link if possible, or else as a copy. */
   async #place(seed: string, directory: string): Promise<void> {
     const [from, to] = [this.#file(seed), await beginFirstSnapshot(directory)]
     await link(from, to).catch(() => copyFile(from, to))

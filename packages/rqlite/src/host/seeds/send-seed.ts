@@ -13,17 +13,17 @@ import { raftClientTls, raftTls } from '../../client/raft-tls.js'
 import { lookAgainMs } from '../../process/look-again.js'
 import { noRoom } from '../room-watch.js'
 
-/** How soon a replica is tried again that does not listen yet. */
+/** The retry intervals while the receiving replica is not listening yet. */
 const TRY_AGAIN = { shortestMs: 10, longestMs: 200 } as const
 const PART_BYTES = 1024 * 1024
-/** The first parts of a file pass without a pause. They are too few to delay others, and a small file would mostly wait. */
+/** The first bytes of a file are not throttled. They are too few to delay other work, and a small file would spend most of its time waiting. */
 const UNPACED_BYTES = 4 * PART_BYTES
-/** How often what has arrived is brought to the disk. All of it at once would hold up the writes of other databases. */
+/** How often received data is synced. One large sync at the end would block the writes of other databases. */
 const SYNC_MS = 100
-/** Times that a replica has the file in the end: as its snapshot, and as the database that rqlited makes of it. */
+/** A replica needs disk space for two copies of the file: the snapshot, and the database that rqlited builds from it. */
 const COPIES = 2
 
-/** Lets the parts of a file pass, so that a node serves others meanwhile. */
+/** Throttles the sending or receiving of a file, so that the node can serve other requests meanwhile. */
 export interface SeedPace {
   /** Resolves when the next MiB may pass. */
   turn(): Promise<void>
@@ -45,14 +45,14 @@ export interface AwaitedSeed {
   readonly file: string
   /** Called when the whole file is written. The sender gets its answer after that. */
   readonly keep: () => Promise<void>
-  /** Of this node: the sender does not know how busy it is. */
+  /** The receiver's own throttle, because the sender does not know how busy this node is. */
   readonly pace: SeedPace
   readonly signal: AbortSignal
 }
 
 /**
- * Waits for the file that a database begins with, on the Raft port of a replica: other nodes reach that, and no rqlited uses it
- * yet.
+ * Receives the initial file of a database. It listens on the replica's Raft port, which other nodes can reach and rqlited does
+ * not use yet.
  * @throws DbClusterError `DISK_FULL`
  */
 export const receiveSeed = async (spec: ReplicaSpec, seed: AwaitedSeed): Promise<void> => {
@@ -62,7 +62,7 @@ export const receiveSeed = async (spec: ReplicaSpec, seed: AwaitedSeed): Promise
   server.requestTimeout = 0
   let isKept = false
   const receive = async (request: IncomingMessage): Promise<void> => {
-    // The sender has not heard that the file is here already.
+    // The file is already here, but the sender missed the response.
     if (isKept) return void request.resume()
     await write(request, seed)
     await keep()
@@ -72,7 +72,7 @@ export const receiveSeed = async (spec: ReplicaSpec, seed: AwaitedSeed): Promise
   try {
     await new Promise<void>((resolve, reject) => {
       server.on('request', (request, response) => {
-        // A sender that comes again has given up what it sent before.
+        // A new request means that the sender has given up the previous one.
         current?.destroy()
         current = request
         done = done
@@ -96,7 +96,7 @@ export const receiveSeed = async (spec: ReplicaSpec, seed: AwaitedSeed): Promise
   }
 }
 
-/** The sender repeats a transfer that broke off. */
+/** Whether the connection broke. The sender then sends the file again. */
 const isBrokenOff = (error: unknown): boolean =>
   ['ECONNRESET', 'ERR_STREAM_PREMATURE_CLOSE'].includes((error as NodeJS.ErrnoException).code ?? '')
 
@@ -109,7 +109,7 @@ const write = async (request: IncomingMessage, { file: to, pace, signal }: Await
   const sync = async (): Promise<void> => {
     for await (const _ of ticks(SYNC_MS, undefined, { signal: written.signal })) await file.datasync()
   }
-  // The last one may meet a file that is closed. What the disk says must be heard: it says it once.
+  // The last sync may fail because the file is closed, which is harmless. Keep disk errors, because the kernel reports them only once.
   const syncing = sync().catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'EIO' || error.code === 'ENOSPC') return error
     return undefined
@@ -136,7 +136,7 @@ const paced = (pace: SeedPace) =>
     }
   }
 
-/** Brings a file to a replica that waits for it, or will. Resolves when that has all of it. */
+/** Sends a file to a replica, and retries until that replica listens. Resolves when the replica has the whole file. */
 export const sendSeed = async (spec: ReplicaSpec, seed: SentSeed): Promise<void> => {
   const { replica, signal } = seed
   const { size } = await stat(seed.file)
@@ -150,10 +150,7 @@ export const sendSeed = async (spec: ReplicaSpec, seed: SentSeed): Promise<void>
   }
 }
 
-/**
- * Only the replica's rqlited, which starts when the replica has the file, refuses an HTTP request again and again. Once, a replica may
- * do so whose start is called off.
- */
+/** One refusal may be a cancelled start. Two in a row mean that the replica has the file, and its rqlited now owns the port. */
 const REFUSALS = 2
 
 const offer = async (
@@ -161,7 +158,7 @@ const offer = async (
   size: number,
   { file, pace, onProgress, signal }: SentSeed,
 ): Promise<'sent' | 'refused' | 'failed'> => {
-  request.on('error', () => undefined) // it may fail once more after we have given up
+  request.on('error', () => undefined) // the request may fail again after it was given up
   let [isConnected, isAwaited] = [false, false]
   request.once('socket', (socket) =>
     socket.once('secureConnect', () => {

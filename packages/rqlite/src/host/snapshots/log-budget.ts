@@ -8,15 +8,16 @@ import { rewriteRaftLog } from '../../internals/rewrite-raft-log.js'
 import { snapshotIndexOnDisk } from '../../internals/voters-on-disk.js'
 
 /**
- * Entries that stay behind a snapshot, for members that were away for a moment: rqlited's own default. With its automatic
- * snapshots switched off, rqlited would keep the whole log, because it derives this number from their threshold.
+ * How many entries the log keeps after a snapshot, for members that were briefly away. This is rqlited's default. It must be
+ * passed explicitly: rqlited derives it from the threshold of automatic snapshots, and would keep the whole log when those are
+ * off.
  */
 export const TRAILING_ENTRIES = 10_240
 
 /** A sleeping replica keeps a log file up to this size. */
 const ASLEEP_BYTES = 1024 * 1024
 
-/** Reads through Raft that a rewritten log may keep, so that its history has no gap. */
+/** The most entries of reads that a rewritten log keeps. They are kept only so that the history has no gap. */
 const ASLEEP_READS_MAX = 500
 
 /** The limits of a log. */
@@ -30,11 +31,11 @@ export interface LogLimits {
 
 /** How much of a log stays at the next snapshot. */
 export interface LogBudget {
-  /** For members that were away. They are also the margin for entries that arrive between this count and the cut. */
+  /** Entries kept for members that were away. They are also a margin for entries that arrive before the log is truncated. */
   readonly trailingEntries: number
-  /** For the history, in addition. */
+  /** Additional entries kept for the history. */
   readonly heldEntries: number
-  /** The log has twice the bytes that it may keep, besides those that are held, so a snapshot is due. */
+  /** Whether a snapshot is due, because the log has more than twice its allowed size. Entries held for the history do not count. */
   readonly isExceeded: boolean
 }
 
@@ -58,7 +59,7 @@ export const logBudget = async (directory: string, limits: LogLimits): Promise<L
   }
 }
 
-/** Writes matter more than their history, so a log holds at most as many bytes as its disk still has free. */
+/** How many entries to keep for the history. They may take at most as many bytes as the disk has free, because new writes matter more. */
 const heldEntriesOf = async (directory: string, limits: LogLimits, entryBytes: number): Promise<number> => {
   const { heldAfter, heldBytes } = limits
   if (heldAfter === undefined) return 0
@@ -70,9 +71,9 @@ const heldEntriesOf = async (directory: string, limits: LogLimits, entryBytes: n
 }
 
 /**
- * Frees the space of a large log, because rqlited never shrinks that file. The replica must be stopped, and its snapshot synced.
- * @param heldAfter the log stays as it is while a write follows this index
- * @throws Error when the log cannot be read or written; it is unchanged then
+ * Rewrites a large log to free its space, because rqlited never shrinks that file. The replica must be stopped, and its snapshot synced.
+ * @param heldAfter the log is left unchanged if it has a write after this index
+ * @throws Error if the log cannot be read or written. The log is then unchanged
  */
 export const freeLog = async (directory: string, heldAfter: number | undefined): Promise<void> => {
   if ((await stat(raftLogFile(directory))).size <= (await allowedBytes(directory, ASLEEP_BYTES))) return
@@ -84,7 +85,7 @@ export const freeLog = async (directory: string, heldAfter: number | undefined):
   if (entries.length === 0) await rewriteRaftLog(directory, heldAfter + 1)
 }
 
-/** A member that lacks entries gets the whole database in their place. So a log that is smaller than the database is worth keeping. */
+/** A log may be as large as its database. Up to that size, sending entries to a lagging member is cheaper than sending the whole database. */
 const allowedBytes = async (directory: string, atLeast: number): Promise<number> => {
   const database = await stat(replicaFiles(directory).database).catch(() => undefined)
   return Math.max(atLeast, database?.size ?? 0)

@@ -6,14 +6,14 @@ import { logBudget } from './log-budget.js'
 
 /** When a replica that runs is due for a snapshot. */
 export interface SnapshotPolicy {
-  /** How often that is looked at. @default 10_000 */
+  /** The interval between checks whether a snapshot is due. @default 10_000 */
   readonly lookMs: number
-  /** The WAL holds so much. @default 4 MiB */
+  /** A snapshot is due when the WAL has this size. @default 4 MiB */
   readonly walBytes: number
-  /** The log has grown by so many entries since the last one, whether or not they changed anything. @default 8_192 */
+  /** A snapshot is due after this many new log entries, even if they changed nothing. @default 8_192 */
   readonly entries: number
   /**
-   * Bytes of the log that stay behind a snapshot, or the size of the database if that is larger. A snapshot is due at twice as much.
+   * How many bytes the log keeps after a snapshot. A larger database raises this to its own size. A snapshot is due at twice this limit.
    * @default 8 MiB
    */
   readonly logBytes?: number
@@ -29,44 +29,45 @@ export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
   heldBytes: 1024 * 1024 * 1024,
 }
 
-/** A status costs rqlited more than a file's size costs us. */
+/** Only every sixth check requests rqlited's status, which costs more than reading the size of a file. */
 const LOOKS_PER_STATUS = 6
-/** What hinders one snapshot, such as a long read, may hinder the next: the pause doubles, up to this many looks. */
+/** After a failed snapshot, the pause doubles up to this many checks. The cause, such as a long read, may still be there. */
 const MOST_LOOKS_SKIPPED = 32
 
-/** Private views postpone a snapshot until the WAL has this many times its usual limit, or for so many looks. */
+/** Private views can postpone a snapshot until the WAL reaches `walTimes` its limit, or for `looks` checks. */
 const POSTPONED_MAX = { walTimes: 16, looks: 60 } as const
 
-/** Whether a snapshot has succeeded; or that it was not tried, because of private views. */
+/** Whether a snapshot succeeded, or `postponed` if private views prevented the attempt. */
 export type SnapshotOutcome = boolean | 'postponed'
 
 export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly directory: string
   readonly client: RqliteClient
-  /** Where its log ends, while it is known not to grow. @default that is never known */
+  /** The last log index while the replica is known to be idle; otherwise undefined. @default always undefined */
   readonly restsAt?: () => number | undefined
-  /** Proves its file, and has it rebuilt if that fails. It never rejects. @default nothing is proved */
+  /** Checks that the replica's file has missed no write, and starts a rebuild if it has. Never rejects. @default no check */
   readonly prove?: () => Promise<boolean>
   /** The history still needs the entries after this index. @default it needs none */
   readonly heldAfter?: () => number | undefined
-  /** Takes one. @param isRequired whether it may end private views */
+  /** Takes a snapshot. @param isRequired whether the snapshot may end private views */
   readonly take: (isRequired: boolean) => Promise<SnapshotOutcome>
   /** Syncs a snapshot that the leader has sent. It never rejects. */
   readonly syncReceived: () => Promise<unknown>
   readonly signal: AbortSignal
 }
 
-/** Has snapshots taken of a running replica, so that its log and WAL stay short, until the signal is aborted. */
+/** Takes snapshots of a running replica until the signal aborts, so that its log and WAL stay short. */
 export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => {
   const { lookMs, signal, take } = init
   let skip = 0
   let failures = 0
   let postponed = 0
-  /** The state of a resting replica that needed no snapshot. */
+  /** The state of an idle replica at the last check. No further check is needed while it stays the same. */
   let checked: string | undefined
   for (let look = 1; ; look += 1) {
     try {
-      // Busy replicas should not all take a snapshot at once. Those that rest only wake the node, so they do that together.
+      // Busy replicas get jitter, so that they do not all take a snapshot at once. Idle replicas align their timers, so that the
+      // node wakes only once.
       const share = checked === undefined ? 0.8 + 0.4 * Math.random() : 1.5 - ((performance.now() / lookMs + 0.5) % 1)
       await pause(lookMs * share, undefined, { signal, ref: false })
     } catch {
@@ -94,7 +95,7 @@ const isDue = async (
   { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
-  // Only a snapshot that succeeds shows that rqlited has finished the last one.
+  // The last snapshot is unconfirmed. Only another, successful one shows that rqlited has finished it.
   if (isMarked(directory)) return true
   const held = await bytesOf(replicaFiles(directory).wal)
   if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)
@@ -104,6 +105,6 @@ const isDue = async (
     const { lastLogIndex, snapshotIndex } = await client.status()
     return lastLogIndex - snapshotIndex >= entries
   } catch {
-    return false // not up, or busy: the next look
+    return false // rqlited is down or busy; the next check tries again
   }
 }

@@ -19,8 +19,9 @@ import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotOutcome, type Snap
 import { checkRoomForSnapshot, type SnapshotOf, takeSnapshot } from './take-snapshot.js'
 
 /**
- * Calls `take` when that ends no private view of a SQLite file, or after a short wait if the snapshot is required.
- * @returns whether it was called
+ * Calls `take` if that would end no private view of the SQLite file. If the snapshot is required, it calls `take` after a short
+ * wait anyway.
+ * @returns whether `take` was called
  */
 export type BetweenViews = (path: string, isRequired: boolean, take: () => Promise<void>) => Promise<boolean>
 
@@ -28,7 +29,7 @@ export interface SnapshotsInit {
   readonly capabilities: RqliteCapabilities
   readonly logger: Logger
   readonly policy: Partial<SnapshotPolicy> | undefined
-  /** A snapshot must leave so much of the disk free. @default 16 MiB */
+  /** The disk space that must remain free after a snapshot. @default 16 MiB */
   readonly roomFloorBytes?: number
   /** Ends the reads of a SQLite file. */
   readonly releaseFile: (path: string) => Promise<unknown>
@@ -36,7 +37,10 @@ export interface SnapshotsInit {
   readonly betweenViews?: BetweenViews
   /** After which index the history still needs the entries of a replica. @default it needs none */
   readonly heldAfter?: (name: string) => number | undefined
-  /** The disk has no room for the whole snapshot that must follow an interrupted one. A restart would undo that one instead. */
+  /**
+   * Called when an interrupted snapshot needs a full one after it, but the disk has no room. A restart of the replica can undo
+   * the interrupted snapshot instead.
+   */
   readonly onStuck?: (name: string) => void
 }
 
@@ -45,27 +49,27 @@ export interface SnapshotSubject {
   readonly name: string
   readonly directory: string
   readonly client: RqliteClient
-  /** Where its log ends, while it is known not to grow. */
+  /** The last log index while the replica is known to be idle; otherwise undefined. */
   readonly restsAt?: () => number | undefined
-  /** Whether its file has all that it has applied. A snapshot of another file would keep the fault for ever. @default it has */
+  /** Checks that the file has every applied write. A snapshot of a faulty file would make the fault permanent. @default no check */
   readonly prove?: () => Promise<boolean>
 }
 
-/** Entries that stay where a newcomer is about to join, and those from which on a log is worth shortening for it. */
+/** Before a new replica joins, a log with at least `worthFrom` entries is truncated to `trailingEntries`. */
 const NEWCOMER = { trailingEntries: 128, worthFrom: 1_024 } as const
 
 const STATUS_LIMIT_MS = 2_000
 
-/** How long a read may hold up a snapshot that waits for it, and with that all writes. */
+/** How long a read may block a snapshot. All writes wait meanwhile. */
 const READ_GRACE_MS = 1_000
 
 /**
- * Whether no entry with data has followed the last change of members yet. Raft refuses a snapshot then, but by that time rqlited has
- * emptied its write-ahead log, so the next snapshot would have to hold the whole database.
+ * Whether the last change of members may have no command after it yet. Raft then refuses a snapshot, but only after rqlited has
+ * emptied its write-ahead log. The next snapshot would have to copy the whole database.
  */
 export const isChangeOfMembersLast = ({ fsmIndex, commitIndex }: RaftView): boolean => fsmIndex < commitIndex
 
-/** The same, but exact: it reads the entries that are not applied yet. */
+/** An exact version of {@link isChangeOfMembersLast}. It reads the entries that are not applied yet. */
 const isChangeOfMembersPending = async (directory: string, view: RaftView): Promise<boolean> =>
   view.fsmIndex < view.lastLogIndex && hasConfigurationAfter(directory, view.fsmIndex).catch(() => true)
 
@@ -80,20 +84,20 @@ export class Snapshots {
   }
 
   /**
-   * Takes one now.
-   * @param entriesMax keeps at most this many entries and the held ones, even if the budget allows more
-   * @returns whether everything applied is in a snapshot then
+   * Takes a snapshot now.
+   * @param entriesMax the most log entries to keep, in addition to those held for the history
+   * @returns whether all applied entries are now in a snapshot
    */
   take(subject: SnapshotSubject, entriesMax = Number.POSITIVE_INFINITY): Promise<boolean> {
     return this.#required(subject, () => this.#take(subject, entriesMax, isChangeOfMembersLast))
   }
 
-  /** Takes one also while committed writes wait to be applied. @returns whether that succeeded */
+  /** Takes a snapshot even while committed writes wait to be applied. @returns whether it succeeded */
   takeAmidWrites(subject: SnapshotSubject): Promise<boolean> {
     return this.#required(subject, () => this.#takeAmidWrites(subject))
   }
 
-  /** Whether Raft would refuse one until the next command. */
+  /** Whether Raft would refuse a snapshot until the next command. */
   async isRefused({ directory, client }: SnapshotSubject): Promise<boolean> {
     const view = await viewOf(client)
     return view !== undefined && isChangeOfMembersPending(directory, view)
@@ -122,7 +126,10 @@ export class Snapshots {
     return outcome
   }
 
-  /** A large copy takes a while, and new private views need not wait for it. If it fails, the snapshot reports that. */
+  /**
+   * Makes the fallback copy for a power cut in advance, so that new private views need not wait for it. If this fails, the
+   * snapshot reports the error.
+   */
   async #prepareWayBack({ name, directory }: SnapshotSubject, isCutNeeded = false): Promise<void> {
     const { capabilities, logger } = this.#init
     if (!capabilities.failedSnapshotLeavesHole || isMarked(directory)) return
@@ -161,22 +168,23 @@ export class Snapshots {
   }
 
   /**
-   * Takes a snapshot that leaves next to nothing of the log: a newcomer is sent the database as it is then, not all that led to
-   * it. While it replays that, it knows only voters of long ago, and has no vote for those of today.
+   * Takes a snapshot and truncates the log, so that a new replica gets the current database instead of all past entries. While it
+   * replayed old entries, the replica would know only former voters, and could not vote for the current ones.
    */
   async takeForNewcomer(subject: SnapshotSubject): Promise<void> {
     const { lastLogIndex } = await subject.client.status()
-    // Any cut will do. Held entries need a margin for the writes that arrive during the snapshot.
+    // Removing any entry makes Raft send a snapshot. So keep a wide margin, which protects the held entries if writes arrive meanwhile.
     const margin = Math.floor((this.#init.heldAfter?.(subject.name) ?? 0) / 2)
     const take = (): Promise<boolean> => this.take(subject, Math.max(NEWCOMER.trailingEntries, margin))
     if (lastLogIndex < NEWCOMER.worthFrom || !(await take())) return
-    // The way back may have needed the whole log. A copy of the new snapshot needs none of it.
+    // The log may still be complete, because the fallback for a power cut needed it. Then make the new snapshot the fallback, and
+    // try again.
     if ((await LiveRaftLog.read(subject.directory, (log) => log.indexAt(0)).catch(() => 1)) > 1) return
     await this.#prepareWayBack(subject, true)
     await take()
   }
 
-  /** Syncs what the process of a replica has left, and frees the space of its way back. */
+  /** Syncs the files of a stopped replica, and deletes its fallback copy for a power cut. */
   async afterStop({ name, directory }: SnapshotSubject): Promise<void> {
     await syncStopped(directory).catch((error: unknown) =>
       this.#init.logger.warn('The snapshot of a stopped replica was not synced', {
@@ -186,7 +194,7 @@ export class Snapshots {
     )
   }
 
-  /** Frees the space of the ways back that no snapshot needs at this moment. */
+  /** Deletes the fallback copies for a power cut that no snapshot needs at this moment. */
   freeWaysBack(replicas: Iterable<{ readonly spec: { readonly directory: string } }>): void {
     for (const { spec } of replicas) void dropCopy(spec.directory).catch(() => undefined)
   }
@@ -202,8 +210,8 @@ export class Snapshots {
   }
 
   /**
-   * Takes them for as long as the replica runs, where rqlited is not to do so by itself.
-   * @param inTurn lets nothing else be done with this replica meanwhile
+   * Takes snapshots for as long as the replica runs, unless this version of rqlited takes them by itself.
+   * @param exclusively runs the work while no other task uses this replica
    */
   keep(
     subject: SnapshotSubject,
@@ -221,7 +229,7 @@ export class Snapshots {
     void keepSnapshots({ ...this.#policy, ...subject, take, heldAfter, syncReceived: sync, signal })
   }
 
-  /** Ends long reads where rqlited would wait for them. Their callers get an error that says to retry. */
+  /** Takes a snapshot, and aborts long reads that would block it. Their callers get a retryable error. */
   async #takeEndingReads(of: SnapshotOf): Promise<void> {
     const { capabilities, releaseFile } = this.#init
     const endReads = (): void => void releaseFile(replicaFiles(of.directory).database).catch(() => undefined)

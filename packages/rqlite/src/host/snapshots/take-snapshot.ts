@@ -12,31 +12,32 @@ import { TRAILING_ENTRIES } from './log-budget.js'
 
 /** A snapshot of a small database takes milliseconds. */
 const SNAPSHOT_LIMIT_MS = 10_000
-/** Larger ones get more time. After a timeout the next snapshot is a whole one, which would time out again. */
+/** Extends the timeout for larger databases. After a timeout, the next snapshot must be a full one, which would time out again. */
 const BYTES_PER_MS = 20_000
 
-/** A running replica as far as a snapshot of it needs it. */
+/** What `takeSnapshot` needs to know of a running replica. */
 export interface SnapshotOf {
   readonly directory: string
   readonly client: RqliteClient
   readonly capabilities: Pick<RqliteCapabilities, 'failedSnapshotLeavesHole'>
-  /** Entries of the log that stay, besides those since the way back. @default 10_240 */
+  /** Log entries to keep, in addition to those that the fallback for a power cut needs. @default 10_240 */
   readonly trailingEntries?: number
   /** Copy the whole database, and not only what has changed. @default false */
   readonly isWhole?: boolean
-  /** Whether the file has all that it has applied. @default it has */
+  /** Checks that the file has every applied write. @default no check */
   readonly prove?: (() => Promise<boolean>) | undefined
 }
 
 /**
- * Takes a snapshot, and syncs it. Until then the replica keeps a way back, if its disk has room for one.
- * After an unconfirmed snapshot, the next one holds the whole database, where one with only the
- * changes would have a hole. The host writes a mark before it asks rqlited, so a node that adopts the process knows that, too.
- * @throws Error when rqlited took none, or nobody could make sure that it would be sound
+ * Takes a snapshot, and syncs it. Until the sync, the replica keeps an earlier snapshot as a fallback (`wayBack`), if the disk has room.
+ *
+ * After an unconfirmed snapshot, the next one copies the whole database, because an incremental one could miss changes. A marker
+ * file records the attempt first, so that this also works after a restart of the node.
+ * @throws Error if rqlited took no snapshot, or if the snapshot could not be verified
  */
 export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   const { directory, client, capabilities, prove, trailingEntries: wanted = TRAILING_ENTRIES } = of
-  /** It runs again after the snapshot, which also has the entries that have arrived meanwhile. */
+  /** The proof runs before and after the snapshot, because the snapshot includes entries that arrive in between. */
   const requireProof = async (): Promise<void> => {
     if ((await prove?.()) === false) throw new Error('its file is not proved')
   }
@@ -58,18 +59,19 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   await writeFile(snapshotOpen, '', { mode: 0o600 })
   await withSync(directory, wayBack, async () => {
     if (wayBack === undefined) return request(wanted, isWhole)
-    // A whole snapshot can take so long that no margin covers the entries that arrive meanwhile.
+    // Keep the whole log during a full snapshot. It can take so long that no fixed margin covers the new entries.
     await request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
     await requireProof()
   })
   await rm(snapshotOpen, { force: true })
-  // Such a snapshot cannot be undone, so it is synced first.
+  // Without a fallback, the snapshot cannot be undone. So it is synced first, and proved only now.
   if (wayBack === undefined) await requireProof()
 }
 
 /**
- * A snapshot moves the write-ahead log into the SQLite file. Then it copies that file, or it copies the log and adds it to the last copy.
- * @throws Error unless `floorBytes` stay free after that
+ * Checks the disk space for a snapshot. rqlited first moves the write-ahead log into the SQLite file. A full snapshot then copies
+ * that file. An incremental one copies the log, and applies it to the previous snapshot.
+ * @throws Error unless `floorBytes` would stay free
  */
 export const checkRoomForSnapshot = async (directory: string, floorBytes: number): Promise<void> => {
   const { database, wal } = replicaFiles(directory)
@@ -79,5 +81,5 @@ export const checkRoomForSnapshot = async (directory: string, floorBytes: number
   if (free < neededBytes + floorBytes) throw new Error(`it takes ${neededBytes} bytes, and the disk has ${free} free`)
 }
 
-/** Whether the last snapshot was not seen to succeed. A snapshot that rqlited takes by itself would have a hole then. */
+/** Whether the last snapshot is unconfirmed. An incremental snapshot after it could miss changes. */
 export const hasOpenSnapshot = (directory: string): boolean => existsSync(replicaFiles(directory).snapshotOpen)

@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { removeFile, replicaFiles } from '../../internals/replica-files.js'
 import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from '../../process/marked-files.js'
 
-/** Where the marks are kept that directories are compared with. No database can have this name. */
+/** The folder with a second copy of each replica's launch mark. No database can have this name. */
 const MARKS = 'marks'
 
-/** Which launch of which member a directory is of. */
+/** Identifies the replica and the launch that last used a directory. */
 export interface LaunchMark {
   readonly clusterId: string
   readonly raftId: string
@@ -17,9 +17,9 @@ export interface LaunchMark {
 type Member = Omit<LaunchMark, 'launch'>
 
 /**
- * Tells a replica's directory from an older copy of it, and from an empty one: each launch is counted in the directory
- * and outside of it. A member that lost what it had acknowledged must not vote as if it had it, so such a directory is
- * never started; it counts as lost. A copy that was taken since the last launch is not told.
+ * Detects that a replica's directory was emptied or replaced by an older copy. Each launch is counted both inside and outside the
+ * directory. If the inner count is behind, the replica counts as lost and is never started: it may lack acknowledged writes, so
+ * it must not vote. A copy that was taken after the last launch is not detected.
  */
 export class LaunchMarks {
   readonly #dataDir: string
@@ -28,7 +28,7 @@ export class LaunchMarks {
     this.#dataDir = dataDir
   }
 
-  /** Why this directory is not the one of the member's last launch; undefined when it is, or when none was counted. */
+  /** Why the directory does not match the replica's last launch; undefined if it matches, or if no launch was counted. */
   async mismatch(name: string, member: Member): Promise<string | undefined> {
     const outside = asMark(await readMarkedFile(this.#outside(name)))
     if (outside === undefined || outside.clusterId !== member.clusterId || outside.raftId !== member.raftId)
@@ -37,12 +37,12 @@ export class LaunchMarks {
     if (inside === undefined) return 'its directory was emptied, or is another one'
     if (inside.raftId !== member.raftId || inside.clusterId !== member.clusterId)
       return `its directory is of ${inside.raftId} of the cluster ${inside.clusterId}`
-    // The directory is marked first, so a crash in between leaves it one ahead.
+    // The inner mark is written first, so after a crash it can be one ahead.
     if (inside.launch >= outside.launch) return undefined
     return `its directory is a copy from its launch ${inside.launch}, before the last one, ${outside.launch}`
   }
 
-  /** Counts a launch. The directory is on disk when this resolves; the mark outside may come later, since a lower one is no harm. */
+  /** Counts a launch. Only the inner mark is synced, because an outer mark that is behind does no harm. */
   async count(name: string, { clusterId, raftId }: Member): Promise<void> {
     const outside = asMark(await readMarkedFile(this.#outside(name)))
     const same = outside?.clusterId === clusterId && outside.raftId === raftId
@@ -67,7 +67,7 @@ export class LaunchMarks {
   }
 }
 
-/** Whose directory this is, from before its first launch on. */
+/** The replica that a directory belongs to. The mark exists from just before the first launch. */
 export const launchedMember = async (directory: string): Promise<Member | undefined> =>
   asMark(await readMarkedFile(replicaFiles(directory).launch))
 

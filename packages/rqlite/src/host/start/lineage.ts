@@ -5,22 +5,24 @@ import { keepVoter, membersOnDisk } from '../../internals/voters-on-disk.js'
 import { readMarkedFile, writeMarkedFile } from '../../process/marked-files.js'
 import { isOfMember } from './start-of.js'
 
-/** What a start asks of the history that a directory belongs to. */
+/** The input of {@link prepareLineage}. */
 export interface HistoryRequest {
   readonly start: ReplicaStart
-  /** The recovery that a newcomer comes into, or that this start is to make. */
+  /** The recovery number of the cluster that a new replica joins, or of the recovery that this start performs. */
   readonly recovery: number
   /** The replica itself. */
   readonly self: RaftPeer
-  /** Ends whatever may run on the directory. */
+  /** Stops any process that still uses the directory. */
   readonly stopStrays: () => Promise<void>
 }
 
 /**
- * Makes a directory ready for a start. A newcomer's becomes one of the history it comes into. A member's is of the one it
- * has been of, unless this start makes a new one: then the order is noted first, and counts as carried out once the replica's
- * disk names no other voter. So a node that dies in between leaves the old history or the new one.
- * @returns the number of the recovery under which its rqlited starts
+ * Records the lineage of a directory before a start. Each recovery of a cluster begins a new lineage. A new replica takes the
+ * lineage of the cluster that it joins, and a member keeps its own.
+ *
+ * A recovery first stores the request, and counts as done once the replica is the only voter on disk. So a crash leaves either
+ * the old lineage or the new one.
+ * @returns the recovery number with which rqlited starts
  */
 export const prepareHistory = async (directory: string, request: HistoryRequest): Promise<number> => {
   const { start, recovery, self, stopStrays } = request
@@ -36,11 +38,11 @@ export const prepareHistory = async (directory: string, request: HistoryRequest)
   return settleHistory(directory, self)
 }
 
-/** The recovery that the directory of a stopped replica is of. */
+/** The recovery number in the directory of a stopped replica; 0 if its cluster was never recovered. */
 export const recoveryOnDisk = async (directory: string): Promise<number> =>
   recoveryIn(await readMarkedFile(replicaFiles(directory).history)) ?? 0
 
-/** Ends what an earlier start left half done. @returns the recovery that the directory is of */
+/** Completes or discards a pending recovery. @returns the recovery number of the directory */
 const settleHistory = async (directory: string, { id }: RaftPeer): Promise<number> => {
   const { recover } = replicaFiles(directory)
   const ordered = recoveryIn(await readMarkedFile(recover))

@@ -10,21 +10,20 @@ import { prepareHistory } from './lineage.js'
 import type { Launch } from './replica-spec-of.js'
 import { isOfMember, startOf } from './start-of.js'
 
-/** What a directory is made ready with. */
+/** What `prepareStart` needs from the host. */
 export interface Preparation {
   readonly directory: string
   readonly marks: LaunchMarks
   readonly logger: Logger
-  /** Takes the replica's ports. */
   readonly reservePorts: () => void
-  /** Ends whatever may run on the directory. */
+  /** Stops any process that still uses the directory. */
   readonly stopStrays: () => Promise<void>
 }
 
 /**
- * Makes a replica's directory ready for a start.
- * @returns how it is to start; or why the replica is lost, and then nothing has changed
- * @throws DbClusterError `RQLITED_REFUSED` when a power cut may have damaged its snapshot, and there is no way back
+ * Prepares a replica's directory for a start.
+ * @returns how to start the replica, or why it is lost. The directory of a lost replica is unchanged
+ * @throws DbClusterError `RQLITED_REFUSED` if a power cut may have damaged the snapshot, and there is no fallback copy
  */
 export const prepareStart = async (
   request: HostedReplicaRequest,
@@ -39,13 +38,13 @@ export const prepareStart = async (
   await checkAfterPowerCut(directory, logger)
   reservePorts()
   const stopped = await readStopRecord(directory)
-  // Without that file, the next snapshot makes a copy.
+  // Keep the SQLite file as the fallback for a power cut. If this fails, the next snapshot makes a copy instead.
   if (stopped !== undefined) await keepSleepingFile(directory, stopped.lastIndex).catch(() => undefined)
-  // First void, then running: two of these would be two truths about one log. The count puts both on disk.
+  // Remove the stop record before rqlited runs, or it would describe a log that has changed. Counting the launch also syncs this removal.
   await removeStopRecord(directory)
   await marks.count(name, member)
   await syncReceived(directory)
-  // A recovery changes the voters in the snapshot. The way back in a mark would undo that.
+  // Settle an unsynced snapshot first. A recovery changes the voters in the snapshot, and a later rollback would undo that change.
   if (start.kind === 'recover') await stopStrays().then(() => settleSnapshot(directory, logger))
   const self = { id: assignment.raftId, address: hostAndPort(assignment.host, assignment.raftPort) }
   const recovery = await prepareHistory(directory, { start, recovery: request.recovery ?? 0, self, stopStrays })

@@ -1,10 +1,10 @@
 import type { ReplicaSpec } from '../../arguments/replica-spec.js'
 import type { HostedReplicaRequest } from '../replica-host.js'
 
-/** How a replica really is to start, after a look at its directory. */
+/** How to start a replica, as decided from the state of its directory. */
 export type Launch = Required<Pick<ReplicaSpec, 'start' | 'recovery'>>
 
-/** What a request comes to for the process. */
+/** Builds the spec of the process from a request to start a replica. */
 export const replicaSpecOf = (
   { name, assignment, decree }: HostedReplicaRequest,
   rest: Launch & Pick<ReplicaSpec, 'directory' | 'timing' | 'security'>,

@@ -1,13 +1,13 @@
 import { cpus } from 'node:os'
 
-/** A machine has time for more when its processors are idle for this share of it. */
+/** A machine has spare time if its processors are idle for at least this fraction of the time. */
 const IDLE_SHARE = 0.2
-/** Long enough for the clock of the processors, which counts in hundredths of a second. */
+/** The shortest measuring period. Processor times have a resolution of only 10 ms. */
 const PERIOD_MS = 200
-/** What they did longer ago says nothing of now. */
+/** An older sample says nothing about the current load. */
 const PERIOD_MAX_MS = 1_000
 
-/** Makes the question whether the processors of this machine have time to spare. It takes two questions to tell. */
+/** Creates a function that returns whether the processors have spare time. It compares two samples, so its first call returns false. */
 export const createSpareTime = (): (() => boolean) => {
   let before = { atMs: Number.NEGATIVE_INFINITY, idle: 0, all: 0 }
   let hasTime = false
@@ -22,7 +22,7 @@ export const createSpareTime = (): (() => boolean) => {
   }
 }
 
-/** Since the machine started, of all processors together. */
+/** The idle and total times of all processors since the machine started. */
 const processorTimes = (): { readonly idle: number; readonly all: number } => {
   const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
   const times = cpus().map((cpu) => cpu.times)

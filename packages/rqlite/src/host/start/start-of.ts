@@ -3,14 +3,14 @@ import type { ReplicaStart } from '../../arguments/replica-spec.js'
 import { raftStateOf } from '../../process/raft-state.js'
 import type { HostedReplicaRequest } from '../replica-host.js'
 
-/** Whether this start is one of a member, which has a directory to come back with. */
+/** Whether this start is for an existing member, which must already have a directory. */
 export const isOfMember = ({ kind }: ReplicaStart): boolean =>
   kind === 'restart' || kind === 'rejoin' || kind === 'recover'
 
 /**
- * How a replica really is to start. A member restarts. One whose first start was cut short, though its cluster may
- * already count it in, repeats that start: rqlited takes a repeated one for done.
- * @returns undefined when it should have Raft state and has none
+ * Decides how to start a replica, from the request and the state of its directory. A member restarts. An interrupted first start
+ * is repeated; rqlited accepts that even if the cluster already lists the replica.
+ * @returns undefined if the replica should have Raft state, but has none
  */
 export const startOf = async (
   { start, decree, assignment }: HostedReplicaRequest,
@@ -20,7 +20,7 @@ export const startOf = async (
   const state = await raftStateOf(directory)
   // A replica that begins from a file is a member as soon as that is loaded.
   if (start.kind === 'bootstrap') return state === 'member' ? { kind: 'restart' } : start
-  // Its first start as a member got further than its node heard.
+  // The replica may have joined already, without its node learning of it.
   if (start.kind === 'join') return state === 'member' ? { kind: 'restart' } : start
   if (state === 'member') return start
   if (state === 'absent') return undefined
@@ -29,7 +29,7 @@ export const startOf = async (
   return { kind: 'join', addresses: membersOf(start, assignment.raftId, first) }
 }
 
-/** The join addresses of a replica whose first start was cut short: the first replica of the database, or else its present ones. */
+/** The addresses for repeating an interrupted join: the database's first replica if it is still a voter, or else the other voters. */
 const membersOf = (start: ReplicaStart, own: string, first: ReplicaAssignment): readonly string[] => {
   const voters = (start.kind === 'restart' ? start.voters : undefined) ?? []
   const present = voters.find(({ id }) => id === first.raftId)

@@ -2,13 +2,13 @@ import { availableParallelism } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
 import { createSpareTime } from './spare-time.js'
 
-/** On one processor too: while one start waits for the disk, another goes on. */
+/** Two starts run at once even on one processor: while one waits for the disk, the other can compute. */
 const LEAST_AT_ONCE = 2
 
-/** A start that waits for its turn. */
+/** A start that waits in the queue. */
 export interface StartTicket {
   readonly name: string
-  /** Its database serves without it: it waits until this machine has time. */
+  /** The database already serves without this replica, so the start waits until the machine has spare time. */
   readonly isSpare: boolean
 }
 
@@ -19,9 +19,9 @@ interface Waiting {
   readonly go: () => void
 }
 
-/** What a queue goes by. */
+/** The options of a {@link StartQueue}. */
 export interface StartQueueInit {
-  /** Starts that go at a time. @default as many as processors, and at least two */
+  /** How many starts run at once. @default the number of processors, and at least two */
   readonly limit?: number | undefined
   readonly nowMs?: () => number
   /** Whether this machine has time to spare. */
@@ -30,21 +30,21 @@ export interface StartQueueInit {
 
 /** Starts that arrive within this time of each other count as simultaneous. */
 const TOGETHER_MS = 500
-/** A spare replica waits no longer, however busy this machine is. */
+/** The longest time that a spare replica waits for the machine to become idle. */
 const SPARE_MS = 5_000
 const LOOK_MS = 250
 
 /**
- * Lets a few starts go at a time. A start costs processor time, and a replica serves only with a majority of its
- * database; so of many that arrive together, those of one database are to come up together, on all nodes. That is had
- * without a word between nodes by an order that is the same everywhere: by arrival, roughly, then by name.
- * Apps alternate, so an app that wakes many databases delays another app by one start.
+ * Limits how many replicas start at once, because a start costs processor time. A database serves only with a majority, so its
+ * replicas should start at the same time on all nodes. The nodes achieve that without messages, by using the same order:
+ * approximate time of arrival, then name. Apps alternate, so an app that wakes many databases delays another app by only one
+ * start.
  */
 export class StartQueue {
   readonly #limit: number
   readonly #nowMs: () => number
   readonly #hasTime: () => boolean
-  /** As many as replicas here, at most: each has one start at a time. */
+  /** Bounded by the number of local replicas, because each has at most one start at a time. */
   readonly #waiting = new Set<Waiting>()
   /** The apps that were admitted since the queue was last empty, the most recent one last. */
   #served: readonly string[] = []
@@ -57,8 +57,8 @@ export class StartQueue {
   }
 
   /**
-   * Waits for a turn.
-   * @returns ends the turn, however often it is called; undefined when the signal ended the wait
+   * Waits for a free slot.
+   * @returns an idempotent function that frees the slot; undefined if the signal aborted the wait
    */
   async enter({ name, isSpare }: StartTicket, signal: AbortSignal): Promise<(() => void) | undefined> {
     const untilMs = this.#nowMs() + SPARE_MS

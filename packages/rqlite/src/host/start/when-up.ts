@@ -1,13 +1,13 @@
 import type { ReplicaProcess } from '../../process/replica-process.js'
 import type { ReplicaPhase } from '../../process/supervisor-machine.js'
 
-/** A process that has not answered by then lets others have their turn. */
+/** A process that has not answered after this time loses its slot in the start queue. */
 const TURN_LIMIT_MS = 3_000
 const ON_ITS_WAY: ReadonlySet<ReplicaPhase> = new Set(['launching', 'starting'])
 
 /**
- * Resolves when the costly part of a start is over: rqlited answers, or it failed, or it has had its time. That it is
- * ready is not waited for: for that others must start too, maybe here.
+ * Resolves when the costly part of a start is over: rqlited answers, fails, or times out. It does not wait until the replica is
+ * ready. That needs other replicas, which may themselves be waiting in a start queue.
  */
 export const whenUp = (process: ReplicaProcess): Promise<void> =>
   new Promise((resolve) => {
