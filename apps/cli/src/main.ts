@@ -26,7 +26,7 @@ import { VERSION } from './version.js'
 /** Where the command was typed: npm and pnpm change to the directory of the package. */
 const directory = process.env.INIT_CWD ?? process.cwd()
 
-const place = {
+const environment = {
   directory,
   clustersFolder: clustersFolderOf(import.meta.url, process.env),
   serviceConfig: systemConfigOf('node'),
@@ -43,22 +43,22 @@ const program = new Command('dbcluster')
   .version(VERSION)
   .showHelpAfterError('(--help lists commands and options)')
 
-addDevCommand(program, place, programs.node)
-addSetupCommands(program, { ...place, programs })
+addDevCommand(program, environment, programs.node)
+addSetupCommands(program, { ...environment, programs })
 addRqliteCommand(program, directory)
-addDashboardCommand(program, place)
-addKeysCommand(program, place)
+addDashboardCommand(program, environment)
+addKeysCommand(program, environment)
 addConfigCommand(program, directory)
 addDoctorCommand(program, directory)
-addStatusCommand(program, place)
-addNodeCommand(program, place)
-addNetworkCommand(program, place)
-addCapacityCommand(program, place)
-addBackupCommand(program, place)
-addDbCommand(program, place)
-addJobsCommand(program, place)
-addMigrateCommand(program, place)
-addTopCommand(program, place)
+addStatusCommand(program, environment)
+addNodeCommand(program, environment)
+addNetworkCommand(program, environment)
+addCapacityCommand(program, environment)
+addBackupCommand(program, environment)
+addDbCommand(program, environment)
+addJobsCommand(program, environment)
+addMigrateCommand(program, environment)
+addTopCommand(program, environment)
 useDefaultUrl(program, process.env.DBCLUSTER_URL)
 const onEnded = exitWithoutProbes(program)
 

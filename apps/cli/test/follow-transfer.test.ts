@@ -1,6 +1,6 @@
 import type { Operation, TransferStatus } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { followTransfer } from '../src/connection/follow-job.js'
+import { followJob } from '../src/connection/follow-job.js'
 import type { AskNetwork } from '../src/connection/key-connection.js'
 
 const copying: TransferStatus = { transfer: 't1', phase: 'copying', bytes: null }
@@ -23,9 +23,7 @@ test('work is followed until it is done, and its files are deleted', async () =>
   ])
   const phases: string[] = []
   const onProgress = ({ phase }: TransferStatus): void => void phases.push(phase)
-  expect((await followTransfer({ op: 'backup', database: 'shop' }, { ask, app: 'demo', onProgress })).phase).toBe(
-    'done',
-  )
+  expect((await followJob({ op: 'backup', database: 'shop' }, { ask, app: 'demo', onProgress })).phase).toBe('done')
   expect(phases).toEqual(['copying', 'storing'])
   expect(asked).toEqual(['backup', 'transfer', 'transfer', 'endTransfer'])
 })
@@ -33,7 +31,7 @@ test('work is followed until it is done, and its files are deleted', async () =>
 test('Ctrl+C ends the work on the node', async () => {
   const { ask, asked } = nodeWith([])
   const onProgress = (): void => void process.emit('SIGINT')
-  const following = followTransfer({ op: 'backup', database: 'shop' }, { ask, app: 'demo', onProgress })
+  const following = followJob({ op: 'backup', database: 'shop' }, { ask, app: 'demo', onProgress })
   await expect(following).rejects.toMatchObject({ code: 'CANCELLED' })
   expect(asked.at(-1)).toBe('endTransfer')
 })

@@ -1,6 +1,6 @@
 import type { DatabaseRecord, ReplicaState } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
-import { portHistory } from '../src/core/network/addresses.js'
+import { usedPorts } from '../src/core/network/addresses.js'
 import { clusterIdOf, decreeOf, offerOf } from './support/decrees.js'
 
 const at = (peerId: string, raftPort: number) => ({ ...offerOf(peerId), raftPort })
@@ -27,7 +27,7 @@ const recordWith = (states: Readonly<Record<string, Partial<ReplicaState>>>): Da
 }
 
 const barredOf = (record: DatabaseRecord, members = ['NodeA', 'NodeB', 'NodeC']): ReadonlySet<number> =>
-  new Set(portHistory({ isMember: (peerId) => members.includes(peerId) }, record, { raftId: 'new', host: 'h' }).barred)
+  new Set(usedPorts({ isMember: (peerId) => members.includes(peerId) }, record, { raftId: 'new', host: 'h' }).barred)
 
 describe('a newcomer may not take', () => {
   test('any port that a member has, had or claims', () => {
@@ -49,6 +49,6 @@ test('a node that has left the roster bars no port of a replica that has left', 
 })
 
 test('ports on other hosts are not barred', () => {
-  const history = portHistory({ isMember: () => true }, recordWith({}), { raftId: A.raftId, host: 'elsewhere' })
+  const history = usedPorts({ isMember: () => true }, recordWith({}), { raftId: A.raftId, host: 'elsewhere' })
   expect(history).toEqual({ own: [], barred: [] })
 })

@@ -62,7 +62,7 @@ describe('a database that lost its majority', () => {
     expect(recoveriesOf(cluster.node('NodeB'))).toHaveLength(1)
     expect(recoveriesOf(cluster.node('NodeA'))).toEqual([])
 
-    // Its node is lost too. What it may have become is another history than what is begun now.
+    // Its node is lost too. What it may have become is another lineage than what is begun now.
     cluster.drop('NodeB')
     recover(cluster, true)
     expect(cluster.node('NodeA').core.table.database(NAME)?.placement).toMatchObject({ recovery: 2 })
@@ -87,19 +87,19 @@ describe('a database that lost its majority', () => {
     expect(node.all('startReplica').slice(before)).toEqual([])
   })
 
-  test('starts nothing of the new history as what the old one would follow, or be followed by', () => {
+  test('starts nothing of the new lineage as what the old one would follow, or be followed by', () => {
     const { cluster, raft } = start()
     lose(cluster, raft)
-    const histories = (peerId: string) =>
+    const lineages = (peerId: string) =>
       cluster
         .node(peerId)
         .all('startReplica')
         .map(({ start: { kind }, recovery = 0 }) => [kind, recovery])
-    const before = histories('NodeA')
+    const before = lineages('NodeA')
     recover(cluster, true)
     cluster.pass(20_000)
-    expect(histories('NodeB').at(-1)).toEqual(['recover', 1])
-    expect(histories('NodeA').slice(before.length)).toEqual([
+    expect(lineages('NodeB').at(-1)).toEqual(['recover', 1])
+    expect(lineages('NodeA').slice(before.length)).toEqual([
       ['warm', 1],
       ['join', 1],
     ])
@@ -124,7 +124,7 @@ describe('a database that lost its majority', () => {
     lose(cluster, raft)
     cluster.node('NodeB').rqlited = 'hangs'
     expect(recover(cluster, true, 40_000)).toMatchObject({ ok: false, error: { code: 'OUTCOME_UNKNOWN' } })
-    // Its rqlited never was of a new history: the others may come back, and it is one of them.
+    // Its rqlited never was of a new lineage: the others may come back, and it is one of them.
     expect(written(cluster, 'NodeB')).not.toHaveProperty('recovery')
     const node = restart(cluster, 'NodeB')
     cluster.pass(10_000)
@@ -148,7 +148,7 @@ describe('a database that lost its majority', () => {
     ])
   })
 
-  test('is not placed by what leads in a history that was given up', () => {
+  test('is not placed by what leads in a lineage that was given up', () => {
     const { cluster } = start()
     cluster.pass(2_000)
     const { core } = cluster.node('NodeA')
@@ -208,7 +208,7 @@ describe('a database that lost its majority', () => {
     expect(node.core.table.database(NAME)?.placement).toMatchObject({ recovery: 1, epoch: 99 })
   })
 
-  test('comes up to tell the others, though they sleep in the history that was given up', () => {
+  test('comes up to tell the others, though they sleep in the lineage that was given up', () => {
     const { cluster, raft } = start()
     lose(cluster, raft)
     recover(cluster, true)
@@ -237,7 +237,7 @@ describe('a database that lost its majority', () => {
     expect(node.gate.closed).toBe(false)
   })
 
-  test('serves nobody before its node has the new history on disk', () => {
+  test('serves nobody before its node has the new lineage on disk', () => {
     const { cluster, raft } = start()
     lose(cluster, raft)
     const node = cluster.node('NodeB')

@@ -6,7 +6,7 @@ import { LEVEL } from '@dbcluster/protocol'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { leaveLastState, readLastState } from '../src/host/removal/last-state.js'
 import { launchedMember } from '../src/host/start/launch-mark.js'
-import { prepareHistory } from '../src/host/start/lineage.js'
+import { prepareLineage } from '../src/host/start/lineage.js'
 import { readStopRecord } from '../src/host/stop-record.js'
 import { readDataLevel, writeDataLevel } from '../src/index.js'
 import { replicaFiles } from '../src/internals/replica-files.js'
@@ -26,7 +26,7 @@ beforeEach(() => {
 afterEach(() => rmSync(dataDir, { recursive: true }))
 
 const restart = () =>
-  prepareHistory(directory, {
+  prepareLineage(directory, {
     start: { kind: 'restart' },
     recovery: 0,
     self: { id: 'a', address: 'h:1' },

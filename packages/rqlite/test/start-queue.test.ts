@@ -1,7 +1,7 @@
 import { setTimeout as pause, setImmediate as turn } from 'node:timers/promises'
 import { describe, expect, test } from '@jest/globals'
 import { StartQueue } from '../src/host/start/start-queue.js'
-import { Turns } from '../src/host/turns.js'
+import { TaskQueues } from '../src/host/task-queues.js'
 
 const never = new AbortController().signal
 /** Longer than the pause between two looks of a start that waits for the machine. */
@@ -36,7 +36,7 @@ const bench = (limit: number) => {
   }
 }
 
-describe('starts that wait for their turn', () => {
+describe('starts that wait in a queue', () => {
   test('go a few at a time, those that came together by name, whatever came first', async () => {
     const { enter, leave, went } = bench(2)
     for (const name of ['d', 'c', 'b', 'a']) enter(name)
@@ -113,33 +113,33 @@ describe('starts that wait for their turn', () => {
 
 describe('what is done with one thing', () => {
   test('is done in order, and whoever others wait for is told, before and after its own turn came', async () => {
-    const turns = new Turns()
+    const tasks = new TaskQueues()
     const done: string[] = []
     const work = (what: string) => async (superseded: AbortSignal) => {
       await turn()
       done.push(`${what}${superseded.aborted ? ' superseded' : ''}`)
     }
-    await Promise.all(['a', 'b', 'c'].map((what) => turns.take('one', work(what))))
+    await Promise.all(['a', 'b', 'c'].map((what) => tasks.take('one', work(what))))
     expect(done).toEqual(['a superseded', 'b superseded', 'c'])
   })
 
   test('goes on after a failure, which its own caller hears of', async () => {
-    const turns = new Turns()
-    const failing = turns.take('one', () => Promise.reject(new Error('no')))
-    await expect(Promise.all([failing, turns.take('one', () => Promise.resolve())])).rejects.toThrow('no')
-    await expect(turns.take('one', () => Promise.resolve(7))).resolves.toBe(7)
+    const tasks = new TaskQueues()
+    const failing = tasks.take('one', () => Promise.reject(new Error('no')))
+    await expect(Promise.all([failing, tasks.take('one', () => Promise.resolve())])).rejects.toThrow('no')
+    await expect(tasks.take('one', () => Promise.resolve(7))).resolves.toBe(7)
   })
 
   test('waits for nothing that has another name, and all of it can be told to end', async () => {
-    const turns = new Turns()
+    const tasks = new TaskQueues()
     const ended = ['a', 'b'].map((name) =>
-      turns.take(
+      tasks.take(
         name,
         (superseded) => new Promise((resolve) => superseded.addEventListener('abort', () => resolve(name))),
       ),
     )
     await turn()
-    turns.supersedeAll()
+    tasks.supersedeAll()
     await expect(Promise.all(ended)).resolves.toEqual(['a', 'b'])
   })
 })

@@ -1,13 +1,13 @@
 import { createLogger, onShutdownSignals } from '@dbcluster/runtime'
 import type { Command } from 'commander'
-import { chooseDataDir, type Workplace } from '../connection/choose-data-dir.js'
+import { chooseDataDir, type Environment } from '../connection/choose-data-dir.js'
 import { withNode } from '../connection/node-connection.js'
 import { integerOption, nodeOption } from '../terminal/options.js'
 
 const INTERRUPTED = 130
 
 /** `dbcluster dashboard`. */
-export const addDashboardCommand = (program: Command, place: Workplace): void => {
+export const addDashboardCommand = (program: Command, environment: Environment): void => {
   program
     .command('dashboard')
     .description('serve the dashboard for operators on this machine, and print its link; Ctrl-C stops it')
@@ -16,7 +16,7 @@ export const addDashboardCommand = (program: Command, place: Workplace): void =>
     .action(async ({ dataDir, port = 0 }: { readonly dataDir?: string; readonly port?: number }) => {
       // On demand: other commands start faster without the HTTP server.
       const { serveDashboard } = await import('../dashboard/serve-dashboard.js')
-      await withNode(await chooseDataDir(place, dataDir), 'libp2p', async (node) => {
+      await withNode(await chooseDataDir(environment, dataDir), 'libp2p', async (node) => {
         const server = await serveDashboard({ ...node, port, logger: createLogger({ level: 'error' }) })
         const stopped = new Promise((onShutdown) =>
           onShutdownSignals({ onShutdown, onImmediate: () => process.exit(INTERRUPTED) }),

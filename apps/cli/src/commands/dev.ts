@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
 import { createLogger, onShutdownSignals, writeFileAtomic } from '@dbcluster/runtime'
 import type { Command } from 'commander'
-import type { Workplace } from '../connection/choose-data-dir.js'
+import type { Environment } from '../connection/choose-data-dir.js'
 import { serveDevDashboard } from '../dashboard/dev-dashboard.js'
 import { fromGatewaySet, gatewayPortOption } from '../deprecated.js'
 import { createDevCluster } from '../dev/cluster.js'
@@ -30,7 +30,7 @@ const FAILED = 1
 const INTERRUPTED = 130
 
 /** `dbcluster dev`: a cluster on this machine, for trying dbcluster and for development. */
-export const addDevCommand = (program: Command, place: Workplace, nodeProgram: string): void => {
+export const addDevCommand = (program: Command, environment: Environment, nodeProgram: string): void => {
   program
     .command('dev')
     .description('start a cluster for development on this machine; Ctrl-C stops it')
@@ -49,10 +49,10 @@ export const addDevCommand = (program: Command, place: Workplace, nodeProgram: s
     )
     .option('--demo', 'make 30 databases with data and a light load, so that you can watch them sleep and wake')
     .addOption(gatewayPortOption())
-    .action((options: DevOptions) => runDev(options, place, nodeProgram))
+    .action((options: DevOptions) => runDev(options, environment, nodeProgram))
 }
 
-const runDev = async (options: DevOptions, place: Workplace, nodeProgram: string): Promise<void> => {
+const runDev = async (options: DevOptions, environment: Environment, nodeProgram: string): Promise<void> => {
   if (!existsSync(nodeProgram)) {
     throw new DbClusterError('CONFIG_INVALID', `the program of the node is missing: ${nodeProgram}`, {
       hint: 'install the package dbcluster again (docs/production.md#install)',
@@ -65,7 +65,7 @@ const runDev = async (options: DevOptions, place: Workplace, nodeProgram: string
   }
   const isTemporary = options.dir === undefined
   const directory =
-    options.dir === undefined ? mkdtempSync(join(tmpdir(), 'dbcluster-')) : resolve(place.directory, options.dir)
+    options.dir === undefined ? mkdtempSync(join(tmpdir(), 'dbcluster-')) : resolve(environment.directory, options.dir)
   const logger = createLogger({ level: 'warn' })
   const cluster = createDevCluster({
     directory,
@@ -98,7 +98,7 @@ const runDev = async (options: DevOptions, place: Workplace, nodeProgram: string
 
   try {
     const running = await cluster.start()
-    await announceCluster(place.clustersFolder, directory)
+    await announceCluster(environment.clustersFolder, directory)
     const { example } = clusterFiles(directory)
     await writeFileAtomic(example, exampleScript(running, new URL('./sdk.js', import.meta.url).href))
     const dashboard = await serveDevDashboard(running, createLogger({ level: 'error' }))

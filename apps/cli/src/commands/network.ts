@@ -1,13 +1,13 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
-import type { Workplace } from '../connection/choose-data-dir.js'
+import type { Environment } from '../connection/choose-data-dir.js'
 import { withOperatorLine } from '../connection/operator-line.js'
 import { askUser } from '../terminal/ask-user.js'
 import { nodeOption } from '../terminal/options.js'
 import { table } from '../terminal/table.js'
 
 /** `dbcluster network`: the network as a whole, for operators. */
-export const addNetworkCommand = (program: Command, place: Workplace): void => {
+export const addNetworkCommand = (program: Command, environment: Environment): void => {
   program
     .command('network')
     .description('manage the network as a whole, through a node that runs on this machine')
@@ -16,7 +16,7 @@ export const addNetworkCommand = (program: Command, place: Workplace): void => {
     .addOption(nodeOption())
     .option('--yes', 'do not ask')
     .action(({ dataDir, yes }: { readonly dataDir?: string; readonly yes?: true }) =>
-      withOperatorLine({ ...place, dataDir }, async (line) => {
+      withOperatorLine({ ...environment, dataDir }, async (line) => {
         const { nodes } = await line.ask({ op: 'networkStatus' })
         const rows = nodes.map(({ name, address, health }) => ['', name, address, health])
         process.stdout.write(`The nodes of the network:\n${table(rows)}\n\n${WARNING}\n`)

@@ -1,11 +1,11 @@
 import { type Command, Option } from 'commander'
 import type { InitOptions } from '../setup/init.js'
 import type { JoinOptions } from '../setup/join.js'
-import type { SetupPlace } from '../setup/machine.js'
+import type { SetupEnvironment } from '../setup/machine.js'
 import { listOption, nodeOption } from '../terminal/options.js'
 
 /** `dbcluster init`, `invite` and `join`: from empty machines to a network. Other commands start faster without their code. */
-export const addSetupCommands = (program: Command, place: SetupPlace): void => {
+export const addSetupCommands = (program: Command, environment: SetupEnvironment): void => {
   setupOptions(
     program
       .command('init')
@@ -16,7 +16,7 @@ export const addSetupCommands = (program: Command, place: SetupPlace): void => {
       .option('--backup-key <key>', 'encrypts the backups: new, the file of a key, or none (default: new)')
       .option('--s3-access-key-id <id>', 'the access key of the bucket')
       .option('--s3-secret-file <file>', 'a file with the secret of that key'),
-  ).action(async (options: InitOptions) => (await import('../setup/init.js')).init(options, place))
+  ).action(async (options: InitOptions) => (await import('../setup/init.js')).init(options, environment))
 
   program
     .command('invite')
@@ -24,7 +24,7 @@ export const addSetupCommands = (program: Command, place: SetupPlace): void => {
     .option('--gateway', 'the machine becomes a gateway, and gets no cluster key')
     .addOption(nodeOption())
     .action(async (options: { readonly gateway?: true; readonly dataDir?: string }) =>
-      (await import('../setup/invite.js')).invite(options, place),
+      (await import('../setup/invite.js')).invite(options, environment),
     )
 
   setupOptions(
@@ -39,7 +39,7 @@ export const addSetupCommands = (program: Command, place: SetupPlace): void => {
   ).action(async (token: string | undefined, options: JoinOptions) => {
     // Replaces the arguments in the process list, which every user of the machine can read.
     process.title = 'dbcluster join'
-    await (await import('../setup/join.js')).joinNetwork(token, options, place)
+    await (await import('../setup/join.js')).joinNetwork(token, options, environment)
   })
 }
 

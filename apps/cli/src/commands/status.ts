@@ -13,7 +13,7 @@ interface StatusOptions extends ConnectionOptions {
 const CREDENTIAL = 'an API key of the application'
 
 /** `dbcluster status`. */
-export const addStatusCommand = (program: Command, place: ProcessInit): void => {
+export const addStatusCommand = (program: Command, environment: ProcessInit): void => {
   program
     .command('status')
     .description('whether all is well: the nodes, and each problem with its next step; exit code 1 if there is one')
@@ -22,7 +22,7 @@ export const addStatusCommand = (program: Command, place: ProcessInit): void => 
     .addOption(gatewayOption(CREDENTIAL))
     .option('--json', 'as JSON, with recent events')
     .action(({ dataDir, url, app, json }: StatusOptions) =>
-      withNetwork({ ...place, dataDir, url, needs: CREDENTIAL }, async (ask) => {
+      withNetwork({ ...environment, dataDir, url, needs: CREDENTIAL }, async (ask) => {
         const overview = await ask<'overview'>({ op: 'overview', ...(app === undefined ? {} : { app }) })
         const network = await ask<'networkStatus'>({ op: 'networkStatus' })
         const text =

@@ -7,7 +7,7 @@ import { runningClusters } from '../dev/running-clusters.js'
 import { configuredDataDir } from './system-paths.js'
 
 /** Where a command was typed, and where it finds the clusters of `npm start`. */
-export interface Workplace {
+export interface Environment {
   /** Relative paths count from here. */
   readonly directory: string
   /** The folder in which `announceCluster` lists the running clusters. */
@@ -22,7 +22,7 @@ export interface Workplace {
  * @throws DbClusterError `NODE_UNREACHABLE` if none exists, `INVALID_REQUEST` if several clusters run
  */
 export const chooseDataDir = async (
-  { directory, clustersFolder, serviceConfig }: Workplace,
+  { directory, clustersFolder, serviceConfig }: Environment,
   given: string | undefined,
 ): Promise<string> => {
   const usual = resolve(directory, given ?? 'data')

@@ -11,7 +11,7 @@ export interface DatabaseConnectionInit extends ConnectionInit {
 }
 
 /** A database that a command works on. */
-export interface DatabasePlace {
+export interface ConnectedDatabase {
   /** Sees all databases of the application. */
   readonly client: Client
   /** The application's name for the database. */
@@ -28,7 +28,7 @@ export interface DatabasePlace {
 export const withDatabase = async <T>(
   given: string,
   init: DatabaseConnectionInit,
-  task: (place: DatabasePlace) => Promise<T>,
+  task: (connected: ConnectedDatabase) => Promise<T>,
 ): Promise<T> => {
   const { url, app } = init
   if (url === undefined) {

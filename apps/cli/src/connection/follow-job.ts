@@ -17,7 +17,7 @@ export interface FollowInit {
  * Begins a job, and waits until it is done. Ctrl+C cancels it.
  * @throws DbClusterError why it failed; `CANCELLED`
  */
-export const followTransfer = (
+export const followJob = (
   operation: OperationOf<JobKind>,
   { ask, app, onProgress }: FollowInit,
 ): Promise<TransferStatus> =>
@@ -32,14 +32,14 @@ export const followTransfer = (
     ),
   )
 
-/** Like {@link followTransfer}. It shows the progress, and then the notes, on standard error under `name`. */
-export const showTransfer = async (
+/** Like {@link followJob}. It shows the progress, and then the notes, on standard error under `name`. */
+export const showJob = async (
   operation: OperationOf<JobKind>,
   { name, ...init }: Omit<FollowInit, 'onProgress'> & { readonly name: string },
 ): Promise<TransferStatus> => {
   const progress = new ProgressLine(process.stderr)
   const onProgress = (status: TransferStatus): void => progress.showStatus(name, status)
-  const done = await followTransfer(operation, { ...init, onProgress }).finally(() => progress.clear())
+  const done = await followJob(operation, { ...init, onProgress }).finally(() => progress.clear())
   printNotes(process.stderr, name, done.notes ?? [])
   return done
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { createHttpTransport, type OperationOf } from '@dbcluster/client'
 import { checkAppName, DbClusterError, type OperationName, type OperationResults } from '@dbcluster/protocol'
-import type { Workplace } from './choose-data-dir.js'
+import type { Environment } from './choose-data-dir.js'
 import { withOperatorLine } from './operator-line.js'
 
 /** How the command line says to reach the network. */
@@ -13,7 +13,7 @@ export interface ConnectionOptions {
 }
 
 /** What the commands take from the process. */
-export interface ProcessInit extends Workplace {
+export interface ProcessInit extends Environment {
   /**
    * For a gateway: an API key or token. It comes from the environment, because every user of the machine can read the
    * arguments of a process.

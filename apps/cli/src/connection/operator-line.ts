@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { OperationOf, Transport } from '@dbcluster/client'
 import { DbClusterError, isDbClusterError, type OperationName, type OperationResults } from '@dbcluster/protocol'
-import { chooseDataDir, type Workplace } from './choose-data-dir.js'
+import { chooseDataDir, type Environment } from './choose-data-dir.js'
 import { type DatabaseName, findDatabaseName } from './database-name.js'
 import { withNode } from './node-connection.js'
 
@@ -23,7 +23,7 @@ export interface OperatorLine {
  * @throws DbClusterError `NODE_UNREACHABLE` if it does not run, `NETWORK_MISMATCH`, `KEY_MISSING`, `KEY_INVALID`, and what the task throws
  */
 export const withOperatorLine = async <T>(
-  from: Workplace & { readonly dataDir: string | undefined },
+  from: Environment & { readonly dataDir: string | undefined },
   task: (line: OperatorLine) => Promise<T>,
 ): Promise<T> => {
   const dataDir = await chooseDataDir(from, from.dataDir)

@@ -31,7 +31,7 @@ const CUSTOMERS = 200
 
 const numbers = (count: number): string => JSON.stringify(Array.from({ length: count }, (_, at) => at + 1))
 
-/** Gives a shop its tables and rows, unless an earlier run has. @param rank its place in {@link DEMO_NAMES} */
+/** Gives a shop its tables and rows, unless an earlier run has. @param rank its position in {@link DEMO_NAMES} */
 export const fillShop = async (shop: Database, rank: number): Promise<void> => {
   if ((await shop.schema()).tables.length > 0) return
   const rows: readonly StatementInput[] = [

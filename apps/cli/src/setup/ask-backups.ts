@@ -39,16 +39,16 @@ export const askBackups = async (options: BackupOptions, target: Target, directo
     if ((options.backupKey ?? 'none') === 'none') return NONE
     throw invalid('--backup-key needs a store', 'add --backup-store')
   }
-  const place = isBucket
+  const withoutKey = isBucket
     ? await askBucket(store, options, { target, directory })
     : { ...NONE, settings: [setting('backup.directory', resolve(directory, store))] }
   const key =
     (options.backupKey ?? (await ask('Key that encrypts them: new, the file of a key, or none [new]: '))) || 'new'
-  if (key === 'none') return place
+  if (key === 'none') return withoutKey
   const text = key === 'new' ? await newKey(target) : await read(resolve(directory, key))
   return {
-    settings: [...place.settings, setting('backup.encryption_key_file', target.keyFile(BACKUP_KEY))],
-    secrets: { ...place.secrets, [BACKUP_KEY]: text },
+    settings: [...withoutKey.settings, setting('backup.encryption_key_file', target.keyFile(BACKUP_KEY))],
+    secrets: { ...withoutKey.secrets, [BACKUP_KEY]: text },
   }
 }
 

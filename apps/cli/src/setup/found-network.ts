@@ -6,7 +6,7 @@ import { createApiKey } from '@dbcluster/auth'
 import { DbClusterError } from '@dbcluster/protocol'
 import { onShutdownSignals } from '@dbcluster/runtime'
 import { withOperatorLine } from '../connection/operator-line.js'
-import type { SetupPlace } from './machine.js'
+import type { SetupEnvironment } from './machine.js'
 import type { Target } from './target.js'
 
 /** A first start may check an untested rqlited. */
@@ -23,9 +23,9 @@ const OUTPUT_MAX_CHARS = 2_000
 export const foundNetwork = async (
   { dataDir, configFile }: Target,
   { app, asUser }: { readonly app: string; readonly asUser: SpawnOptions },
-  place: SetupPlace,
+  environment: SetupEnvironment,
 ): Promise<string> => {
-  const args = [place.programs.node, '--config', configFile, '--set', 'discovery.may_found=true']
+  const args = [environment.programs.node, '--config', configFile, '--set', 'discovery.may_found=true']
   const node = spawn(process.execPath, args, { ...asUser, stdio: ['ignore', 'pipe', 'pipe'] })
   let output = ''
   const keep = (text: unknown): void => {
@@ -35,7 +35,7 @@ export const foundNetwork = async (
   const ended = new Promise((resolve) => node.on('error', keep).once('close', resolve))
   const stopListening = onShutdownSignals({ onShutdown: () => node.kill(), onImmediate: () => process.exit(130) })
   try {
-    if (await hasStarted(node, dataDir)) return await createKey(app, { ...place, dataDir })
+    if (await hasStarted(node, dataDir)) return await createKey(app, { ...environment, dataDir })
   } finally {
     node.kill()
     await ended
@@ -56,7 +56,7 @@ const hasStarted = async (node: ChildProcess, dataDir: string): Promise<boolean>
   return false
 }
 
-const createKey = (app: string, from: SetupPlace & { readonly dataDir: string }): Promise<string> =>
+const createKey = (app: string, from: SetupEnvironment & { readonly dataDir: string }): Promise<string> =>
   withOperatorLine(from, async (line) => {
     const { key, record } = createApiKey({ app, scope: 'write' })
     const made = await line.ask({ op: 'createKey', app, scope: 'write', hash: record.hash, name: 'first key' })

@@ -6,7 +6,7 @@ import { loadOrCreateIdentity, loadOrCreateKeys } from '@dbcluster/runtime'
 import { onWarnings } from '../terminal/warnings.js'
 import { askBackups, BACKUP_KEY, type BackupOptions } from './ask-backups.js'
 import { foundNetwork } from './found-network.js'
-import { Machine, type SetupPlace } from './machine.js'
+import { Machine, type SetupEnvironment } from './machine.js'
 import { machineSettings, renderConfig, setting } from './render-config.js'
 import { type SetupOptions, Target } from './target.js'
 
@@ -17,14 +17,14 @@ export interface InitOptions extends SetupOptions, BackupOptions {
 }
 
 /** `dbcluster init`. Only the API key goes to standard output. @throws DbClusterError `CONFLICT` on a used machine, `CONFIG_INVALID` */
-export const init = async (options: InitOptions, place: SetupPlace): Promise<void> => {
+export const init = async (options: InitOptions, environment: SetupEnvironment): Promise<void> => {
   const { address, app, set } = options
   checkAppName(app)
-  const target = new Target({ role: 'node', setup: 'init', directory: place.directory }, options)
+  const target = new Target({ role: 'node', setup: 'init', directory: environment.directory }, options)
   if (!(await target.checkUnused()) && existsSync(target.configFile)) throw wasNode(target.configFile)
-  const machine = new Machine(target, options, place.programs)
+  const machine = new Machine(target, options, environment.programs)
   const own = await machineSettings(target, address, set)
-  const backups = await askBackups(options, target, place.directory)
+  const backups = await askBackups(options, target, environment.directory)
   const text = renderConfig(target, [...own, setting('database.create_on_majority', true), ...backups.settings], set)
   const { config } = loadNodeConfig({ text, directory: '/' })
   if (config.discovery.bootstrapPeers.length > 0)
@@ -37,7 +37,7 @@ export const init = async (options: InitOptions, place: SetupPlace): Promise<voi
   })
   const asUser = await machine.check()
   process.stderr.write('Founding the network\n')
-  const key = await foundNetwork(target, { app, asUser }, place)
+  const key = await foundNetwork(target, { app, asUser }, environment)
   await machine.start()
 
   process.stderr.write(`\nThe API key of the app ${app}. Store it now: it is not shown again.\n`)

@@ -1,14 +1,14 @@
 import { createSecret, formatToken, hashOf } from '@dbcluster/join'
-import type { Workplace } from '../connection/choose-data-dir.js'
+import type { Environment } from '../connection/choose-data-dir.js'
 import { argumentFor } from '../connection/find-node.js'
 import { withOperatorLine } from '../connection/operator-line.js'
 
 /** `dbcluster invite`. Only the line for the other machine goes to standard output. The node gets only the hash of the secret. */
 export const invite = (
   { gateway, dataDir }: { readonly gateway?: true; readonly dataDir?: string },
-  place: Workplace,
+  environment: Environment,
 ): Promise<void> =>
-  withOperatorLine({ ...place, dataDir }, async (line) => {
+  withOperatorLine({ ...environment, dataDir }, async (line) => {
     const [role, secret] = [gateway ? 'gateway' : 'node', createSecret()] as const
     const { nodes } = await line.ask({ op: 'networkStatus' })
     const { inviter, network_id, expires_at } = await line.ask({ op: 'invite', role, hash: hashOf(secret) })

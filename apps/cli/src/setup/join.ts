@@ -7,7 +7,7 @@ import { withOperatorLine } from '../connection/operator-line.js'
 import { askSecret } from '../terminal/ask-user.js'
 import { onWarnings } from '../terminal/warnings.js'
 import { addressTowards, requireOpenPorts } from './join-ports.js'
-import { Machine, type SetupPlace } from './machine.js'
+import { Machine, type SetupEnvironment } from './machine.js'
 import { machineSettings, renderConfig, setting } from './render-config.js'
 import { type SetupOptions, Target } from './target.js'
 
@@ -27,14 +27,14 @@ const POLL_MS = 250
 export const joinNetwork = async (
   given: string | undefined,
   options: JoinOptions,
-  place: SetupPlace,
+  environment: SetupEnvironment,
 ): Promise<void> => {
   // Standard input may have the whole line that `invite` prints.
   const token = parseToken((given ?? (await askSecret('Token: '))).trim().replace(/^dbcluster join /, ''))
   const { role, networkId } = token
-  const target = new Target({ role, setup: `join ${networkId} as ${role}`, directory: place.directory }, options)
+  const target = new Target({ role, setup: `join ${networkId} as ${role}`, directory: environment.directory }, options)
   await target.checkUnused()
-  const machine = new Machine(target, options, place.programs)
+  const machine = new Machine(target, options, environment.programs)
   const own =
     role === 'node'
       ? await machineSettings(target, options.address ?? (await addressTowards(token.inviter)), options.set)
@@ -58,7 +58,7 @@ export const joinNetwork = async (
     )
   })
   await machine.check()
-  if ((await machine.start()) && role === 'node') await untilAdmitted({ ...place, dataDir: target.dataDir })
+  if ((await machine.start()) && role === 'node') await untilAdmitted({ ...environment, dataDir: target.dataDir })
 }
 
 const settingsOf = ({ peers, settings, files }: Welcome, target: Target): readonly ParsedSet[] => [
@@ -74,7 +74,7 @@ const secretsOf = ({ networkKey, clusterKey, files }: Welcome): Readonly<Record<
   ...Object.fromEntries(files.map(({ name, text }) => [name, text])),
 })
 
-const untilAdmitted = (from: SetupPlace & { readonly dataDir: string }): Promise<void> =>
+const untilAdmitted = (from: SetupEnvironment & { readonly dataDir: string }): Promise<void> =>
   withOperatorLine(from, async (line) => {
     process.stderr.write('Waiting for the members to admit this node\n')
     const untilMs = performance.now() + ADMITTED_WITHIN_MS

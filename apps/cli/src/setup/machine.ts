@@ -2,13 +2,13 @@ import { type SpawnOptions, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { loadNodeConfig, type NodeConfig } from '@dbcluster/config'
 import { DbClusterError } from '@dbcluster/protocol'
-import type { Workplace } from '../connection/choose-data-dir.js'
+import type { Environment } from '../connection/choose-data-dir.js'
 import { childEnvironment } from '../dev/child-environment.js'
 import { findService, requireVisible, type Service } from './service.js'
 import type { SetupOptions, Target } from './target.js'
 
 /** Where the command was typed, and the programs of this installation. */
-export interface SetupPlace extends Workplace {
+export interface SetupEnvironment extends Environment {
   /** Absolute paths. */
   readonly programs: { readonly command: string; readonly node: string }
 }
@@ -17,7 +17,7 @@ export interface SetupPlace extends Workplace {
 export class Machine {
   readonly #target: Target
   readonly #options: SetupOptions
-  readonly #programs: SetupPlace['programs']
+  readonly #programs: SetupEnvironment['programs']
   /** Or the reason why there is none. */
   readonly #service: Service | string
 
@@ -25,7 +25,7 @@ export class Machine {
   constructor(
     target: Target,
     options: SetupOptions,
-    programs: SetupPlace['programs'],
+    programs: SetupEnvironment['programs'],
     service = findService(target, options, programs.command),
   ) {
     this.#target = target

@@ -3,7 +3,7 @@ import { significantTokens } from '@dbcluster/sql'
 import pc from 'picocolors'
 import { widthOf, withoutControls } from '../terminal/text-width.js'
 
-/** How much of a line is shown before and after the place of an error. */
+/** How much of a line is shown before and after the position of an error. */
 const SHOWN_CHARS = 60
 
 /** Texts of SQLite that end with a name, or begin with a token, of the statement. */
@@ -23,7 +23,7 @@ export interface Failure {
   readonly where?: string | undefined
 }
 
-/** An error with its place in the statement, and what to do about it. */
+/** An error with its position in the statement, and what to do about it. */
 export const describeFailure = ({ thrown, sql, where }: Failure): string => {
   const error = toDbClusterError(thrown)
   const offset = sql === undefined ? undefined : offsetOf(error, sql)
@@ -35,7 +35,7 @@ export const describeFailure = ({ thrown, sql, where }: Failure): string => {
   ].join('\n')
 }
 
-/** The nodes tell the place of what they refuse themselves. SQLite tells only a name, which may occur more than once. */
+/** The nodes tell the position of what they refuse themselves. SQLite tells only a name, which may occur more than once. */
 const offsetOf = (error: DbClusterError, sql: string): number | undefined => {
   const { offset } = error.details ?? {}
   if (typeof offset === 'number') return offset

@@ -15,11 +15,11 @@ export const describeOrphans = ({ table, parent, rows }: OrphanRows): string =>
  * Adds the name of a file to an error about its content, because nodes do not know the name.
  * @param position `last` appends the name, for scripts that match the beginning of the messages of `db import`
  */
-export const inFile = (file: string, thrown: unknown, place: 'first' | 'last' = 'first'): unknown => {
+export const inFile = (file: string, thrown: unknown, position: 'first' | 'last' = 'first'): unknown => {
   if (!isDbClusterError(thrown) || thrown.message.includes(file)) return thrown
   const { code, message, hint, details } = thrown
   if (details?.line === undefined && code !== 'FILE_INVALID') return thrown
   const text =
-    place === 'last' ? `${message} (in ${file})` : `${file}${details?.line === undefined ? ':' : ','} ${message}`
+    position === 'last' ? `${message} (in ${file})` : `${file}${details?.line === undefined ? ':' : ','} ${message}`
   return new DbClusterError(code, text, { hint, details, cause: thrown })
 }

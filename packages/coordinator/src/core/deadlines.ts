@@ -7,7 +7,7 @@ interface Deadline {
 export class Deadlines {
   readonly #heap: Deadline[] = []
   /** Where each key is in the heap. */
-  readonly #places = new Map<string, number>()
+  readonly #indexes = new Map<string, number>()
 
   get size(): number {
     return this.#heap.length
@@ -19,21 +19,21 @@ export class Deadlines {
   }
 
   has(key: string): boolean {
-    return this.#places.has(key)
+    return this.#indexes.has(key)
   }
 
   /** Replaces the deadline of a key. `Infinity` removes it. */
   set(key: string, atMs: number): void {
     if (atMs === Number.POSITIVE_INFINITY) this.delete(key)
-    else this.#sift({ key, atMs }, this.#places.get(key) ?? this.#heap.length)
+    else this.#sift({ key, atMs }, this.#indexes.get(key) ?? this.#heap.length)
   }
 
   delete(key: string): void {
-    const place = this.#places.get(key)
-    if (place === undefined) return
-    this.#places.delete(key)
+    const index = this.#indexes.get(key)
+    if (index === undefined) return
+    this.#indexes.delete(key)
     const last = this.#heap.pop()
-    if (last !== undefined && last.key !== key) this.#sift(last, place)
+    if (last !== undefined && last.key !== key) this.#sift(last, index)
   }
 
   /** Removes the deadlines that have come, at most `limit`. @returns their keys, by time and then by key */
@@ -50,22 +50,22 @@ export class Deadlines {
   /** Puts a deadline at a free index, and moves it up or down until the heap is in order. */
   #sift(deadline: Deadline, free: number): void {
     const heap = this.#heap
-    let place = free
+    let index = free
     for (;;) {
-      const parent = (place - 1) >> 1
-      const left = 2 * place + 1
+      const parent = (index - 1) >> 1
+      const left = 2 * index + 1
       const child = isBefore(heap[left + 1], heap[left]) ? left + 1 : left
       const next = isBefore(deadline, heap[parent]) ? parent : isBefore(heap[child], deadline) ? child : -1
       const other = heap[next]
-      if (other === undefined) return this.#put(deadline, place)
-      this.#put(other, place)
-      place = next
+      if (other === undefined) return this.#put(deadline, index)
+      this.#put(other, index)
+      index = next
     }
   }
 
-  #put(deadline: Deadline, place: number): void {
-    this.#heap[place] = deadline
-    this.#places.set(deadline.key, place)
+  #put(deadline: Deadline, index: number): void {
+    this.#heap[index] = deadline
+    this.#indexes.set(deadline.key, index)
   }
 }
 

@@ -40,7 +40,7 @@ export interface Hosted {
   readonly ordinal: number
   /** The voters that its newest snapshot names, as far as this host has seen to it. */
   votersKept?: KeptVoters | undefined
-  /** Whether a check of them waits for its turn. */
+  /** Whether a check of them waits in a queue. */
   awaitsVotersCheck?: boolean
 }
 

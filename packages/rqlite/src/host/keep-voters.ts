@@ -4,7 +4,7 @@ import type { RaftView } from '../internals/raft-view.js'
 import { votersAtStart } from '../power/voters-at-start.js'
 import type { Hosted } from './hosted.js'
 import { isChangeOfMembersLast, type SnapshotSubject, type Snapshots } from './snapshots/snapshots.js'
-import type { Turns } from './turns.js'
+import type { TaskQueues } from './task-queues.js'
 import { VIEW_LIMIT_MS } from './view-of.js'
 
 /** With more new entries than this, the next snapshot is taken soon anyway. */
@@ -20,7 +20,7 @@ export const keepVoters = (
   view: RaftView | undefined,
   subject: SnapshotSubject,
   snapshots: Snapshots,
-  turns: Turns,
+  tasks: TaskQueues,
 ): void => {
   const text = textOf(view?.voters ?? [])
   if (view === undefined || text === '') return
@@ -47,7 +47,7 @@ export const keepVoters = (
     if (!(await isKept())) hosted.votersKept = undefined
   }
   hosted.awaitsVotersCheck = true
-  void turns.queue(subject.name, keep).catch(() => {
+  void tasks.queue(subject.name, keep).catch(() => {
     // The next poll tries again.
     hosted.votersKept = undefined
   })

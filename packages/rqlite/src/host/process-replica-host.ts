@@ -42,10 +42,10 @@ import { replicaSpecOf } from './start/replica-spec-of.js'
 import { isOfMember } from './start/start-of.js'
 import { StartQueue } from './start/start-queue.js'
 import { whenUp } from './start/when-up.js'
-import { stopInTurn } from './stop-in-turn.js'
+import { stopGradually } from './stop-gradually.js'
 import { leaveStopRecord, readStopRecord } from './stop-record.js'
 import { makeRoom, type Owner, takeName } from './take-name.js'
-import { Turns } from './turns.js'
+import { TaskQueues } from './task-queues.js'
 import { untilApplied, VIEW_LIMIT_MS, viewOf } from './view-of.js'
 
 /** A host whose replicas are processes of this machine. */
@@ -58,7 +58,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   #launches = 0
   #isStopping = false
   /** Per database: one start, stop or removal after the other. */
-  readonly #turns = new Turns()
+  readonly #tasks = new TaskQueues()
   readonly #starts: StartQueue
   readonly #room: RoomWatch
   readonly #rebuilds: Rebuilds
@@ -88,20 +88,20 @@ export class ProcessReplicaHost implements ReplicaHost {
     const onTight = (): void => this.#snapshots.freeWaysBack(this.#hosted.values())
     const makeRoom = (): Promise<void> => purgeReplaced(init.dataDir, components.logger)
     this.#room = watchRoom(init, { ...components, makeRoom, onTight, onShort: (free) => this.#rebuilds.onShort(free) })
-    const parts = { hosted: this.#hosted, turns: this.#turns, snapshots: this.#snapshots, room: this.#room }
+    const parts = { hosted: this.#hosted, tasks: this.#tasks, snapshots: this.#snapshots, room: this.#room }
     this.#rebuilds = new Rebuilds({ ...init, ...components, ...parts, end: (name) => this.#end(name, true) })
     this.logs = new HostedLogs(init, { ...components, ...parts })
   }
 
   start(request: HostedReplicaRequest, listener: HostedReplicaListener): void {
     if (this.#isStopping) return
-    this.#turns
+    this.#tasks
       .take(request.name, (superseded) => this.#start(request, listener, superseded))
       .catch(tellFailure(listener))
   }
 
   sleep(name: string, { run, lastIndex = 0 }: PlannedStop): Promise<StopRecord | undefined> {
-    return this.#turns.take(name, async () => {
+    return this.#tasks.take(name, async () => {
       const hosted = this.#hosted.get(name)
       if (hosted === undefined) return this.#stopStrays(name).then(() => this.stopRecord(name))
       hosted.watched?.retire()
@@ -115,11 +115,11 @@ export class ProcessReplicaHost implements ReplicaHost {
   }
 
   halt(name: string): Promise<void> {
-    return this.#turns.take(name, () => this.#end(name))
+    return this.#tasks.take(name, () => this.#end(name))
   }
 
   remove(name: string, { clusterId, reason, replaced, ...end }: RemovalReason): Promise<void> {
-    return this.#turns.take(name, async () => {
+    return this.#tasks.take(name, async () => {
       if (clusterId !== undefined) await this.#takeName(name, { clusterId })
       const last = await lastStateOf(this.#directory(name), this.#hosted.get(name), end)
       await this.#stop(name)
@@ -136,14 +136,14 @@ export class ProcessReplicaHost implements ReplicaHost {
   }
 
   readFile<T>(name: string, read: (path: string, stopping: AbortSignal) => Promise<T>): Promise<T> {
-    return this.#turns.queue(name, async (stopping) => readProved(runningHere(this.#hosted, name), stopping, read))
+    return this.#tasks.queue(name, async (stopping) => readProved(runningHere(this.#hosted, name), stopping, read))
   }
 
   async view(name: string, mayLag = false): Promise<RaftView | undefined> {
     const hosted = this.#hosted.get(name)
     if (hosted === undefined) return undefined
     const view = (mayLag ? hosted.watched?.restingView : undefined) ?? (await viewOf(hosted.process.client))
-    keepVoters(hosted, view, subjectOf(hosted), this.#snapshots, this.#turns)
+    keepVoters(hosted, view, subjectOf(hosted), this.#snapshots, this.#tasks)
     return view
   }
 
@@ -162,7 +162,7 @@ export class ProcessReplicaHost implements ReplicaHost {
 
   async shortenLog(name: string): Promise<void> {
     const hosted = this.#hosted.get(name)
-    if (hosted) await this.#turns.queue(name, () => this.#snapshots.takeForNewcomer(subjectOf(hosted)))
+    if (hosted) await this.#tasks.queue(name, () => this.#snapshots.takeForNewcomer(subjectOf(hosted)))
   }
 
   stopRecord(name: string): Promise<StopRecord | undefined> {
@@ -180,20 +180,20 @@ export class ProcessReplicaHost implements ReplicaHost {
 
   async stopAll(whenQuiet: WhenQuiet = (_name, stop) => stop()): Promise<void> {
     this.#isStopping = true
-    this.#turns.supersedeAll()
+    this.#tasks.supersedeAll()
     this.#room.stop()
     const stop = (name: string): Promise<void> =>
-      this.#turns.take(name, async () => {
+      this.#tasks.take(name, async () => {
         const hosted = this.#hosted.get(name)
         if (hosted?.watched) await this.#components.elections?.handOver(hosted.watched)
         hosted?.watched?.retire()
         if (hosted?.process.state.phase === 'ready') await lastViewOf(hosted, this.#snapshots, this.#room)
         await this.#end(name)
       })
-    const stops = stopInTurn([...this.#hosted.keys()], (name) => whenQuiet(name, () => stop(name)))
+    const stops = stopGradually([...this.#hosted.keys()], (name) => whenQuiet(name, () => stop(name)))
     await Promise.all([stops, this.logs.replays.stop()])
     // Removals, and starts that were called off, may still be changing directories.
-    await this.#turns.ended()
+    await this.#tasks.ended()
   }
 
   async #start(request: HostedReplicaRequest, listener: HostedReplicaListener, superseded: AbortSignal): Promise<void> {
@@ -215,7 +215,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   async #bring(
     request: HostedReplicaRequest,
     listener: HostedReplicaListener,
-    turn: Pick<SeedPreparation, 'signal' | 'onWait'>,
+    slot: Pick<SeedPreparation, 'signal' | 'onWait'>,
   ): Promise<ReplicaProcess | undefined> {
     const { name, decree, assignment } = request
     const [directory, stopStrays] = [this.#directory(name), (): Promise<void> => this.#stopStrays(name)]
@@ -232,7 +232,7 @@ export class ProcessReplicaHost implements ReplicaHost {
     const launch = await prepareStart(request, { directory, marks: this.#marks, logger, reservePorts, stopStrays })
     if ('lost' in launch) return void listener({ type: 'replicaLost', reason: launch.lost })
     const spec = replicaSpecOf(request, { directory, ...launch, timing: this.#init.timing, security })
-    const start = await this.seeds.prepareReplica(spec, request.decree, { stopStrays, ...turn })
+    const start = await this.seeds.prepareReplica(spec, request.decree, { stopStrays, ...slot })
     // A replica that started now would outlive this node: those that run are stopped already.
     if (start === undefined || this.#isStopping) return undefined
     return this.#launch(request, { ...spec, start }, listener)
@@ -247,14 +247,14 @@ export class ProcessReplicaHost implements ReplicaHost {
     this.logs.holds.onLaunch(name, spec.start)
     const prove = rebuilds.isSuspect(name) ? hosted.prove : undefined
     listenTo(process, request, { listener, logger, prove, signal: end.signal, recovery: spec.recovery ?? 0 })
-    this.#snapshots.keep(subjectOf(hosted), end.signal, (work) => this.#turns.queue(name, work))
+    this.#snapshots.keep(subjectOf(hosted), end.signal, (work) => this.#tasks.queue(name, work))
     process.start()
     void standIfFirst(request, spec, { client: process.client, signal: end.signal })
     return process
   }
 
   async #takeName(name: string, owner: Owner): Promise<void> {
-    const stop = (old: string): Promise<void> => this.#turns.take(old, () => this.#stop(old))
+    const stop = (old: string): Promise<void> => this.#tasks.take(old, () => this.#stop(old))
     const before = await takeName(this.#init.dataDir, name, owner, stop)
     if (before !== undefined) await this.#forget(before)
   }

@@ -6,14 +6,14 @@ import { tellFailure } from './host-errors.js'
 import type { Hosted } from './hosted.js'
 import { RebuildBudget } from './rebuild-budget.js'
 import { FLOOR_BYTES, noRoom } from './room-watch.js'
-import type { Turns } from './turns.js'
+import type { TaskQueues } from './task-queues.js'
 
 export interface RebuildsComponents {
   readonly dataDir: string
   /** @default 16 MiB */
   readonly roomFloorBytes?: number
   readonly logger: Logger
-  readonly turns: Turns
+  readonly tasks: TaskQueues
   readonly hosted: ReadonlyMap<string, Hosted>
   /** Kills a replica's process, so that it takes no snapshot as it stops. */
   readonly end: (name: string) => Promise<void>
@@ -133,7 +133,7 @@ export class Rebuilds {
   }
 
   #rebuild(replica: Hosted, reason: DbClusterError): void {
-    const { logger, turns, end } = this.#components
+    const { logger, tasks, end } = this.#components
     const { database } = replica.spec
     replica.condemned.abort()
     this.#suspects.set(database, this.#suspects.get(database) ?? {})
@@ -142,7 +142,7 @@ export class Rebuilds {
       await end(database)
       tellFailure(replica.listener)(reason)
     }
-    turns.queue(database, stop).catch((error: unknown) => {
+    tasks.queue(database, stop).catch((error: unknown) => {
       logger.error('A replica could not be stopped', { database, error: String(error) })
     })
   }

@@ -22,7 +22,7 @@ export interface ReplicaHostInit {
   readonly dataDir: string
   readonly binary: RqliteBinary
   readonly timing: TimingProfile | ReplicaTiming
-  /** Processes that come up at the same time; further ones wait for their turn. @default the processors, at least 2 */
+  /** Processes that come up at the same time; further ones wait in a queue. @default the processors, at least 2 */
   readonly startsAtOnce?: number
   /**
    * With less free room than this under `dataDir`, replicas are stopped, and start again once there is twice as much.

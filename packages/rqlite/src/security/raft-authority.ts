@@ -29,7 +29,7 @@ export interface RaftAuthority {
 /** The Raft cluster that a replica speaks with. */
 export interface RaftHistory {
   readonly clusterId: string
-  /** Counts how often an operator recovered it from one replica alone; each begins a new history. @default 0 */
+  /** Counts how often an operator recovered it from one replica alone; each begins a new lineage. @default 0 */
   readonly recovery?: number
 }
 

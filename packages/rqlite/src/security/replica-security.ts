@@ -22,7 +22,7 @@ export interface ReplicaSecurity {
    * are accepted too.
    */
   credentials(clusterId: string): readonly [ReplicaCredential, ...ReplicaCredential[]]
-  /** A certificate for a replica of this history of a database, from now on (Unix time in milliseconds), with nearly all of its life left. */
+  /** A certificate for a replica of this lineage of a database, from now on (Unix time in milliseconds), with nearly all of its life left. */
   certificates(history: RaftHistory, nowMs: number, lifetimeMs: number): RaftCertificates
 }
 

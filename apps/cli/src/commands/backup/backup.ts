@@ -8,7 +8,7 @@ import {
 import type { Command } from 'commander'
 import { type BackupLine, chooseDatabases, type NamedDatabase, withBackups } from '../../connection/backup-line.js'
 import { chooseDataDir } from '../../connection/choose-data-dir.js'
-import { followTransfer } from '../../connection/follow-job.js'
+import { followJob } from '../../connection/follow-job.js'
 import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
 import { fetchPages } from '../../connection/list-pages.js'
 import { withOperatorLine } from '../../connection/operator-line.js'
@@ -204,7 +204,7 @@ const backUpAll = async (line: BackupLine, databases: readonly NamedDatabase[]):
 const backUp = async (line: BackupLine, { name, app, database }: NamedDatabase): Promise<void> => {
   const progress = new ProgressLine(process.stderr)
   try {
-    const { is_new, backup } = await followTransfer(
+    const { is_new, backup } = await followJob(
       { op: 'backup', database },
       {
         ask: line.ask,

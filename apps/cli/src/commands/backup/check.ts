@@ -1,6 +1,6 @@
 import type { BackupFailure, DamagedBackup, HistoryGap } from '@dbcluster/protocol'
 import type { BackupLine, NamedDatabase } from '../../connection/backup-line.js'
-import { followTransfer } from '../../connection/follow-job.js'
+import { followJob } from '../../connection/follow-job.js'
 import { describeGap } from '../../terminal/history-text.js'
 import { ProgressLine } from '../../terminal/progress-line.js'
 import { table } from '../../terminal/table.js'
@@ -45,7 +45,7 @@ const checkOne = async (
   progress: ProgressLine,
 ): Promise<Checked> => {
   progress.show(`${name}: checking`)
-  const status = await followTransfer(
+  const status = await followJob(
     { op: 'checkBackups', database },
     {
       ask,

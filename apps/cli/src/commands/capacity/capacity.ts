@@ -1,6 +1,6 @@
 import { type CapacityWish, DbClusterError, LIMITS } from '@dbcluster/protocol'
 import type { Command } from 'commander'
-import type { Workplace } from '../../connection/choose-data-dir.js'
+import type { Environment } from '../../connection/choose-data-dir.js'
 import { withOperatorLine } from '../../connection/operator-line.js'
 import { integerOption, nodeOption, percentOption, sizeOption } from '../../terminal/options.js'
 import { describeCapacity } from './text.js'
@@ -14,7 +14,7 @@ interface CapacityOptions {
 }
 
 /** `dbcluster capacity`: how much more fits, or what a load needs. */
-export const addCapacityCommand = (program: Command, place: Workplace): void => {
+export const addCapacityCommand = (program: Command, environment: Environment): void => {
   program
     .command('capacity')
     .description('show how many more databases fit, or plan the nodes for a load')
@@ -29,7 +29,7 @@ export const addCapacityCommand = (program: Command, place: Workplace): void => 
     .option('--json', 'as JSON')
     .action(async ({ dataDir, json, ...options }: CapacityOptions) => {
       const wish = wishOf(options)
-      const result = await withOperatorLine({ ...place, dataDir }, (line) =>
+      const result = await withOperatorLine({ ...environment, dataDir }, (line) =>
         line.ask({ op: 'capacity', ...(wish && { wish }) }),
       )
       process.stdout.write(`${json === true ? JSON.stringify(result, undefined, 2) : describeCapacity(result)}\n`)

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { withBackups } from '../../connection/backup-line.js'
-import { showTransfer } from '../../connection/follow-job.js'
+import { showJob } from '../../connection/follow-job.js'
 import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
 import { findTarget, type MomentOptions, momentOf, momentOptions } from '../../selection/moment.js'
 import { describeRestored } from '../../terminal/describe-restored.js'
@@ -47,7 +47,7 @@ export const addBranchCommand = (db: Command, init: ProcessInit): void => {
           ...(expires !== undefined && { expiresAtMs: expires }),
           ...(label && { labels: withTexts(readPairs(label.map((pair) => `labels.${pair}`)).labels) }),
         } as const
-        const done = await showTransfer(operation, { ask: line.ask, app: from.app, name: branch })
+        const done = await showJob(operation, { ask: line.ask, app: from.app, name: branch })
         process.stdout.write(`${branch} holds what ${name} held ${describeRestored(done)}\n`)
         if (expires === undefined) return
         const time = new Date(expires).toISOString()

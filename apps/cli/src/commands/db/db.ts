@@ -16,7 +16,7 @@ import { addRecoverCommand } from './recover.js'
 import { addRestoreCommand } from './restore.js'
 import { addSetCommand } from './set.js'
 import { addShellCommand } from './shell.js'
-import { addLifeCommands } from './status.js'
+import { addStatusCommands } from './status.js'
 import { addUsageCommand } from './usage.js'
 import { addWatchCommand } from './watch.js'
 
@@ -25,24 +25,24 @@ interface DataOption {
 }
 
 /** `dbcluster db`: works with databases, and manages them for operators. */
-export const addDbCommand = (program: Command, place: ProcessInit): void => {
+export const addDbCommand = (program: Command, environment: ProcessInit): void => {
   const db = program.command('db').description('use and manage databases')
 
-  addShellCommand(db, place)
-  addQueryCommand(db, place)
-  addCreateCommand(db, place)
-  addWatchCommand(db, place)
-  addFileCommands(db, place)
-  addListCommand(db, place)
-  addUsageCommand(db, place)
-  addLifeCommands(db, place)
-  addSetCommand(db, place)
-  addHistoryCommand(db, place)
-  addRestoreCommand(db, place)
-  addBranchCommand(db, place)
-  addDiffCommand(db, place)
-  addPromoteCommand(db, place)
-  addDeleteCommand(db, place)
+  addShellCommand(db, environment)
+  addQueryCommand(db, environment)
+  addCreateCommand(db, environment)
+  addWatchCommand(db, environment)
+  addFileCommands(db, environment)
+  addListCommand(db, environment)
+  addUsageCommand(db, environment)
+  addStatusCommands(db, environment)
+  addSetCommand(db, environment)
+  addHistoryCommand(db, environment)
+  addRestoreCommand(db, environment)
+  addBranchCommand(db, environment)
+  addDiffCommand(db, environment)
+  addPromoteCommand(db, environment)
+  addDeleteCommand(db, environment)
 
   db.command('set-replication')
     .description('change how many replicas a database has')
@@ -50,7 +50,7 @@ export const addDbCommand = (program: Command, place: ProcessInit): void => {
     .argument('<replicas>', 'new number of replicas', integerOption(1, 15))
     .addOption(nodeOption())
     .action((name: string, replicationFactor: number, { dataDir }: DataOption) =>
-      withOperatorLine({ ...place, dataDir }, async (line) => {
+      withOperatorLine({ ...environment, dataDir }, async (line) => {
         const { app, database } = await line.findName(name)
         await line.ask({ op: 'setReplication', database, replicationFactor }, app)
         process.stdout.write(
@@ -59,6 +59,6 @@ export const addDbCommand = (program: Command, place: ProcessInit): void => {
       }),
     )
 
-  addMoveCommand(db, place)
-  addRecoverCommand(db, place)
+  addMoveCommand(db, environment)
+  addRecoverCommand(db, environment)
 }

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, type HistoryPage, toDbClusterError } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { type BackupLine, withBackups } from '../../connection/backup-line.js'
-import { showTransfer } from '../../connection/follow-job.js'
+import { showJob } from '../../connection/follow-job.js'
 import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
 import { confirmName } from '../../terminal/ask-user.js'
 import { HistoryTable, inOrder, toSafeJson } from '../../terminal/history-text.js'
@@ -162,7 +162,7 @@ const purge = async (line: BackupLine, name: string, { yes }: HistoryOptions): P
     )
   }
   const operation = { op: 'purgeHistory', database } as const
-  const { purged } = await showTransfer(operation, { ask: line.ask, app, name })
+  const { purged } = await showJob(operation, { ask: line.ask, app, name })
   const counts = `${formatCount(purged?.backups ?? 0, 'backup')} and ${formatCount(purged?.segments ?? 0, 'segment')}`
   print([`${name}: deleted ${counts} of the history`, ...(yes === true ? [WHAT_STAYS] : [])])
 }

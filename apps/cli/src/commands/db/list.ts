@@ -58,7 +58,7 @@ const CREDENTIAL = 'an API key of the application'
 const STATUSES_AT_ONCE = 8
 
 /** `dbcluster db list`. */
-export const addListCommand = (db: Command, place: ProcessInit): void => {
+export const addListCommand = (db: Command, environment: ProcessInit): void => {
   filterOptions(db.command('list'))
     .description(
       'every database of the network, or with --url those of one app: health, size on disk, last query, and why it is awake',
@@ -74,7 +74,7 @@ export const addListCommand = (db: Command, place: ProcessInit): void => {
     .addOption(gatewayOption(CREDENTIAL))
     .option('--json', 'as JSON, with each replica')
     .action((options: ListOptions) =>
-      withNetwork({ ...place, dataDir: options.dataDir, url: options.url, needs: CREDENTIAL }, async (ask) => {
+      withNetwork({ ...environment, dataDir: options.dataDir, url: options.url, needs: CREDENTIAL }, async (ask) => {
         const inventory = await fetchList(ask, options)
         await noteCopies(filtersOf(options), namesInMap(ask, options.url !== undefined))
         if (options.json === true) return void process.stdout.write(`${JSON.stringify(inventory, undefined, 2)}\n`)

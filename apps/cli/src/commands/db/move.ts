@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { type DatabaseStatusResult, DbClusterError, type MoveStatus } from '@dbcluster/protocol'
 import type { Command } from 'commander'
-import type { Workplace } from '../../connection/choose-data-dir.js'
+import type { Environment } from '../../connection/choose-data-dir.js'
 import { findNode, type LabelOf, labelsFrom } from '../../connection/find-node.js'
 import { withOperatorLine } from '../../connection/operator-line.js'
 import { nodeOption } from '../../terminal/options.js'
@@ -18,7 +18,7 @@ interface MoveOptions {
 }
 
 /** `dbcluster db move`. */
-export const addMoveCommand = (db: Command, place: Workplace): void => {
+export const addMoveCommand = (db: Command, environment: Environment): void => {
   db.command('move')
     .description('move one replica of a database to another node, while the database serves')
     .argument('<name>', 'app and name of the database, such as myapp_users')
@@ -31,7 +31,7 @@ export const addMoveCommand = (db: Command, place: Workplace): void => {
     .addOption(nodeOption())
     .option('--json', 'as JSON, without progress')
     .action((name: string, { dataDir, to, from, wait, json }: MoveOptions) =>
-      withOperatorLine({ ...place, dataDir }, async (line) => {
+      withOperatorLine({ ...environment, dataDir }, async (line) => {
         const { app, database } = await line.findName(name)
         const { nodes } = await line.ask({ op: 'networkStatus' })
         const labelOf = labelsFrom(nodes)

@@ -1,7 +1,7 @@
 import { toDbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { withBackups } from '../../connection/backup-line.js'
-import { showTransfer } from '../../connection/follow-job.js'
+import { showJob } from '../../connection/follow-job.js'
 import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
 import { findTarget } from '../../selection/moment.js'
 import { confirmName } from '../../terminal/ask-user.js'
@@ -35,7 +35,7 @@ export const addPromoteCommand = (db: Command, init: ProcessInit): void => {
             .then(describeDiff, (error: unknown) => `The schemas were not compared: ${toDbClusterError(error).message}`)
           await confirmName(target, `${diff}\n\n${consequences}`)
         }
-        const done = await showTransfer({ op: 'promote', database, as }, { ask: line.ask, app, name: target })
+        const done = await showJob({ op: 'promote', database, as }, { ask: line.ask, app, name: target })
         const text = options.json
           ? JSON.stringify(done)
           : `${target} holds what ${branch} held ${describeRestored(done)}`

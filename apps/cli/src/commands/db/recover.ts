@@ -1,6 +1,6 @@
 import { DbClusterError, type RecoveryResult, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
-import type { Workplace } from '../../connection/choose-data-dir.js'
+import type { Environment } from '../../connection/choose-data-dir.js'
 import { askForLabels, type LabelOf } from '../../connection/find-node.js'
 import { fetchPages } from '../../connection/list-pages.js'
 import { type OperatorLine, withOperatorLine } from '../../connection/operator-line.js'
@@ -18,7 +18,7 @@ interface RecoverOptions {
 }
 
 /** `dbcluster db recover`. */
-export const addRecoverCommand = (db: Command, place: Workplace): void => {
+export const addRecoverCommand = (db: Command, environment: Environment): void => {
   db.command('recover')
     .description('recover databases that lost a majority of their replicas for good, from the best remaining replica')
     .argument('[name]', 'app and name of the database, such as myapp_users')
@@ -31,7 +31,7 @@ export const addRecoverCommand = (db: Command, place: Workplace): void => {
         throw new DbClusterError('INVALID_REQUEST', 'name one database, or use --all', {
           hint: '`dbcluster db list --unhealthy` shows the databases that lack replicas',
         })
-      return withOperatorLine({ ...place, dataDir }, (line) =>
+      return withOperatorLine({ ...environment, dataDir }, (line) =>
         name === undefined ? recoverAll(line, yes === true) : recoverOne(line, name, confirm),
       )
     })

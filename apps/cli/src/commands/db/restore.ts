@@ -2,7 +2,7 @@ import { chooseBackup, type Moment, type RestorePreview, toDbClusterError } from
 import type { Command } from 'commander'
 import { type BackupLine, withBackups } from '../../connection/backup-line.js'
 import type { DatabaseName } from '../../connection/database-name.js'
-import { showTransfer } from '../../connection/follow-job.js'
+import { showJob } from '../../connection/follow-job.js'
 import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
 import { findTarget, type MomentOptions, momentOf, momentOptions } from '../../selection/moment.js'
 import { confirmName } from '../../terminal/ask-user.js'
@@ -51,7 +51,7 @@ const restore = async (line: BackupLine, name: string, options: RestoreOptions):
     ...moment,
     ...(network !== undefined && { network }),
   } as const
-  const done = await showTransfer(operation, { ask: line.ask, app: from.app, name: as })
+  const done = await showJob(operation, { ask: line.ask, app: from.app, name: as })
   process.stdout.write(`${as} holds what ${name} held ${describeRestored(done)}\n`)
 }
 

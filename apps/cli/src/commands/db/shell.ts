@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Database } from '@dbcluster/client'
 import { isDbClusterError } from '@dbcluster/protocol'
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { type DatabasePlace, withDatabase } from '../../connection/database-connection.js'
+import { type ConnectedDatabase, withDatabase } from '../../connection/database-connection.js'
 import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
 import { hasSeveralUrls } from '../../connection/urls.js'
 import { History } from '../../shell/history.js'
@@ -57,7 +57,9 @@ export const addShellCommand = (db: Command, init: ProcessInit): void => {
     .action(async (name: string, sql: readonly string[], options: ShellOptions) => {
       // Paths in dot commands are relative to the directory where the user typed the command.
       process.chdir(init.directory)
-      process.exitCode = await withDatabase(name, { ...init, ...options }, (place) => runShell(place, sql, options))
+      process.exitCode = await withDatabase(name, { ...init, ...options }, (connected) =>
+        runShell(connected, sql, options),
+      )
     })
 }
 
@@ -67,17 +69,21 @@ const keyOption = (key: string): string => {
 }
 
 /** @returns the exit code */
-const runShell = async (place: DatabasePlace, sql: readonly string[], options: ShellOptions): Promise<number> => {
+const runShell = async (
+  connected: ConnectedDatabase,
+  sql: readonly string[],
+  options: ShellOptions,
+): Promise<number> => {
   const { stdin, stdout, stderr } = process
   const interactive = sql.length === 0 && stdin.isTTY && stdout.isTTY
   // With several URLs, writes get idempotency keys, so that they can be retried at another URL.
   const keys = new WriteKeys(options.idempotencyKey ?? hasSeveralUrls(options.url), stderr)
   if (interactive) keys.refuse('the prompt')
-  const database = await open(place, options.create === true, interactive)
+  const database = await open(connected, options.create === true, interactive)
   const mode = options.json === true ? 'json' : (options.mode ?? (stdout.isTTY ? 'box' : 'list'))
   const results = new Results(stdout, { mode, headers: options.headers })
   const shell = new Shell({
-    client: place.client,
+    client: connected.client,
     database,
     keys,
     results,
@@ -91,7 +97,7 @@ const runShell = async (place: DatabasePlace, sql: readonly string[], options: S
 }
 
 /** Opens the database. If it is missing, an interactive shell offers to create it. */
-const open = async ({ client, name }: DatabasePlace, create: boolean, interactive: boolean): Promise<Database> => {
+const open = async ({ client, name }: ConnectedDatabase, create: boolean, interactive: boolean): Promise<Database> => {
   if (create) return await client.database(name)
   try {
     return await openDatabase(client, name, '; --create creates it')

@@ -1,6 +1,6 @@
 import type { DatabaseStatusResult } from '@dbcluster/protocol'
 import type { Command } from 'commander'
-import type { Workplace } from '../../connection/choose-data-dir.js'
+import type { Environment } from '../../connection/choose-data-dir.js'
 import { askForLabels, type LabelOf } from '../../connection/find-node.js'
 import { withOperatorLine } from '../../connection/operator-line.js'
 import { nodeOption } from '../../terminal/options.js'
@@ -15,7 +15,7 @@ const COMMANDS = [
 ] as const
 
 /** `dbcluster db status`, `hibernate`, `wake`. */
-export const addLifeCommands = (db: Command, place: Workplace): void => {
+export const addStatusCommands = (db: Command, environment: Environment): void => {
   for (const [op, description] of COMMANDS) {
     db.command(op)
       .description(description)
@@ -23,7 +23,7 @@ export const addLifeCommands = (db: Command, place: Workplace): void => {
       .addOption(nodeOption())
       .option('--json', 'as JSON')
       .action((name: string, { dataDir, json }: { readonly dataDir?: string; readonly json?: true }) =>
-        withOperatorLine({ ...place, dataDir }, async (line) => {
+        withOperatorLine({ ...environment, dataDir }, async (line) => {
           const { app, database } = await line.findName(name)
           const status = await line.ask({ op, database }, app)
           const text =

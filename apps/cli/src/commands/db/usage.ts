@@ -24,7 +24,7 @@ const CREDENTIAL = 'an API key of the application'
 const STATEMENT_MIN_CELLS = 40
 
 /** `dbcluster db usage`. */
-export const addUsageCommand = (db: Command, place: ProcessInit): void => {
+export const addUsageCommand = (db: Command, environment: ProcessInit): void => {
   db.command('usage')
     .description('show what a database has done, and the statements that took the most time; it does not wake')
     .argument('<name>', 'app and name of the database, such as myapp_users; with --url only the name')
@@ -51,11 +51,11 @@ export const addUsageCommand = (db: Command, place: ProcessInit): void => {
         process.stdout.write(`\nThese nodes did not answer, so their counts are missing: ${silent}\n`)
       }
       if (url !== undefined) {
-        return withNetwork({ ...place, dataDir, url, needs: CREDENTIAL }, async (ask) =>
+        return withNetwork({ ...environment, dataDir, url, needs: CREDENTIAL }, async (ask) =>
           print(ask, await ask<'usage'>({ ...operation, database: name })),
         )
       }
-      return withOperatorLine({ ...place, dataDir }, async (line) => {
+      return withOperatorLine({ ...environment, dataDir }, async (line) => {
         const { app, database } = await line.findName(name)
         await print(line.ask, await line.ask<'usage'>({ ...operation, database }, app))
       })

@@ -36,9 +36,9 @@ export const addWatchCommand = (db: Command, init: ProcessInit): void => {
         throw new DbClusterError('INVALID_REQUEST', '--after needs --cursor', { hint: 'name the column: --cursor id' })
       const args = after === undefined ? undefined : { after: positionOf(after) }
       const print = printerOf(options)
-      return withDatabase(name, { ...init, ...options }, (place) =>
+      return withDatabase(name, { ...init, ...options }, (connected) =>
         untilInterrupted(async (signal) => {
-          const database = await place.client.database(place.name, { open: false })
+          const database = await connected.client.database(connected.name, { open: false })
           const onRetry = ({ message }: DbClusterError): void =>
             void process.stderr.write(`Connecting again: ${message}\n`)
           let printed = 0

@@ -44,14 +44,14 @@ interface ApiOptions {
 }
 
 /** `dbcluster keys`: the secrets of a network, and API keys. */
-export const addKeysCommand = (program: Command, place: ProcessInit): void => {
+export const addKeysCommand = (program: Command, environment: ProcessInit): void => {
   const keys = program.command('keys').description('create and show API keys and the keys of the network')
   const logger = createLogger({ level: 'warn' })
-  addApiKeyCommands(keys, place)
+  addApiKeyCommands(keys, environment)
   const files = (dataDir: string, dir = join(dataDir, 'keys')) => ({
-    networkKeyFile: resolve(place.directory, dir, 'network.key'),
-    clusterKeyFile: resolve(place.directory, dir, 'cluster.key'),
-    identityFile: resolve(place.directory, dir, 'identity.key'),
+    networkKeyFile: resolve(environment.directory, dir, 'network.key'),
+    clusterKeyFile: resolve(environment.directory, dir, 'cluster.key'),
+    identityFile: resolve(environment.directory, dir, 'identity.key'),
   })
 
   keys
@@ -75,7 +75,7 @@ export const addKeysCommand = (program: Command, place: ProcessInit): void => {
     .addOption(nodeOption())
     .addOption(keysDirOption())
     .action(async ({ dataDir, dir }: Partial<DataOption>) => {
-      process.stdout.write(await describeKeys(files(dir ?? (await chooseDataDir(place, dataDir)), dir), logger))
+      process.stdout.write(await describeKeys(files(dir ?? (await chooseDataDir(environment, dataDir)), dir), logger))
     })
 
   keys
@@ -86,7 +86,7 @@ export const addKeysCommand = (program: Command, place: ProcessInit): void => {
     .addOption(nodeOption())
     .addOption(keysDirOption())
     .action(async (which: 'network' | 'cluster', step: RotationStep, { dataDir, dir }: Partial<DataOption>) => {
-      const { networkKeyFile, clusterKeyFile } = files(dir ?? (await chooseDataDir(place, dataDir)), dir)
+      const { networkKeyFile, clusterKeyFile } = files(dir ?? (await chooseDataDir(environment, dataDir)), dir)
       const file = which === 'network' ? networkKeyFile : clusterKeyFile
       process.stdout.write(`${await rotateKey({ which, file, step, logger })}\n${AFTERWARDS[step]}\n`)
     })

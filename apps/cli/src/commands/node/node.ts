@@ -1,6 +1,6 @@
 import { nodeLabel } from '@dbcluster/protocol'
 import type { Command } from 'commander'
-import type { Workplace } from '../../connection/choose-data-dir.js'
+import type { Environment } from '../../connection/choose-data-dir.js'
 import { argumentFor, findNode } from '../../connection/find-node.js'
 import { type OperatorLine, withOperatorLine } from '../../connection/operator-line.js'
 import { describeNodes } from '../../terminal/describe-nodes.js'
@@ -19,7 +19,7 @@ interface DataOption {
 }
 
 /** `dbcluster node`: the nodes of a network, for operators. */
-export const addNodeCommand = (program: Command, place: Workplace): void => {
+export const addNodeCommand = (program: Command, environment: Environment): void => {
   const node = program
     .command('node')
     .description('manage the nodes of the network, through a node that runs on this machine')
@@ -30,7 +30,7 @@ export const addNodeCommand = (program: Command, place: Workplace): void => {
     .addOption(nodeOption())
     .option('--json', 'as JSON')
     .action(({ dataDir, json }: DataOption & { readonly json?: true }) =>
-      withOperatorLine({ ...place, dataDir }, async (line) => {
+      withOperatorLine({ ...environment, dataDir }, async (line) => {
         const status = await line.ask({ op: 'networkStatus' })
         process.stdout.write(`${json === true ? JSON.stringify(status, undefined, 2) : describeNodes(status)}\n`)
       }),
@@ -48,7 +48,7 @@ export const addNodeCommand = (program: Command, place: Workplace): void => {
         given: string | undefined,
         { dataDir, ...options }: DataOption & { readonly undo?: true; readonly wait: boolean },
       ) =>
-        withOperatorLine({ ...place, dataDir }, async (line) => {
+        withOperatorLine({ ...environment, dataDir }, async (line) => {
           const { peerId, label, argument } = await find(line, given ?? line.peerId)
           const on = options.undo !== true
           const { databases } = await line.ask({ op: 'drainNode', peerId, on })
@@ -71,7 +71,7 @@ export const addNodeCommand = (program: Command, place: Workplace): void => {
     .argument('<node>', NODE_ARGUMENT)
     .addOption(nodeOption())
     .action((given: string, { dataDir }: DataOption) =>
-      withOperatorLine({ ...place, dataDir }, async (line) => {
+      withOperatorLine({ ...environment, dataDir }, async (line) => {
         const { peerId, label } = await find(line, given)
         const { members } = await line.ask({ op: 'forgetNode', peerId })
         process.stdout.write(`${label} is forgotten; the network has ${members} nodes\n`)

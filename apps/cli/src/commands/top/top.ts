@@ -21,7 +21,7 @@ interface TopOptions extends ConnectionOptions, FilterOptions {
 const CREDENTIAL = 'an API key of the application'
 
 /** `dbcluster top`. */
-export const addTopCommand = (program: Command, place: ProcessInit): void => {
+export const addTopCommand = (program: Command, environment: ProcessInit): void => {
   filterOptions(program.command('top'))
     .description('show the busiest databases live; it wakes none of them')
     .addOption(new Option('--app <name>', 'only databases of this app').conflicts('url'))
@@ -33,7 +33,7 @@ export const addTopCommand = (program: Command, place: ProcessInit): void => {
     .addOption(gatewayOption(CREDENTIAL))
     .option('--json', 'the rates of one interval as JSON')
     .action((options: TopOptions) =>
-      withNetwork({ ...place, dataDir: options.dataDir, url: options.url, needs: CREDENTIAL }, async (ask) => {
+      withNetwork({ ...environment, dataDir: options.dataDir, url: options.url, needs: CREDENTIAL }, async (ask) => {
         await noteCopies(filtersOf(options), namesInMap(ask, options.url !== undefined))
         const sample = (): Promise<Sample> => takeSample(ask, filtersOf(options))
         const isLive = process.stdout.isTTY && options.once !== true && options.json !== true

@@ -69,7 +69,7 @@ export const forgottenReplicas = (roster: Roster, record: DatabaseRecord): Reado
 }
 
 /** The Raft ports on a host that one replica has used, and those that belong to other replicas of its database. */
-export const portHistory = (
+export const usedPorts = (
   roster: Roster,
   record: DatabaseRecord,
   { raftId, host }: Pick<ReplicaAssignment, 'raftId' | 'host'>,
@@ -86,4 +86,4 @@ export const isBarred = (
   roster: Roster,
   record: DatabaseRecord,
   replica: RaftEndpoint & Pick<ReplicaAssignment, 'raftId'>,
-): boolean => portHistory(roster, record, replica).barred.includes(replica.raftPort)
+): boolean => usedPorts(roster, record, replica).barred.includes(replica.raftPort)

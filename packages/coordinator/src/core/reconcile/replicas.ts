@@ -191,7 +191,7 @@ export class Replicas extends Part implements LocalReplicas {
     const claim = saved.role === 'warm' ? assignment : replica.claim?.request && replica.claim.address
     if (reported !== undefined)
       report(this.context, name, { clusterId, run, ...recovery, ...reported, assignment, claim })
-    if (placement !== undefined) this.#place(replica, placement)
+    if (placement !== undefined) this.#publishPlacement(replica, placement)
     // The report may have made this successor replace its database within this step. The replica then has another name.
     if (!this.#replicas.has(name)) return
     for (const effect of effects) this.context.emit(effect)
@@ -200,7 +200,7 @@ export class Replicas extends Part implements LocalReplicas {
   }
 
   /** Publishes the members of a database. */
-  #place({ saved: { name, clusterId } }: Replica, placement: Placement): void {
+  #publishPlacement({ saved: { name, clusterId } }: Replica, placement: Placement): void {
     const changed = this.context.table.putPlacement(name, { clusterId, placement })
     if (changed === undefined) return
     this.context.share(changed)

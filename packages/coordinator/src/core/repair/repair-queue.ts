@@ -165,12 +165,12 @@ export class RepairQueue extends Part {
       job.retryAtMs = nowMs + backoffMs(Math.max(0, job.wakes - 1), PAUSES_MS)
     }
     const { obstacle, urgency } = job.need
-    const hasTurn = this.#woken.has(name)
+    const hasSlot = this.#woken.has(name)
     const isPaused = nowMs < job.retryAtMs
-    if (!hasTurn && (obstacle !== undefined || isPaused)) job.state = 'stuck'
-    else job.state = hasTurn || isAwake ? 'running' : 'waiting'
+    if (!hasSlot && (obstacle !== undefined || isPaused)) job.state = 'stuck'
+    else job.state = hasSlot || isAwake ? 'running' : 'waiting'
     this.#waiting.set(name, job.state === 'waiting' ? urgency : undefined)
-    if (!hasTurn) this.#deadlines.set(name, isPaused ? job.retryAtMs : Number.POSITIVE_INFINITY)
+    if (!hasSlot) this.#deadlines.set(name, isPaused ? job.retryAtMs : Number.POSITIVE_INFINITY)
     else if (!this.#deadlines.has(name)) {
       this.#deadlines.set(name, nowMs + WAKE_AGAIN_MS)
       if (!isAwake && obstacle === undefined) this.#view.replicas.update(name, wake)
@@ -193,7 +193,7 @@ export class RepairQueue extends Part {
     const { replicas } = this.#view
     const watched = [...this.#awake].map(([name, urgency]) => ({ name, urgency, watch: replicas.get(name)?.watch }))
     const leading = watched.filter(({ watch }) => watch?.repair !== undefined).length
-    const waiting = watched.filter(({ watch }) => watch?.awaitsTurn === true).sort((a, b) => a.urgency - b.urgency)
+    const waiting = watched.filter(({ watch }) => watch?.awaitsSlot === true).sort((a, b) => a.urgency - b.urgency)
     for (const { name } of waiting.slice(0, Math.max(0, this.#leading - leading))) replicas.update(name, pollSoon)
     this.#leading = leading
     return waiting.length > 0

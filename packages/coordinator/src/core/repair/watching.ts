@@ -72,7 +72,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   // Polling an idle replica costs less than a timer does. So round the time, and let all idle replicas share one timer.
   const nextMs = view?.rests === true ? (Math.round(nowMs / pauseMs) + 1) * pauseMs : nowMs + pauseMs
   pass.watch({ pollAtMs: isBusy ? nowMs + BUSY_POLL_MS : nextMs, leads: view?.isLeader === true })
-  pass.watch({ isPolling: false, awaitsTurn: false, ...(view && { dataBytes: view.dataBytes }) })
+  pass.watch({ isPolling: false, awaitsSlot: false, ...(view && { dataBytes: view.dataBytes }) })
   if (record === undefined || view === undefined) return
   // rqlited answers, so the directory has been renamed. Do not wait until the replica serves: without a majority, it never will.
   pass.become({ takesName: false })
@@ -217,9 +217,9 @@ const nextAction = (pass: ReconcileContext, facts: RepairFacts): (() => void) | 
       return undefined
     case 'seek': {
       if (repair !== undefined || nowMs < retryAtMs) return undefined
-      const awaitsTurn = pass.hosting.replicas.repairsInProgress >= context.config.replacementsAtOnce
-      pass.watch({ awaitsTurn })
-      return awaitsTurn ? undefined : () => seekNewcomer(pass, facts)
+      const awaitsSlot = pass.hosting.replicas.repairsInProgress >= context.config.replacementsAtOnce
+      pass.watch({ awaitsSlot })
+      return awaitsSlot ? undefined : () => seekNewcomer(pass, facts)
     }
     case 'remove':
       return () => remove(pass, move, facts)

@@ -2,7 +2,7 @@ import { backoffMs } from '@dbcluster/base/portable'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 import type { HostAnswer, PortOffer } from '../host-questions.js'
-import { isBarred, isSameAddress, portHistory } from '../network/addresses.js'
+import { isBarred, isSameAddress, usedPorts } from '../network/addresses.js'
 import { isNoted, newClaim, sendClaim } from './address-claim.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { type AddressClaim, isRecovering, keyOf, runOf } from './replica.js'
@@ -99,7 +99,7 @@ export const takeAddress = (pass: ReconcileContext, record: DatabaseRecord): boo
     return true
   }
   const { raftId, host, httpPort, raftPort } = saved.assignment
-  const history = portHistory(context, record, { raftId, host: context.host })
+  const history = usedPorts(context, record, { raftId, host: context.host })
   // On another host, its old port may belong to another replica.
   const preferred = host === context.host || !history.barred.includes(raftPort) ? { httpPort, raftPort } : undefined
   context.emit({ type: 'releasePorts', leaseKey: saved.name })

@@ -25,7 +25,7 @@ export const report = (context: CoreContext, name: string, { assignment, claim, 
   const recovery = Math.max(state.recovery ?? 0, same?.recovery ?? 0)
   const reported: ReplicaState = {
     ...(isWell && same?.voters !== undefined ? { voters: same.voters } : {}),
-    ...addressHistory(context, record, { assignment, claim }),
+    ...addressFields(context, record, { assignment, claim }),
     ...state,
     ...(recovery === 0 ? {} : { recovery }),
     // Keep reporting the address after a return to the decreed one, because the placement may still have the other address.
@@ -35,7 +35,7 @@ export const report = (context: CoreContext, name: string, { assignment, claim, 
 }
 
 /** The address fields of a report. Adds the last reported address to `former`, and drops the addresses that are free again. */
-const addressHistory = (
+const addressFields = (
   context: CoreContext,
   record: DatabaseRecord,
   { assignment, claim }: Pick<OwnState, 'assignment' | 'claim'>,

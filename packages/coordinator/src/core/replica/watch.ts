@@ -48,7 +48,7 @@ export interface Watch {
   readonly isUnavailable: boolean
   readonly repair?: Repair | undefined
   /** Whether the repair must wait, because this node already leads `replacementsAtOnce` attempts. */
-  readonly awaitsTurn?: boolean
+  readonly awaitsSlot?: boolean
   /** Attempts in a row that ended because the best node was busy. */
   readonly busyTries?: number
   /** Since when the leader here waits for a moment without queries, to remove its own replica. */

@@ -17,7 +17,7 @@ import type { RoomWatch } from '../room-watch.js'
 import type { Snapshots } from '../snapshots/snapshots.js'
 import { recoveryOnDisk } from '../start/lineage.js'
 import { readStopRecord } from '../stop-record.js'
-import type { Turns } from '../turns.js'
+import type { TaskQueues } from '../task-queues.js'
 import { type AppliedState, appliedStateOf } from './applied-state.js'
 import { LogHolds } from './log-holds.js'
 import { Replays, type ReplaysInit } from './replays.js'
@@ -29,7 +29,7 @@ const VERIFIED_RUNS_MAX = 1_000
 /** The parts of a host that its logs need. */
 export interface HostedLogsComponents extends Pick<ReplaysInit, 'security' | 'processes' | 'logger'> {
   readonly hosted: ReadonlyMap<string, Hosted>
-  readonly turns: Turns
+  readonly tasks: TaskQueues
   readonly snapshots: Snapshots
   readonly room: Pick<RoomWatch, 'short'>
 }
@@ -61,19 +61,19 @@ export class HostedLogs implements ReplicaLogs {
   }
 
   hold(name: string, afterIndex: number | undefined): void {
-    const { hosted, turns, snapshots } = this.#components
+    const { hosted, tasks, snapshots } = this.#components
     if (!this.holds.set(name, afterIndex) || afterIndex === 0 || hosted.has(name)) return
     // A sleeping replica may have kept a large log because of the previous hold. Try to shrink the log now.
     const free = async (): Promise<void> => {
       const directory = this.#directory(name)
       if (!hosted.has(name) && (await readStopRecord(directory)) !== undefined) await snapshots.freeLog(name, directory)
     }
-    void turns.queue(name, free).catch(() => undefined)
+    void tasks.queue(name, free).catch(() => undefined)
   }
 
   takeImage(name: string, { to, signal }: ImageRequest): Promise<ReplicaImage | undefined> {
-    const { turns, snapshots, room } = this.#components
-    return turns.queue(name, async (superseded) => {
+    const { tasks, snapshots, room } = this.#components
+    return tasks.queue(name, async (superseded) => {
       signal?.throwIfAborted()
       const hosted = this.#components.hosted.get(name)
       // On a full disk, the file may lack a write.

@@ -71,7 +71,7 @@ export class Replays {
       const { value: first } = await rest.next()
       if (first === undefined) return
       await this.clearLeftovers()
-      await this.#inTurn(signal, async () => {
+      await this.#inQueue(signal, async () => {
         const directory = join(dataDir, REPLAYS, randomBytes(8).toString('hex'))
         try {
           await replay(
@@ -88,7 +88,7 @@ export class Replays {
     }
   }
 
-  async #inTurn(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
+  async #inQueue(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
     signal.throwIfAborted()
     if (this.#queue.size >= WAITING_MAX)
       throw new DbClusterError('OVERLOADED', `${WAITING_MAX} replays are waiting on this node`, {

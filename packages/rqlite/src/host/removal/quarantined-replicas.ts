@@ -22,7 +22,7 @@ export interface Remnant {
 export class Remains {
   readonly #dataDir: string
   /** Keeps `list` from seeing a half-deleted directory, which would look like an unknown replica. */
-  readonly #turns = new Mutex()
+  readonly #mutex = new Mutex()
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir
@@ -37,7 +37,7 @@ export class Remains {
 
   /** The replicas in quarantine. */
   list(): Promise<readonly Remnant[]> {
-    return this.#turns.run(async () => {
+    return this.#mutex.run(async () => {
       const remnants: Remnant[] = []
       for (const { name, directory } of await quarantined(this.#dataDir))
         remnants.push(await remnantIn(directory, name))
@@ -53,7 +53,7 @@ export class Remains {
     let count = 0
     for (const { name, directory } of await quarantined(this.#dataDir)) {
       if (!mayBeErased(name) || !isErased(await remnantIn(directory, name))) continue
-      await this.#turns.run(() => removeReplica(directory))
+      await this.#mutex.run(() => removeReplica(directory))
       count += 1
     }
     return count

@@ -80,10 +80,10 @@ export class Seeds {
       } else {
         await this.bytes(seed)
         if (!(await isWrittenBy(this.#init.binary, this.#file(seed)))) {
-          await this.#place(seed, directory)
+          await this.#install(seed, directory)
           await openAlone(spec, { ...this.#init, signal })
         }
-        await this.#place(seed, directory)
+        await this.#install(seed, directory)
         const others = replicas.filter((replica) => replica.raftId !== raftId)
         await this.#send(seed, others, spec, signal)
         await keep()
@@ -106,7 +106,7 @@ export class Seeds {
   }
 
   /** Installs the file as the replica's first snapshot: with a hard link if possible, or else as a copy. */
-  async #place(seed: string, directory: string): Promise<void> {
+  async #install(seed: string, directory: string): Promise<void> {
     const [from, to] = [this.#file(seed), await beginFirstSnapshot(directory)]
     await link(from, to).catch(() => copyFile(from, to))
   }

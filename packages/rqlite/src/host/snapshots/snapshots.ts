@@ -216,15 +216,15 @@ export class Snapshots {
   keep(
     subject: SnapshotSubject,
     signal: AbortSignal,
-    inTurn: (work: () => Promise<SnapshotOutcome>) => Promise<SnapshotOutcome>,
+    exclusively: (work: () => Promise<SnapshotOutcome>) => Promise<SnapshotOutcome>,
   ): void {
     if (!this.#init.capabilities.failedSnapshotLeavesHole) return
     const takeNow = (): Promise<boolean> => this.#takeAmidWrites(subject)
     const take = (isRequired: boolean): Promise<SnapshotOutcome> =>
-      inTurn(async () => signal.aborted || (await this.#betweenViews(subject, isRequired, takeNow)))
+      exclusively(async () => signal.aborted || (await this.#betweenViews(subject, isRequired, takeNow)))
     const heldAfter = (): number | undefined => this.#init.heldAfter?.(subject.name)
     const sync = (): Promise<unknown> =>
-      inTurn(async () => signal.aborted || syncReceived(subject.directory).then(() => true)).catch(() => undefined)
+      exclusively(async () => signal.aborted || syncReceived(subject.directory).then(() => true)).catch(() => undefined)
     watchSnapshots(subject.directory, signal, () => void sync())
     void keepSnapshots({ ...this.#policy, ...subject, take, heldAfter, syncReceived: sync, signal })
   }

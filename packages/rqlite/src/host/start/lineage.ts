@@ -6,7 +6,7 @@ import { readMarkedFile, writeMarkedFile } from '../../process/marked-files.js'
 import { isOfMember } from './start-of.js'
 
 /** The input of {@link prepareLineage}. */
-export interface HistoryRequest {
+export interface LineageRequest {
   readonly start: ReplicaStart
   /** The recovery number of the cluster that a new replica joins, or of the recovery that this start performs. */
   readonly recovery: number
@@ -24,18 +24,18 @@ export interface HistoryRequest {
  * the old lineage or the new one.
  * @returns the recovery number with which rqlited starts
  */
-export const prepareHistory = async (directory: string, request: HistoryRequest): Promise<number> => {
+export const prepareLineage = async (directory: string, request: LineageRequest): Promise<number> => {
   const { start, recovery, self, stopStrays } = request
-  const own = await settleHistory(directory, self)
+  const own = await settleLineage(directory, self)
   if (start.kind !== 'recover') {
     if (isOfMember(start) || recovery === own) return own
-    await writeHistory(directory, recovery)
+    await writeLineage(directory, recovery)
     return recovery
   }
   await stopStrays()
   await writeMarkedFile(replicaFiles(directory).recover, { recovery: Math.max(own, recovery) })
   await keepVoter(directory, self)
-  return settleHistory(directory, self)
+  return settleLineage(directory, self)
 }
 
 /** The recovery number in the directory of a stopped replica; 0 if its cluster was never recovered. */
@@ -43,19 +43,19 @@ export const recoveryOnDisk = async (directory: string): Promise<number> =>
   recoveryIn(await readMarkedFile(replicaFiles(directory).history)) ?? 0
 
 /** Completes or discards a pending recovery. @returns the recovery number of the directory */
-const settleHistory = async (directory: string, { id }: RaftPeer): Promise<number> => {
+const settleLineage = async (directory: string, { id }: RaftPeer): Promise<number> => {
   const { recover } = replicaFiles(directory)
   const ordered = recoveryIn(await readMarkedFile(recover))
   const own = await recoveryOnDisk(directory)
   if (ordered === undefined) return own
   const members = await membersOnDisk(directory)
   const isDone = members.length === 1 && members[0] === id
-  if (isDone) await writeHistory(directory, ordered)
+  if (isDone) await writeLineage(directory, ordered)
   await removeFile(recover)
   return isDone ? ordered : own
 }
 
-const writeHistory = (directory: string, recovery: number): Promise<void> =>
+const writeLineage = (directory: string, recovery: number): Promise<void> =>
   writeMarkedFile(replicaFiles(directory).history, { recovery })
 
 const recoveryIn = (value: unknown): number | undefined => {

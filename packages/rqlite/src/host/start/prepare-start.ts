@@ -6,7 +6,7 @@ import { keepSleepingFile } from '../../power/way-back.js'
 import type { HostedReplicaRequest } from '../replica-host.js'
 import { readStopRecord, removeStopRecord } from '../stop-record.js'
 import type { LaunchMarks } from './launch-mark.js'
-import { prepareHistory } from './lineage.js'
+import { prepareLineage } from './lineage.js'
 import type { Launch } from './replica-spec-of.js'
 import { isOfMember, startOf } from './start-of.js'
 
@@ -47,6 +47,6 @@ export const prepareStart = async (
   // Settle an unsynced snapshot first. A recovery changes the voters in the snapshot, and a later rollback would undo that change.
   if (start.kind === 'recover') await stopStrays().then(() => settleSnapshot(directory, logger))
   const self = { id: assignment.raftId, address: hostAndPort(assignment.host, assignment.raftPort) }
-  const recovery = await prepareHistory(directory, { start, recovery: request.recovery ?? 0, self, stopStrays })
+  const recovery = await prepareLineage(directory, { start, recovery: request.recovery ?? 0, self, stopStrays })
   return { start, recovery }
 }

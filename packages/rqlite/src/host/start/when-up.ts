@@ -2,7 +2,7 @@ import type { ReplicaProcess } from '../../process/replica-process.js'
 import type { ReplicaPhase } from '../../process/supervisor-machine.js'
 
 /** A process that has not answered after this time loses its slot in the start queue. */
-const TURN_LIMIT_MS = 3_000
+const SLOT_LIMIT_MS = 3_000
 const ON_ITS_WAY: ReadonlySet<ReplicaPhase> = new Set(['launching', 'starting'])
 
 /**
@@ -16,7 +16,7 @@ export const whenUp = (process: ReplicaProcess): Promise<void> =>
       stopListening()
       resolve()
     }
-    const timer = setTimeout(end, TURN_LIMIT_MS)
+    const timer = setTimeout(end, SLOT_LIMIT_MS)
     const stopListening = process.onStateChanged(({ phase, answered }) => {
       if (answered || !ON_ITS_WAY.has(phase)) end()
     })

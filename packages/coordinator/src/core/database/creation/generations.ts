@@ -19,12 +19,12 @@ export const nextGeneration = ({ table }: CoreContext, name: string): NextGenera
   if (current === undefined) return { generation: 1, recordName: own }
   const { generation } = current.decree
   if (!current.established && !current.deleted) return { generation, recordName: own, record: current }
-  const place = current.deleted ? { recordName: own } : { recordName: successorName(own), after: generation }
+  const target = current.deleted ? { recordName: own } : { recordName: successorName(own), after: generation }
   const successor = table.database(successorName(own))
   if (successor === undefined || successor.decree.generation <= generation)
-    return { ...place, generation: generation + 1 }
-  if (successor.deleted) return { ...place, generation: successor.decree.generation + 1 }
-  return { ...place, generation: successor.decree.generation, record: successor }
+    return { ...target, generation: generation + 1 }
+  if (successor.deleted) return { ...target, generation: successor.decree.generation + 1 }
+  return { ...target, generation: successor.decree.generation, record: successor }
 }
 
 /** Whether the bootstrapping replica of this decree has seen all voters. */

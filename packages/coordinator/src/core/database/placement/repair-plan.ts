@@ -82,10 +82,13 @@ const removalOf = (dead: VoterStanding, voters: readonly VoterStanding[]): Repai
 const surplusMove = ({ voters, ownRaftId }: RepairFacts, dead: readonly VoterStanding[]): RepairMove => {
   const [firstDead] = dead
   if (firstDead !== undefined) return removalOf(firstDead, voters)
-  const byPlace = worstPlacedFirst(voters)
+  const byPlacement = worstPlacedFirst(voters)
   const order = [...voters].sort(
     (a, b) =>
-      rank(a, ownRaftId) - rank(b, ownRaftId) || Number(a.caughtUp) - Number(b.caughtUp) || byPlace(a, b) || byId(a, b),
+      rank(a, ownRaftId) - rank(b, ownRaftId) ||
+      Number(a.caughtUp) - Number(b.caughtUp) ||
+      byPlacement(a, b) ||
+      byId(a, b),
   )
   const [goes, ...stay] = order
   if (goes === undefined) return { kind: 'nothing' }

@@ -1,7 +1,7 @@
 import type { DeclineReason, Decree, NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
 import { Part } from '../../context.js'
 import type { HostAnswer } from '../../host-questions.js'
-import { isBarred, portHistory } from '../addresses.js'
+import { isBarred, usedPorts } from '../addresses.js'
 import type { Slot } from './acceptor.js'
 import { isVoid } from './proposal.js'
 
@@ -42,7 +42,7 @@ export class Leases extends Part {
     this.#offers.set(raftId, { ...request, raftId, untilMs: nowMs + config.offerMs })
     // A new generation may reuse any port, because it is another cluster with other certificates.
     const record = request.generation === undefined ? this.context.usable(request.name) : undefined
-    const history = record && { history: portHistory(this.context, record, { raftId, host }) }
+    const history = record && { history: usedPorts(this.context, record, { raftId, host }) }
     this.context.emit({ type: 'leasePorts', leaseKey: raftId, ...history })
   }
 

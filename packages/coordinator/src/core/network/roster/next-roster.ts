@@ -29,7 +29,7 @@ const EPOCHS = 2 ** 32
 const ROUNDS = 1_000_000
 
 /** How often an operator had recovered the network when this epoch began. */
-const historyOf = (epoch: number): number => Math.floor(epoch / EPOCHS)
+const lineageOf = (epoch: number): number => Math.floor(epoch / EPOCHS)
 
 /**
  * The roster after an operator has recovered the network: only the survivor, in a new lineage. Its epoch is above all epochs of
@@ -37,12 +37,12 @@ const historyOf = (epoch: number): number => Math.floor(epoch / EPOCHS)
  */
 export const rosterOfSurvivor = ({ networkId, epoch }: Roster, survivor: RosterMember, entropy: string): Roster => ({
   networkId,
-  epoch: (historyOf(epoch) + 1) * EPOCHS + Number.parseInt(entropy.slice(-7), 16),
+  epoch: (lineageOf(epoch) + 1) * EPOCHS + Number.parseInt(entropy.slice(-7), 16),
   members: [survivor],
 })
 
 /** The lower bound of ballots in an epoch. It grows with each recovery, so a recovered network overrides the decisions of the old majority. */
-export const ballotBefore = (epoch: number): Ballot => ({ round: historyOf(epoch) * ROUNDS, proposer: '' })
+export const ballotBefore = (epoch: number): Ballot => ({ round: lineageOf(epoch) * ROUNDS, proposer: '' })
 
 /**
  * An acceptor's state after a request for a promise (no `roster`) or for a vote. A promise needs a ballot above the promised one,

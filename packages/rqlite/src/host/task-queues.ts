@@ -1,7 +1,7 @@
 import { KeyedMutex } from '@dbcluster/base'
 
 /** Runs the tasks of each replica one at a time. A later task can ask the earlier ones to end early. */
-export class Turns {
+export class TaskQueues {
   readonly #mutex = new KeyedMutex()
   /** The replica's name for each task that is running or waiting. */
   readonly #tasks = new Map<AbortController, string>()
