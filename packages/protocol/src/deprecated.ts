@@ -49,3 +49,52 @@ export type LeaseMessage = Static<typeof LeaseMessageSchema>
 export const LeaseOfferSchema = Type.Object({ term: count, version: Type.Integer(), forMs: Type.Number() }, CLOSED)
 /** @deprecated Nodes use `LeasePacket`. */
 export type LeaseOffer = Static<typeof LeaseOfferSchema>
+
+/** @deprecated A node serves only in a network that has this level. */
+export const MONITOR_LEVEL = 3
+/** @deprecated A node serves only in a network that has this level. */
+export const LEASE_LEVEL = 3
+/** @deprecated A node serves only in a network that has this level. */
+export const MIGRATION_LEVEL = 3
+/** @deprecated A node serves only in a network that has this level. */
+export const FILES_LEVEL = 3
+/** @deprecated A node serves only in a network that has this level. */
+export const VIEW_CLOCK_LEVEL = 3
+/** @deprecated A node serves only in a network that has this level. */
+export const SCALE_LEVEL = 3
+/** @deprecated A node serves only in a network that has this level. */
+export const HISTORY_LEVEL = 3
+/** @deprecated A node serves only in a network that has this level. */
+export const JOBS_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const BINDING_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const STORE_IDENTITY_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const GUARDS_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const RESERVATIONS_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const STANDING_LEASE_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const WATCH_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const ELECTIONS_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const PACKS_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const KEYS_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const ENCRYPTION_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const ALTER_COLUMN_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const IDEMPOTENCY_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const SELECTOR_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const SIGN_UP_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const ANALYSIS_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const JOIN_LEVEL = 4
