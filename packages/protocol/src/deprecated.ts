@@ -95,6 +95,4 @@ export const SELECTOR_LEVEL = 4
 /** @deprecated A node serves only in a network that has this level. */
 export const SIGN_UP_LEVEL = 4
 /** @deprecated A node serves only in a network that has this level. */
-export const ANALYSIS_LEVEL = 4
-/** @deprecated A node serves only in a network that has this level. */
 export const JOIN_LEVEL = 4

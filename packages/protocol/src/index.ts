@@ -39,7 +39,6 @@ export type {
 } from './database-status.js'
 export {
   ALTER_COLUMN_LEVEL,
-  ANALYSIS_LEVEL,
   BINDING_LEVEL,
   ELECTIONS_LEVEL,
   ENCRYPTION_LEVEL,

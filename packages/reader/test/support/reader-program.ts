@@ -13,7 +13,7 @@ export const readerProgram = (): string =>
     'reader',
     FOLDER,
     `import { Socket } from 'node:net'
-import { serveReader } from './src/process/serve-reader.js'
+import { serveReader } from './src/serve-reader.js'
 serveReader(new Socket({ fd: 3, readable: true, writable: true }))`,
   )
 
