@@ -5,7 +5,7 @@ const SPANS = [
   [60, 'min'],
 ] as const
 
-/** In place of a figure that is not known. */
+/** Shown for a figure that is not known. */
 export const UNKNOWN = '–'
 
 const WHOLE = new Intl.NumberFormat('en', { maximumFractionDigits: 0 })

@@ -28,15 +28,15 @@ export const Shell = ({ route, onSignOut }: { readonly route: Route; readonly on
   const session = useSession()
   const { who } = session
   const main = useRef<HTMLElement>(null)
-  const place = route.page === 'database' ? `${route.app}/${route.database}` : route.page
-  const lastPlace = useRef(place)
+  const pageKey = route.page === 'database' ? `${route.app}/${route.database}` : route.page
+  const lastPageKey = useRef(pageKey)
   // After a link, the keyboard and screen readers go on in the new page.
   useEffect(() => {
-    if (lastPlace.current === place) return
-    lastPlace.current = place
+    if (lastPageKey.current === pageKey) return
+    lastPageKey.current = pageKey
     main.current?.focus({ preventScroll: true })
     scrollTo(0, 0)
-  }, [place])
+  }, [pageKey])
   const current = route.page === 'database' ? 'databases' : route.page
   const skip = (): void =>
     (main.current?.querySelector<HTMLElement>('[role=grid] [tabindex="0"]') ?? main.current)?.focus()
@@ -70,7 +70,7 @@ export const Shell = ({ route, onSignOut }: { readonly route: Route; readonly on
         </div>
       </header>
       <main ref={main} tabIndex={-1}>
-        <View key={place} route={route} />
+        <View key={pageKey} route={route} />
       </main>
       <Toasts />
     </div>

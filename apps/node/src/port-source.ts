@@ -12,7 +12,7 @@ export const portSource = (ports: PortAllocator, host: string): PortSource => ({
   release: (leaseKey) => ports.release(leaseKey),
   rest: (name, { httpPort, raftPort }) => ports.rest(name, { httpPort, raftPort }),
   keep: (name, { httpPort, raftPort }) => {
-    // A successor that takes the place of its database keeps its ports.
+    // A successor that replaces its database keeps its ports.
     if (ports.of(successorName(name))?.raftPort === raftPort) ports.release(successorName(name))
     ports.reserve(name, { httpPort, raftPort })
   },

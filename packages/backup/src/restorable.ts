@@ -53,7 +53,7 @@ const standingInQuarantine = ({ generation, position, taken_at, quarantine }: Ba
   rank: quarantine?.rank ?? 0,
 })
 
-/** Whether both are copies of one life of a name. A copy in quarantine names no network. */
+/** Whether both are copies of one generation of a name. A copy in quarantine names no network. */
 export const isSameGeneration = (a: Restorable, b: Restorable | undefined): boolean =>
   a.info.generation === b?.info.generation &&
   (a.stored?.network ?? b.stored?.network) === (b.stored?.network ?? a.stored?.network)

@@ -2,8 +2,8 @@ import { suggest } from '@dbcluster/base/portable'
 import { DbClusterError, type ErrorCode } from '@dbcluster/protocol/client'
 
 /**
- * Every option of `T`, so that a new one does not compile without its entry. The value has the names that callers may write in its
- * place, with spaces between them: those of the command and of HTTP, and likely guesses. Case, `-` and `_` do not count. A key that ends
+ * Every option of `T`, so that a new one does not compile without its entry. The value has the names that callers may write
+ * instead, with spaces between them: those of the command and of HTTP, and likely guesses. Case, `-` and `_` do not count. A key that ends
  * with `)` is no option: it shows another way to do what its names ask for.
  */
 export type OptionNames<T = unknown> = Readonly<Record<keyof T | `${string})`, string>>

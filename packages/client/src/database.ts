@@ -114,7 +114,7 @@ export class Database {
       : (await this.query<T>(fragment)).rows
   }
 
-  /** Runs statements in order, each on its own. A statement that fails has an error in its place; the others run. */
+  /** Runs statements in order, each on its own. A statement that fails has an error as its result; the others run. */
   async batch(
     statements: readonly StatementInput[],
     options?: CallOptions,

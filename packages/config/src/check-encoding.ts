@@ -5,7 +5,7 @@ import type { KeyPath } from './key-path.js'
 const DEPTH_MAX = 5
 
 /**
- * Finds values that were not UTF-8. Node.js puts U+FFFD in the place of such bytes, in files, variables and arguments alike.
+ * Finds values that were not UTF-8. Node.js replaces such bytes with U+FFFD, in files, variables and arguments alike.
  * A path with that character would name another directory. The message has no value, because that may be a secret.
  */
 export const checkEncoding = (value: unknown, path: KeyPath = []): readonly Finding[] => {

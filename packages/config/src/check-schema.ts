@@ -10,7 +10,7 @@ import { TEXT_FORMATS } from './schema/formats.js'
 import { leafKeys, propertyNames, schemaAt } from './schema/walk.js'
 import { nearest } from './suggest.js'
 
-/** A fault whose place isn't looked up yet. */
+/** A fault whose position isn't looked up yet. */
 export interface Finding {
   readonly code: FaultCode
   readonly path: KeyPath

@@ -1,4 +1,4 @@
-/** Keys of the single-cluster mode, each with the word on what took its place. */
+/** Keys of the single-cluster mode, each with a note on what replaced it. */
 export const DEPRECATED_KEYS: Readonly<Record<string, string>> = {
   'database.data_dir': 'every database now has a directory of its own below node.data_dir',
   'database.rqlite_port': 'ports now come from database.port_range_http_start to port_range_http_end',

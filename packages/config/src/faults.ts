@@ -17,7 +17,7 @@ export type FaultCode =
   | 'PORT_RANGE_TOO_SMALL'
   | 'OVERRIDE_INVALID'
 
-/** Where a value comes from: a place in the file, an environment variable, or an option. */
+/** Where a value comes from: a position in the file, an environment variable, or an option. */
 export interface Origin {
   /** File name as the caller gave it, `environment NAME`, or `--set KEY`. */
   readonly source: string
@@ -45,14 +45,14 @@ export const formatFault = (fault: ConfigFault): string =>
   [formatOrigin(fault), ...(fault.key === '' ? [] : [fault.key]), fault.message].join(': ')
 
 /** In the order in which a person meets them: files first by line, then the rest. */
-const byPlace = (a: ConfigFault, b: ConfigFault): number =>
+const byPosition = (a: ConfigFault, b: ConfigFault): number =>
   Number(a.line === undefined) - Number(b.line === undefined) ||
   (a.line ?? 0) - (b.line ?? 0) ||
   (a.column ?? 0) - (b.column ?? 0)
 
 /** All faults as the one error that refuses the configuration; `details.faults` has them as data. */
 export const configInvalid = (what: string, faults: readonly ConfigFault[]): DbClusterError => {
-  const sorted = [...faults].sort(byPlace)
+  const sorted = [...faults].sort(byPosition)
   const count = sorted.length === 1 ? '1 fault' : `${sorted.length} faults`
   const lines = sorted.map((fault) => `  ${formatFault(fault)}`)
   return new DbClusterError('CONFIG_INVALID', `${count} in the configuration of the ${what}:\n${lines.join('\n')}`, {

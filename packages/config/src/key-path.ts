@@ -1,4 +1,4 @@
-/** A place in a configuration: keys, and numbers for list entries. */
+/** A position in a configuration: keys, and numbers for list entries. */
 export type KeyPath = readonly (string | number)[]
 
 /** `auth.jwt[0].key` */

@@ -122,7 +122,7 @@ const merge = (base: Record<string, unknown>, overrides: readonly Override[]): R
   return values
 }
 
-/** The file with defaults in the place of what is wrong. */
+/** The file with defaults instead of what is wrong. */
 const clean = <S extends TObject>(
   schema: S,
   values: Record<string, unknown>,

@@ -132,7 +132,7 @@ export interface NodeConfig {
 /** A configuration and what its reader should know about it. */
 export interface Loaded<T> {
   readonly config: T
-  /** One line each, with place and key. */
+  /** One line each, with position and key. */
   readonly warnings: readonly string[]
 }
 

@@ -35,7 +35,7 @@ const sha256 = (data: string | Uint8Array): Buffer => createHash('sha256').updat
 /** The secret of a new invitation. */
 export const createSecret = (): string => randomBytes(32).toString('base64url')
 
-/** What the inviter stores in place of a secret. */
+/** What the inviter stores instead of a secret. */
 export const hashOf = (secret: string): string => `sha256:${sha256(secret).toString('hex')}`
 
 /** The key of an invitation's entrance. Both sides can derive it, and it does not reveal the secret. */

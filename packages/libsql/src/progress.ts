@@ -19,7 +19,7 @@ export interface Ahead {
   readonly commits: boolean
 }
 
-/** A place in a batch, outside of a transaction. */
+/** A position in a batch, outside of a transaction. */
 export interface Mark {
   readonly step: number
   readonly past: Past | undefined

@@ -22,7 +22,7 @@ export interface Session {
 
 const FOREIGN_KEYS_OFF: Statement = { sql: 'SELECT 0 AS foreign_keys', args: [], isRead: true }
 
-/** A value in place of a call. The sum keeps ORDER BY from taking it for the number of a column. */
+/** A value instead of a call. The sum keeps ORDER BY from taking it for the number of a column. */
 const literalOf = (value: number | bigint, call: number): string => `(0+${value}/*call ${call}*/)`
 const LITERALS = /\(0\+-?\d+\/\*call (\d+)\*\/\)/g
 

@@ -160,7 +160,7 @@ export class SocketSession {
   }
 
   #openStream(id: number): undefined {
-    // A new stream in its place would run the rest of its transaction in autocommit.
+    // A new stream that replaced it would run the rest of its transaction in autocommit.
     if (this.#streams.has(id)) {
       throw new DbClusterError('INVALID_VALUE', `stream ${id} is open already`, { hint: 'choose another stream_id' })
     }

@@ -37,7 +37,7 @@ export class StoredTexts {
     this.#texts.clear()
   }
 
-  /** The same request with SQL in place of numbers. @throws DbClusterError `INVALID_VALUE` */
+  /** The same request with SQL instead of numbers. @throws DbClusterError `INVALID_VALUE` */
   resolve(request: WireRequest): WireRequest {
     switch (request.type) {
       case 'execute':

@@ -19,7 +19,7 @@ export interface DatabaseHealth {
 
 const SOUND: ReadonlySet<ReplicaCondition> = new Set(['active', 'stopped', 'starting'])
 
-/** The one place that decides how a database is doing, from the conditions of its replicas. */
+/** The only function that decides how a database is doing, from the conditions of its replicas. */
 export const databaseHealth = (
   record: DatabaseRecord,
   conditionOf: (peerId: string) => ReplicaCondition,

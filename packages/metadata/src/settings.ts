@@ -63,7 +63,7 @@ export const withSettings = (
 }
 
 /**
- * Adds the settings that the decree of an established database names, in place of inherited ones. Every node that does so writes the same entries, so they merge
+ * Adds the settings that the decree of an established database names, instead of inherited ones. Every node that does so writes the same entries, so they merge
  * into one, and a later change removes them for good.
  */
 export const withFirstSettings = (record: DatabaseRecord): DatabaseRecord => {

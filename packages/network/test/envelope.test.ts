@@ -2,7 +2,7 @@ import { LIMITS } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { toMemberKey } from '../src/admission/member-keys.js'
-import { ENVELOPE_BYTES, openEnvelope, sealEnvelope } from '../src/gossip/envelope.js'
+import { ENVELOPE_BYTES, encodeEnvelope, openEnvelope } from '../src/gossip/envelope.js'
 import { Authors } from '../src/peers/authors.js'
 import { ReplayWindow } from '../src/peers/replay-window.js'
 import { Violations } from '../src/peers/violations.js'
@@ -12,7 +12,7 @@ const keys = [toMemberKey(new Uint8Array(32).fill(1))] as const
 const context = { topic: 'dbcluster/metadata/1', author: '12D3KooWAuthor' }
 const run = new Uint8Array(16).fill(3)
 const payload = new TextEncoder().encode('payload')
-const seal = (counter = 1n): Uint8Array => sealEnvelope(keys, context, { run, counter, payload })
+const seal = (counter = 1n): Uint8Array => encodeEnvelope(keys, context, { run, counter, payload })
 
 describe('an envelope', () => {
   test('opens to what was put in', () => {

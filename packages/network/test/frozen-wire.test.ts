@@ -9,7 +9,7 @@ import { ADMISSION_PROTOCOL, proveAsDialer, proveAsListener } from '../src/admis
 import { toMemberKey } from '../src/admission/member-keys.js'
 import { prove } from '../src/admission/proof.js'
 import { encodeFrame, FRAME } from '../src/frames/frame.js'
-import { sealEnvelope } from '../src/gossip/envelope.js'
+import { encodeEnvelope } from '../src/gossip/envelope.js'
 import { FirstKeystream, Keystream } from '../src/pnet/keystream.js'
 import { decodeError, encodeError } from '../src/requests/error-frame.js'
 import { Hosts, MEMBER_KEY, NETWORK_KEY, until } from './helpers/hosts.js'
@@ -124,7 +124,7 @@ describe('the admission of both releases', () => {
 
   test('gossip has this envelope', () => {
     const envelope = { run: dialer.run, counter: 5n, payload: Uint8Array.of(0xab) }
-    expect(hex(sealEnvelope([key], { topic: 't', author: 'a' }, envelope))).toBe(
+    expect(hex(encodeEnvelope([key], { topic: 't', author: 'a' }, envelope))).toBe(
       '01030303030303030303030303030303030000000000000005cc1be085f0a837b2ec317004ca4c4b7de0e554eb64c687631e5695e972c84107ab',
     )
   })

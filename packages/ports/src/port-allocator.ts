@@ -36,7 +36,7 @@ export interface PortLease extends PortPair {
 
 /** The Raft ports that the replicas of one database have used on this host. */
 export interface RaftPortHistory {
-  /** Those of the owner. It gets one of them before any new one, so that its history stays short. */
+  /** Those of the owner. It gets one of them before any new one, so that this list stays short. */
   readonly own: readonly number[]
   /** Those of other replicas. The owner never gets one of them, unless it is the preferred port. */
   readonly barred: readonly number[]
@@ -46,7 +46,7 @@ export interface RaftPortHistory {
 export interface PortAllocator {
   /**
    * A pair that no owner holds and that can be bound. Each port is the first possible one of these: the preferred port, a port of
-   * the owner's history, a random unused port, the port that has rested longest. An owner that holds a pair gets it again.
+   * the owner's earlier ports, a random unused port, the port that has rested longest. An owner that holds a pair gets it again.
    * @throws DbClusterError `PORTS_EXHAUSTED`
    */
   lease(owner: string, preferred?: PortPair, history?: RaftPortHistory): Promise<PortLease>

@@ -1,11 +1,11 @@
-/** What a node can run out of. `places` is `database.max_databases`. */
+/** What a node can run out of. Here `places` is the room for replicas, `database.max_databases`. */
 export const RESOURCES = ['places', 'ports', 'memory', 'processor', 'disk'] as const
 export type Resource = (typeof RESOURCES)[number]
 
 /** With fewer free bytes than this, a disk is nearly full, and its node takes no new replicas: 5 % of the disk, and at most 2 GiB. */
 export const nearlyFullBelow = (totalBytes: number): number => Math.min(0.05 * totalBytes, 2 * 1024 ** 3)
 
-/** How much of one resource is used. Places count replicas, ports count pairs of awake replicas, the processor counts cores, and the others bytes. */
+/** How much of one resource is used. `places` counts replicas, ports count pairs of awake replicas, the processor counts cores, and the others bytes. */
 export interface ResourceUse {
   readonly used: number
   readonly total: number

@@ -39,7 +39,7 @@ export const compileSchema = (schema: TSchema): ValidateFunction => {
 const createCompiler = (): Ajv2020 =>
   new Ajv2020(AJV_OPTIONS).removeKeyword('discriminator').addKeyword(DISCRIMINATOR).addKeyword(NESTED)
 
-/** The schema with the keyword `nested` in place of each object inside it. */
+/** The schema with the keyword `nested` instead of each object inside it. */
 const outlineOf = (schema: TSchema): object => {
   const defer = (part: TSchema): unknown => {
     if (typeof part !== 'object' || Array.isArray(part)) return part
@@ -63,7 +63,7 @@ const NESTED: FuncKeywordDefinition = {
   compile: (partOf: () => TSchema) => checkBy((value) => errorsOf(partOf(), value)),
 }
 
-/** Takes the place of Ajv's `discriminator`, which compiles all branches at once. */
+/** Replaces Ajv's `discriminator`, which compiles all branches at once. */
 const DISCRIMINATOR: FuncKeywordDefinition = {
   keyword: 'discriminator',
   type: 'object',
@@ -92,10 +92,10 @@ const errorsOf = (schema: TSchema, value: unknown): Errors => {
 
 /** A keyword's check that reports the errors of a part with their paths in the whole value. */
 const checkBy = (findErrors: (value: unknown) => Errors): KeywordCheck => {
-  const check: KeywordCheck = (value, place) => {
+  const check: KeywordCheck = (value, context) => {
     const errors = findErrors(value)
     if (errors === undefined) return true
-    check.errors = errors.map((error) => ({ ...error, instancePath: `${place?.instancePath}${error.instancePath}` }))
+    check.errors = errors.map((error) => ({ ...error, instancePath: `${context?.instancePath}${error.instancePath}` }))
     return false
   }
   return check

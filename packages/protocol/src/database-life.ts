@@ -22,7 +22,7 @@ const stateOfLife = (record: DatabaseRecord | undefined, life: number): LifeStat
   if (record === undefined || life === AWAITED_LIFE || lifeOf(record) < life) return 'unknown'
   if (lifeOf(record) > life) return 'ended'
   if (!record.deleted) return record.established ? 'living' : 'unknown'
-  // An import may delete an empty database in order to take its place.
+  // An import may delete an empty database in order to replace it.
   return record.settings?.outlives === record.decree.generation ? 'unknown' : 'ended'
 }
 

@@ -65,7 +65,7 @@ export type HistoryReport = Static<typeof HistoryReportSchema>
 /** A request on {@link HISTORY_REPORT_PROTOCOL}. The empty response says that the receiver stores none of those entries any more. */
 export const HistoryReportsSchema = Type.Object(
   {
-    /** A digest of the place and the identity of the sender's store. A node with another store ignores the reports. */
+    /** A digest of the location and the identity of the sender's store. A node with another store ignores the reports. */
     store: id,
     reports: Type.Array(HistoryReportSchema, { maxItems: HISTORY_REPORTS_MAX }),
   },

@@ -1,6 +1,6 @@
 import { DbClusterError } from './errors.js'
 
-/** The place of a write among all writes that a name has ever had. As a text it is `generation.recovery.index`: `1.0.5812`. */
+/** The position of a write among all writes that a name has ever had. As a text it is `generation.recovery.index`: `1.0.5812`. */
 export interface HistoryPosition {
   readonly generation: number
   /** How often an operator had recovered the database. Each recovery uses indexes again. */

@@ -1,4 +1,4 @@
-/** Every bound of the wire and of tenants' requests, in one place. Bytes and milliseconds throughout. */
+/** Every bound of the wire and of tenants' requests, in one table. Bytes and milliseconds throughout. */
 export const LIMITS = {
   /** Longest app name; it never contains `_` (spec: names). */
   appNameChars: 32,
@@ -39,7 +39,7 @@ export const LIMITS = {
   keyRecordsPerApp: 100_000,
   /** Longest name of a key. */
   keyNameChars: 128,
-  /** Life of a token for one database, at most and by default. */
+  /** Lifetime of a token for one database, at most and by default. */
   tokenLifeMs: 24 * 3_600_000,
   tokenLifeDefaultMs: 15 * 60_000,
   /** Longest SQL text of one statement. */

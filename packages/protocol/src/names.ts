@@ -4,7 +4,7 @@ import { LIMITS } from './limits.js'
 const APP = /^[a-z][a-z0-9-]*$/
 const DATABASE = /^[a-z0-9][a-z0-9_-]*$/
 
-/** In place of a database's name: the only database that the credential is for. */
+/** Instead of a database's name: the only database that the credential is for. */
 export const ONLY_DATABASE = ''
 
 /** Names of nodes: host names fit. Nothing in them can confuse a terminal, a log line or a command line. */
@@ -57,7 +57,7 @@ export const splitInternalName = (name: string): { readonly app: string; readonl
 /** No name of an application's has a dot. */
 const SUCCESSOR = '.next'
 
-/** The name under which a database is made that is to take the place of the one of this internal name. */
+/** The name under which a database is made that is to replace the one of this internal name. */
 export const successorName = (name: string): string => `${name}${SUCCESSOR}`
 
 /** The internal name that a database has in the end: `myapp_users` for `myapp_users` and for its successor. */

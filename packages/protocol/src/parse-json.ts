@@ -54,7 +54,7 @@ const hasLongInteger = (text: string): boolean => {
   return LONG_INTEGER.test(text.slice(from))
 }
 
-/** The place behind the quote that ends a string. */
+/** The position behind the quote that ends a string. */
 const endOfString = (text: string, start: number): number => {
   for (let from = start; ; ) {
     const quote = text.indexOf('"', from)

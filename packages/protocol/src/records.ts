@@ -33,7 +33,7 @@ export type ReplicaAssignment = Static<typeof ReplicaAssignmentSchema>
 /** What a creation decides for one name and generation: a cluster of its own, never two. */
 export const DecreeSchema = Type.Object(
   {
-    /** 1 for a name's first life; each deletion ends one. */
+    /** 1 for the first database of a name. Each deletion or replacement ends a generation. */
     generation: Type.Integer({ minimum: 1 }),
     /** The ballot under which this cluster id was first proposed. */
     ballot: BallotSchema,
@@ -70,7 +70,7 @@ export type Decree = Static<typeof DecreeSchema>
 /** Placement as Raft's configuration has it. */
 export const PlacementSchema = Type.Object(
   {
-    /** Times an operator recovered this cluster after the loss of its quorum; each begins a history of its own. Absent: 0. */
+    /** Times an operator recovered this cluster after the loss of its quorum; each begins a new lineage. Absent: 0. */
     recovery: Type.Optional(Type.Integer({ minimum: 0 })),
     /** Raft's commit index, within this recovery, at which its configuration was read; more where a later look came lower. */
     epoch: Type.Integer({ minimum: 1 }),

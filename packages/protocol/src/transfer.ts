@@ -91,11 +91,11 @@ export const TRANSFER_PHASES = [
   'done',
 ] as const
 
-/** Names a transfer. A caller that knows the id still needs a credential of the same app. */
+/** Names a job and the node that runs it. A caller that knows the id still needs a credential of the same app. */
 export const transferId = (peerId: string, job: string): string => `${peerId}-${job}`
 
-/** Peer id of the node that has the transfer's file. */
+/** Peer id of the node that has the job's file. */
 export const nodeOfTransfer = (transfer: string): string => transfer.split('-', 1)[0] ?? ''
 
-/** Id of the transfer's job. */
+/** The job's own id, without the node. */
 export const jobOfTransfer = (transfer: string): string => transfer.split('-')[1] ?? ''

@@ -8,7 +8,7 @@ const CHAR_MAX_BYTES = 3
 
 /**
  * Writes the values of one result, and counts its size while it grows. SQLite's JSON functions round reals and leave blobs out, so
- * these values pass through {@link ExactJson.write}. A number keeps the place of each blob until the text is complete, because those
+ * these values pass through {@link ExactJson.write}. A number is the placeholder of each blob until the text is complete, because those
  * functions take long for large texts.
  */
 export class ExactJson {
@@ -25,7 +25,7 @@ export class ExactJson {
     this.#forms = forms
   }
 
-  /** A value as JSON, or the place of a blob. @throws ReadFailure `bytes` */
+  /** A value as JSON, or the placeholder of a blob. @throws ReadFailure `bytes` */
   write(value: unknown): string {
     if (!(value instanceof Uint8Array)) return writeJson(value)
     this.#blobBytes += value.length / this.#forms
@@ -51,7 +51,7 @@ export class ExactJson {
     return this.withBlobs(rows)
   }
 
-  /** Puts blobs into their places. A backslash stands before each quote in a text of the tenant, so no text looks like a place. */
+  /** Replaces the placeholders with their blobs. A backslash stands before each quote in a text of the tenant, so no text looks like a placeholder. */
   withBlobs(json: string): string {
     if (this.#blobs.length === 0) return json
     return json.replace(PLACE, (_, number: string) => writeJson(this.#blobs[Number(number)]))

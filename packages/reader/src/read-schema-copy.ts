@@ -40,7 +40,7 @@ export const readSchemaCopy = (job: ReadJob | ReadsJob): JsonRows | readonly Rea
 
 const VIRTUAL_TABLE = /^CREATE VIRTUAL /i
 
-/** A virtual table comes first, because it creates its own tables. It comes again at its place, because it may read another table's columns. */
+/** A virtual table comes first, because it creates its own tables. It comes again at its position, because it may read another table's columns. */
 const define = (database: DatabaseSyncInstance, schema: readonly string[]): void => {
   // This allows the names of SQLite's own tables, such as sqlite_sequence.
   database.enableDefensive(false)

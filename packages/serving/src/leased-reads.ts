@@ -56,7 +56,7 @@ export class LeasedReads {
     const startedMs = performance.now()
     const leases = this.#table.of(credential, operation.database)
     if (!needsBarrier(level) && !leases.isAvailable()) return undefined
-    // A lease may have to wait for other nodes. This level must not.
+    // A lease may have to wait for other nodes. A read of this consistency must not.
     if (level === 'none' && leases.current() === undefined) return undefined
     const deadline = new Deadline(timeoutMs)
     if (signal?.aborted === true) deadline.cancel()
@@ -96,4 +96,4 @@ export class LeasedReads {
   }
 }
 
-const needsBarrier = (level: Consistency): boolean => level === 'strong' || level === 'linearizable'
+const needsBarrier = (consistency: Consistency): boolean => consistency === 'strong' || consistency === 'linearizable'

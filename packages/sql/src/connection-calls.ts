@@ -16,7 +16,7 @@ const MAY_CALL = /changes|last_insert_rowid/i
 
 /**
  * The calls of `changes()` and `last_insert_rowid()` whose values are certain before the statement begins. A caller that knows
- * these values may write them in their place.
+ * these values may replace the calls with them.
  * @param plan of this text
  */
 export const connectionCalls = (sql: string, plan: StatementPlan): readonly ConnectionCall[] => {

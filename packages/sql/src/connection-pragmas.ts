@@ -99,7 +99,7 @@ const FIXED: ReadonlyMap<string, Fixed> = new Map<string, Fixed>([
 const OF_AN_OBJECT = /^(?:table_x?info|index_x?info|index_list|foreign_key_list)$/
 
 /**
- * The statement that runs in place of a PRAGMA about the connection; undefined for any other statement.
+ * The statement that runs instead of a PRAGMA about the connection; undefined for any other statement.
  * @param cursor at the beginning of the statement
  * @throws DbClusterError `SQL_FORBIDDEN` for a value that would change what statements do; `SQL_ERROR`
  */

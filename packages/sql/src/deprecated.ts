@@ -55,6 +55,6 @@ export const storageClasses = (columns: readonly string[]): string => {
   return `(${storageClasses(columns.slice(0, middle))}||${storageClasses(columns.slice(middle))})`
 }
 
-/** @deprecated Use `decodeExactRows`. This takes a row of {@link exactValue}s with {@link storageClasses} in the last place. */
+/** @deprecated Use `decodeExactRows`. This takes a row of {@link exactValue}s with {@link storageClasses} in the last position. */
 export const decodeExactRow = (row: readonly unknown[], columnCount: number): SqlValue[] =>
   decodeExactRows([row.slice(0, -1)], columnCount).rows[0] as SqlValue[]

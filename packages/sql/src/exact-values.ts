@@ -42,7 +42,7 @@ export const wrapForExactValues = (plan: StatementPlan, columnCount: number): Ex
   // At most one of the two has edits.
   const edits = tree === undefined ? [] : [...withoutAffinity(tree, tree.root, columnCount), ...plainSubqueries(tree)]
   const sql = `${prefix}${applyEdits(plan.sql, edits)}) SELECT ${values.join(',')} FROM ${rows}`
-  // Uses and edits are both in the order of their places.
+  // Uses and edits are both in the order of their positions.
   let shift = prefix.length
   let passed = 0
   const uses = plan.parameters.uses.map(({ start, end, parameter }) => {

@@ -20,7 +20,7 @@ const END = ` WHERE step NOTNULL AND ${isBefore('start')} UNION ALL SELECT value
 
 /**
  * Replaces `generate_series(start, stop, step)` by a recursive query, because none of our SQLites has that table. Each argument stays
- * in its place, so parameters keep their numbers.
+ * in its position, so parameters keep their numbers.
  * @throws DbClusterError `SQL_FORBIDDEN` where a subquery cannot stand for it
  */
 export const withoutSeries = (plan: StatementPlan, limits: PlanLimits): StatementPlan => {

@@ -26,7 +26,7 @@ export const listsTables = ({ sql, kind, explain }: StatementPlan): boolean =>
 
 /**
  * A statement that does not find the node's own tables, which migration tools would try to drop. Each query over
- * the catalog gets one more condition: a subquery in place of `sqlite_schema` would have no rowid.
+ * the catalog gets one more condition: a subquery instead of `sqlite_schema` would have no rowid.
  */
 export const withoutHiddenTable = (
   plan: StatementPlan,

@@ -2,7 +2,7 @@ import { refusal } from './refusals.js'
 import { applyEdits } from './syntax/edits.js'
 import type { Token } from './token.js'
 
-/** One place of a placeholder, in offsets of the statement's own text. */
+/** One position of a placeholder, in offsets of the statement's own text. */
 export interface PlaceholderUse {
   readonly start: number
   readonly end: number

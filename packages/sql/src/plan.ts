@@ -67,7 +67,7 @@ export interface PlanLimits {
  * Checks one statement and says what it is. What is not understood is refused.
  * @throws DbClusterError `SQL_FORBIDDEN` for what reaches beyond the database or sets its connection,
  * and for BEGIN and its kin, `SQL_MULTIPLE_STATEMENTS`, `SQL_TOO_LARGE`, and `SQL_ERROR` for
- * what is not understood; `details.offset` is the place, in UTF-16 code units
+ * what is not understood; `details.offset` is the position, in UTF-16 code units
  */
 export const planStatement = (sql: string, limits: PlanLimits = {}): StatementPlan => {
   const { sqlMaxBytes = LIMITS.sqlBytes, parametersMax = LIMITS.parameters } = limits

@@ -9,7 +9,7 @@ export const shown = (text: string): string => {
   return JSON.stringify(line.length > SHOWN_CHARS ? `${line.slice(0, SHOWN_CHARS)}…` : line)
 }
 
-/** An error about one place of a statement; `offset` is in UTF-16 code units from the start of the text. */
+/** An error about one position of a statement; `offset` is in UTF-16 code units from the start of the text. */
 export const refusal = (code: ErrorCode, message: string, hint: string, offset?: number): DbClusterError =>
   new DbClusterError(code, offset === undefined ? message : `${message} (at character ${offset + 1})`, {
     hint,

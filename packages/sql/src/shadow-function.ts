@@ -3,7 +3,7 @@ import { child, type Node } from './syntax/node.js'
 import { parse } from './syntax/parse.js'
 
 /**
- * Puts a common table in the place of the table-valued function of the same name.
+ * Replaces a table-valued function with a common table of the same name.
  * @param query gives the rows of the common table
  * @returns undefined if the statement does not read the function
  */

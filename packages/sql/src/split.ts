@@ -138,7 +138,7 @@ class StatementEnds {
 
 /**
  * Which statements may contain semicolons: triggers, whose body ends with the first `END` that follows a semicolon
- * (the grammar's only place for it, so `CASE … END` is no matter), and virtual tables, in whose arguments any token
+ * (the grammar's only position for it, so `CASE … END` is no matter), and virtual tables, in whose arguments any token
  * may stand between balanced parentheses (https://sqlite.org/src/file/src/parse.y).
  */
 const bodyOf = (cursor: Cursor): 'none' | 'trigger' | 'module' => {

@@ -44,8 +44,8 @@ const offsetOf = (error: DbClusterError, sql: string): number | undefined => {
     ?.split('.')
     .at(-1)
     ?.toLowerCase()
-  const places = significantTokens(sql).filter(({ start, end }) => sql.slice(start, end).toLowerCase() === name)
-  return places.length === 1 ? places[0]?.start : undefined
+  const occurrences = significantTokens(sql).filter(({ start, end }) => sql.slice(start, end).toLowerCase() === name)
+  return occurrences.length === 1 ? occurrences[0]?.start : undefined
 }
 
 const pointAt = (sql: string, offset: number): readonly string[] => {

@@ -25,7 +25,7 @@ interface GridProps<T> {
 }
 
 /** Row 0 is the header. */
-interface Place {
+interface Position {
   readonly row: number
   readonly column: number
 }
@@ -35,11 +35,11 @@ const PAGE_ROWS = 10
 /** A table with a fixed header and one Tab stop, by the grid pattern of ARIA (https://www.w3.org/WAI/ARIA/apg/patterns/grid/). */
 export const Grid = <T,>({ label, describedBy, columns, rows, idOf, isEditing }: GridProps<T>): JSX.Element => {
   const table = useRef<HTMLTableElement>(null)
-  const [chosen, setChosen] = useState<Place & { readonly id?: string | undefined }>({ row: 1, column: 0 })
+  const [chosen, setChosen] = useState<Position & { readonly id?: string | undefined }>({ row: 1, column: 0 })
   const ids = rows.map(idOf)
   const last = { row: rows.length, column: columns.length - 1 }
   const active = within({ ...chosen, row: ids.indexOf(chosen.id ?? '') + 1 || chosen.row }, last)
-  const cellAt = ({ row, column }: Place) => table.current?.rows[row]?.cells[column]
+  const cellAt = ({ row, column }: Position) => table.current?.rows[row]?.cells[column]
 
   const hadFocus = table.current?.contains(document.activeElement) === true
   // It starts as true: a link that has led here is gone, and has left the focus nowhere.
@@ -51,33 +51,33 @@ export const Grid = <T,>({ label, describedBy, columns, rows, idOf, isEditing }:
   })
 
   const onFocusIn = ({ target }: Event): void => {
-    const place = placeOf(target)
-    if (place !== undefined) setChosen({ ...place, id: ids[place.row - 1] })
+    const position = positionOf(target)
+    if (position !== undefined) setChosen({ ...position, id: ids[position.row - 1] })
   }
-  const edit = ({ row, column }: Place, typed?: string): boolean => {
+  const edit = ({ row, column }: Position, typed?: string): boolean => {
     const [begin, given] = [columns[column]?.edit, rows[row - 1]]
     if (begin === undefined || given === undefined) return false
     begin(given, typed)
     return true
   }
   const onKeyDown = (event: KeyboardEvent): void => {
-    const place = placeOf(event.target)
-    if (place === undefined || event.target instanceof HTMLInputElement) return
+    const position = positionOf(event.target)
+    if (position === undefined || event.target instanceof HTMLInputElement) return
     const { key, altKey, ctrlKey, metaKey } = event
-    const next = altKey ? undefined : moved(place, event, last)
+    const next = altKey ? undefined : moved(position, event, last)
     if (next !== undefined) {
       const cell = cellAt(within(next, last))
       cell?.focus({ preventScroll: true })
       cell?.scrollIntoView({ block: 'nearest', inline: 'nearest' })
     } else if (key === 'Enter') {
-      if (altKey || !edit(place)) cellAt(place)?.querySelector<HTMLElement>('a, button')?.click()
-    } else if (key === 'F2') edit(place)
-    else if (!/^\S$/u.test(key) || altKey || ctrlKey || metaKey || !edit(place, key)) return
+      if (altKey || !edit(position)) cellAt(position)?.querySelector<HTMLElement>('a, button')?.click()
+    } else if (key === 'F2') edit(position)
+    else if (!/^\S$/u.test(key) || altKey || ctrlKey || metaKey || !edit(position, key)) return
     event.preventDefault()
   }
   const onDblClick = ({ target }: Event): void => {
-    const place = placeOf(target)
-    if (place !== undefined && !(target as Element).closest('a, input')) edit(place)
+    const position = positionOf(target)
+    if (position !== undefined && !(target as Element).closest('a, input')) edit(position)
   }
   const tabIndexOf = (row: number, column: number): number => (row === active.row && column === active.column ? 0 : -1)
   return (
@@ -118,20 +118,24 @@ export const Grid = <T,>({ label, describedBy, columns, rows, idOf, isEditing }:
   )
 }
 
-const placeOf = (target: EventTarget | null): Place | undefined => {
+const positionOf = (target: EventTarget | null): Position | undefined => {
   const cell = (target as Element).closest<HTMLTableCellElement>('td, th')
   return cell ? { row: (cell.parentElement as HTMLTableRowElement).rowIndex, column: cell.cellIndex } : undefined
 }
 
-const within = ({ row, column }: Place, last: Place): Place => ({
+const within = ({ row, column }: Position, last: Position): Position => ({
   row: Math.max(0, Math.min(row, last.row)),
   column: Math.max(0, Math.min(column, last.column)),
 })
 
 /** Where a key leads; undefined for a key that does not move. */
-const moved = ({ row, column }: Place, { key, ctrlKey, metaKey }: KeyboardEvent, last: Place): Place | undefined => {
+const moved = (
+  { row, column }: Position,
+  { key, ctrlKey, metaKey }: KeyboardEvent,
+  last: Position,
+): Position | undefined => {
   const isFar = ctrlKey || metaKey
-  const places: Readonly<Record<string, Place>> = {
+  const positions: Readonly<Record<string, Position>> = {
     ArrowUp: { row: row - 1, column },
     ArrowDown: { row: row + 1, column },
     ArrowLeft: { row, column: column - 1 },
@@ -141,5 +145,5 @@ const moved = ({ row, column }: Place, { key, ctrlKey, metaKey }: KeyboardEvent,
     Home: { row: isFar ? 1 : row, column: 0 },
     End: { row: isFar ? last.row : row, column: last.column },
   }
-  return places[key]
+  return positions[key]
 }

@@ -45,7 +45,7 @@ export const Card = ({ title, actions, children }: Titled): JSX.Element => (
   </section>
 )
 
-/** In place of a list without entries: says what would be there, and how to get it. */
+/** Shown for a list without entries: says what would be there, and how to get it. */
 export const Empty = ({
   title,
   actions,

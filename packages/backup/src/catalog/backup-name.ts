@@ -7,7 +7,7 @@ export interface BackupName {
   readonly network: string
   /** Internal name of the database: `myapp_users`. */
   readonly database: string
-  /** Which life of that name it is a copy of. */
+  /** Which generation of that name it is a copy of. */
   readonly generation: number
   /** When it was made, by the clock of the node that made it. */
   readonly takenAtMs: number

@@ -52,7 +52,7 @@ export const groupsOf = <T>(items: readonly T[], keyOf: (item: T) => string | nu
   return [...groups.values()]
 }
 
-/** Positions decide where they are certain. Time only places the other copies among those. */
+/** Positions decide where they are certain. Time only orders the other copies among those. */
 const orderGeneration = <T extends Standing>(copies: readonly T[]): readonly T[] => {
   const byTime = copies.toSorted((a, b) => a.takenAtMs - b.takenAtMs)
   const ordered = byTime

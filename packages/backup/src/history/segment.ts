@@ -12,7 +12,7 @@ type EntryHead = readonly [number, number, number, number, EntryOutcome?]
 /** The first line of a segment, as JSON. The commands follow it without separators. */
 interface Head {
   readonly format: number
-  /** The key, so that a file in a wrong place does not pass for another part of the log. */
+  /** The key, so that a misplaced file does not pass for another part of the log. */
   readonly key: string
   readonly entries: readonly EntryHead[]
 }

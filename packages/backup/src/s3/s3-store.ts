@@ -144,7 +144,7 @@ export class S3Store implements BackupStore {
       const [, first, size] = /^bytes (\d+)-\d+\/(\d+)$/.exec(answer.headers.get('content-range') ?? '') ?? []
       if (Number(first) === from && bytes.length > 0)
         return { bytes, size: Number(size), etag: answer.headers.get('etag') }
-      // A store may send everything at once. A page in its place would make a good backup look damaged.
+      // A store may send everything at once. A page instead of the object would make a good backup look damaged.
       const isObject = answer.headers.has('etag') && answer.headers.get('content-type')?.includes('html') !== true
       if (from === 0 && answer.status === 200 && isObject) return { bytes, size: bytes.length }
       throw notFromS3(answer, `is not the object from byte ${from}`)

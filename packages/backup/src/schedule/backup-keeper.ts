@@ -50,7 +50,7 @@ interface Known extends Remembered {
 export class BackupKeeper {
   readonly #config: PlanConfig
   readonly #components: KeeperComponents
-  /** By the id of their clusters: a name may have several lives, of which one goes on. */
+  /** By the id of their clusters: a name may have several generations, of which one goes on. */
   readonly #known = new Map<string, Known>()
   /** Those of them that failed, or will be due without a change. A sleeping database that has its backup is not among them. */
   readonly #pending = new Map<string, Known>()

@@ -15,7 +15,7 @@ export interface KeptVersions {
 }
 
 /**
- * A place that keeps backups, the same for all nodes. Keys are like paths: parts of letters, digits, `.`, `_` and `-`,
+ * The storage for backups, the same for all nodes. Keys are like paths: parts of letters, digits, `.`, `_` and `-`,
  * joined by `/`. Every method fails with `BACKUP_STORE_FAILED` when the store does not answer, or refuses.
  */
 export interface BackupStore {

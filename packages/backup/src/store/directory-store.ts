@@ -18,7 +18,7 @@ const READ_BYTES = 1024 * 1024
 const SYNC_EVERY_BYTES = 16 * 1024 * 1024
 
 /**
- * Backups in a directory: shared by all nodes, or local to one node. A file is written beside its place, made
+ * Backups in a directory: shared by all nodes, or local to one node. A file is written under a temporary name, made
  * durable and then renamed, which is atomic on NFS too.
  */
 export class DirectoryStore implements BackupStore {

@@ -4,7 +4,7 @@ import { DbClusterError, LIMITS, type Logger, type StoreRequests } from '@dbclus
 import { type BackupStore, deleteAllIn, foldersIn, type KeptVersions, type StoredEntry } from './backup-store.js'
 import { hasHadStore, idsOf, markStore, recallStore, rememberStore, wrongStore } from './store-identity.js'
 
-/** What a node has last found at the place of its store. */
+/** What a node has last found at the location of its store. */
 export interface StoreStatus {
   /** Two nodes have the same store if they share an id. */
   readonly ids: readonly string[]

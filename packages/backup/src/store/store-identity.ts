@@ -27,7 +27,7 @@ export const markStore = (store: BackupStore, id: string, signal: AbortSignal): 
 }
 
 /**
- * The id that a node expects. Undefined if it has none, or if its configuration names another place by now.
+ * The id that a node expects. Undefined if it has none, or if its configuration names another location by now.
  * @throws DbClusterError `BACKUP_STORE_FAILED` if its file is damaged
  */
 export const recallStore = async (dataDir: string, place: string): Promise<string | undefined> => {
@@ -44,7 +44,7 @@ export const recallStore = async (dataDir: string, place: string): Promise<strin
   }
 }
 
-/** Whether a node has ever remembered a store, at any place. */
+/** Whether a node has ever remembered a store, at any location. */
 export const hasHadStore = async (dataDir: string): Promise<boolean> =>
   (await readdir(dataDir)).some((name) => name === MEMORY || name === FORMER)
 

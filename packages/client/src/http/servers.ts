@@ -18,7 +18,7 @@ export interface Sending {
 /** Chooses among the URLs of a client. A single URL gets every request, and no probe. */
 export class Servers {
   readonly #all: readonly Server[]
-  /** When no server is up, they take turns. */
+  /** When no server is up, the client tries them round-robin. */
   #turn = 0
 
   constructor(urls: readonly string[], send: typeof fetch, closing: CancelSignal) {

@@ -11,7 +11,7 @@ export interface RestoreOptions extends BackupOptions, OptionsOf<'restore'> {}
 type PreviewOptions = OptionsOf<'previewRestore'> & CallOptions
 
 /**
- * The backups of an app's databases. Its lists have every database that exists or has a backup, with its last one. All methods need
+ * The backups of an app's databases. The lists show each database that exists or has a backup, with its newest backup. All methods need
  * an `admin` key, and throw `BACKUP_STORE_FAILED` when the store fails.
  */
 export interface ClientBackups extends DatabaseList<BackupSummary, BackupListRequest> {
@@ -20,7 +20,7 @@ export interface ClientBackups extends DatabaseList<BackupSummary, BackupListReq
   /** Backs a database up now. The result has `backup` and `isNew`. */
   create(name: string, options?: BackupOptions): Promise<JobStatus>
   /**
-   * Makes a database from a backup and the history since then. The result has the state that it `reached`, the `backup` that it took, and
+   * Makes a database from a backup and the history since then. The result has the state that it `reached`, the `backup` that it used, and
    * the number of `tables` and `rows`.
    * @throws DbClusterError `BACKUP_NOT_FOUND`, `BACKUP_DAMAGED`, `HISTORY_GAP`, `CONFLICT` when the name has tables and `replace` is not set
    */

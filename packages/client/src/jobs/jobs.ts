@@ -11,7 +11,7 @@ import { withCamelCase } from '../spelling.js'
 
 /** The exports, imports, backups, checks, restores, branches, promotions and purges of an app. Nodes keep an ended job for a day. */
 export interface ClientJobs {
-  /** The jobs that run, then those that have ended; the newest first. Takes an `admin` key. */
+  /** The jobs that run, then those that have ended; the newest first. Needs an `admin` key. */
   list(filter?: Omit<JobFilter, 'job'>, options?: CallOptions): Promise<JobList>
   /** One job by its id. @throws DbClusterError `TRANSFER_NOT_FOUND`; `NODE_UNREACHABLE` if a node that is down may have it */
   get(job: string, options?: CallOptions): Promise<JobInfo>
@@ -36,7 +36,7 @@ export const createJobs = (caller: Caller): ClientJobs => {
   }
 }
 
-/** The job in the list for its id. @throws DbClusterError `TRANSFER_NOT_FOUND`, `NODE_UNREACHABLE` */
+/** Returns the job from the response to a request for its id. @throws DbClusterError `TRANSFER_NOT_FOUND`, `NODE_UNREACHABLE` */
 export const jobIn = ({ jobs, unreachable }: OperationResults['jobs'], job: string): JobInfo => {
   const found = decisiveJob(jobs)
   if (found !== undefined) return withCamelCase(found)

@@ -6,7 +6,7 @@ import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
 import { beginJob } from './run-job.js'
 
-/** Parts that are asked for ahead of their reader, so that a long way to the node does not slow it down. */
+/** How many parts the client requests in advance, so that network latency does not slow the download. */
 const PARTS_AHEAD = 4
 
 /** A database as a file. */
@@ -16,9 +16,9 @@ export interface ExportedFile {
   readonly stream: ReadableStream<Uint8Array<ArrayBuffer>>
 }
 
-/** How an export is followed. */
+/** Options to watch or cancel an export. */
 export interface OpenExportOptions {
-  /** Called with each stage, and about once a second; at last with `ready` and the size of the file. */
+  /** Called at each phase, and about once a second. The last call has `ready` and the size of the file. */
   readonly onProgress?: ((status: JobStatus) => void) | undefined
   /** Ends the export, also while its file is being read. */
   readonly signal?: AbortSignal | undefined
@@ -28,8 +28,8 @@ export interface OpenExportOptions {
 export const OPEN_EXPORT_OPTIONS: OptionNames<OpenExportOptions> = { onProgress: '', signal: '' }
 
 /**
- * Has the nodes write a database into a file, and opens it when it is complete.
- * @throws DbClusterError why there is no file
+ * Asks the nodes to write a database into a file, and opens the complete file.
+ * @throws DbClusterError when the export fails
  */
 export const openExport = async (
   ask: AskNodes,
@@ -42,7 +42,7 @@ export const openExport = async (
   const { transfer } = status
   const read = async (at: number): Promise<Uint8Array> =>
     (await ask<'readPart'>({ op: 'readPart', transfer, at }, signal)).bytes
-  // If the node does not hear this, it deletes the file a minute later.
+  // If this request is lost, the node deletes the file a minute later.
   const end = (): void => void ask<'endTransfer'>({ op: 'endTransfer', transfer }).catch(() => undefined)
   try {
     while (status.bytes === null) {
@@ -57,7 +57,7 @@ export const openExport = async (
   return { bytes: status.bytes, stream: streamParts(status.bytes, read, end) }
 }
 
-/** The parts of a file as a stream. It reads ahead a little, and waits while its reader does. */
+/** The parts of a file as a stream. It reads ahead a little, and pauses when the consumer stops reading. */
 const streamParts = (
   bytes: number,
   read: (at: number) => Promise<Uint8Array>,
@@ -70,7 +70,7 @@ const streamParts = (
       pull: async (controller) => {
         for (; ahead.length < PARTS_AHEAD && next < bytes; next += LIMITS.partBytes) {
           const part = read(next)
-          part.catch(() => undefined) // the reader hears of it when it comes to this part
+          part.catch(() => undefined) // the consumer gets the error when it reaches this part
           ahead.push(part)
         }
         try {

@@ -1,6 +1,6 @@
 import { LIMITS } from '@dbcluster/protocol/client'
 
-/** A file, in any form that programs have it in: a text is SQL. */
+/** The content of a file. A string is SQL text. */
 export type FileSource =
   | string
   | Uint8Array
@@ -9,7 +9,7 @@ export type FileSource =
   | ReadableStream<Uint8Array>
   | AsyncIterable<Uint8Array>
 
-/** A file as parts of equal size; the last one is shorter, and may be empty. @param onChunk is called whenever the source yields */
+/** Splits a file into parts of equal size. The last part is shorter, and may be empty. @param onChunk is called whenever the source yields */
 export async function* partsOf(
   source: FileSource,
   onChunk?: () => void,
@@ -32,7 +32,7 @@ export async function* partsOf(
   yield part.slice(0, filled)
 }
 
-/** Size of a source in bytes, where it tells it. */
+/** Size of a source in bytes. Undefined for a string or a stream. */
 export const sizeOf = (source: FileSource): number | undefined => {
   if (source instanceof Blob) return source.size
   return source instanceof Uint8Array || source instanceof ArrayBuffer ? source.byteLength : undefined

@@ -17,9 +17,9 @@ import { withCamelCase } from '../spelling.js'
 import type { OperationOf } from '../transport.js'
 import type { AskNodes } from './ask-nodes.js'
 
-/** How a job is followed. It takes as long as it needs. */
+/** Options to identify, watch or cancel a job. A job has no timeout. */
 export interface JobOptions {
-  /** 32 random hex digits. A call with the id of an earlier one gets that job's outcome. @default a new one */
+  /** 32 random hex digits. A call with the id of an earlier job gets that job's outcome. @default a new one */
   readonly job?: string | undefined
   /** Called about once a second. */
   readonly onProgress?: ((status: JobStatus) => void) | undefined
@@ -39,12 +39,12 @@ export const JOB_OPTIONS: OptionNames<JobOptions> = {
 /** The names of {@link BackupOptions}. */
 const BACKUP_OPTIONS: OptionNames<BackupOptions> = { ...JOB_OPTIONS, requestId: '' }
 
-/** Sends the file of a job. It calls `onLastPart` before the node can have all of it. */
+/** Sends the file of a job. Calls `onLastPart` before it sends the last part. */
 type SendFile = (transfer: string, onLastPart: () => void) => Promise<void>
 
-/** A node before 0.4.0 does not mark the failures of jobs. These errors are about the way to it. */
+/** A node before 0.4.0 does not mark the failures of jobs. These codes mean only that the client lost contact with the job. */
 const LOST = ['NODE_UNREACHABLE', 'TIMEOUT', 'TRANSFER_NOT_FOUND', 'SHUTTING_DOWN']
-/** These refuse a poll, while the job goes on. */
+/** These codes mean that a poll was refused. The job continues. */
 const REFUSED = ['UNAUTHENTICATED', 'RATE_LIMITED', 'CONCURRENCY_LIMITED', 'OVERLOADED']
 
 /** {@link runJob} for a method of the SDK. */
@@ -63,8 +63,8 @@ export const follow = async (
 }
 
 /**
- * Begins a job, and waits until it is done. One call is one job, however many responses are lost.
- * @throws DbClusterError why it failed. It has changed nothing then, unless the code is `OUTCOME_UNKNOWN`
+ * Begins a job, and waits until it is done. A call starts at most one job, even if responses are lost.
+ * @throws DbClusterError when the job fails. A failed job has changed nothing, unless the code is `OUTCOME_UNKNOWN`
  */
 export const runJob = async (
   ask: AskNodes,
@@ -104,7 +104,7 @@ export const runJob = async (
 }
 
 /**
- * Sends the request for a job with an id, so that the transport can retry it. An older server gets it without one.
+ * Sends the request for a job with an id, so that the transport can retry it. If an older server refuses the id, sends the request without it.
  * An abort waits for the response, which a node gives within a second: only the response names the node on which to end the job.
  */
 export const beginJob = async (
@@ -132,9 +132,9 @@ export const beginJob = async (
 }
 
 /**
- * The status of a job; undefined if that cannot be learnt.
- * @param last the error of the last request. If that was a refusal and no node has the job, it is thrown
- * @throws DbClusterError why the job failed
+ * The status of a job; undefined if the client cannot find it out.
+ * @param last the error of the last request. If that was a refusal and no node has the job, this function throws it
+ * @throws DbClusterError when the job has failed
  */
 const lookUp = async (
   ask: AskNodes,
@@ -143,12 +143,12 @@ const lookUp = async (
 ): Promise<OperationResults[JobKind] | undefined> => {
   const list = await ask<'jobs'>({ op: 'jobs', job }).catch(() => undefined)
   const known = decisiveJob(list?.jobs ?? [])
-  // This client cancels a job after an error of its own, which then says more.
+  // This client cancels a job after an error of its own. That error explains more than `CANCELLED`.
   const isOwnEnd =
     known?.error?.code === 'CANCELLED' &&
     last instanceof Error &&
     (last as DbClusterError).code !== 'TRANSFER_NOT_FOUND'
-  // A silent node may run the same job.
+  // An unreachable node may still run the same job.
   if (known?.error !== undefined && list?.unreachable.length !== 0 && known.status.transfer !== transfer)
     return undefined
   if (known?.error !== undefined) throw isOwnEnd ? last : fromErrorBody(known.error)

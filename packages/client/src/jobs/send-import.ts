@@ -7,34 +7,34 @@ import type { AskNodes } from './ask-nodes.js'
 import { type FileSource, partsOf, sizeOf } from './parts-of.js'
 import { JOB_OPTIONS, type JobOptions, runJob } from './run-job.js'
 
-/** Parts that are on their way at once; the node keeps them in memory. */
+/** How many parts the client sends at once. The node keeps them in memory. */
 const PARTS_AT_ONCE = 2
 /** A node cancels a job after a minute without a request. A slow source may take longer than that to fill a part. */
 const KEEP_ALIVE_MS = 20_000
 
-/** How an import is sent and followed. */
+/** Options to send, watch or cancel an import. */
 export interface SendImportOptions extends JobOptions {
   /**
-   * Size of the file, for a source that does not tell it itself, such as a stream. Nodes that have no room for the file refuse it
+   * Size of the file, for a source of unknown size, such as a stream. Nodes that have no room for the file refuse it
    * before anything is sent.
    */
   readonly bytes?: number | undefined
-  /** Called with each stage and about once a second; while the file is sent, `bytes` is how much of it has arrived. */
+  /** Called at each phase, and about once a second. While the file is sent, `bytes` is how much of it has arrived. */
   readonly onProgress?: ((status: JobStatus) => void) | undefined
 }
 
 /** The names of {@link SendImportOptions}. */
 export const SEND_IMPORT_OPTIONS: OptionNames<SendImportOptions> = { ...JOB_OPTIONS, bytes: '' }
 
-/** What an import has brought. */
+/** The result of an import. */
 export interface ImportResult extends Pick<JobStatus, 'leftOut' | 'left_out' | 'orphans' | 'notes'> {
   readonly tables: number
   readonly rows: number
 }
 
 /**
- * Has the nodes make a database of a file.
- * @throws DbClusterError why there is none
+ * Sends a file to the nodes, which create a database from it.
+ * @throws DbClusterError when the import fails
  */
 export const sendImport = async (
   ask: AskNodes,
@@ -70,7 +70,7 @@ const keepAlive = (ask: AskNodes, transfer: string): (() => void) => {
   return () => {
     if (performance.now() - askedAtMs < KEEP_ALIVE_MS) return
     askedAtMs = performance.now()
-    // The next part gets the same error.
+    // Ignore an error here: the request for the next part gets the same error.
     ask<'transfer'>({ op: 'transfer', transfer }).catch(() => undefined)
   }
 }
@@ -89,7 +89,7 @@ const sendParts = async (
     sending.add(sent)
     sent.then(
       () => sending.delete(sent),
-      () => undefined, // the next wait fails with it
+      () => undefined, // a failed part stays in the set, so the next wait throws its error
     )
     at += bytes.length
   }

@@ -16,8 +16,8 @@ export class Router {
 
   /**
    * The best connected node that has not failed in this call: first the leader's node, then nodes with another replica,
-   * then the others in turn. For a transfer, first the node that has its file. If all have failed, the best one again.
-   * Skips silent nodes unless all are silent, or the request belongs to a transfer or an open transaction there.
+   * then the others in turn. For a job, first the node that has its file. If all have failed, the best one again.
+   * Skips silent nodes unless all are silent, or the request belongs to a job or an open transaction there.
    * `undefined` if no node is connected.
    */
   choose(operation: Operation, key: string | undefined, failed: ReadonlySet<string>): string | undefined {

@@ -2,7 +2,7 @@ import { DbClusterError, isDbClusterError } from '@dbcluster/protocol/client'
 import type { Database } from '../database.js'
 import type { PeekOptions } from '../database-options.js'
 import { compare, listed, type MigrationRules, type MigrationStatus } from './compare.js'
-import { placeText } from './file-error.js'
+import { positionText } from './file-error.js'
 import { hasTables, type Ledger, readLedger } from './ledger.js'
 import { type OtherRecord, readOtherRecords, readSchemaNames } from './other-records.js'
 import type { CheckedMigration } from './prepare-migration.js'
@@ -92,7 +92,7 @@ const lossOf = async (
     presentNames.delete(change.table)
     if (change.kind === 'rename') presentNames.set(change.to, table)
     else if ((await db.query(`SELECT 1 FROM ${quoted(table)} LIMIT 1`, [], read)).values.length > 0) {
-      const message = `${placeText({ file, line })} would remove the rows of ${table}, and this database has no record of the files that it already has`
+      const message = `${positionText({ file, line })} would remove the rows of ${table}, and this database has no record of the files that it already has`
       const hint = `${BASELINE_HINT}; if it has none of them: --allow-drop, in the SDK allowDrop`
       return new DbClusterError('CONFLICT', message, { hint, details: { table, file, line } })
     }

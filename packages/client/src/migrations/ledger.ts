@@ -3,7 +3,7 @@ import type { CallOptions } from '../caller.js'
 import type { Database, TransactionResult } from '../database.js'
 import type { PeekOptions } from '../database-options.js'
 import type { StatementInput } from '../statements.js'
-import { lineAt, placeText } from './file-error.js'
+import { lineAt, positionText } from './file-error.js'
 import { countOrphans, findMismatches, isMismatch } from './orphans.js'
 import { markAdopted, type OtherRecord } from './other-records.js'
 import type { CheckedMigration, PreparedMigration } from './prepare-migration.js'
@@ -67,7 +67,7 @@ export const record = (
  * Runs a migration and records it, in one transaction. Without foreign keys, the transaction fails if it leaves more rows without
  * a parent than it has found. Until its end, `sha256` holds the number of those that it has found.
  * @returns also `notes` about the tables that it has left out of that count
- * @throws DbClusterError as the nodes answer; {@link explainFailure} adds the place
+ * @throws DbClusterError as the nodes answer; {@link explainFailure} adds the position
  */
 export const run = async (
   db: Database,
@@ -108,11 +108,11 @@ export const explainFailure = (migration: PreparedMigration, cause: DbClusterErr
   const statement = statements[(cause.statementIndex ?? -1) - OWN_BEFORE]
   const offset = Number(cause.details?.offset ?? 0)
   const line = statement ? statement.line + lineAt(statement.sql, offset) - 1 : cause.details?.line
-  const place = { file, ...(typeof line === 'number' && { line }) }
+  const position = { file, ...(typeof line === 'number' && { line }) }
   const { code, message, hint } = (!migration.foreignKeys && ownFailure(migration, cause)) || cause
-  return new DbClusterError(code, `${placeText(place)}: ${message.replace(/ \(at character \d+\)$/, '')}`, {
+  return new DbClusterError(code, `${positionText(position)}: ${message.replace(/ \(at character \d+\)$/, '')}`, {
     hint,
-    details: { ...cause.details, migration: name, ...place },
+    details: { ...cause.details, migration: name, ...position },
     requestId: cause.requestId,
     cause,
   })

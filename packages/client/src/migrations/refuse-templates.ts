@@ -22,8 +22,8 @@ export const refuseTemplates = (
 ): void => {
   const condition = LIQUIBASE.test(text) ? LIQUIBASE_CONDITION.exec(text) : null
   if (condition !== null) {
-    const place = { file, line: lineAt(text, condition.index) }
-    throw fileError(place, 'conditions of Liquibase are not supported', 'remove the condition, or the change set')
+    const position = { file, line: lineAt(text, condition.index) }
+    throw fileError(position, 'conditions of Liquibase are not supported', 'remove the condition, or the change set')
   }
   const template = TEMPLATES.find(({ inName, inText }) => inName?.test(name) ?? inText?.test(text))
   if (template === undefined) return

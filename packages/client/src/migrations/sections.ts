@@ -1,7 +1,7 @@
 import { fileError } from './file-error.js'
 
 /** A line of a migration. */
-export interface Place {
+export interface Position {
   readonly file: string
   readonly line: number
 }
@@ -34,25 +34,25 @@ export class Sections {
   }
 
   /** Takes a comment between two statements. @throws DbClusterError `FILE_INVALID` */
-  readComment(comment: string, place: Place): void {
+  readComment(comment: string, position: Position): void {
     const [, word, furtherWords] = PLAIN_MARK.exec(wordsOf(comment)) ?? []
     if (this.#hasToolMark || word === undefined) return
-    if (furtherWords === undefined) this.#readPlainMark(word, place)
+    if (furtherWords === undefined) this.#readPlainMark(word, position)
     else if (this.#section === 'up' && word !== 'up') this.#section = 'unclear'
     else if (this.#section === 'unmarked' && DOWN_HEADING.test(comment)) this.#section = 'unclear'
   }
 
   /** Takes a token of SQL. @returns whether it runs @throws DbClusterError `FILE_INVALID` */
-  readSql(place: Place): boolean {
+  readSql(position: Position): boolean {
     if (this.#section === 'unclear')
-      throw fileError(place, 'the comment above may mean that this statement undoes the migration', MARK_HINT)
+      throw fileError(position, 'the comment above may mean that this statement undoes the migration', MARK_HINT)
     this.#hasSql = true
     return this.#section !== 'down'
   }
 
-  #readPlainMark(word: string, place: Place): void {
+  #readPlainMark(word: string, position: Position): void {
     if (this.#section === 'down') {
-      if (word === 'up' || word === 'down') throw fileError(place, 'the down section has already begun', MARK_HINT)
+      if (word === 'up' || word === 'down') throw fileError(position, 'the down section has already begun', MARK_HINT)
     } else if (word === 'up') this.#section = 'up'
     else this.#section = this.#section === 'up' && this.#hasSql ? 'down' : 'unclear'
   }

@@ -1,5 +1,5 @@
 import { fileError } from './file-error.js'
-import { type Place, Sections } from './sections.js'
+import { type Position, Sections } from './sections.js'
 
 /** One statement of a migration. */
 export interface FileStatement {
@@ -37,17 +37,21 @@ export const upStatements = (file: string, text: string): readonly FileStatement
   let line = 1
   let beginsLine = true
   const sections = new Sections()
-  const readComment = (comment: string, place: Place): void => {
+  const readComment = (comment: string, position: Position): void => {
     if (SUBSTITUTION.test(comment))
-      throw fileError(place, 'ENVSUB of goose is not supported', 'write the values into the file, and remove this line')
+      throw fileError(
+        position,
+        'ENVSUB of goose is not supported',
+        'write the values into the file, and remove this line',
+      )
     if (BREAKPOINT.test(comment) || (beginsLine && sections.readToolMark(comment))) close()
-    else if (beginsLine && open === undefined) sections.readComment(comment, place)
+    else if (beginsLine && open === undefined) sections.readComment(comment, position)
   }
   for (const { 0: token, 1: space, 2: comment, index } of text.matchAll(TOKEN)) {
-    const place = { file, line }
-    if (comment !== undefined) readComment(comment, place)
-    else if (space === undefined && sections.readSql(place)) {
-      checkToken(token, place)
+    const position = { file, line }
+    if (comment !== undefined) readComment(comment, position)
+    else if (space === undefined && sections.readSql(position)) {
+      checkToken(token, position)
       if (token === ';' && (open === undefined || mayEnd(open.tokens))) close()
       else {
         open ??= { start: index, end: index, line, tokens: [] }
@@ -70,11 +74,11 @@ interface OpenStatement {
   readonly tokens: string[]
 }
 
-const checkToken = (token: string, place: Place): void => {
-  if (UNCLOSED.test(token)) throw fileError(place, `${token} is not closed`, 'add the closing sign')
+const checkToken = (token: string, position: Position): void => {
+  if (UNCLOSED.test(token)) throw fileError(position, `${token} is not closed`, 'add the closing sign')
   if (!WORD_WITH_SPACE.test(token)) return
   const cause = `${JSON.stringify(token.slice(0, 60))} has a non-breaking or other special space`
-  throw fileError(place, cause, 'replace it with an ordinary space, or put the name in double quotes')
+  throw fileError(position, cause, 'replace it with an ordinary space, or put the name in double quotes')
 }
 
 /** A trigger ends with the first END behind a semicolon. The arguments of a virtual table may have semicolons too. */

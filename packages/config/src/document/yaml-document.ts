@@ -33,14 +33,14 @@ export interface YamlDocument {
   locate(path: KeyPath, part: 'key' | 'value'): Origin
 }
 
-interface Place {
+interface Entry {
   readonly key: Node | undefined
   readonly value: Node | undefined
 }
 
 const asNode = (value: unknown): Node | undefined => (isNode(value) ? value : undefined)
 
-const child = (document: Document, parent: Node | undefined, part: string | number): Place | undefined => {
+const child = (document: Document, parent: Node | undefined, part: string | number): Entry | undefined => {
   const node = isAlias(parent) ? parent.resolve(document) : parent
   if (isSeq(node) && typeof part === 'number') {
     const item = asNode(node.items[part])
@@ -62,15 +62,15 @@ export const readYaml = (text: string, source: string): YamlDocument => {
     return { source, line: Math.max(1, line), column: Math.max(1, col) }
   }
   const locate = (path: KeyPath, part: 'key' | 'value'): Origin => {
-    let place: Place = { key: undefined, value: asNode(document.contents) }
+    let entry: Entry = { key: undefined, value: asNode(document.contents) }
     let complete = true
     for (const step of path) {
-      const next = child(document, place.value, step)
+      const next = child(document, entry.value, step)
       complete = next !== undefined
       if (next === undefined) break
-      place = next
+      entry = next
     }
-    const node = complete && part === 'value' ? (place.value ?? place.key) : (place.key ?? place.value)
+    const node = complete && part === 'value' ? (entry.value ?? entry.key) : (entry.key ?? entry.value)
     return at(node?.range?.[0] ?? 0)
   }
 
@@ -87,7 +87,7 @@ export const readYaml = (text: string, source: string): YamlDocument => {
         0,
         'lists and sections stand within each other far deeper than any key does; is a bracket left open?',
       ),
-      ...placeIn(text, deepAt, source),
+      ...originIn(text, deepAt, source),
     }
     return { values: {}, faults: [wrong], usable: false, locate }
   }
@@ -128,7 +128,7 @@ export const readYaml = (text: string, source: string): YamlDocument => {
 }
 
 /** Of a text that was not read. */
-const placeIn = (text: string, offset: number, source: string): Origin => {
+const originIn = (text: string, offset: number, source: string): Origin => {
   const before = text.slice(0, offset).split('\n')
   return { source, line: before.length, column: (before.at(-1)?.length ?? 0) + 1 }
 }

@@ -24,17 +24,17 @@ const NOTES_MAX = 100
 /** Makes a database for replicas from a file. Runs in a process of its own. */
 export const loadCopy = (
   { from, settings = {}, defaultTable, level, engine = OLDEST_ENGINE, mayBeBackup = false }: Jobs['loadCopy'],
-  place: JobContext,
+  context: JobContext,
 ): JobResults['loadCopy'] => {
   const notes: string[] = []
   const onNote = (note: string): void => void notes.push(note)
   let skipped: readonly string[] = []
-  if (isSqliteFile(from)) loadSqliteFile(from, place, onNote)
+  if (isSqliteFile(from)) loadSqliteFile(from, context, onNote)
   else if (textFormat(from, settings) === 'csv')
-    loadCsv(from, { table: defaultTable, ...settings }, { ...place, onNote })
-  else skipped = loadSqlText(sqlSource(from, settings.encoding, onNote), place, onNote)
-  place.onProgress({ phase: 'checking' })
-  const database = openDatabase(place.result, { defensive: true })
+    loadCsv(from, { table: defaultTable, ...settings }, { ...context, onNote })
+  else skipped = loadSqlText(sqlSource(from, settings.encoding, onNote), context, onNote)
+  context.onProgress({ phase: 'checking' })
+  const database = openDatabase(context.result, { defensive: true })
   // Triggers and views of the file must not call functions with side effects.
   database.exec('PRAGMA trusted_schema = OFF')
   const applicationId = importedApplicationId(database, { from, engine, mayBeBackup, onNote })
@@ -62,9 +62,9 @@ export const loadCopy = (
   keepApplicationId(database, applicationId)
   // The graph of a libSQL index is many times as large as its table. A plain VACUUM could change rowids.
   const shrinks = objects.length < loaded.length && leftOut.length > 0
-  if (shrinks) database.prepare('VACUUM INTO ?').run(`${place.result}.small`)
+  if (shrinks) database.prepare('VACUUM INTO ?').run(`${context.result}.small`)
   database.close()
-  if (shrinks) renameSync(`${place.result}.small`, place.result)
+  if (shrinks) renameSync(`${context.result}.small`, context.result)
   if (notes.length > NOTES_MAX) notes.push(`and ${notes.splice(NOTES_MAX).length} more`)
   return {
     ...found,

@@ -22,11 +22,11 @@ const REPORT_BYTES = 1024 * 1024
  * @returns the names of the internal tables that it skipped
  * @throws DbClusterError with the line of the statement that failed
  */
-export const loadSqlText = (from: TextSource, place: JobContext, onNote: OnNote): readonly string[] => {
+export const loadSqlText = (from: TextSource, context: JobContext, onNote: OnNote): readonly string[] => {
   const file = new TextFile(from)
   const spaced = new SpacedWords(from)
   try {
-    const skipped = run(file, place, { spaced, onNote })
+    const skipped = run(file, context, { spaced, onNote })
     const note = spaced.describe()
     if (note !== undefined) onNote(note)
     return skipped
@@ -94,7 +94,7 @@ const withLine = ({ offset, cause }: StatementFailure, from: TextSource, space: 
   const { code, message, hint, details } = failureOf(cause)
   const within = details?.offset
   const line = lineAt(from, offset + (typeof within === 'number' ? within : 0))
-  // The place in the statement is part of the line.
+  // The position in the statement is part of the line.
   const text = `line ${line}: ${originalDefinition(message).replace(/ \(at character \d+\)$/, '')}`
   // The advice for a query does not help with a file.
   const isAboutSql = code === 'INTERNAL' || code.startsWith('SQL')

@@ -35,14 +35,14 @@ export const serveCopies = (stream: Duplex): void => {
   })
 }
 
-const perform = (job: Job, place: JobContext): JobResults[JobType] => {
+const perform = (job: Job, context: JobContext): JobResults[JobType] => {
   switch (job.type) {
     case 'copyDatabase':
-      return copyDatabase(job, place)
+      return copyDatabase(job, context)
     case 'writeOut':
-      return writeOut(job, place)
+      return writeOut(job, context)
     case 'loadCopy':
-      return loadCopy(job, place)
+      return loadCopy(job, context)
     case 'checkCopy':
       return checkCopy(job)
     case 'countCopy':

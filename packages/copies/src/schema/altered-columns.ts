@@ -65,7 +65,7 @@ export const mendAlteredColumns = (
     ...[...converted].flatMap((table) => {
       const columns = [...all.values()].filter((column) => column.table === table)
       for (const column of columns.filter((one) => unconverted.has(one)))
-        onNote(`${placeOf(column)} had values of an old type, ${CAUSE}. They were converted`)
+        onNote(`${describeColumn(column)} had values of an old type, ${CAUSE}. They were converted`)
       return convert(database, columns)
     }),
     ...stale.flatMap(([name, table]) =>
@@ -92,10 +92,10 @@ const allColumns = (database: Database): ReadonlyMap<string, Column> =>
 const schemaIndexes = (database: Database): readonly (readonly [name: string, table: string])[] =>
   rowsOf<[string, string]>(database, "SELECT name, tbl_name FROM sqlite_schema WHERE type = 'index'")
 
-const placeOf = ({ table, name }: Column): string => `column "${name}" of "${table}"`
+const describeColumn = ({ table, name }: Column): string => `column "${name}" of "${table}"`
 
 const nullsIn = (column: Column): Finding => ({
-  where: placeOf(column),
+  where: describeColumn(column),
   message: `it is NOT NULL, but rows have NULL, ${CAUSE}`,
   hint: `run ${fillingNulls(column.table, column.name, column.defaultValue ?? undefined)}`,
 })
@@ -110,7 +110,7 @@ const convert = (database: Database, columns: readonly Column[]): readonly Findi
     const message = `its values have an old type, ${CAUSE}, and its new type would lose digits of ${value}`
     return value === undefined
       ? []
-      : [{ where: placeOf(column), message, hint: 'give it its old type again with ALTER COLUMN' }]
+      : [{ where: describeColumn(column), message, hint: 'give it its old type again with ALTER COLUMN' }]
   })
   if (lost.length > 0) return lost
   const name = columns[0]?.table ?? ''
@@ -142,10 +142,10 @@ const hasSameRows = (database: Database, index: string, table: string): boolean 
     table,
   )
   // -2 is an expression, and -1 the rowid.
-  if (columns.some(([, place]) => place === -2n)) return false
+  if (columns.some(([, position]) => position === -2n)) return false
   const texts = columns.map(([name]) => `quote(${name === null ? '_rowid_' : quoteIdentifier(name)})`)
-  const isStored = columns.map(([name, place, value]) =>
-    name === null || place === 0n ? '1' : `${quoteIdentifier(name)} IS NOT (${value ?? 'NULL'}\n)`,
+  const isStored = columns.map(([name, position, value]) =>
+    name === null || position === 0n ? '1' : `${quoteIdentifier(name)} IS NOT (${value ?? 'NULL'}\n)`,
   )
   const rows = `main.${quoteIdentifier(table)} NOT INDEXED`
   const entries = `main.${quoteIdentifier(table)} INDEXED BY ${quoteIdentifier(index)}`
@@ -163,7 +163,7 @@ const hasSameRows = (database: Database, index: string, table: string): boolean 
   }
 }
 
-/** The triggers leave the schema for a while, and return to their places. Their order decides which fires first. */
+/** The triggers leave the schema for a while, and return to their positions. Their order decides which fires first. */
 const withoutTriggers = <Result>(database: Database, work: () => Result): Result => {
   const triggers = schemaObjects(database).filter(({ type }) => type === 'trigger')
   const edit = (change: () => void): void => {

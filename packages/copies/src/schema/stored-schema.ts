@@ -58,7 +58,7 @@ export const storedSchema = (
       refuseMarks(object.sql)
       const { plan } = dialect.rewrite({ plan: planner.plan(object.sql) }, schema)
       for (const name of lacking.in(object.sql)) {
-        const [where, message] = [placeOf(object), `it calls ${name}(), and dbcluster has no such function`]
+        const [where, message] = [describeObject(object), `it calls ${name}(), and dbcluster has no such function`]
         if (object.type === 'view') notes.push(`${where}: ${message}. The view is kept, but reading it fails`)
         else findings.push({ where, message, hint: 'compute the value in the application' })
       }
@@ -66,7 +66,7 @@ export const storedSchema = (
     } catch (error) {
       if (!isDbClusterError(error)) throw error
       const { message, hint } = error
-      findings.push({ where: placeOf(object), message, ...(hint === undefined ? {} : { hint }) })
+      findings.push({ where: describeObject(object), message, ...(hint === undefined ? {} : { hint }) })
       return object.sql
     }
   })
@@ -94,5 +94,5 @@ export const dialectOf = (engine: Engine, level?: number): Dialect => {
   return new Dialect({ engine: () => engine, evaluate: (query) => firstValue(empty, query), level: () => level })
 }
 
-const placeOf = ({ type, name, table }: SchemaObject): string =>
+const describeObject = ({ type, name, table }: SchemaObject): string =>
   type === 'table' || type === 'view' ? `${type} "${name}"` : `${type} "${name}" on "${table}"`

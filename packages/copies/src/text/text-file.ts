@@ -90,8 +90,8 @@ export const headOf = (source: TextSource): Buffer => {
 }
 
 /**
- * The number of the line that has a place of the text.
- * @param find gets each piece and the number of bytes before it. It returns the place in this piece, or -1
+ * The line number of the first offset that `find` returns.
+ * @param find gets each piece and the number of bytes before it. It returns the offset in this piece, or -1
  */
 export const lineOf = (source: TextSource, find: (piece: Buffer, before: number) => number): number => {
   let [line, before, last] = [1, 0, 0]

@@ -37,7 +37,7 @@ const MEDIA_TYPES: Readonly<Record<ExportFormat, string>> = {
 const beginExport = createEndpoint('export')
 const beginImport = createEndpoint('import')
 
-// The header Content-Length takes the place of `bytes`.
+// The header Content-Length replaces `bytes`.
 const { repeated: _, bytes: __, ...importFields } = beginImport.input.properties
 const importInput = closedObject({
   ...importFields,

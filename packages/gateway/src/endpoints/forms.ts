@@ -7,7 +7,7 @@ import { checkSql, type StatementInput, toStatement, toStatements } from '../req
 export interface Form {
   /** The schema in HTTP, given that in the operation. @default the same */
   schema?(declared: TSchema): TSchema
-  /** These fields take the place of the one field, and `read` gets the whole request. */
+  /** These fields replace the one field, and `read` gets the whole request. */
   readonly spreadsTo?: TProperties
   /** Returns the value for the operation, or undefined to leave the field out. @throws DbClusterError */
   read?(value: never, path: string): unknown

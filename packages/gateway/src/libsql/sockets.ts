@@ -39,10 +39,10 @@ export class LibsqlSockets {
   readonly #components: SocketsComponents
   readonly #planner = createSqlPlanner()
   readonly #server: WebSocketServer
-  readonly #places: Shares
+  readonly #slots: Shares
 
   constructor(components: SocketsComponents, socketsMax = SOCKETS_MAX) {
-    this.#places = new Shares(socketsMax)
+    this.#slots = new Shares(socketsMax)
     this.#components = components
     this.#server = new WebSocketServer({
       noServer: true,
@@ -94,11 +94,11 @@ export class LibsqlSockets {
     }
   }
 
-  /** @returns a function that frees the place @throws DbClusterError `CONCURRENCY_LIMITED` */
-  #takePlace(holder: Holder): () => void {
-    const leave = this.#places.take(holder)
+  /** @returns a function that frees the slot @throws DbClusterError `CONCURRENCY_LIMITED` */
+  #takeSlot(holder: Holder): () => void {
+    const leave = this.#slots.take(holder)
     if (leave !== undefined) return leave
-    const { of, held } = this.#places.usedUp(holder)
+    const { of, held } = this.#slots.usedUp(holder)
     throw new DbClusterError('CONCURRENCY_LIMITED', `this ${of} has ${held} WebSockets here, which is its share`, {
       hint: 'close the clients that you no longer use, or connect with an http: URL',
     })
@@ -122,7 +122,7 @@ export class LibsqlSockets {
       counted = { credential, reservation }
       return reservation
     }
-    let leavePlace: (() => void) | undefined
+    let leaveSlot: (() => void) | undefined
     const session = new SocketSession(
       {
         planner: this.#planner,
@@ -131,8 +131,8 @@ export class LibsqlSockets {
         verify: async (credential = '') => {
           countFor(credential)
           const holder = await this.#holderOf({ credential, requestId, onDisconnect })
-          leavePlace?.()
-          if (holder !== undefined && webSocket.readyState === webSocket.OPEN) leavePlace = this.#takePlace(holder)
+          leaveSlot?.()
+          if (holder !== undefined && webSocket.readyState === webSocket.OPEN) leaveSlot = this.#takeSlot(holder)
         },
         onRefused: () => webSocket.close(POLICY_VIOLATION, 'the hello was refused'),
         hold: (bytes) => counted?.reservation.reserveResponse(bytes) ?? (() => undefined),
@@ -175,7 +175,7 @@ export class LibsqlSockets {
     webSocket.on('error', () => webSocket.terminate())
     webSocket.on('close', () => {
       stopPinging()
-      leavePlace?.()
+      leaveSlot?.()
       counted?.reservation.release()
       for (const listener of disconnectListeners) listener()
       void session.close()

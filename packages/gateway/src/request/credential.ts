@@ -5,7 +5,7 @@ const CREDENTIAL = /^[\x21-\x7e]{1,8192}$/
 const HINT = 'send "Authorization: Bearer <JWT or API key>" or "X-API-Key: <API key>"'
 
 /**
- * Returns the credential of a request without verifying it. The nodes do that.
+ * Returns the credential of a request without verifying it. The nodes verify it.
  * @throws DbClusterError `UNAUTHENTICATED` when it is missing or malformed, `INVALID_REQUEST` when two headers
  * disagree
  */

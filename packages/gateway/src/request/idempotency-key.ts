@@ -3,13 +3,13 @@ import { isRead, planStatement, type SqlPlanner } from '@dbcluster/sql'
 import type { RequestHeaders } from './request.js'
 
 const HEADER = 'idempotency-key'
-/** The draft of the IETF writes the key as a string of RFC 8941. Most clients leave the quotes out. */
+/** The IETF draft defines the key as a quoted string (RFC 8941). Most clients leave the quotes out. */
 const QUOTED = /^"((?:[^"\\]|\\["\\])*)"$/
-/** Other bytes of a header have no known encoding, so the same key in a body would be another one. */
+/** Only printable ASCII. Other bytes in a header have no known encoding, so the key might not match the same key in a body. */
 const PRINTABLE = /^[\x20-\x7e]+$/
 
 /**
- * Gives a write the key of the header `Idempotency-Key`. Operations that run no write of the caller ignore it.
+ * Adds the key from the header `Idempotency-Key` to a write. Operations that run none of the caller's SQL writes ignore the header.
  * @throws DbClusterError `INVALID_REQUEST` for a key that would not protect the write
  */
 export const withIdempotencyKey = (operation: Operation, headers: RequestHeaders): Operation => {
@@ -17,7 +17,7 @@ export const withIdempotencyKey = (operation: Operation, headers: RequestHeaders
   if (isUnprotected && !operation.statements.every(({ sql }) => onlyReads(sql))) throw takesNoKey(operation.op)
   if (operation.op !== 'execute' && operation.op !== 'transaction') return operation
   const { idempotencyKey: inBody } = operation
-  // On the way to a node it would become U+FFFD, and so equal other keys.
+  // UTF-8 encoding replaces a lone surrogate with U+FFFD, so different keys could become equal.
   if (inBody !== undefined && hasLoneSurrogate(inBody))
     throw invalid('idempotency_key contains half of a surrogate pair', 'send well-formed Unicode text')
   const header = headers.get(HEADER)
@@ -34,7 +34,7 @@ export const withIdempotencyKey = (operation: Operation, headers: RequestHeaders
   return { idempotencyKey: key, ...operation }
 }
 
-/** The planner for a request of libSQL. If the request has the header, it refuses each write. */
+/** The planner for a libSQL request. If the request has an `Idempotency-Key`, the planner refuses each write. */
 export const refusingKeyedWrites = (planner: SqlPlanner, headers: RequestHeaders): SqlPlanner => {
   if (headers.get(HEADER) === null) return planner
   return {

@@ -7,7 +7,7 @@ import { suggestField } from './suggest-field.js'
 const PROBLEMS_MAX = 10
 const SHOWN_MAX_CHARS = 60
 
-/** Without the meta-schema, which Ajv would compile again at the first request of each route. */
+/** The meta-schema is off, because Ajv would compile it again at the first request of each route. */
 const AJV_OPTIONS = { allErrors: true, strict: false, verbose: true, meta: false, validateSchema: false }
 
 /** Validates input against a schema, and reports all problems at once. @throws DbClusterError `INVALID_REQUEST` */

@@ -15,7 +15,7 @@ export const parseJson = (text: string): unknown => {
   }
 }
 
-/** Syntax errors in longer texts are not located, because that takes a second for 10 MB. */
+/** For a longer text, the gateway does not search for the position of a syntax error: that takes a second for 10 MB. */
 const LOCATED_MAX_CHARS = 1024 * 1024
 
 /** Parses the text again with a parser that always reports the position of an error. `JSON.parse` does not. */
@@ -35,7 +35,7 @@ const toInteger = (digits: string): number | bigint => {
   const whole = digits.length <= INTEGER_MAX_CHARS ? BigInt(digits) : undefined
   if (whole !== undefined && isInt64(whole)) return normalizeInteger(whole)
   if (isWrittenDouble(digits)) return Number(digits)
-  // The check of the argument names its place.
+  // A later check refuses an argument that is out of range, and its error names the argument.
   if (whole !== undefined) return whole
   throw new DbClusterError('INVALID_VALUE', `an integer of ${digits.length} characters has more than 64 bits`, {
     hint: 'SQLite integers have 64 bits; send a text, or write the number with an exponent to round it to a REAL',

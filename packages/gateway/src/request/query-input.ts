@@ -3,7 +3,7 @@ import type { TObject } from '@sinclair/typebox'
 import { suggestField } from './suggest-field.js'
 
 /**
- * Parses a query string, and adds the fields that the path has.
+ * Parses a query string, and adds the values of the path's placeholders.
  * @throws DbClusterError `INVALID_REQUEST` for an unknown or repeated parameter
  */
 export const queryInput = (

@@ -6,7 +6,7 @@ export type RequestHeaders = Pick<Headers, 'get'>
 /** Calls the listener if the client disconnects before it has the response. Returns a function that stops listening. */
 export type OnDisconnect = (listener: () => void) => () => void
 
-/** A request as guards and handlers see it, whether it came through Hono or through the shortcut. */
+/** A request as guards and handlers see it, whether it came through Hono or through the shortcut that bypasses Hono. */
 export interface HttpRequest {
   readonly requestId: string
   readonly method: string
@@ -16,14 +16,14 @@ export interface HttpRequest {
   /** Values of the placeholders in the route's path. */
   readonly pathValues: Readonly<Record<string, string>>
   readonly headers: RequestHeaders
-  /** Whether it arrived over TLS. */
+  /** Whether the request arrived over TLS. */
   readonly isEncrypted: boolean
   /** Returns the body. Call it once. */
   openBody(): Readable
   readonly onDisconnect: OnDisconnect
   /** Calls the listener once, when the response has been sent or the client has disconnected. */
   onClose(listener: () => void): void
-  /** Calls the listener when the server begins to stop. An endless response has to end then. Only `serveGateway` reports that. */
+  /** Calls the listener when the server begins to stop. An endless response has to end then. Only `serveGateway` provides this function. */
   readonly onStop?: ((listener: () => void) => void) | undefined
 }
 
@@ -33,7 +33,7 @@ export interface HttpResponse {
   readonly headers: Readonly<Record<string, string>>
   /** A stream is sent while it is produced. */
   readonly body: string | Uint8Array | ReadableStream<Uint8Array>
-  /** Whether the client may retry the request if this response is dropped. @default as its route says */
+  /** Whether the client may retry the request if this response is dropped. @default the setting of the route */
   readonly isRepeatable?: boolean
 }
 

@@ -8,7 +8,7 @@ export class SharedInterval {
     this.#intervalMs = intervalMs
   }
 
-  /** Runs the callback at each tick, until it is deleted. The timer does not keep the process alive. */
+  /** Runs the callback at each tick, until `delete` removes it. The timer does not keep the process alive. */
   add(callback: () => void): void {
     this.#callbacks.add(callback)
     this.#timer ??= setInterval(() => this.#tick(), this.#intervalMs).unref()

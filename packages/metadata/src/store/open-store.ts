@@ -37,7 +37,7 @@ export const openStore = async (directory: string): Promise<KeyValueStore> => {
   }
 }
 
-/** Builds aside and moves into place: a crash half-way leaves no store, instead of one without an incarnation. */
+/** Builds under a temporary name, then renames: a crash half-way leaves no store, instead of one without an incarnation. */
 const buildStore = async (directory: string): Promise<void> => {
   const building = join(directory, BUILDING)
   await rm(building, { recursive: true, force: true })

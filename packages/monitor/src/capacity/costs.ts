@@ -40,7 +40,7 @@ export interface Cost {
 
 export type Costs = Readonly<Record<Resource, Cost>>
 
-/** A sleeping replica takes a place, disk and a little memory. */
+/** A sleeping replica counts toward `max_databases`, and takes disk and a little memory. */
 // biome-ignore format: a table
 export const costsOf = (figures: Figures): Costs => {
   const { awakeMemory, awakeCores, replicaDisk, nodeMemory, nodeCores, replicaMemory, databaseMemory } = figures

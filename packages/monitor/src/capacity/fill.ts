@@ -55,7 +55,7 @@ interface Host extends Site {
 
 /**
  * Places databases as the coordinator does, until it would refuse one or a node would run out of something. The coordinator spreads
- * the replicas over zones, then hosts. Among equals it takes the lowest share of used places, and then the lower peer id. With unequal
+ * the replicas over zones, then hosts. Among equals it takes the lowest used share of `max_databases`, and then the lower peer id. With unequal
  * nodes, that can fit fewer databases than the best placement would, so no formula gives the number.
  */
 export const fill = (init: FillInit): Filled => {
@@ -177,7 +177,7 @@ const estimate = (hosts: readonly Host[], resource: Resource, replicationFactor:
           perReplica === 0 ? databases : Math.min(databases, Math.floor(free / perReplica)),
         ) >= needed
       )
-    // The coordinator raises all nodes to one share of their places.
+    // The coordinator raises all nodes to one share of their room for replicas.
     const gets = ({ places, replicas }: Host, share: number): number =>
       Math.max(0, Math.min(databases, share * places - replicas))
     const top = Math.max(...hosts.map(({ places, replicas }) => (databases + replicas) / places))

@@ -16,10 +16,10 @@ const WIDE_RANGES = { http: 10_000, raft: 21_200, size: 11_200 }
 const AWAKE_MAX = WIDE_RANGES.size / PORTS_PER_AWAKE
 const AWAKE_MIN = 4
 /** The largest `max_databases` that the configuration takes. */
-const PLACES_MAX = 60_000
-const TESTED_PLACES = 10_000
+const REPLICAS_MAX = 60_000
+const TESTED_REPLICAS = 10_000
 /** `max_databases` is rounded up to a multiple of this. */
-const PLACES_STEP = 100
+const REPLICAS_STEP = 100
 const TESTED_SIZE_BYTES = 2_000_000_000
 
 /** What a plan starts from. */
@@ -53,7 +53,7 @@ export const planFor = (wish: CapacityWish, init: PlanInit): CapacityPlan => {
   const survivors = Math.ceil(perGroup / most[tightest])
   const nodes = isBound ? groups * (survivors + 1) : replicationFactor
   const replicas = isBound ? Math.ceil(perGroup / survivors) : databases
-  const places = Math.ceil(replicas / PLANNED_SHARE / PLACES_STEP) * PLACES_STEP
+  const places = Math.ceil(replicas / PLANNED_SHARE / REPLICAS_STEP) * REPLICAS_STEP
   const maxAwake = maxAwakeFor({ places, awake: replicas * awakeShare }, init.members)
   const ranges = rangesFor(maxAwake)
   const totals = { ...offered, places, ports: ranges.size }
@@ -92,14 +92,14 @@ const maxAwakeFor = (
   return Math.min(places, Math.max(present, Math.ceil(awake / PLANNED_SHARE) + 1))
 }
 
-/** What one node can have at most. Places and ports are only settings, with upper limits. */
+/** What one node can have at most. The room for replicas and the ports are only settings, with upper limits. */
 const offeredBy = ({ members, figures }: PlanInit): Record<Resource, number> => {
   const hosts = members.some(takesReplicas) ? members.filter(takesReplicas) : members
   const least = (of: (member: Member) => number): number => Math.min(...hosts.map(of))
   const replicasOn = ({ pools }: Member): number =>
     members.reduce((sum, other) => sum + (other.pools.disk === pools.disk ? other.report.replicas : 0), 0)
   return {
-    places: PLACES_MAX,
+    places: REPLICAS_MAX,
     ports: AWAKE_MAX - 1,
     memory: least(({ pools }) => pools.memory.total),
     processor: least(({ pools }) => pools.processor.total),
@@ -138,8 +138,8 @@ const warningsFor = (
     ),
     nodes > LIMITS.rosterMembers &&
       `A network has at most ${LIMITS.rosterMembers} nodes. Use ${plan.first_limit === 'ports' || plan.first_limit === 'places' ? '' : 'larger machines, or '}several networks (docs/architecture.md).`,
-    each.places.used > TESTED_PLACES &&
-      `The largest tested number of replicas on one node is ${TESTED_PLACES.toLocaleString('en')}.`,
+    each.places.used > TESTED_REPLICAS &&
+      `The largest tested number of replicas on one node is ${TESTED_REPLICAS.toLocaleString('en')}.`,
     replicationFactor < 3 && `With replication factor ${replicationFactor}, databases stop when a node is lost.`,
     replicationFactor >= 3 &&
       nodes === replicationFactor &&

@@ -17,7 +17,7 @@ const PEAK_HOURS = 24
 
 /** One process of a node at one moment. */
 export interface ProcessSample {
-  /** The same for all its life, and never used again. */
+  /** The same for all its lifetime, and never used again. */
   readonly id: string
   readonly isReplica: boolean
   readonly memoryBytes: number

@@ -5,7 +5,7 @@ import type { NodeNames } from './situation.js'
 
 /** Events of one answer. As many are kept for each app, and for the nodes; the oldest is dropped. */
 export const EVENTS_MAX = 50
-/** Places of an answer that the nodes' events get first. */
+/** Slots of an answer that the nodes' events get first. */
 const NODE_PLACES = 15
 /** Apps whose events are kept. The app that has been quiet for longest is dropped. */
 export const EVENT_APPS_MAX = 1_000

@@ -32,7 +32,7 @@ interface Group {
   readonly isInRow: boolean
   /** Whether it is a row of VALUES, or of a list after IN. Only the outermost rows count, so each part is compared once. */
   isRow: boolean
-  /** Whether all of it holds values: a list after IN, a row, or a parenthesis in a place for values. */
+  /** Whether all of it holds values: a list after IN, a row, or a parenthesis in a position for values. */
   holdsValues: boolean
   /** Whether the present expression follows one of {@link BEGINS_VALUES}. */
   expectsValue: boolean
@@ -45,7 +45,7 @@ interface Group {
  * A list after IN keeps one value, and equal rows of VALUES become one row. Takes any text, in time linear in the part that it reads,
  * and never throws.
  * @param isRefused whether the statement was not understood. Then any word may be a part of a value, as in `'the boys' and girls' '`,
- * so the fingerprint ends at the first place that may hold one
+ * so the fingerprint ends at the first position that may hold one
  */
 export const fingerprintOf = (sql: string, isRefused = false): string => {
   const { tokens, isWhole } = firstTokens(sql)
@@ -134,7 +134,7 @@ interface Surroundings {
   readonly inValues: boolean
 }
 
-/** Notes in the group whether a token stands in a place for values. */
+/** Notes in the group whether a token stands in a position for values. */
 const follow = (group: Group, { type }: Token, { written, before }: Pick<Surroundings, 'written' | 'before'>): void => {
   if (BEGINS_VALUES.test(before)) group.expectsValue = true
   else if (type === 'comma' || type === 'semicolon') group.expectsValue = false
@@ -154,7 +154,7 @@ const mayBeValue = ({ type }: Token, { written, before, after, inValues }: Surro
 const isValue = ({ type }: Token, { written, before, after, inValues }: Surroundings): boolean => {
   if (type === 'word') return CONSTANT.test(written) && !/^(?:is|not|\.)$/i.test(before)
   if (type !== 'quoted') return LITERALS.has(type)
-  // SQLite reads "alice" as a string if no column has that name. Without the schema, only its place can decide.
+  // SQLite reads "alice" as a string if no column has that name. Without the schema, only its position can decide.
   const isName = !written.startsWith('"') || before === '.' || after === '.' || after === '('
   return !isName && (inValues || /^then$/i.test(after))
 }

@@ -4,7 +4,7 @@ import { addHistogram, emptyHistogram, type Histogram } from './histogram.js'
  * What is counted, as plain data that adds up: from a process to its node, and from all nodes to an answer.
  */
 
-/** One life of a database. A database that is created again under the same name has another cluster id. */
+/** One generation of a database. A database that is created again under the same name has another cluster id. */
 export interface CountedDatabase {
   readonly app: string
   /** The app's own name. */

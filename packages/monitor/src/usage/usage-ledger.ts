@@ -21,7 +21,7 @@ export interface AwakeTime {
 }
 
 /** The sleep of one database, as the metadata shows it. */
-interface Life {
+interface Tracked {
   readonly app: string
   readonly clusterId: string
   /** Whether it has slept since it was last awake. */
@@ -43,7 +43,7 @@ export class UsageLedger {
   readonly #table = new UsageTable()
   readonly #series = new ActivitySeries()
   /** By full name. One for each database that exists. */
-  readonly #lives = new Map<string, Life>()
+  readonly #byName = new Map<string, Tracked>()
   /** Databases that are awake, by app. Apps without any are left out. */
   readonly #awake = new Map<string, number>()
   #allAwake = 0
@@ -58,7 +58,7 @@ export class UsageLedger {
     for (const tally of databases) {
       const record = this.#components.database(`${tally.app}_${tally.database}`)
       if (record?.decree.clusterId !== tally.clusterId) continue
-      if (this.#lives.get(record.name)?.clusterId !== tally.clusterId) this.observe(record)
+      if (this.#byName.get(record.name)?.clusterId !== tally.clusterId) this.observe(record)
       this.#table.add(tally)
     }
     for (const [app, tally] of apps) this.#update(app, (step) => addRequests(step, tally))
@@ -68,21 +68,21 @@ export class UsageLedger {
   /** Follows a database. Call it for each record at the start, and for each change of a record. */
   observe(record: DatabaseRecord): void {
     const { name, decree, deleted, established } = record
-    const known = this.#lives.get(name)
+    const known = this.#byName.get(name)
     if (known !== undefined && (deleted || known.clusterId !== decree.clusterId)) this.#forget(name, known)
     if (deleted || !established || finalName(name) !== name) return
-    const life = this.#lives.get(name) ?? newLife(record)
-    this.#lives.set(name, life)
+    const tracked = this.#byName.get(name) ?? newTracked(record)
+    this.#byName.set(name, tracked)
     const { status } = databaseHealth(record, (peerId) => toldCondition(record, peerId))
-    this.#setAwake(life, status === 'active' || status === 'waking')
-    if (status === 'hibernating') life.hasSlept = true
+    this.#setAwake(tracked, status === 'active' || status === 'waking')
+    if (status === 'hibernating') tracked.hasSlept = true
   }
 
   /** Notes how long a replica on this node took to wake. @param name the full name of its database */
   replicaWoke(name: string, durationMs: number): void {
-    const life = this.#lives.get(name)
-    if (life === undefined) return
-    this.#update(life.app, (step) => {
+    const tracked = this.#byName.get(name)
+    if (tracked === undefined) return
+    this.#update(tracked.app, (step) => {
       step.replicaWakes += 1
       step.replicaWakeMs += durationMs
     })
@@ -100,7 +100,7 @@ export class UsageLedger {
 
   /** The time awake and the wakes of a database. */
   awakeTimeOf({ name }: DatabaseRecord): AwakeTime {
-    const { awakeMs = 0, wakes = 0, awakeSinceMs } = this.#lives.get(name) ?? {}
+    const { awakeMs = 0, wakes = 0, awakeSinceMs } = this.#byName.get(name) ?? {}
     return { awakeMs: awakeMs + this.#msSince(awakeSinceMs), wakes }
   }
 
@@ -110,14 +110,14 @@ export class UsageLedger {
     return this.#series.steps(app, period)
   }
 
-  #forget(name: string, life: Life): void {
-    this.#setAwake(life, false)
-    this.#lives.delete(name)
-    this.#table.delete(life.clusterId)
+  #forget(name: string, tracked: Tracked): void {
+    this.#setAwake(tracked, false)
+    this.#byName.delete(name)
+    this.#table.delete(tracked.clusterId)
   }
 
-  #setAwake(life: Life, isAwake: boolean): void {
-    const { app, awakeSinceMs } = life
+  #setAwake(tracked: Tracked, isAwake: boolean): void {
+    const { app, awakeSinceMs } = tracked
     if (isAwake === (awakeSinceMs !== undefined)) return
     // The step may have begun after the last sample.
     this.#noteAwake(app)
@@ -127,11 +127,11 @@ export class UsageLedger {
     else this.#awake.set(app, count)
     this.#allAwake += change
     this.#noteAwake(app)
-    life.awakeMs += this.#msSince(awakeSinceMs)
-    life.awakeSinceMs = isAwake ? this.#components.nowMs() : undefined
-    if (!isAwake || !life.hasSlept) return
-    life.hasSlept = false
-    life.wakes += 1
+    tracked.awakeMs += this.#msSince(awakeSinceMs)
+    tracked.awakeSinceMs = isAwake ? this.#components.nowMs() : undefined
+    if (!isAwake || !tracked.hasSlept) return
+    tracked.hasSlept = false
+    tracked.wakes += 1
     this.#update(app, (step) => {
       step.wakes += 1
     })
@@ -155,7 +155,7 @@ export class UsageLedger {
   }
 }
 
-const newLife = ({ name, decree }: DatabaseRecord): Life => ({
+const newTracked = ({ name, decree }: DatabaseRecord): Tracked => ({
   app: splitInternalName(name).app,
   clusterId: decree.clusterId,
   hasSlept: false,

@@ -78,7 +78,7 @@ export class UsageTable {
     for (const tally of sorted.slice(KEPT * STATEMENTS_PER_DATABASE)) this.#drop(entry, tally)
   }
 
-  /** The apps take turns to keep a statement. Within an app, its databases take turns, and each begins with its top statement. */
+  /** Keeps statements round-robin over the apps, and within an app over its databases. Each database begins with its top statement. */
   #trimAll(): void {
     const apps = new Map<string, Ranked[]>()
     for (const entry of this.#entries.values()) {

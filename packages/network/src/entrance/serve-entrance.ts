@@ -11,7 +11,7 @@ import { secure } from './secure.js'
  * libp2p never sees it, so it reaches no protocol of the node.
  */
 export interface Entrance {
-  /** 32 bytes, which the peer uses in place of the network key. */
+  /** 32 bytes, which the peer uses instead of the network key. */
   readonly key: Uint8Array
   /** Called for each connection, before the costly part of its handshake. With false, the connection ends. */
   admits(): boolean

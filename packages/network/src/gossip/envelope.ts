@@ -48,27 +48,27 @@ const proofOf = (
 }
 
 /** Version, run, counter, proof, payload. */
-export const sealEnvelope = (keys: MemberKeys, context: EnvelopeContext, envelope: Envelope): Uint8Array => {
+export const encodeEnvelope = (keys: MemberKeys, context: EnvelopeContext, envelope: Envelope): Uint8Array => {
   const { run, counter, payload } = envelope
-  const sealed = new Uint8Array(ENVELOPE_BYTES + payload.length)
-  sealed[0] = ENVELOPE_VERSION
-  sealed.set(run, 1)
-  new DataView(sealed.buffer).setBigUint64(1 + RUN_BYTES, counter)
-  sealed.set(proofOf(keys[0].gossip, context, sealed.subarray(0, HEAD_BYTES), payload), HEAD_BYTES)
-  sealed.set(payload, ENVELOPE_BYTES)
-  return sealed
+  const encoded = new Uint8Array(ENVELOPE_BYTES + payload.length)
+  encoded[0] = ENVELOPE_VERSION
+  encoded.set(run, 1)
+  new DataView(encoded.buffer).setBigUint64(1 + RUN_BYTES, counter)
+  encoded.set(proofOf(keys[0].gossip, context, encoded.subarray(0, HEAD_BYTES), payload), HEAD_BYTES)
+  encoded.set(payload, ENVELOPE_BYTES)
+  return encoded
 }
 
 /** Pure. `bad` means: no member made this, at least none with a key that is accepted here. */
-export const openEnvelope = (keys: readonly MemberKey[], context: EnvelopeContext, sealed: Uint8Array): Opened => {
-  if (sealed.length > ENVELOPE_BYTES + LIMITS.gossipBytes) return { kind: 'bad' }
-  const version = sealed[0]
+export const openEnvelope = (keys: readonly MemberKey[], context: EnvelopeContext, encoded: Uint8Array): Opened => {
+  if (encoded.length > ENVELOPE_BYTES + LIMITS.gossipBytes) return { kind: 'bad' }
+  const version = encoded[0]
   if (version !== undefined && version > ENVELOPE_VERSION) return { kind: 'unknownVersion' }
-  if (version !== ENVELOPE_VERSION || sealed.length < ENVELOPE_BYTES) return { kind: 'bad' }
-  const head = sealed.subarray(0, HEAD_BYTES)
-  const proof = sealed.subarray(HEAD_BYTES, ENVELOPE_BYTES)
-  const payload = sealed.subarray(ENVELOPE_BYTES)
+  if (version !== ENVELOPE_VERSION || encoded.length < ENVELOPE_BYTES) return { kind: 'bad' }
+  const head = encoded.subarray(0, HEAD_BYTES)
+  const proof = encoded.subarray(HEAD_BYTES, ENVELOPE_BYTES)
+  const payload = encoded.subarray(ENVELOPE_BYTES)
   if (!keys.some(({ gossip }) => sameBytes(proofOf(gossip, context, head, payload), proof))) return { kind: 'bad' }
-  const counter = new DataView(sealed.buffer, sealed.byteOffset).getBigUint64(1 + RUN_BYTES)
-  return { kind: 'opened', envelope: { run: sealed.slice(1, 1 + RUN_BYTES), counter, payload } }
+  const counter = new DataView(encoded.buffer, encoded.byteOffset).getBigUint64(1 + RUN_BYTES)
+  return { kind: 'opened', envelope: { run: encoded.slice(1, 1 + RUN_BYTES), counter, payload } }
 }

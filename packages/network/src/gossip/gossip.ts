@@ -7,7 +7,7 @@ import { Listeners } from '../listeners.js'
 import type { IncomingMessage, MessageHandler, NetworkCounts } from '../network.js'
 import { Authors } from '../peers/authors.js'
 import type { Violations } from '../peers/violations.js'
-import { ENVELOPE_BYTES, openEnvelope, sealEnvelope } from './envelope.js'
+import { ENVELOPE_BYTES, encodeEnvelope, openEnvelope } from './envelope.js'
 
 /** The parts of the host that {@link Gossip} uses. */
 export interface GossipParts {
@@ -62,8 +62,8 @@ export class Gossip {
       throw new DbClusterError('SHUTTING_DOWN', `the host is stopped (publish on ${topic})`)
     }
     const envelope = { run: admission.run, counter: ++this.#counter, payload }
-    const sealed = sealEnvelope(config.memberKeys, { topic, author: self }, envelope)
-    return (await this.#pubsub.publish(topic, sealed)).recipients.length
+    const encoded = encodeEnvelope(config.memberKeys, { topic, author: self }, envelope)
+    return (await this.#pubsub.publish(topic, encoded)).recipients.length
   }
 
   subscribe(topic: string, handler: MessageHandler): () => void {

@@ -19,7 +19,7 @@ export const startHost = async (parts: Parts): Promise<void> => {
     ? createLibp2p(options)
     : import('./node.js').then(({ createNode }) => createNode(options, parts)))
   connections.libp2p = libp2p
-  // Handlers are in place before the first connection can come.
+  // Handlers are registered before the first connection can come.
   await Promise.all([admission.attach(libp2p), protocols.attach(libp2p)])
   try {
     await libp2p.start()

@@ -4,7 +4,7 @@ import { toMemberKey } from '../../src/admission/member-keys.js'
 import { BOUNDS } from '../../src/bounds.js'
 import { encodeFrame, FRAME, type Frame } from '../../src/frames/frame.js'
 import { FrameDecoder } from '../../src/frames/frame-decoder.js'
-import { ENVELOPE_BYTES, openEnvelope, sealEnvelope } from '../../src/gossip/envelope.js'
+import { ENVELOPE_BYTES, encodeEnvelope, openEnvelope } from '../../src/gossip/envelope.js'
 import { Authors } from '../../src/peers/authors.js'
 
 const bytes = fc.uint8Array({ maxLength: 300 })
@@ -68,7 +68,7 @@ export const describeFuzz = ({ runs }: { readonly runs: number }): void =>
       fuzz(input, ({ topic, author, payload, damage }) => {
         counter++
         const context = { topic, author }
-        const sealed = sealEnvelope(keys, context, { run, counter, payload })
+        const sealed = encodeEnvelope(keys, context, { run, counter, payload })
         const arrived = damage === 'random' ? payload : sealed.slice()
         if (typeof damage === 'object' && 'at' in damage) arrived[damage.at % arrived.length] = damage.to
         const cut = typeof damage === 'object' && 'keep' in damage ? arrived.subarray(0, damage.keep) : arrived

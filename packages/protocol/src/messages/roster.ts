@@ -24,7 +24,7 @@ export type AcceptorMemory = Static<typeof AcceptorMemorySchema>
 export const AcceptorEntrySchema = Type.Object(
   {
     ...memory,
-    /** The generation that is to take its place, from when this was first asked about. */
+    /** The generation that is to replace it, from when this was first asked about. */
     next: Type.Optional(AcceptorMemorySchema),
   },
   closed,

@@ -40,7 +40,7 @@ export class ReaderPool {
   readonly #init: ReaderPoolInit
   readonly #filesMax: number
   readonly #readers = new Set<ReaderProcess>()
-  /** By the path of their file, in the order in which the files get their turns. */
+  /** By the path of their file, in the order in which the files are served. */
   readonly #waiting = new Map<string, Job[]>()
   /** The last release of each file, until it has ended. */
   readonly #releases = new Map<string, Promise<unknown>>()

@@ -44,7 +44,7 @@ interface Worker {
 }
 
 /**
- * The processes that hold views. Each runs one job at a time, and tenants take turns. Another process starts only when all are
+ * The processes that hold views. Each runs one job at a time, and serves tenants round-robin. Another process starts only when all are
  * busy with slow jobs. Tenants and their databases have shares of the processes ({@link hasShare}).
  */
 export class ViewPool {

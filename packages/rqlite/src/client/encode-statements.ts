@@ -25,7 +25,7 @@ const encodeValue = (value: Exclude<RqliteParameter, Uint8Array>): string => {
   return Number.isInteger(value) && !Number.isSafeInteger(value) ? value.toExponential() : String(value)
 }
 
-/** Keeps the place of a blob. JSON has no line break within a text, and we write none elsewhere. */
+/** The placeholder of a blob. JSON has no line break within a text, and we write none elsewhere. */
 const BLOB = '"\n"'
 /** Bytes whose digits are one short text: their memory is used again at once. */
 const PIECE_BYTES = 8_192

@@ -120,7 +120,7 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
 
   const query: RqliteClient['query'] = async (statements, options = {}) => {
     if (statements.length === 0) return { results: [], consistency: options.level ?? 'weak' }
-    const consistency = levelFor(capabilities, options.level ?? 'weak')
+    const consistency = consistencyFor(capabilities, options.level ?? 'weak')
     const freshness = options.freshnessMs === undefined ? '' : `&freshness=${options.freshnessMs}ms&freshness_strict`
     const path = `/db/query?level=${consistency}&${AS_WRITTEN}${redirectUnless(options.forward)}&retries=0${freshness}`
     const body = encodeStatements(statements)
@@ -218,7 +218,7 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
 }
 
 /**
- * Blobs as arrays of bytes; and statements as they were sent. rqlite would parse each one to put values into the place of
+ * Blobs as arrays of bytes; and statements as they were sent. rqlite would parse each one to substitute values for
  * random() and, in newer versions, of times, and send its own rendering of the text on: ours are free of both already, and a
  * text that only looks like a call stays what it is. Older binaries pass over what they don't know.
  */
@@ -229,8 +229,8 @@ const READ_AFTER_LIMIT_MS = 5_000
 
 const redirectUnless = (forward: boolean | undefined): string => (forward === true ? '' : '&redirect')
 
-/** Older binaries take `linearizable` for `weak` and say nothing; `strong` is the next level that keeps the promise. */
-const levelFor = (capabilities: RqliteCapabilities, level: Consistency): Consistency =>
+/** Older binaries take `linearizable` for `weak` and say nothing; `strong` is the next consistency that keeps the promise. */
+const consistencyFor = (capabilities: RqliteCapabilities, level: Consistency): Consistency =>
   level === 'linearizable' && !capabilities.linearizable ? 'strong' : level
 
 /** rqlite leaves out the result of an empty statement; then results can't be told apart any more. */

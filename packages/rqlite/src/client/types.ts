@@ -53,13 +53,13 @@ export interface SnapshotOptions extends CallOptions {
 export interface QueryOptions extends CallOptions {
   /** @default 'weak' */
   readonly level?: Consistency
-  /** With level `none`: refuse data older than this (a follower that lost its leader), in milliseconds. */
+  /** With the consistency `none`: refuse data older than this (a follower that lost its leader), in milliseconds. */
   readonly freshnessMs?: number
 }
 
 export interface QueryReply {
   readonly results: readonly RqliteResult[]
-  /** The level really used: `strong` where `linearizable` was asked of a binary that lacks it. */
+  /** The consistency really used: `strong` where `linearizable` was asked of a binary that lacks it. */
   readonly consistency: Consistency
 }
 

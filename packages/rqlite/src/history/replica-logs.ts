@@ -9,7 +9,7 @@ export interface LogRange {
   readonly signal?: AbortSignal | undefined
 }
 
-/** The history in which indexes count. A recovery from one replica uses indexes again. */
+/** The lineage in which indexes count. A recovery from one replica uses indexes again. */
 export interface LogOrigin {
   readonly clusterId: string
   readonly recovery: number

@@ -125,7 +125,7 @@ export class ProcessReplicaHost implements ReplicaHost {
       await this.#stop(name)
       const kept = await setAside(this.#init.dataDir, name, replaced === true ? { replaced } : last)
       await this.#forget(name)
-      // A newcomer comes in place of whatever may be here of its name: mostly nothing.
+      // A newcomer replaces any local replica of its name. Usually there is none.
       this.#components.logger[kept ? 'info' : 'debug']('Replica removed', { database: name, reason, kept_at: kept })
     })
   }

@@ -79,7 +79,7 @@ export interface HostedReplicaRequest {
   /** Report when Raft's configuration holds this many voters. */
   readonly gather?: number
   /**
-   * Its place among the replicas of its database that all start now, from 0. The first stands for election as soon as a
+   * Its position among the replicas of its database that all start now, from 0. The first stands for election as soon as a
    * majority is up.
    */
   readonly rank?: number

@@ -9,7 +9,7 @@ import { type LaunchMark, launchedMember } from './start/launch-mark.js'
 export interface Owner extends Pick<LaunchMark, 'clusterId'> {
   /** @default any replica of its cluster */
   readonly raftId?: string
-  /** It takes the place of another replica, and may have no directory yet. @default false */
+  /** It replaces another replica, and may have no directory yet. @default false */
   readonly isNewcomer?: boolean
 }
 
@@ -17,7 +17,7 @@ export interface Owner extends Pick<LaunchMark, 'clusterId'> {
 type Stop = (name: string) => Promise<void>
 
 /**
- * Gives a replica's directory the name of its database. A replica that was made beside the database whose place it takes has its
+ * Gives a replica's directory the name of its database. A replica that was made beside the database that it replaces has its
  * directory under the successor's name until its first start under its own. Its cluster may be chosen before it has said that it
  * is a member of it.
  * @returns the name that it had, if it had another one

@@ -5,7 +5,7 @@ export type Packed = null | boolean | number | Buffer | readonly Packed[] | { re
 
 const [NIL, FALSE, TRUE, UINT_64, TEXT_32, ARRAY_32, MAP_32] = [0xc0, 0xc2, 0xc3, 0xcf, 0xdb, 0xdd, 0xdf]
 
-/** Raft's messages have three levels. */
+/** Raft's messages are nested three deep. */
 const LEVELS_MAX = 8
 
 /** Reads one value after the other. Bytes in the values share the memory of the input. */

@@ -34,8 +34,8 @@ export const appendEntries = ({ leader, term, afterIndex, commands }: CommittedC
     Data: Buffer.from(buffer, byteOffset, length),
   }))
   const sender = { ProtocolVersion: 3, ID: Buffer.from('leader'), Addr: Buffer.from(leader), Term: term }
-  const place = { PrevLogEntry: afterIndex, PrevLogTerm: term, LeaderCommitIndex: afterIndex + commands.length }
-  return Buffer.concat([Buffer.from([0]), pack({ ...sender, ...place, Entries })])
+  const position = { PrevLogEntry: afterIndex, PrevLogTerm: term, LeaderCommitIndex: afterIndex + commands.length }
+  return Buffer.concat([Buffer.from([0]), pack({ ...sender, ...position, Entries })])
 }
 
 /** Whether a response to {@link appendEntries} reports success; undefined while bytes are missing. */

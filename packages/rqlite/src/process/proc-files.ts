@@ -34,7 +34,7 @@ export const readProcArguments = async (pid: number): Promise<readonly string[]>
   }
 }
 
-/** Each read takes several turns of the event loop. One at a time, a busy node would need a minute for a few hundred processes. */
+/** Each read takes several iterations of the event loop. One at a time, a busy node would need a minute for a few hundred processes. */
 const READS_AT_ONCE = 64
 
 /** The other processes whose command line ends with this argument. */

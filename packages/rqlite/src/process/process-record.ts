@@ -61,7 +61,7 @@ const OF_MEMBERS: ReadonlySet<string> = new Set<ReplicaSpec['start']['kind']>(['
 /** Starts that a process of any other kind cannot stand in for. */
 const DISTINCT_KINDS: ReadonlySet<string> = new Set<ReplicaSpec['start']['kind']>(['warm', 'rejoin', 'recover'])
 
-/** Whether the recorded process is what this spec would start, so that it can go on in its place. */
+/** Whether the recorded process is what this spec would start, so that no new process is needed. */
 export const recordFits = (record: ProcessRecord, spec: ReplicaSpec): boolean =>
   fitsKind(record.startKind, spec.start.kind) &&
   record.clusterId === spec.clusterId &&

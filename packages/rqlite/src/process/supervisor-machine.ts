@@ -1,6 +1,6 @@
 import { backoffMs } from '@dbcluster/base/portable'
 
-/** Where one replica's rqlited is in its life. */
+/** The phase of one replica's rqlited. */
 export type ReplicaPhase =
   /** No process, none wanted. */
   | 'stopped'

@@ -22,11 +22,11 @@ export interface ReplicaSecurity {
    * are accepted too.
    */
   credentials(clusterId: string): readonly [ReplicaCredential, ...ReplicaCredential[]]
-  /** A certificate for a replica of this lineage of a database, from now on (Unix time in milliseconds), with nearly all of its life left. */
+  /** A certificate for a replica of this lineage of a database, from now on (Unix time in milliseconds), with nearly all of its lifetime left. */
   certificates(history: RaftHistory, nowMs: number, lifetimeMs: number): RaftCertificates
 }
 
-/** For so much of its life, a certificate is given out again: a start needs it, and so does each connection to the replica's Raft port. */
+/** For so much of its lifetime, a certificate is given out again: a start needs it, and so does each connection to the replica's Raft port. */
 const REUSED_SHARE = 0.1
 const REUSED_MAX = 1_000
 

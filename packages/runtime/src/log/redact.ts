@@ -8,7 +8,7 @@ const SECRET = new Set(
 /** Last words that make it harmless again: `key_file` is a path, `api_key_id` a name. */
 const ABOUT = new Set('file files path dir id ids name names type kind count bytes chars ms code'.split(' '))
 
-/** What stands in the place of a secret. */
+/** The text that replaces a secret. */
 export const REDACTED = '[redacted]'
 
 /** Nested objects are followed this deep in log lines; what is deeper is shown as `…`. */

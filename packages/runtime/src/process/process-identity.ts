@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 
-/** One process for all its life: a pid alone is given out again. */
+/** One process for all its lifetime: a pid alone is given out again. */
 export interface ProcessIdentity {
   readonly pid: number
   /** When it started, comparable only with itself: boot id and clock ticks on Linux, text of `ps` elsewhere. */

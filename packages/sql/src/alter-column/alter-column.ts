@@ -32,7 +32,7 @@ export interface AlterColumnContext {
   readonly triggers?: readonly SchemaRow[] | undefined
 }
 
-/** What runs in the place of an ALTER COLUMN, which SQLite does not have. */
+/** What runs instead of an ALTER COLUMN, which SQLite does not have. */
 export interface AlteredColumn {
   /** Its text is the first statement. It fails if the node has guessed the table wrong. */
   readonly plan: StatementPlan

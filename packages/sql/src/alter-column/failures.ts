@@ -4,8 +4,8 @@ import type { SchemaRow } from '../determinism/schema-row.js'
 import { quoteString } from '../identifier.js'
 
 /*
- * The node only guesses the text of the table. So each refusal is a statement that fails behind the check of that guess, in the
- * place of the ALTER TABLE. Details are in hexadecimal digits, which every SQLite quotes alike.
+ * The node only guesses the text of the table. So each refusal is a statement that fails behind the check of that guess,
+ * instead of the ALTER TABLE. Details are in hexadecimal digits, which every SQLite quotes alike.
  */
 
 const FAILURE = 'dbcluster cannot alter column: '

@@ -5,7 +5,7 @@ import { type PlanLimits, planStatement, type StatementPlan } from '../plan.js'
 import { applyEdits, type Edit, insertion } from '../syntax/edits.js'
 import { child, childrenOf, contains, type Node } from '../syntax/node.js'
 import { parse, tryParse } from '../syntax/parse.js'
-import { isStar, namedByText, placesOf, tablesOf } from '../syntax/queries.js'
+import { isStar, namedByText, positionsOf, tablesOf } from '../syntax/queries.js'
 import type { Tree } from '../syntax/tree.js'
 import { DEFAULT_HEAD, decodeDefault, restoreDefaults } from './marker.js'
 import { originalDefinition } from './original-definition.js'
@@ -60,15 +60,15 @@ const editsOf = (plan: StatementPlan, stored: readonly string[]): readonly Edit[
   const defaultCases = casesOf(rewritten.flatMap(defaultsOf), decodeDefault)
   const restored = (column: string, name: string): string =>
     `(${RESTORED}${name === 'sql' ? listed(column, cases, originalSql(column)) : listed(column, defaultCases, originalDefaultSql(column))})`
-  const placeOf = placesOf(tree)
+  const positionOf = positionsOf(tree)
   // The values of these go to the caller as they are.
-  const isFinal = (result: Node): boolean => plan.kind === 'read' && placeOf(result).query.role === 'statement'
+  const isFinal = (result: Node): boolean => plan.kind === 'read' && positionOf(result).query.role === 'statement'
   const uses = tree
     .all('column')
     .filter((column) => /^(?:sql|dflt_value)$/.test(tree.nameOf(column)) && matters(tree, column))
     .filter((column) => !(isWholeResult(column) && isFinal(column)))
   const replaced = uses.map((use) => ({ ...tree.span(use), text: restored(tree.slice(use), tree.nameOf(use)) }))
-  const names = namedByText(tree, placeOf).flatMap((result) => {
+  const names = namedByText(tree, positionOf).flatMap((result) => {
     const use = uses.find((one) => contains(result, one))
     if (use === undefined) return []
     const name = use.parent === result ? tree.nameOf(use) : tree.slice(result)

@@ -12,7 +12,7 @@ import { meansNowSql } from './now.js'
  */
 
 /**
- * Gives `now` in the place of a time value that turns out to mean now.
+ * Gives `now` instead of a time value that turns out to mean now.
  * @param again the expression once more; without parameters it is the same text
  */
 export const guardedTime = (expression: string, now: string, again: string = expression): string =>

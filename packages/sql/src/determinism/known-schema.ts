@@ -21,7 +21,7 @@ export interface VolatileDefault {
   readonly column: string
   /** The default's expression as it was written. */
   readonly expression: string
-  /** Whether REPLACE uses it in the place of NULL too. @default false */
+  /** Whether REPLACE uses it instead of NULL too. @default false */
   readonly notNull?: boolean
 }
 

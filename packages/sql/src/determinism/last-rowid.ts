@@ -31,8 +31,8 @@ export const mayComputeRowid = ({ computed, target }: StatementPlan, schema: Kno
   if (computed.length === 0) return false
   const table = schema.get(asciiLower(target ?? ''))
   if (table === undefined || table.rowidNames.length === 0) return false
-  const byPlace = computed.includes(ANY_COLUMN) && table.columns.some((name) => table.rowidNames.includes(name))
-  return byPlace || computed.some((name) => table.rowidNames.includes(name))
+  const byPosition = computed.includes(ANY_COLUMN) && table.columns.some((name) => table.rowidNames.includes(name))
+  return byPosition || computed.some((name) => table.rowidNames.includes(name))
 }
 
 /**
@@ -78,8 +78,8 @@ export const guardRowids = ({ tree, schema, isSafe }: RowidGuard): string => {
   return applyEdits(tree.sql, edits)
 }
 
-const givesRowid = ({ columns, place }: WrittenValue, table: KnownTable): boolean => {
-  const given = columns.length === 0 ? [table.columns[place] ?? ''] : columns
+const givesRowid = ({ columns, position }: WrittenValue, table: KnownTable): boolean => {
+  const given = columns.length === 0 ? [table.columns[position] ?? ''] : columns
   return given.some((name) => table.rowidNames.includes(name))
 }
 

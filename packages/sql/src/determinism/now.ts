@@ -25,7 +25,7 @@ export const momentOf = (unixMs: number): Moment => {
   }
 }
 
-/** How a time value means now: as `'now'`, or as the modifier that may stand in its place. */
+/** How a time value means now: as `'now'`, or as the modifier that may replace it. */
 export type NowForm = 'now' | 'subsec'
 
 /**

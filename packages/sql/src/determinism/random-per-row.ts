@@ -196,7 +196,7 @@ const editOf = (tree: Tree, { call }: Site, piece: string): Edit => {
   return { ...tree.span(call), text: size === undefined ? ` ${piece}` : ` coalesce(${piece},${tree.slice(size)})` }
 }
 
-const keptNames = ({ tree, placeOf }: Scopes, sites: readonly Site[]): readonly Edit[] =>
-  namedByText(tree, placeOf)
+const keptNames = ({ tree, positionOf }: Scopes, sites: readonly Site[]): readonly Edit[] =>
+  namedByText(tree, positionOf)
     .filter((column) => sites.some(({ call }) => contains(column, call)))
     .map((column) => insertion(tree.span(column).end, ` AS ${quoteIdentifier(tree.slice(column))} `))

@@ -20,14 +20,14 @@ const DEPTH_MAX = 100
 /** Each time value that is looked at when it runs is written twice, so these within each other double the text. */
 const LATE_DEPTH_MAX = 3
 
-/** How deep the place is, and whether it is a second copy of what was written before. */
-interface Place {
+/** How deep the position is, and whether it is a second copy of what was written before. */
+interface Nesting {
   readonly depth: number
   readonly late: number
   readonly again: boolean
 }
 
-const TOP: Place = { depth: 0, late: 0, again: false }
+const TOP: Nesting = { depth: 0, late: 0, again: false }
 
 /**
  * The text of a node with each non-deterministic construct in it as the policy says. Everything else, comments and placeholders
@@ -47,14 +47,14 @@ class Rewriter {
     this.#policy = policy
   }
 
-  text(root: Node, place: Place, named: readonly Node[] = []): string {
+  text(root: Node, nesting: Nesting, named: readonly Node[] = []): string {
     const tree = this.#tree
     const edits: Edit[] = []
     const changed = new Set<Node>()
     walk(root, (node) => {
       // SQLite compares a conflict target with an index as it is written, and keeps it deterministic itself.
       if (node.kind === 'indexKey' && node.parent?.kind === 'upsert') return 'skip'
-      const text = this.#replacement(node, place)
+      const text = this.#replacement(node, nesting)
       if (text === undefined) return undefined
       const range = node.kind === 'call' ? { from: node.from, end: tree.close(node.from + 1) + 1 } : node
       if (text === tree.slice(range)) return 'skip'
@@ -70,14 +70,14 @@ class Rewriter {
   }
 
   /** Undefined if the node itself stays. */
-  #replacement(node: Node, place: Place): string | undefined {
+  #replacement(node: Node, nesting: Nesting): string | undefined {
     switch (node.kind) {
       case 'parameter':
-        return place.again ? this.#policy.parameterAgain(node.from) : undefined
+        return nesting.again ? this.#policy.parameterAgain(node.from) : undefined
       case 'now':
         return this.#policy.now(this.#tree.nameOf(node), this.#offsetOf(node))
       case 'call':
-        return this.#call(node, place)
+        return this.#call(node, nesting)
       case 'table':
         return this.#checkTable(node)
       default:
@@ -93,26 +93,26 @@ class Rewriter {
       this.#policy.replica(name, this.#offsetOf(table))
   }
 
-  #call(call: Node, place: Place): string | undefined {
+  #call(call: Node, nesting: Nesting): string | undefined {
     const name = this.#tree.nameOf(call)
     const offset = this.#offsetOf(call)
     if (CONNECTION_FUNCTIONS.has(name)) this.#policy.connection(name, call.from, offset)
     if (REPLICA_FUNCTIONS.has(name)) this.#policy.replica(`${name}()`, offset)
     if (TIME_KEYWORDS.has(name)) return this.#policy.now(name, offset)
-    if (RANDOM_FUNCTIONS.has(name)) return this.#random(call, name, place)
+    if (RANDOM_FUNCTIONS.has(name)) return this.#random(call, name, nesting)
     if (!TIME_FUNCTIONS.has(name)) return undefined
-    if (place.depth < DEPTH_MAX) return this.#timeCall(call, name, { ...place, depth: place.depth + 1 })
+    if (nesting.depth < DEPTH_MAX) return this.#timeCall(call, name, { ...nesting, depth: nesting.depth + 1 })
     throw refusal('NONDETERMINISTIC_SQL', 'calls are nested too deep', 'compute the value before', offset)
   }
 
-  #random(call: Node, name: string, place: Place): string {
+  #random(call: Node, name: string, nesting: Nesting): string {
     const offset = this.#offsetOf(call)
     if (name === 'random') return this.#policy.random(call.from, offset)
     if (name === 'uuid') return this.#policy.uuid(call.from, offset)
     const [size] = operandsOf(call)
     const blob = this.#policy.randomBlob(call.from, size && this.#integer(size), offset)
     // The placeholder stays, so that the parameters behind it keep their numbers.
-    return size?.kind === 'parameter' ? `coalesce(${blob},${this.text(size, place)})` : blob
+    return size?.kind === 'parameter' ? `coalesce(${blob},${this.text(size, nesting)})` : blob
   }
 
   #integer(node: Node): number | undefined {
@@ -121,13 +121,13 @@ class Rewriter {
     return /^\d{1,9}$/.test(text) ? Number(text) : undefined
   }
 
-  #timeCall(call: Node, name: string, place: Place): string {
+  #timeCall(call: Node, name: string, nesting: Nesting): string {
     const tree = this.#tree
     const { timeValues = [], nowAtCount } = TIME_FUNCTIONS.get(name) ?? {}
     const args = operandsOf(call)
     const edits = args.map((arg, index) => ({
       ...tree.span(arg),
-      text: timeValues.includes(index) ? this.#timeValue(arg, place) : this.text(arg, place),
+      text: timeValues.includes(index) ? this.#timeValue(arg, nesting) : this.text(arg, nesting),
     }))
     const more: string[] = []
     const isSubsec = args.some((arg, index) => timeValues.includes(index) && this.#surely(unwrapped(arg)) === 'subsec')
@@ -141,22 +141,22 @@ class Rewriter {
     return applyEdits(tree.sql, [...edits, insertion(span.end - 1, added)], span)
   }
 
-  #timeValue(arg: Node, place: Place): string {
+  #timeValue(arg: Node, nesting: Nesting): string {
     const bare = unwrapped(arg)
     const offset = this.#offsetOf(bare)
     const surely = this.#surely(bare)
-    if (surely === 'never') return this.text(arg, place)
+    if (surely === 'never') return this.text(arg, nesting)
     if (surely !== 'perhaps') {
       const now = this.#policy.now('now', offset)
       // The placeholder stays, so that the parameters behind it keep their numbers.
-      return bare.kind === 'parameter' ? `coalesce(${now},${this.text(bare, place)})` : now
+      return bare.kind === 'parameter' ? `coalesce(${now},${this.text(bare, nesting)})` : now
     }
     const late = this.#policy.lateNow()
-    if (late === undefined) return this.text(arg, place)
-    if (place.late >= LATE_DEPTH_MAX) {
+    if (late === undefined) return this.text(arg, nesting)
+    if (nesting.late >= LATE_DEPTH_MAX) {
       throw refusal('NONDETERMINISTIC_SQL', 'time functions are nested too deep', 'compute the value before', offset)
     }
-    const inner = { ...place, late: place.late + 1 }
+    const inner = { ...nesting, late: nesting.late + 1 }
     return guardedTime(this.text(arg, inner), late, this.text(arg, { ...inner, again: true }))
   }
 

@@ -2,7 +2,7 @@ import { quoteIdentifier } from '../identifier.js'
 import { type Edit, insertion } from '../syntax/edits.js'
 import { hasOneRow, type InsertShape, insertShapeOf } from '../syntax/insert-shape.js'
 import { child, childrenOf, descendants, type Node, operandsOf, walk } from '../syntax/node.js'
-import { isStar, type Place, starTablesOf, type TableUse } from '../syntax/queries.js'
+import { isStar, type Position, starTablesOf, type TableUse } from '../syntax/queries.js'
 import type { Tree } from '../syntax/tree.js'
 import { keyOf } from './known-schema.js'
 import { markerSql, shortageSql } from './marker.js'
@@ -54,15 +54,16 @@ export class RowNumbers {
    * @throws DbClusterError `NONDETERMINISTIC_SQL` where the rows cannot be numbered
    */
   around(call: Node): readonly Numbering[] {
-    const first = this.#scopes.placeOf(call)
+    const first = this.#scopes.positionOf(call)
     if (first.query.depth > DEPTH_MAX) cannot('in so deep a subquery', 'compute it in a common table')
     const numberings: Numbering[] = []
     const inner: (Node | undefined)[] = []
     let repeats = true
     let sorting: Node | undefined
-    for (let place: Place | undefined = first; place !== undefined; place = place.query.parent) {
-      const { core, clause, query } = place
-      const numbering = repeats && core && this.#hasRows(core, clause) ? this.#numbering(core, place, inner) : undefined
+    for (let position: Position | undefined = first; position !== undefined; position = position.query.parent) {
+      const { core, clause, query } = position
+      const numbering =
+        repeats && core && this.#hasRows(core, clause) ? this.#numbering(core, position, inner) : undefined
       if (numbering) numberings.push(sorting === undefined ? numbering : this.#asColumn(numbering, sorting))
       if (clause === 'order' || clause === 'group') sorting = core
       inner.push(core)
@@ -88,14 +89,14 @@ export class RowNumbers {
     }
   }
 
-  #hasRows(core: Node, clause: Place['clause']): boolean {
+  #hasRows(core: Node, clause: Position['clause']): boolean {
     if (clause === 'limit') return false
     if (core.kind === 'select') return child(core, 'from') !== undefined
     return this.#insert === undefined || !hasOneRow(this.#insert)
   }
 
-  /** @param inner the cores of the subqueries between the expression and this place */
-  #numbering(core: Node, { clause, inAggregate }: Place, inner: readonly (Node | undefined)[]): Numbering {
+  /** @param inner the cores of the subqueries between the expression and this position */
+  #numbering(core: Node, { clause, inAggregate }: Position, inner: readonly (Node | undefined)[]): Numbering {
     const isOutput = core.kind === 'select' && (clause === 'result' || clause === 'order')
     const byWindow = isOutput && inner.length === 0 && !inAggregate && !this.#usesAliases(core)
     if (core.kind === 'returning') cannot('in RETURNING of several rows', 'store it in a column, and return that')

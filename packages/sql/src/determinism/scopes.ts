@@ -1,6 +1,6 @@
 import { child, childrenOf, descendants, type Node } from '../syntax/node.js'
 import { tryParse } from '../syntax/parse.js'
-import { type Place, placesOf, type Query, type TableUse, tablesOf } from '../syntax/queries.js'
+import { type Position, positionsOf, type Query, type TableUse, tablesOf } from '../syntax/queries.js'
 import { Source } from '../syntax/source.js'
 import type { Tree } from '../syntax/tree.js'
 import type { TokenRange } from '../token.js'
@@ -14,7 +14,7 @@ const ANY_NAME = '*'
 export class Scopes {
   readonly tree: Tree
   readonly schema: KnownSchema
-  readonly placeOf: (node: Node) => Place
+  readonly positionOf: (node: Node) => Position
   /** The common tables, by name. */
   readonly #common: ReadonlyMap<string, Node>
   readonly #tables = new Map<Node, readonly TableUse[]>()
@@ -25,7 +25,7 @@ export class Scopes {
   constructor(tree: Tree, schema: KnownSchema) {
     this.tree = tree
     this.schema = schema
-    this.placeOf = placesOf(tree)
+    this.positionOf = positionsOf(tree)
     this.#common = new Map(tree.all('commonTable').map((table) => [tree.nameOf(table), table]))
   }
 
@@ -66,16 +66,16 @@ export class Scopes {
     const { tree } = this
     const [name, qualifier] = [tree.nameOf(column), tree.qualifierOf(column)]
     if (/^(?:TRUE|FALSE)$/.test(tree.keyword(column.from))) return undefined
-    const has = ({ core, clause }: Place): boolean => {
+    const has = ({ core, clause }: Position): boolean => {
       if (core === undefined) return false
       if (qualifier === 'excluded' && core.kind === 'upsert') return true
       if (qualifier !== '') return this.tablesOf(core).some(({ alias }) => alias === qualifier)
       const columns = this.#columnsOf(core)
       return columns.has(name) || columns.has(ANY_NAME) || (clause !== 'result' && this.aliasesOf(core).has(name))
     }
-    let place: Place | undefined = this.placeOf(column)
-    while (place !== undefined && !has(place)) place = place.query.parent
-    return place?.query
+    let position: Position | undefined = this.positionOf(column)
+    while (position !== undefined && !has(position)) position = position.query.parent
+    return position?.query
   }
 
   /** Names that a core's tables may have as columns. For a query, these are all names that it mentions or may select. */

@@ -52,11 +52,11 @@ export const conflictKeysOf = (
   for (const {
     children: [term, direction],
   } of terms) {
-    const place = term?.kind === 'column' && direction === undefined ? inserted.indexOf(tree.nameOf(term)) : -1
-    if (place < 0) return undefined
+    const position = term?.kind === 'column' && direction === undefined ? inserted.indexOf(tree.nameOf(term)) : -1
+    if (position < 0) return undefined
     const column = `${alias}.${quoteIdentifier(tree.nameOf(term))}`
     matches.push(`_dbcluster_${keys.length}=${roughly(column)}`, `${column}=+_dbcluster_${keys.length + 1}`)
-    keys.push(roughly(`c${place}`), `c${place}`)
+    keys.push(roughly(`c${position}`), `c${position}`)
   }
   return { keys, matches, order: '' }
 }

@@ -1,4 +1,4 @@
-/** At which places (from 0) these functions take a time value, and with how few arguments they mean now by themselves. */
+/** At which positions (from 0) these functions take a time value, and with how few arguments they mean now by themselves. */
 interface TimeFunction {
   readonly timeValues: readonly number[]
   /** With exactly this many arguments the time value is left out, which is `'now'`. */

@@ -44,7 +44,7 @@ export interface DeterminismContext {
 /** Largest sum of bytes that `randomblob` calls of one statement are replaced by: they travel as literals. */
 export const RANDOM_BLOB_MAX_BYTES = 64 * 1024
 
-/** The policy for a write, and for reads that stand among writes: one moment, one random value at each place. Calls that run for
+/** The policy for a write, and for reads that stand among writes: one moment, one random value at each position. Calls that run for
  * several rows must be gone already. */
 export const writePolicy = (
   source: Source,

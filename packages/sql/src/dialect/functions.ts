@@ -8,18 +8,18 @@ import type { Expression } from './expressions.js'
 import { withoutMathFunction } from './math.js'
 import { missingFunction } from './missing-functions.js'
 import { INDEX_MAX, refuseEscapedQuote, rewriteLike } from './operators.js'
-import { isIndexed, type Place } from './places.js'
+import { isIndexed, type Position } from './positions.js'
 import type { Statement } from './statement.js'
 import { rewriteTime, TIME_FUNCTION } from './times.js'
 import { foldVector } from './vector-constants.js'
 
-type Rule = (statement: Statement, call: Expression, place: Place) => void
+type Rule = (statement: Statement, call: Expression, position: Position) => void
 
 /** The limit before SQLite 3.48. */
 export const ARGUMENTS_MAX = 127
 
 /** Rewrites or refuses a call that rqlited's SQLite lacks, or computes differently. @throws DbClusterError `SQL_FORBIDDEN` */
-export const rewriteCall: Rule = (statement, call, place) => {
+export const rewriteCall: Rule = (statement, call, position) => {
   if (call.operands.length > ARGUMENTS_MAX && statement.isBefore('3.48.0')) {
     const what = `a function with more than ${ARGUMENTS_MAX} arguments`
     throw statement.refusal(call.from, what, 'split the call into several', '3.48')
@@ -38,7 +38,7 @@ export const rewriteCall: Rule = (statement, call, place) => {
   const missing = missingFunction(statement.engine, call.name)
   if (missing === undefined) {
     const isOwn = call.kind === 'call' || call.name.startsWith('json')
-    for (const [names, rule] of FUNCTION_RULES) if (isOwn && names.test(call.name)) rule(statement, call, place)
+    for (const [names, rule] of FUNCTION_RULES) if (isOwn && names.test(call.name)) rule(statement, call, position)
     return
   }
   // In the FROM clause, log(…) searches a full-text table of that name.
@@ -49,7 +49,8 @@ export const rewriteCall: Rule = (statement, call, place) => {
   if ((template === undefined || call.name === 'mod') && foldConstant(statement, call)) return
   if (template !== undefined) statement.replace(call, template)
   // Reads can use such a view. A write that uses it fails when SQLite compiles it.
-  else if (place.kind !== 'view') throw statement.refusal(call.from, `${call.name}()`, missing.instead, missing.since)
+  else if (position.kind !== 'view')
+    throw statement.refusal(call.from, `${call.name}()`, missing.instead, missing.since)
 }
 
 /** `if()`, and `iif()` with other than three arguments. */
@@ -86,8 +87,8 @@ const isBeyondIndex = (value: SqlArgument): boolean =>
 const isPosition = (tree: Tree, at: number): boolean => /^(?:instr|length)$/.test(tree.calledAt(at))
 
 /** An older SQLite cuts the numbers of `substr()` and `round()` to 32 bits. */
-const smallNumbers: Rule = (statement, call, place) => {
-  if (!statement.isBefore('3.50.4') || isIndexed(place)) return
+const smallNumbers: Rule = (statement, call, position) => {
+  if (!statement.isBefore('3.50.4') || isIndexed(position)) return
   for (const number of call.operands.slice(1)) {
     const mayBeLarge = statement.isKnown(number)
       ? statement.value(number, isBeyondIndex) !== undefined
@@ -98,8 +99,8 @@ const smallNumbers: Rule = (statement, call, place) => {
 }
 
 /** With an empty pattern, `replace()` of an older SQLite gives a number or a blob back as it is, and not as a text. */
-const replacement: Rule = (statement, { operands: [text, pattern] }, place) => {
-  if (!statement.isBefore('3.50.4') || isIndexed(place) || text === undefined || pattern === undefined) return
+const replacement: Rule = (statement, { operands: [text, pattern] }, position) => {
+  if (!statement.isBefore('3.50.4') || isIndexed(position) || text === undefined || pattern === undefined) return
   if (!statement.isKnown(pattern) || statement.text(pattern, /^$/) !== undefined)
     statement.replace(text, sql`(${text}||'')`)
 }

@@ -2,7 +2,7 @@ import { isWhole, type SqlArgument } from '@dbcluster/protocol'
 import { joined, sql } from '../syntax/rewrites.js'
 import type { Tree } from '../syntax/tree.js'
 import type { Expression } from './expressions.js'
-import { isIndexed, type Place } from './places.js'
+import { isIndexed, type Position } from './positions.js'
 import type { Statement } from './statement.js'
 
 /** Functions whose result is never a blob or a REAL. */
@@ -10,7 +10,7 @@ export const GIVES_TEXT =
   /^(?:char|concat|concat_ws|date|datetime|format|hex|instr|length|lower|[lr]?trim|printf|quote|replace|strftime|time|typeof|upper)$/
 
 /** In the SQLite that answers reads, LIKE and GLOB are false if an operand is a blob. In rqlited, they compare its bytes as a text. */
-export const rewriteLike = (statement: Statement, like: Expression, place: Place): void => {
+export const rewriteLike = (statement: Statement, like: Expression, position: Position): void => {
   if (statement.isRandom(like)) return
   const blobs = like.operands.slice(0, 2).filter((operand) => mayBeBlob(statement, operand))
   if (blobs.length === 0) return
@@ -21,7 +21,7 @@ export const rewriteLike = (statement: Statement, like: Expression, place: Place
   // A partial index takes the blobs too. SQLite still uses it for a query with the LIKE alone, and tests that for each row.
   // A unique index cannot, because it would refuse rows that SQLite accepts.
   const isTrueForBlobs =
-    like.name.startsWith('NOT') || (place.kind === 'index' && isTermOfWhere(statement.tree, like, place))
+    like.name.startsWith('NOT') || (position.kind === 'index' && isTermOfWhere(statement.tree, like, position))
   statement.replace(like, isTrueForBlobs ? sql`(${like} OR ${isBlob})` : sql`(${like} AND NOT(${isBlob}))`)
 }
 
@@ -33,10 +33,10 @@ const mayBeBlob = (statement: Statement, operand: Expression): boolean => {
   return kind !== 'call' || !GIVES_TEXT.test(name)
 }
 
-const isTermOfWhere = (tree: Tree, { node }: Expression, place: Place): boolean => {
+const isTermOfWhere = (tree: Tree, { node }: Expression, position: Position): boolean => {
   let outer = node.parent
   while (outer !== undefined && /^(?:AND|OR)$/.test(tree.operatorOf(outer))) outer = outer.parent
-  return outer?.kind === 'where' && outer.parent === place.node
+  return outer?.kind === 'where' && outer.parent === position.node
 }
 
 /** The largest number that an older SQLite takes as an index or a length. It cuts larger ones to 32 bits. */
@@ -46,10 +46,10 @@ export const INDEX_MAX = 2 ** 31 - 1
  * Before SQLite 3.47, the right operand of `->` and `->>` is an index if it consists of digits, and a label otherwise. Since then its
  * type decides, and a negative index counts from the end. A path means the same to all versions.
  */
-export const rewriteArrow = (statement: Statement, arrow: Expression, place: Place): void => {
+export const rewriteArrow = (statement: Statement, arrow: Expression, position: Position): void => {
   const [, key] = arrow.operands
   // Since then, versions differ only in indexes beyond 32 bits. That is not worth an index which reads cannot use.
-  if (key === undefined || !statement.isBefore(isIndexed(place) ? '3.47.0' : '3.53.0')) return
+  if (key === undefined || !statement.isBefore(isIndexed(position) ? '3.47.0' : '3.53.0')) return
   refuseEscapedQuote(statement, key)
   if (statement.isKnown(key) && !mayBeBlob(statement, key)) {
     const value = statement.value(key, (one) => pathOf(one) !== undefined)
@@ -58,7 +58,7 @@ export const rewriteArrow = (statement: Statement, arrow: Expression, place: Pla
   }
   const [start] = key.name === '||' ? key.operands : []
   const isPath = start?.kind === 'literal' && statement.text(start, /^\$/) !== undefined
-  const isLabel = isIndexed(place) && /\D/.test(statement.doubleQuoted(key) ?? '')
+  const isLabel = isIndexed(position) && /\D/.test(statement.doubleQuoted(key) ?? '')
   if (isPath || isLabel) return
   const index = sql`iif(${key}<0,'$[#','$[')||max(-${String(INDEX_MAX)},min(${key},${String(INDEX_MAX)}))||']'`
   const label = sql`WHEN ltrim(${key},'0123456789')='' THEN '$.'||${key}`

@@ -2,7 +2,7 @@ import { sql } from '../syntax/rewrites.js'
 import type { Tree } from '../syntax/tree.js'
 import type { Expression } from './expressions.js'
 import { GIVES_TEXT } from './operators.js'
-import type { Place } from './places.js'
+import type { Position } from './positions.js'
 import type { Statement } from './statement.js'
 
 /*
@@ -49,7 +49,7 @@ export class RealDigits {
   }
 
   /** Looks at the operands of one expression. */
-  visit({ kind, name, operands }: Expression, place: Place): void {
+  visit({ kind, name, operands }: Expression, position: Position): void {
     const joins = kind === 'cast' ? TEXT_TYPE.test(name) : JOINS_TEXTS.test(name)
     const isFormat = /^(?:printf|format)$/.test(name)
     const format =
@@ -57,12 +57,12 @@ export class RealDigits {
     const texts = /^substr/.test(name) ? operands.slice(0, 1) : operands
     if (!joins && format === undefined && !TAKES_TEXTS.test(name) && !TAKES_JSON.test(name)) return
     // An upsert must name a unique index by its exact expression, so that stays as it is unless it surely has REALs.
-    const isStrict = joins && place.kind !== 'unique'
+    const isStrict = joins && position.kind !== 'unique'
     for (const operand of texts) this.#fix(operand, isStrict, TAKES_JSON.test(name))
   }
 
   /** The affinity of a generated column makes a text of its value. */
-  visitValue(value: Expression, { type = '' }: Place): void {
+  visitValue(value: Expression, { type = '' }: Position): void {
     if (TEXT_TYPE.test(type)) this.#fix(value, true, false)
   }
 

@@ -12,7 +12,7 @@ import { type Expression, visitExpressions } from './expressions.js'
 import { rewriteCall } from './functions.js'
 import { rewriteNumbers } from './numbers.js'
 import { rewriteArrow, rewriteLike, rewriteTruthTest } from './operators.js'
-import { type Place, placesOf } from './places.js'
+import { type Position, positionsOf } from './positions.js'
 import { type ColumnTypes, RealDigits } from './real-digits.js'
 import { type ArgumentTest, Statement, type StatementInit } from './statement.js'
 import { checkGeneratedTypes } from './strict-types.js'
@@ -40,16 +40,16 @@ export const rewriteStatement = (
   const tree = parse(plan.sql)
   const statement = new Statement({ plan, tree, schema, charsMax: LIMIT.sqlMaxBytes, ...init })
   const { rewrites, argumentTests } = statement
-  const places = withTargetsResolved(tree, plan, schema)
+  const positions = withTargetsResolved(tree, plan, schema)
   // A rewrite may repeat a placeholder, or leave it out.
   for (const one of tree.all('parameter')) rewrites.add(one, [`?${statement.parameterAt(one.from)} `])
   rewriteNumbers(
     statement,
-    places.flatMap(({ kind, node }) => (kind === 'target' ? node : [])),
+    positions.flatMap(({ kind, node }) => (kind === 'target' ? node : [])),
   )
   rewriteSyntax(statement, plan)
-  const rewritten = places.filter(({ kind }) => kind !== 'target')
-  const types = plan.kind === 'ddl' ? typesOf(tree, plan, { schema, places }) : undefined
+  const rewritten = positions.filter(({ kind }) => kind !== 'target')
+  const types = plan.kind === 'ddl' ? typesOf(tree, plan, { schema, positions }) : undefined
   const aliases = rewriteExpressions(statement, rewritten, types)
   checkGeneratedTypes(statement, plan, schema)
   if (rewrites.count === plan.parameters.uses.length + aliases) return { plan, argumentTests }
@@ -57,44 +57,48 @@ export const rewriteStatement = (
 }
 
 /**
- * The places of a statement. Conflict targets stay as they are, until `withStoredTargets` finds their index. But a trigger must keep
+ * The positions of a statement. Conflict targets stay as they are, until `withStoredTargets` finds their index. But a trigger must keep
  * its owner's names, and its index may come later. So its target is rewritten as that index is, unless the index is stored as written.
  */
-const withTargetsResolved = (tree: Tree, plan: StatementPlan, schema: KnownSchema = new Map()): readonly Place[] => {
-  const places = placesOf(tree)
-  if (plan.kind !== 'ddl') return places
+const withTargetsResolved = (tree: Tree, plan: StatementPlan, schema: KnownSchema = new Map()): readonly Position[] => {
+  const positions = positionsOf(tree)
+  if (plan.kind !== 'ddl') return positions
   const tests = new Map<string, ReturnType<typeof namesPlainIndex>>()
-  return places.map((place) => {
-    const { table } = place
-    if (table === undefined) return place
+  return positions.map((position) => {
+    const { table } = position
+    if (table === undefined) return position
     const isPlain = tests.get(table) ?? namesPlainIndex(schema, table)
     tests.set(table, isPlain)
-    return isPlain({ tree, key: place.node }) ? place : { ...place, kind: 'unique' }
+    return isPlain({ tree, key: position.node }) ? position : { ...position, kind: 'unique' }
   })
 }
 
 /** @returns how many result columns got an alias */
-const rewriteExpressions = (statement: Statement, places: readonly Place[], types: ColumnTypes | undefined): number => {
+const rewriteExpressions = (
+  statement: Statement,
+  positions: readonly Position[],
+  types: ColumnTypes | undefined,
+): number => {
   const { tree, rewrites } = statement
   const digits = types && new RealDigits(statement, types)
   let aliases = 0
-  const visit = (found: Expression, place: Place): void => {
+  const visit = (found: Expression, position: Position): void => {
     const { kind, name } = found
-    if (kind !== 'result' && place.kind !== 'statement' && place.kind !== 'view') digits?.visit(found, place)
-    if (kind === 'call' || kind === 'table') rewriteCall(statement, found, place)
-    else if (kind === 'operation' && name.startsWith('->')) rewriteArrow(statement, found, place)
-    else if (kind === 'operation' && /LIKE|GLOB/.test(name)) rewriteLike(statement, found, place)
+    if (kind !== 'result' && position.kind !== 'statement' && position.kind !== 'view') digits?.visit(found, position)
+    if (kind === 'call' || kind === 'table') rewriteCall(statement, found, position)
+    else if (kind === 'operation' && name.startsWith('->')) rewriteArrow(statement, found, position)
+    else if (kind === 'operation' && /LIKE|GLOB/.test(name)) rewriteLike(statement, found, position)
     else if (kind === 'operation' && name.endsWith('REGEXP'))
-      rewriteCall(statement, { ...found, name: 'regexp' }, place)
+      rewriteCall(statement, { ...found, name: 'regexp' }, position)
     else if (kind === 'operation' && name === 'IS') rewriteTruthTest(statement, found)
     else if (kind === 'result' && rewrites.touches(found)) {
       rewrites.add(found, [found, ` AS ${quoteIdentifier(tree.slice(found))}`])
       aliases += 1
     }
   }
-  for (const place of places) {
-    const whole = visitExpressions(tree, place.node, (found) => visit(found, place))
-    if (whole !== undefined) digits?.visitValue(whole, place)
+  for (const position of positions) {
+    const whole = visitExpressions(tree, position.node, (found) => visit(found, position))
+    if (whole !== undefined) digits?.visitValue(whole, position)
   }
   return aliases
 }
@@ -102,11 +106,11 @@ const rewriteExpressions = (statement: Statement, places: readonly Place[], type
 const typesOf = (
   tree: Tree,
   plan: StatementPlan,
-  { schema, places }: { readonly schema: KnownSchema | undefined; readonly places: readonly Place[] },
+  { schema, positions }: { readonly schema: KnownSchema | undefined; readonly positions: readonly Position[] },
 ): ColumnTypes => {
   if (plan.verb === 'CREATE TRIGGER') {
     const tables = new Array<string>(tree.tokens.length)
-    for (const { table = '', node } of places) tables.fill(table, node.from, node.end)
+    for (const { table = '', node } of positions) tables.fill(table, node.from, node.end)
     return (at) => schema?.get(tables[at] ?? '')?.types?.get(tree.name(at))
   }
   const table = tree.nameOf(tableUnder(tree) ?? tree.root)

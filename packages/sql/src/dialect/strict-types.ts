@@ -36,8 +36,8 @@ export const checkGeneratedTypes = (statement: Statement, plan: StatementPlan, s
     const classes = STORAGE_CLASSES.get(type)
     if (classes === undefined || !generated) continue
     const found = `typeof(${quoteIdentifier(name)})`
-    const place = quoteString(` value in ${type.toUpperCase()} column ${name}`)
-    const fails = `json_extract('{}','${FAILURE}'||upper(${found})||${place})`
+    const where = quoteString(` value in ${type.toUpperCase()} column ${name}`)
+    const fails = `json_extract('{}','${FAILURE}'||upper(${found})||${where})`
     const last = { from: column.end - 1, end: column.end }
     statement.replace(last, [last, ` CHECK(CASE WHEN ${found} IN('null',${classes})THEN 1 ELSE ${fails} END)`])
   }

@@ -14,7 +14,7 @@ export const around = ({ start, end }: Span, before: string, behind: string): re
 ]
 
 /**
- * A text with all replacements made. They must not overlap. Those that begin at one place keep their order.
+ * A text with all replacements made. They must not overlap. Those that begin at one position keep their order.
  * @param span the part of the text to return, which holds all edits
  */
 export const applyEdits = (sql: string, edits: readonly Edit[], span: Span = { start: 0, end: sql.length }): string => {

@@ -15,7 +15,7 @@ export interface Terminal {
   readonly count: number
 }
 
-/** Levels of a tree, not counting parentheses. SQLite allows 1,000 in an expression. */
+/** Depth of a tree, not counting parentheses. SQLite allows 1,000 in an expression. */
 export const DEPTH_MAX = 1_200
 /** Parts that have begun and not ended. It is SQLite's own limit. */
 const STACK_MAX = 2_500

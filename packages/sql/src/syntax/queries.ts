@@ -7,13 +7,13 @@ export interface Query {
   /** A `table` stands in FROM or WITH. A `value` stands in an expression. */
   readonly role: 'statement' | 'table' | 'value'
   readonly node: Node
-  readonly parent: Place | undefined
+  readonly parent: Position | undefined
   /** How many queries are around it. */
   readonly depth: number
 }
 
 /** Where a node stands. */
-export interface Place {
+export interface Position {
   readonly query: Query
   /** The part with the rows that the node is evaluated for: a `select`, `update`, `delete`, `upsert` or `returning`. */
   readonly core: Node | undefined
@@ -23,17 +23,17 @@ export interface Place {
   readonly inAggregate: boolean
 }
 
-/** Finds the place of each node of a statement. */
-export const placesOf = (tree: Tree): ((node: Node) => Place) => {
+/** Finds the position of each node of a statement. */
+export const positionsOf = (tree: Tree): ((node: Node) => Position) => {
   const top = outsideOfCores({ role: 'statement', node: tree.root, parent: undefined, depth: 0 })
-  const places = new Map<Node | undefined, Place>()
-  for (const node of tree.nodes) places.set(node, placeWithin(tree, node, places.get(node.parent) ?? top))
-  return (node) => places.get(node) ?? top
+  const positions = new Map<Node | undefined, Position>()
+  for (const node of tree.nodes) positions.set(node, positionWithin(tree, node, positions.get(node.parent) ?? top))
+  return (node) => positions.get(node) ?? top
 }
 
-const outsideOfCores = (query: Query): Place => ({ query, core: undefined, clause: undefined, inAggregate: false })
+const outsideOfCores = (query: Query): Position => ({ query, core: undefined, clause: undefined, inAggregate: false })
 
-const placeWithin = (tree: Tree, node: Node, around: Place): Place => {
+const positionWithin = (tree: Tree, node: Node, around: Position): Position => {
   const { kind, parent } = node
   const outer = parent !== undefined && parent === around.core ? { ...around, clause: kind } : around
   switch (kind) {
@@ -77,9 +77,9 @@ export const isStar = (result: Node): boolean => operandsOf(result).length === 0
  * The result columns that SQLite names by their text: those without an alias, in RETURNING and in SELECTs whose names can be seen.
  * A rewrite that changes one must give it that name as an alias.
  */
-export const namedByText = (tree: Tree, placeOf = placesOf(tree)): readonly Node[] =>
+export const namedByText = (tree: Tree, positionOf = positionsOf(tree)): readonly Node[] =>
   tree.all('result').filter((result) => {
-    const { role } = placeOf(result).query
+    const { role } = positionOf(result).query
     const isSeen =
       result.parent?.kind === 'returning' || role === 'table' || (role === 'statement' && tree.root.kind !== 'insert')
     return isSeen && child(result, 'alias') === undefined

@@ -2,7 +2,7 @@ import type { NodeKind } from './node.js'
 
 /*
  * Which parts of SQLite's grammar (https://sqlite.org/src/file/src/parse.y) become nodes. The patterns of a symbol are tried in
- * order on the right side of each of its rules. A part that matches becomes one node, and later patterns see `#kind` in its place.
+ * order on the right side of each of its rules. A part that matches becomes one node, and later patterns see `#kind` instead.
  * All other symbols only pass their children on, so lists are flat.
  */
 

@@ -2,7 +2,7 @@ import { asciiLower, asciiUpper, nameOf } from '../identifier.js'
 import { significantTokens, tokenAt } from '../lexer.js'
 import type { Token, TokenRange, TokenType } from '../token.js'
 
-/** A place in a text, in UTF-16 code units. */
+/** A position in a text, in UTF-16 code units. */
 export interface Span {
   readonly start: number
   readonly end: number

@@ -15,10 +15,10 @@ export interface WrittenValues {
 /** One expression, and what gets its value. */
 export interface WrittenValue {
   readonly node: Node
-  /** The column, in lower case; several for `SET (a, b) = (SELECT …)`; none where its place in the row says which. */
+  /** The column, in lower case; several for `SET (a, b) = (SELECT …)`; none where its position in the row says which. */
   readonly columns: readonly string[]
   /** Which value of its row it is, from 0. */
-  readonly place: number
+  readonly position: number
 }
 
 /** Reads what a statement writes; undefined unless it is an INSERT, REPLACE or UPDATE. */
@@ -42,7 +42,7 @@ export const isPlain = (tree: Tree, { kind, from, end }: Node): boolean =>
   kind === 'parameter' ||
   (end - from === 2 && tree.text(from) === '-' && tree.type(from + 1) === 'number')
 
-/** Stands for whatever columns are given values by their place in the row. */
+/** Stands for whatever columns are given values by their position in the row. */
 export const ANY_COLUMN = '*'
 
 /**
@@ -60,11 +60,15 @@ export const computedColumnsOf = (tree: Tree): readonly string[] => {
 }
 
 const valuesOf = (row: Node, names: readonly string[] | undefined): readonly WrittenValue[] =>
-  row.children.map((node, place) => ({ node, columns: names === undefined ? [] : [names[place] ?? ''], place }))
+  row.children.map((node, position) => ({
+    node,
+    columns: names === undefined ? [] : [names[position] ?? ''],
+    position,
+  }))
 
 const assignedBy = (tree: Tree, assignment: Node): readonly WrittenValue[] => {
   const columns = childrenOf(assignment, 'name').map((name) => tree.nameOf(name))
   return operandsOf(assignment).flatMap((node) =>
-    columns.length > 1 && node.kind === 'list' ? valuesOf(node, columns) : [{ node, columns, place: 0 }],
+    columns.length > 1 && node.kind === 'list' ? valuesOf(node, columns) : [{ node, columns, position: 0 }],
   )
 }

@@ -24,12 +24,12 @@ export interface JoinedSearch {
 
 /**
  * Replaces a search whose arguments may name the tables before it.
- * @returns false if its subquery can stand in its place
+ * @returns false if its subquery can replace it
  * @throws DbClusterError `SQL_FORBIDDEN` for a join that cannot have such a search
  */
 export const rewriteJoinedSearch = (scopes: Scopes, rewrites: Rewrites, { table, rows }: JoinedSearch): boolean => {
   const { tree } = scopes
-  const { core, query } = scopes.placeOf(table)
+  const { core, query } = scopes.positionOf(table)
   const columns = descendants(child(table, 'list')).filter(({ kind }) => kind === 'column')
   const isLater = table.parent?.kind === 'from' && table.parent.children[0] !== table
   if (core === undefined || !isLater || columns.length === 0) return false

@@ -72,7 +72,7 @@ const PLANTED = /dbcluster vector: (\S+) != (\d+)/
 export const NULL_VECTOR = `json_extract('{}','${FAILURE}NULL != 0')`
 
 /**
- * What replicas index in the place of the call: NULL, so the index holds no vectors. It fails for a value that is neither NULL nor a
+ * What replicas index instead of the call: NULL, so the index holds no vectors. It fails for a value that is neither NULL nor a
  * vector with the column's dimensions. Every SQLite can compute it.
  * @param level of the network. A node of level 4 checks all rows by its own form when it restores a backup, so that form stays until then
  * @throws DbClusterError `UPGRADE_REQUIRED` for a type in quotes, which such a node cannot search

@@ -8,7 +8,7 @@ import { numberParameters } from '../parameters.js'
 import type { StatementPlan } from '../plan.js'
 import { child, contains, type Node, operandsOf, unwrapped } from '../syntax/node.js'
 import { parse } from '../syntax/parse.js'
-import type { Place, TableUse } from '../syntax/queries.js'
+import type { Position, TableUse } from '../syntax/queries.js'
 import { Rewrites, sql } from '../syntax/rewrites.js'
 import { isSearch, rewriteJoinedSearch } from './joined-search.js'
 import { FAST_DISTANCES, fastDistance, isConstantVector, nearestRows, type Search } from './nearest-rows.js'
@@ -86,8 +86,12 @@ const searchWithRowid = (scopes: Scopes, column: Node): string | undefined => {
   const { tree } = scopes
   const [name, qualifier] = [tree.nameOf(column), tree.qualifierOf(column)]
   let isSeen = true
-  for (let place: Place | undefined = scopes.placeOf(column); place !== undefined; place = place.query.parent) {
-    const { core, clause, query } = place
+  for (
+    let position: Position | undefined = scopes.positionOf(column);
+    position !== undefined;
+    position = position.query.parent
+  ) {
+    const { core, clause, query } = position
     const isBeside = ({ node }: TableUse): boolean => !contains(child(node, 'list') ?? { from: 0, end: 0 }, column)
     const all = core !== undefined && isSeen ? scopes.tablesOf(core).filter(isBeside) : []
     const [table, other] = all.filter((one) => (qualifier === '' ? !scopes.isQuery(one) : one.alias === qualifier))

@@ -37,9 +37,9 @@ export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.
   const isMissing = isDbClusterError(status.error) && status.error.code === 'DATABASE_NOT_FOUND'
   const value = isMissing ? undefined : status.value
   const [dialog, setDialog] = useState<'export' | 'delete' | undefined>(undefined)
-  const life = useAction()
+  const sleepOrWake = useAction()
   const change = (to: 'wake' | 'hibernate'): void =>
-    life.run(async () => {
+    sleepOrWake.run(async () => {
       await (await open(session, ref))[to]()
       status.reload()
     })
@@ -47,7 +47,7 @@ export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.
   const actions = value && (
     <>
       {(isAsleep || (value.status === 'active' && session.mayWrite)) && (
-        <button type="button" aria-busy={life.isRunning} onClick={() => change(isAsleep ? 'wake' : 'hibernate')}>
+        <button type="button" aria-busy={sleepOrWake.isRunning} onClick={() => change(isAsleep ? 'wake' : 'hibernate')}>
           <Icon name={isAsleep ? 'awake' : 'asleep'} />
           {isAsleep ? 'Wake' : 'Sleep'}
         </button>
@@ -89,7 +89,7 @@ export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.
           </a>
         ))}
       </nav>
-      <Failure error={life.error} />
+      <Failure error={sleepOrWake.error} />
       {route.tab === 'backups' ? (
         <Backups of={ref} exists={!isMissing} />
       ) : route.tab === 'history' ? (

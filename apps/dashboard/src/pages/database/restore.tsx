@@ -22,7 +22,7 @@ interface RestoreProps {
   readonly children?: ComponentChildren
 }
 
-/** Restores a past state as a new database, or in place of the database. Then it opens the rows. */
+/** Restores a past state as a new database, or replaces the database with that state. Then it opens the rows. */
 export const RestoreDialog = ({ of, exists, title, moment, state, onClose, children }: RestoreProps): JSX.Element => {
   const session = useSession()
   const [typed, setTyped] = useState(exists ? `${of.database}-restored` : of.database)

@@ -42,7 +42,7 @@ export const toTyped = (value: SqlValue): Typed => {
   return { kind: typeof value === 'string' ? 'text' : 'number', text: String(value) }
 }
 
-/** A value for a statement: its place in the SQL, and its argument. */
+/** A value for a statement: its position in the SQL, and its argument. */
 export interface Bound {
   readonly sql: string
   readonly value: SqlValue

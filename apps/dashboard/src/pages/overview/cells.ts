@@ -30,7 +30,7 @@ export const gridFor = (count: number, width: number): Grid => {
 /** The replicas of a node in the order of their cells. */
 export type Cells = Pick<NodeReplicas, 'databases' | 'states'>
 
-/** Large cells stay in the order of the names, so that each database keeps its place. Small ones form one band for each state. */
+/** Large cells stay in the order of the names, so that each database keeps its position. Small ones form one band for each state. */
 export const arrange = (node: NodeReplicas, { step }: Grid): Cells => {
   if (step >= SHAPES_FROM) return node
   const bands = Object.keys(STATES).map((state) => ({

@@ -9,7 +9,7 @@ const PACK_FORMAT = 1
 /** The first line of a pack, as JSON. The contents of its segments follow without separators. */
 interface Head {
   readonly format: number
-  /** So that a file in a wrong place does not pass for another pack. */
+  /** So that a file under a wrong key does not pass for another pack. */
   readonly key: string
   /** The key and the length of each segment. */
   readonly segments: readonly (readonly [string, number])[]

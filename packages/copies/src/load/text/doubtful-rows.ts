@@ -15,7 +15,7 @@ export class DoubtfulRows {
   /** The first one of each table. */
   readonly #failures = new Map<string, StatementFailure>()
 
-  /** Runs an INSERT into such a table. @param offset its place in the text */
+  /** Runs an INSERT into such a table. @param offset its position in the text */
   insert(table: string, offset: number, run: () => void): void {
     try {
       run()

@@ -42,7 +42,7 @@ export class RowBatch {
   }
 }
 
-/** An error in one statement of a text, with the place where it begins. */
+/** An error in one statement of a text, with the position where it begins. */
 export class StatementFailure extends Error {
   override readonly name = 'StatementFailure'
   readonly offset: number

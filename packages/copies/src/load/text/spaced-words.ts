@@ -29,7 +29,7 @@ export class SpacedWords {
   describe(): string | undefined {
     if (this.#first === undefined) return undefined
     const { word, offset } = this.#first
-    const place = `${shown(word)} in line ${lineAt(this.#from, offset)}`
-    return `${place} has ${specialSpaceIn(word)}, which SQLite takes for a part of a name. Replace such spaces with ordinary ones`
+    const where = `${shown(word)} in line ${lineAt(this.#from, offset)}`
+    return `${where} has ${specialSpaceIn(word)}, which SQLite takes for a part of a name. Replace such spaces with ordinary ones`
   }
 }

@@ -22,7 +22,7 @@ export class TextWindow {
     this.#file = file
   }
 
-  /** Place in the whole text. */
+  /** Position in the whole text. */
   offsetOf(at: number): number {
     return this.#before + at
   }

@@ -23,19 +23,19 @@ export class Percentile {
     if (typeof value !== 'number' && typeof value !== 'bigint') throw new Error(`input to ${name}() is not numeric`)
     const number = Number(value)
     if (!Number.isFinite(number)) throw new Error(`Inf input to ${name}()`)
-    this.#values.splice(this.#isSorted ? this.#placeOf(number) : this.#values.length, 0, number)
+    this.#values.splice(this.#isSorted ? this.#positionOf(number) : this.#values.length, 0, number)
   }
 
   remove([value]: readonly unknown[]): void {
-    if (value !== null) this.#sorted().splice(this.#placeOf(Number(value)), 1)
+    if (value !== null) this.#sorted().splice(this.#positionOf(Number(value)), 1)
   }
 
   result(): number | null {
     const values = this.#sorted()
-    const place = (this.#fraction ?? 0) * (values.length - 1)
-    const [below, above] = [values[Math.floor(place)], values[Math.ceil(place)]]
+    const position = (this.#fraction ?? 0) * (values.length - 1)
+    const [below, above] = [values[Math.floor(position)], values[Math.ceil(position)]]
     if (below === undefined || above === undefined) return null
-    return this.#name === 'percentile_disc' ? below : below + (above - below) * (place - Math.floor(place))
+    return this.#name === 'percentile_disc' ? below : below + (above - below) * (position - Math.floor(position))
   }
 
   #sorted(): number[] {
@@ -44,7 +44,7 @@ export class Percentile {
     return this.#values
   }
 
-  #placeOf(value: number): number {
+  #positionOf(value: number): number {
     let [low, high] = [0, this.#values.length]
     while (low < high) {
       const middle = (low + high) >>> 1

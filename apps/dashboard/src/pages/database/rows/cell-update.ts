@@ -18,7 +18,7 @@ export interface Sheet {
 
 /** One cell that the user is changing. */
 export interface Edit {
-  /** As it was when the edit began. Its rows keep their places until the edit ends. */
+  /** As it was when the edit began. Its rows keep their positions until the edit ends. */
   readonly sheet: Sheet
   readonly id: string
   readonly column: TableColumn
@@ -41,7 +41,7 @@ export const updateOfEdit = (edit: Edit, live: Sheet): Statement => {
   return updateRow(table, seen, new Map([[column.name, fromTyped(typed, column.name)]]))
 }
 
-/** The rows of a sheet in their places with the values of `live`, and the rows of `live` by their ids. */
+/** The rows of a sheet in their positions with the values of `live`, and the rows of `live` by their ids. */
 export const withPresentValues = (
   { table, rows }: Sheet,
   live: Sheet,

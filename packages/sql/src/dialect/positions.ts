@@ -9,7 +9,7 @@ import type { Tree } from '../syntax/tree.js'
  * - `unique`: a unique index
  * - `target`: the conflict target of an upsert, which must be equal to such an index
  */
-export interface Place {
+export interface Position {
   readonly kind: 'statement' | 'view' | 'column' | 'index' | 'unique' | 'target'
   readonly node: Node
   /** The first word of the declared type of a generated column. */
@@ -18,27 +18,27 @@ export interface Place {
   readonly table?: string
 }
 
-/** Whether an index has to stay usable for the expressions of a place. */
-export const isIndexed = ({ kind }: Place): boolean => kind === 'index' || kind === 'unique'
+/** Whether an index has to stay usable for the expressions of a position. */
+export const isIndexed = ({ kind }: Position): boolean => kind === 'index' || kind === 'unique'
 
 /** The parts of a statement that have expressions. A conflict target does not count as a part of the statement around it. */
-export const placesOf = (tree: Tree): readonly Place[] => {
+export const positionsOf = (tree: Tree): readonly Position[] => {
   const { root } = tree
   if (root.kind === 'createView') return [{ kind: 'view', node: root }]
   if (root.kind === 'createIndex') {
     const kind = tree.keyword(1) === 'UNIQUE' ? 'unique' : 'index'
     return childrenOf(root, 'indexKey').map((node) => ({ kind, node }))
   }
-  if (root.kind === 'alterTable' || child(root, 'columnDefinition') !== undefined) return placesOfTable(tree)
+  if (root.kind === 'alterTable' || child(root, 'columnDefinition') !== undefined) return positionsOfTable(tree)
   const targets = tree
     .all('indexKey')
-    .map((node): Place => ({ kind: 'target', node, table: tree.nameOf(node.parent?.parent) }))
+    .map((node): Position => ({ kind: 'target', node, table: tree.nameOf(node.parent?.parent) }))
   return [{ kind: 'statement', node: root }, ...targets]
 }
 
-const placesOfTable = (tree: Tree): readonly Place[] => {
+const positionsOfTable = (tree: Tree): readonly Position[] => {
   const types = new Map(columnsOf(tree).map(({ node, typeName }) => [node, typeName]))
-  return tree.all('default', 'check', 'generated').map((node): Place => {
+  return tree.all('default', 'check', 'generated').map((node): Position => {
     if (node.kind !== 'generated') return { kind: node.kind === 'default' ? 'statement' : 'column', node }
     return { kind: 'column', node, type: types.get(node.parent ?? node) ?? '' }
   })
