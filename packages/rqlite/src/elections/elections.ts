@@ -23,7 +23,7 @@ export interface ElectionsInit {
 /** What {@link Elections} need of their node. */
 export interface ElectionsComponents {
   readonly logger: Logger
-  /** @deprecated It is not called: nodes start the elections in every network that this release serves. */
+  /** While this gives false, only Raft's timers start elections. @default always true */
   isEnabled?(): boolean
   connectedPeers(): readonly string[]
   /** Sends a packet on `RAFT_REPORT_PROTOCOL`. It may be lost. */
@@ -62,6 +62,7 @@ const LEAVE_LIMIT_MS = 10_000
 /** Starts the elections of all replicas on a node, and pauses idle leaders. SPEC.md has the rules. */
 export class Elections {
   readonly #components: ElectionsComponents
+  readonly #isEnabled: () => boolean
   readonly #node: WatchedComponents & { readonly logger: Logger }
   readonly #peers: PeerReports
   readonly #packets = createChecker(RaftPacketSchema)
@@ -81,13 +82,14 @@ export class Elections {
     const nowMs = clockWithoutStalls((2 * times.silenceMs) / TICKS_PER_SILENCE)
     const onChanged = ({ init }: WatchedReplica): void => this.#decideSoon([init.key])
     this.#components = components
+    this.#isEnabled = () => components.isEnabled?.() ?? true
     this.#node = { peerId, times, quiet, logger, nodeOf, hasOperations, nowMs, onChanged }
     this.#peers = new PeerReports(times)
   }
 
   /** Whether a replica that starts now gets long Raft timeouts. */
   get isQuiet(): boolean {
-    return this.#node.quiet
+    return this.#node.quiet && this.#isEnabled()
   }
 
   /** Takes a packet on `RAFT_REPORT_PROTOCOL`. Accept it from members only. */
@@ -163,6 +165,7 @@ export class Elections {
   }
 
   #decideAll(): void {
+    if (!this.#isEnabled()) return this.#changed.clear()
     const [nowMs, connected] = [this.#node.nowMs(), this.#components.connectedPeers()]
     for (const key of this.#peers.checkContacts(connected, nowMs)) this.#changed.add(key)
     const entries = [...this.#changed].flatMap((key) => this.#entries.get(key) ?? [])

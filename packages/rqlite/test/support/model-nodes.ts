@@ -18,6 +18,7 @@ export interface Member {
 export class ModelNetwork {
   readonly nodes: ModelNode[] = []
   readonly databases: Member[][]
+  isEnabled = true
   isLost = (_from: ModelNode, _to: ModelNode) => false
   sentBytes = 0
 
@@ -77,9 +78,9 @@ export class ModelNode {
       {
         logger: silentLogger,
         nodeOf: (raftId) => raftId,
+        isEnabled: () => network.isEnabled && !signal.aborted,
         connectedPeers: () => network.nodes.filter((node) => node.isUp && node !== this).map((node) => node.peerId),
         send: (to, payload) => {
-          if (signal.aborted) return
           const other = network.nodes.find((node) => node.peerId === to) as ModelNode
           network.sentBytes += payload.length
           if (!this.isSilent && !other.isSilent && !network.isLost(this, other))
