@@ -64,14 +64,14 @@ const structureOf = (shape, use) => {
   if (items) return { type: 'array', items: schemaOf(items, use) }
   if (values) return { type: 'object', patternProperties: { '^(.*)$': schemaOf(values, use) } }
   if (!choices) return objectOf(shape, use)
-  const anyOf = choices.flatMap((choice) => choice.choices ?? choice).map((choice) => schemaOf(choice, use))
+  const anyOf = choices.map((choice) => schemaOf(choice, use))
   return use.side === 'wire' ? { anyOf } : shortUnion(anyOf)
 }
 
 /** These forms give better error messages, and plainer types in generated clients. */
 const shortUnion = (anyOf) => {
-  if (anyOf.every((one) => typeof one.const === 'string'))
-    return { type: 'string', enum: anyOf.map((one) => one.const) }
+  const texts = anyOf.flatMap((one) => one.enum ?? one.const)
+  if (texts.every((one) => typeof one === 'string')) return { type: 'string', enum: texts }
   const [first, second] = anyOf
   if (anyOf.length > 2 || second.type !== 'null' || first.type === 'object') return { anyOf }
   return { ...first, type: [first.type, 'null'], enum: first.enum && [...first.enum, null] }

@@ -592,7 +592,7 @@ export interface OrphanRows {
 
 /** How much of a generation's history a copy holds. All replicas apply the same entry at the same index, so these two numbers order the copies of one generation without Raft's term and without a clock. */
 export interface CopyPosition {
-  /** How often an operator had recovered the database from a single replica. Each recovery begins a new history. */
+  /** How often an operator had recovered the database from a single replica. Each recovery begins a new lineage. */
   readonly recovery: number
   /** The replica had applied the Raft log up to this index. */
   readonly index: number
@@ -1153,7 +1153,7 @@ export interface NetworkStatus {
   readonly level?: number
   /** The sum over the nodes that answer. Absent: nothing is to repair. */
   readonly repairs?: RepairProgress
-  /** Present where the node that was asked is not admitted yet: why, and what to do. */
+  /** Present where the node that was asked is not admitted yet, or waits for the upgrade of its network: why, and what to do. */
   readonly waiting?: {
     readonly reason: string
     readonly advice: string

@@ -1,4 +1,4 @@
-import { checkDatabaseName } from '@dbcluster/protocol/client'
+import { checkDatabaseName, type ErasureReport as NodeReport } from '@dbcluster/protocol/client'
 import type { DeleteResult, ErasureReport } from '../generated/operations.js'
 import type { Caller, CallOptions } from './caller.js'
 import type { OptionNames } from './check-options.js'
@@ -6,7 +6,7 @@ import { type BackupOptions, follow } from './jobs/run-job.js'
 import { withCamelCase } from './spelling.js'
 
 /** The result of an erasure. */
-export interface EraseResult extends ErasureReport {
+export interface EraseResult extends NodeReport {
   /** What is left, in sentences for people. */
   readonly notes: readonly string[]
 }
@@ -22,7 +22,7 @@ export interface DatabaseDeletion {
    * it afterwards. It takes an `admin` key for the whole app.
    * @throws DbClusterError `DATABASE_NOT_FOUND` if the name never had a database, `DATABASE_PROTECTED`; after `OUTCOME_UNKNOWN`, call it again
    */
-  erase(name: string, options?: BackupOptions): Promise<EraseResult>
+  erase(name: string, options?: BackupOptions): Promise<EraseResult & ErasureReport>
 }
 
 const DELETE_HINTS: OptionNames = { 'databases.erase()': 'erase' }

@@ -1,4 +1,4 @@
-import { checkDatabaseName, DbClusterError } from '@dbcluster/protocol/client'
+import { checkDatabaseName, DbClusterError, type KeyInfo as NodeKeyInfo } from '@dbcluster/protocol/client'
 import type { KeyInfo, TokenInfo } from '../generated/operations.js'
 import type { Caller, CallOptions } from './caller.js'
 import type { OptionNames } from './check-options.js'
@@ -10,7 +10,7 @@ import { withCamelCase } from './spelling.js'
 export interface KeyOptions extends OptionsOf<'createKey'> {}
 
 /** A new API key. */
-export interface CreatedKey extends KeyInfo {
+export interface CreatedKey extends NodeKeyInfo {
   /** `dbc_<id>_<secret>`. Store it now: the nodes have only its hash. */
   readonly key: string
 }
@@ -25,7 +25,7 @@ const APP_HINT: OptionNames = { 'createClient({ app })': 'app' }
 /** The API keys of an app. All methods need an `admin` key for the whole app. */
 export interface ClientKeys {
   /** Makes a key. Its secret does not leave this process. @throws DbClusterError `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED` */
-  create(options?: KeyOptions & CallOptions): Promise<CreatedKey>
+  create(options?: KeyOptions & CallOptions): Promise<CreatedKey & KeyInfo>
   /** The keys of the app, also revoked ones; with `database`, those that name it. */
   list(options?: KeyFilter): Promise<readonly KeyInfo[]>
   /** Ends a key and its tokens for good. @param id its id, or the whole key @throws DbClusterError `KEY_NOT_FOUND` */

@@ -9,7 +9,7 @@ export interface DatabaseList<Item, Request = ListRequest> {
   /** The list in one request, sorted by name: all of it, unless the options have filters or a limit. */
   list(options?: Request & CallOptions): Promise<readonly Item[]>
   /** One page, by default of 100 databases. Pass its `nextCursor` as `cursor` to get the next one; it is null on the last page. */
-  listPage(options?: Request & CallOptions): Promise<ListPage<Item>>
+  listPage(options?: Request & CallOptions): Promise<ReturnedPage<Item>>
   /** Goes through the list, and fetches a page when it needs one. `limit` is the size of a page, `timeoutMs` the time for each. */
   iterate(options?: Request & CallOptions): AsyncIterable<Item>
 }
@@ -17,10 +17,14 @@ export interface DatabaseList<Item, Request = ListRequest> {
 /** One page of a list. */
 export interface ListPage<Item> {
   readonly databases: readonly Item[]
-  /** The `cursor` of the next page; null on the last. */
-  readonly nextCursor: string | null
   /** @deprecated Use `nextCursor`. */
   readonly next_cursor: string | null
+}
+
+/** A page as the SDK returns it. */
+interface ReturnedPage<Item> extends ListPage<Item> {
+  /** The `cursor` of the next page; null on the last. */
+  readonly nextCursor: string | null
 }
 
 const PAGE_SIZE = 100
@@ -36,7 +40,7 @@ export const LIST_OPTIONS: OptionNames<BackupListRequest & CallOptions> = { ...F
 
 /** The list of databases, or that of their backups. */
 export const createList = <Item>(caller: Caller, op: 'list' | 'backups'): DatabaseList<Item> => {
-  const read = async (options: ListRequest & CallOptions = {}, more?: ListRequest): Promise<ListPage<Item>> => {
+  const read = async (options: ListRequest & CallOptions = {}, more?: ListRequest): Promise<ReturnedPage<Item>> => {
     checkOptions(op, options, LIST_OPTIONS)
     // A query string cannot say that there is no pattern. Without the parameter, all databases would be selected.
     if (options.match?.length === 0) return withCamelCase({ databases: [], next_cursor: null })

@@ -1,5 +1,5 @@
 import { checkDatabaseName, DbClusterError, OPERATION_FIELDS, timeLimitMs } from '@dbcluster/protocol/client'
-import type { SettingsChange } from '../generated/operations.js'
+import type { KeyInfo, SettingsChange } from '../generated/operations.js'
 import { CALL_OPTIONS, type Caller, type CallOptions, callOptionsOf } from './caller.js'
 import { checkOptions, type OptionNames } from './check-options.js'
 import { Database } from './database.js'
@@ -33,7 +33,7 @@ export interface CreatedDatabase {
   /** False: an earlier call with the same arguments has made it. Its rows, labels and settings are left as they are. */
   readonly created: boolean
   /** The new key, if one was asked for. With `created: false`, only a call with `owner` gets one. */
-  readonly key?: CreatedKey
+  readonly key?: CreatedKey & KeyInfo
 }
 
 /** Between two rounds of the transport's own retries. */
@@ -70,7 +70,7 @@ export const signUp = async (caller: Caller, name: string, options: CreateOption
         timeoutMs: Math.min(leftMs, timeLimitMs('create')),
       })
       const made = secret &&
-        result.key && { key: withCamelCase<CreatedKey>({ ...result.key, key: secret.keyOf(result.key.id) }) }
+        result.key && { key: withCamelCase<CreatedKey & KeyInfo>({ ...result.key, key: secret.keyOf(result.key.id) }) }
       return { database: new Database(name, caller), created: result.created, ...made }
     } catch (thrown) {
       // A transport reports an earlier attempt's unknown outcome, with the last error as its cause.

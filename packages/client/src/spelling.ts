@@ -16,9 +16,8 @@ export const withCamelCase = <T>(result: unknown): T => {
   if (Array.isArray(result)) return result.map(withCamelCase) as T
   const copy: Record<string, unknown> = { ...result }
   for (const [name, given] of Object.entries(result)) {
-    const value = USER_KEYED.includes(name) ? given : withCamelCase(given)
-    copy[name] = value
-    if (name.includes('_')) Object.defineProperty(copy, camelCase(name), { value, writable: true, configurable: true })
+    copy[name] = USER_KEYED.includes(name) ? given : withCamelCase(given)
+    if (name.includes('_')) Object.defineProperty(copy, camelCase(name), aliasOf(name))
   }
   return copy as T
 }
@@ -30,5 +29,16 @@ export const toNodeSettings = (change: SettingsChange): SettingsChange => {
   const others = Object.entries({ ...change }).filter(([name]) => !Object.hasOwn(options, name))
   return { ...Object.fromEntries(others), ...fieldsFrom('changeSettings', { ...change }) }
 }
+
+/** Both names stand for one value, also after an assignment. */
+const aliasOf = (name: string): PropertyDescriptor & ThisType<Record<string, unknown>> => ({
+  configurable: true,
+  get() {
+    return this[name]
+  },
+  set(value: unknown) {
+    this[name] = value
+  },
+})
 
 const camelCase = (name: string): string => name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase())

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { type Client, createClientOver, type Operation, type Transport } from '../src/index.js'
+import { type Client, createClientOver, type ListPage, type Operation, type Transport } from '../src/index.js'
 
 const TIME = '2030-01-31T00:00:00.000Z'
 
@@ -17,6 +17,18 @@ test('a result has both spellings at any depth, and the JSON that the node has s
   const [first] = page.databases
   expect([page.silentNodes, first?.replicasUp, first?.replicas_up, first?.lastQuery]).toEqual([[], 3, 3, null])
   expect(JSON.stringify(page)).toBe(JSON.stringify(result))
+})
+
+test('a setting that is assigned under its name in camel case is sent', async () => {
+  const sent: Operation[] = []
+  const db = await clientThatGets({ max_size: 1 }, sent).database('a')
+  await db.changeSettings(Object.assign(await db.settings(), { maxSize: 2 }))
+  expect(sent.at(-1)).toEqual({ op: 'changeSettings', database: 'a', max_size: 2 })
+})
+
+test('a page that a program of an earlier release has built still has the exported type', async () => {
+  const page: ListPage<string> = { databases: [], next_cursor: null }
+  expect(await clientThatGets(page).databases.listPage()).toEqual(page)
 })
 
 test('results that the SDK puts together have camel case too', async () => {

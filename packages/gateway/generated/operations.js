@@ -20,7 +20,7 @@ const KeyInfo = {
   name: { type: "string", description: "Absent: it has none." },
   database: { type: "string", description: "The database with which it ends. Absent: it outlasts its databases." },
   app: { type: "string", description: "Empty for a key that only configurations know." },
-  scope: { anyOf: [{ type: "string", const: "read" }, { type: "string", const: "write" }, { type: "string", const: "admin" }, { type: "null" }] },
+  scope: { type: ["string", "null"], enum: ["read", "write", "admin", null], description: "What a credential may do; each scope includes those before it." },
   databases: { type: ["array", "null"], items: { type: "string" }, description: "Null: all of the app's." },
   may_create: { type: "boolean" },
   expires_at: { type: ["string", "null"], format: "date-time", description: "RFC 3339; null: never." },
@@ -116,7 +116,7 @@ const DeleteResult = {
 const OrphanRows = { table: { type: "string" }, parent: { type: "string", description: "The table that they refer to." }, rows: { type: "integer" } }
 
 const CopyPosition = {
-  recovery: { type: "integer", description: "How often an operator had recovered the database from a single replica. Each recovery begins a new history." },
+  recovery: { type: "integer", description: "How often an operator had recovered the database from a single replica. Each recovery begins a new lineage." },
   index: { type: "integer", description: "The replica had applied the Raft log up to this index." },
   estimated: { type: "boolean", const: true, description: "The replica had crashed, so `index` is the end of its log. It may have applied less." },
 }

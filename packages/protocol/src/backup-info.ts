@@ -3,7 +3,7 @@
  * the copies of one generation without Raft's term and without a clock.
  */
 export interface CopyPosition {
-  /** How often an operator had recovered the database from a single replica. Each recovery begins a new history. */
+  /** How often an operator had recovered the database from a single replica. Each recovery begins a new lineage. */
   readonly recovery: number
   /** The replica had applied the Raft log up to this index. */
   readonly index: number
