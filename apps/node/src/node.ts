@@ -38,9 +38,9 @@ import {
 } from '@dbcluster/runtime'
 import { ServingProcesses } from '@dbcluster/serving'
 import { createSqlPlanner } from '@dbcluster/sql'
-import { afterDormancy } from './after-dormancy.js'
 import { announceStart } from './announce-start.js'
 import { describeSelf } from './describe-self.js'
+import { afterDormancy, stopOrphans } from './dormancy.js'
 import { metadataOf } from './forget-metadata.js'
 import type { NodeInit } from './node-init.js'
 import { openAuthenticator } from './open-authenticator.js'
@@ -250,6 +250,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   await coordinator.start({ founder: mayFound && others.length === 0 && !(await hasStoreAside(metadataOf(dataDir))) })
   onStop(() => coordinator.stop())
   await markDataLevel(coordinator.level)
+  await stopOrphans(coordinator, replicas, identity.peerId)
   await query.loadJobs()
   await network.start()
   onStop(() => network.stop())

@@ -163,6 +163,18 @@ export const testStoppedUpgrade = ({ old, level }: Omit<Upgrade, 'tooNew'>): voi
     expect(complaints()).toEqual([])
   })
 
+  test('a dormant node stops the replicas that have outlived a killed node', async () => {
+    await node(2).kill('SIGKILL')
+    expect(node(2).rqliteds()).toHaveLength(DATABASES.length)
+    await node(2).start(NEW)
+    expect(node(2).rqliteds()).toEqual([])
+    await node(2).kill('SIGTERM')
+    await node(2).start(old.node)
+    await cluster.settled()
+    for (const name of DATABASES) await allActive(cluster, 2, name)
+    await expectRows(2)
+  })
+
   test('an empty node names the way, and does not become a member', async () => {
     const empty = await fourthNode(cluster)
     await empty.start(NEW)

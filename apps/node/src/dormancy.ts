@@ -1,6 +1,7 @@
 import type { Coordinator } from '@dbcluster/coordinator'
 import { type DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+import type { ReplicaHost } from '@dbcluster/rqlite'
 
 /**
  * Starts work that a dormant node must not do: now, or when the level of the network has risen.
@@ -26,5 +27,22 @@ export const afterDormancy = async (
     stopListening()
     const stop = await starting?.catch(() => undefined)
     await stop?.()
+  }
+}
+
+/**
+ * Stops the rqlited processes that have outlived a killed run of a dormant node. The node adopts none, and the other nodes could not
+ * write through one that leads.
+ */
+export const stopOrphans = async (
+  coordinator: Pick<Coordinator, 'level' | 'databases'>,
+  replicas: Pick<ReplicaHost, 'sleep'>,
+  peerId: string,
+): Promise<void> => {
+  for (const record of coordinator.databases('')) {
+    if (coordinator.level >= OLDEST_LEVEL) return
+    const status = record.replicas[peerId]?.value.status
+    // For a replica that the host has not started, this only ends a stray process.
+    if (status !== undefined && status !== 'stopped') await replicas.sleep(record.name, { run: 0 })
   }
 }
