@@ -40,7 +40,7 @@ export const PLANTS: readonly Plant[] = [
     name: 'a deletion is carried out without its vote on the guards',
     breaks: 'I15 ',
     scenario: 'guards',
-    seed: 1,
+    seed: 41,
     sabotage: instead((effect) => {
       if (effect.type !== 'send' || effect.message.type !== 'DATABASE_END_PROPOSE') return undefined
       const { ballot: _, step: __, ...about } = effect.message
