@@ -120,7 +120,7 @@ export abstract class CoreContext {
     return this.members.some((member) => member.peerId === peerId && member.incarnation === incarnation)
   }
 
-  /** Whether the network is too old for this release, or this node has not learnt its level. `dormancy.ts` lists what it does then. */
+  /** @internal Whether the network is too old for this release, or this node has not learnt its level. `dormancy.ts` lists what it does then. */
   get isDormant(): boolean {
     return this.level < OLDEST_LEVEL
   }
