@@ -63,7 +63,7 @@ export class AuditTrail {
   }
 }
 
-/** Other requests for reservations are polls, or a part of `restoreNetwork`. */
+/** The audit action of an operation. `reservations` is audited only if it releases names; otherwise it is a poll or a part of `restoreNetwork`. */
 const actionOf = (operation: Operation): AuditAction | undefined => {
   if (operation.op !== 'reservations') return OPERATIONS[operation.op].audit
   return operation.release?.length ? 'releaseNames' : undefined
@@ -71,7 +71,7 @@ const actionOf = (operation: Operation): AuditAction | undefined => {
 
 type About = Omit<AuditEntry, 'action' | 'outcome' | 'code' | 'suppressed'>
 
-/** The outcome of work that makes a database, or of a job. @param code of its error */
+/** The audit outcome of a job or of a database's creation. @param code the error code, if the work failed */
 export const outcomeOf = (code: string | undefined): AuditEntry['outcome'] =>
   code === undefined ? 'done' : code === 'QUOTA_EXCEEDED' ? 'refused' : 'failed'
 
@@ -94,10 +94,10 @@ export const aboutCall = ({ from, request, principal }: Call): About => {
   }
 }
 
-/** A longer name is invalid, and its request was refused. */
+/** The log truncates names to this length. Only invalid names are longer. */
 const DATABASE_MAX_CHARS = 80
 
-/** The labels of a request are not checked yet, and may be many. */
+/** The log truncates a change to this length, because its labels are not validated yet and may be many. */
 const CHANGE_MAX_CHARS = 1_500
 
 /** The texts of labels may be tenants' data, so only their keys are logged. */

@@ -18,7 +18,7 @@ export interface AdmissionLimits {
   readonly databaseConcurrency: number
   /** Databases of one app; 0: no limit. */
   readonly databasesPerApp: number
-  /** Size of a file that becomes a database. */
+  /** The size limit of an imported file. */
   readonly importMaxBytes: number
 }
 
@@ -33,11 +33,11 @@ export interface AdminComponents extends DatabaseComponents {
   readonly sizes: Pick<ReplicaSizes, 'of'>
   /** Replicas in this node's quarantine whose databases were deleted or replaced, the oldest first. */
   readonly removedReplicas: Pick<RemovedReplicas, 'list'>
-  /** All of this node's quarantine. Without it, the status of a drain says nothing of that. */
+  /** Lists this node's whole quarantine. If undefined, the status of a drained node omits the quarantine. */
   readonly remains: Pick<Remains, 'list'> | undefined
   /** Takes images of replicas, and replays histories. Undefined if the node cannot read the log of its rqlited. */
   readonly logs: Pick<ReplicaLogs, 'takeImage' | 'replay'> | undefined
-  /** Of this node's rqlited. A restore warns if a history was written with another one. */
+  /** The SQLite version of this node's rqlited. A restore warns if the history was written with another version. */
   readonly sqliteVersion: string | undefined
   /** Undefined if the node has no store for backups. */
   readonly backups: Backups | undefined

@@ -16,7 +16,7 @@ export const existing = (
   return record
 }
 
-/** A deleted database has a history too. @throws DbClusterError `DATABASE_NOT_FOUND` if no database has ever had the name */
+/** Accepts a deleted database too, because its history remains. @throws DbClusterError `DATABASE_NOT_FOUND` if no database has ever had the name */
 export const checkHasExisted = (
   { coordinator }: Pick<AdminComponents, 'coordinator'>,
   name: string,
@@ -29,7 +29,7 @@ export const checkHasExisted = (
   )
 }
 
-/** For a forwarded request. The node that sent it knows the database, and this one will in a moment. */
+/** The error for a forwarded request whose database the sender knows, but this node does not know yet. */
 export const notKnownYet = (name: string): DbClusterError =>
   new DbClusterError('NOT_REPLICA', `this node does not know ${name} yet`)
 

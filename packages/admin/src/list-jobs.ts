@@ -15,9 +15,9 @@ import type { AdminComponents } from './components.js'
 /** Time limit for other nodes to list their jobs. */
 const ANSWER_WITHIN_MS = 2_000
 
-/** What a list of jobs is made from. */
+/** What a node needs to list jobs. */
 export interface JobListComponents extends Pick<AdminComponents, 'coordinator' | 'network'> {
-  /** Those of this node, the oldest first. */
+  /** The jobs of this node, oldest first. */
   readonly jobs: { all(): readonly JobInfo[] }
 }
 
@@ -32,7 +32,7 @@ export const listJobs = async (
 ): Promise<JobList> => {
   const { principal, hops } = context
   const { job, state, limit = LIMITS.jobsListedDefault } = operation
-  // Any credential of the database can cancel a job whose id it knows.
+  // Listing needs the scope admin, because it reveals ids, and any credential of a database can cancel a job by its id.
   if (job === undefined) authorize(principal, 'admin')
   const members = hops > 0 ? [] : (coordinator.roster?.members ?? [])
   const others = members.map(({ peerId }) => peerId).filter((peerId) => peerId !== network.peerId)
@@ -46,7 +46,7 @@ export const listJobs = async (
   return { jobs: all.sort(inListOrder).slice(0, limit), unreachable: others.filter((peerId) => !answers.has(peerId)) }
 }
 
-/** The running jobs of the caller's app on all nodes, for a decision of this node. The request may be over. */
+/** The running jobs of the caller's app on all nodes, for the node's own checks. It uses a new deadline, because the request may have ended. */
 export const runningJobsOfApp = async (
   node: JobListComponents,
   context: RequestContext,

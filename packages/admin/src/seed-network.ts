@@ -1,8 +1,8 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
 /*
- * The id of a seed has 32 hex digits. If a database is restored under its own name, the first of them are those of the network that made
- * the backup. So the decree shows where the data comes from, in a form that nodes of every level accept.
+ * A seed's id has 32 hex digits. If a database is restored under its own name, this many leading digits come from the id of the backup's network.
+ * The decree thus records the origin of the data without a new field, which older nodes would refuse.
  */
 const NETWORK_CHARS = 12
 
@@ -10,10 +10,10 @@ const NETWORK_CHARS = 12
 export const withNetwork = (seed: string, network: string | undefined): string =>
   network === undefined ? seed : network.slice(0, NETWORK_CHARS) + seed.slice(NETWORK_CHARS)
 
-/** Whether a decree has this seed, with or without a network. */
+/** Whether the decree names this seed, ignoring the digits that may identify a network. */
 export const hasSeed = ({ decree }: DatabaseRecord, seed: string): boolean =>
   decree.seed?.slice(NETWORK_CHARS) === seed.slice(NETWORK_CHARS)
 
-/** Whether a database began from its own backup in this network. */
+/** Whether a database was restored under its own name from a backup of the given network. */
 export const isRestoredFrom = ({ decree }: DatabaseRecord, network: string): boolean =>
   decree.seed?.startsWith(network.slice(0, NETWORK_CHARS)) === true

@@ -29,7 +29,7 @@ type Components = JobComponents & { readonly jobs: JobRunner }
 type JobOperation = Operation & { readonly op: JobKind }
 
 /**
- * Begins the job of a request. If its id is known on any node, the response is that job's.
+ * Begins the job of a request. If any node already has a job with this id, returns the status of that job.
  * @throws DbClusterError why the request is refused; why the job failed, if it did so within a second
  */
 export const beginJob = async (
@@ -47,7 +47,7 @@ export const beginJob = async (
   const subject = { digest, ...about }
   const lookUp = (): Promise<JobList> => listJobs(node, context, { op: 'jobs', app: subject.app, job })
   const list = await lookUp()
-  // A node that forwards the request has looked already, and leaves the mark only if a doubt remains.
+  // An earlier attempt may be running on an unreachable node. A forwarding node has checked that, and keeps `repeated` only if it is unsure.
   const isInDoubt = repeated && (kind === 'import' || mayChange(kind)) && (hops > 0 || list.unreachable.length > 0)
   const marked = { ...operation, digest, ...(isInDoubt && { repeated }) }
   const known = earlierAttempt(node, subject, list)
@@ -69,7 +69,7 @@ const begin = (
   { operation, subject }: { readonly operation: JobOperation; readonly subject: JobSubject },
 ): Promise<TransferStatus> => {
   const start: StartJob = (work) => {
-    // A caller that has given up may have been told that there is no such job.
+    // Do not start after the deadline. The caller may already have looked the job up, and learned that it does not exist.
     context.deadline.check()
     const doubtful: typeof work = (job) => work(job).catch((error: unknown) => Promise.reject(inDoubt(subject, error)))
     const about = withGeneration(node, subject)
@@ -88,7 +88,7 @@ export const withGeneration = ({ coordinator }: Pick<Components, 'coordinator'>,
   return generation > 1 ? { generation, ...subject } : subject
 }
 
-/** A caller computes an expiry again for each call, and need not know the size of its file. */
+/** A hash that identifies a repeated request. It omits the expiry, which callers recompute for each call, and the optional file size. */
 const digestOf = (operation: JobOperation): string => {
   const counts = ([field, value]: [string, unknown]): boolean =>
     field !== 'expiresAtMs' && field !== 'bytes' && value !== undefined && !(field === 'replace' && value === false)
@@ -96,7 +96,7 @@ const digestOf = (operation: JobOperation): string => {
   return createHash('sha256').update(canonicalText(request)).digest('hex').slice(0, 32)
 }
 
-/** The failure of a second attempt says nothing about the first. */
+/** The error for a failed retry. The outcome is unknown, because the first attempt may still succeed on another node. */
 const inDoubt = ({ job }: JobSubject, cause: unknown): DbClusterError => {
   const { code, message } = toDbClusterError(cause)
   const why = code === 'INTERNAL' ? 'it was ended inside the node' : message

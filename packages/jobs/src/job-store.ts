@@ -10,11 +10,11 @@ export interface JobRecord {
   /** The entry for the audit log, which gets its outcome in the end. */
   readonly audit: Omit<AuditEntry, 'outcome' | 'code'>
   readonly intent?: Intent
-  /** Whose share of the app's places it counts for, while it runs or offers its file. */
+  /** The part of the app whose share of job slots this job uses, while it runs or offers its file. */
   readonly part?: Holder['part']
 }
 
-/** Names a job on its node. Callers choose ids, so each app has its own. */
+/** The key of a job on its node. It includes the app, because callers choose the ids, and two apps may choose the same. */
 export const keyOf = ({ app, job }: Pick<JobInfo, 'app' | 'job'>): string => `${app}-${job}`
 
 /** One JSON file for each job. A fault of the disk is only logged: a full disk must not stop an export or a purge. */

@@ -22,9 +22,9 @@ export class Job {
   record: JobRecord
   /** Resolves when the job is done or has failed. */
   ended: Promise<void> = Promise.resolve()
-  /** Whether a caller has got its status, and so relies on it. */
+  /** Whether a caller has received the job's status, and so expects the job to exist. */
   isKnown = false
-  /** Whether its caller has ended the transfer. Only the list of jobs shows it then. */
+  /** Whether the caller has sent `endTransfer`. The job then appears only in the list of jobs. */
   isDismissed = false
   readonly #directory: string
   /** Each job has its own throttle, so a caller that sends too many requests delays only itself. */
@@ -32,7 +32,7 @@ export class Job {
   readonly #cancellation = new AbortController()
   #stage: (() => Stage) | undefined
   #download: { readonly path: string; readonly bytes: number } | undefined
-  /** Resolves once the work expects a file; with undefined if it never does. */
+  /** Resolves when the work is ready to receive a file. Resolves with undefined if the work ends without one. */
   #upload: Promise<Upload | undefined> = Promise.resolve(undefined)
   #touchedAtMs = performance.now()
 
@@ -41,7 +41,7 @@ export class Job {
     this.record = record
     this.#directory = directory
     this.#throttle = new Throttle(quietMs)
-    // A restore reads many objects of the store at once, and each read listens.
+    // A restore reads many objects of the store at once, and each read adds a listener to the signal.
     setMaxListeners(0, this.#cancellation.signal)
   }
 
@@ -51,7 +51,7 @@ export class Job {
     return { ...info, status: { transfer: info.status.transfer, job: info.job, ...this.#stage() } }
   }
 
-  /** Whether it holds a slot and disk space: it runs, or its file waits for the caller. */
+  /** Whether the job holds a slot and disk space: it is running, or its file waits for download. */
   get isActive(): boolean {
     return this.record.info.state === 'running' || this.#download !== undefined
   }
@@ -110,8 +110,8 @@ export class Job {
   }
 
   /**
-   * The part of its file that begins at this byte.
-   * @param overLibp2p whether it goes to the caller that way
+   * The part of the job's file that begins at offset `at`.
+   * @param overLibp2p whether the part is sent over libp2p
    * @throws DbClusterError `CONFLICT` while there is no file; why the job failed
    */
   async part(at: number, overLibp2p: boolean): Promise<FilePart> {
@@ -129,12 +129,12 @@ export class Job {
 
   /**
    * Takes a part of the caller's file.
-   * @param overLibp2p whether it came that way
+   * @param overLibp2p whether the part arrived over libp2p
    * @throws DbClusterError `CONFLICT` when none is expected, `DISK_FULL`; why the job failed
    */
   async writePart(at: number, bytes: Uint8Array, overLibp2p: boolean): Promise<void> {
     this.#touchedAtMs = performance.now()
-    // The caller may be faster than the checks that the work begins with.
+    // A part may arrive before the job has finished its first checks, so wait for the upload.
     const [upload] = await Promise.all([this.#upload, this.#throttle.wait({ overLibp2p })])
     if (upload === undefined || this.#cancellation.signal.aborted) await this.ended
     this.#throwFailure()
@@ -142,7 +142,7 @@ export class Job {
     throw new DbClusterError('CONFLICT', 'this transfer takes no file', { hint: 'begin an import first' })
   }
 
-  /** Gives its waiting callers an error that is not stored as its outcome. */
+  /** Fails the job for its waiting callers, without storing the error as the job's outcome. */
   refuse(error: DbClusterError): void {
     this.record = { ...this.record, info: { ...this.info, state: 'failed', error: toErrorBody(error) } }
   }
@@ -156,7 +156,7 @@ export class Job {
     this.#download = undefined
   }
 
-  /** A file that stays must not turn a success into a failure. The next start of the node removes it. */
+  /** Ignores errors, because a leftover file must not fail a successful job. The node removes leftovers at its next start. */
   #removeFiles(): Promise<void> {
     return rm(this.#directory, { recursive: true, force: true }).catch(() => undefined)
   }

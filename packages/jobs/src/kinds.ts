@@ -15,7 +15,7 @@ import type { JobOrder } from './work.js'
 /** What all kinds together need of a node. */
 export type JobComponents = InstallComponents & UploadComponents & PastComponents & PresentComponents & EraseComponents
 
-/** How many jobs run at once on a node, and for one app. Its databases share those of the app, as `hasShare` says. */
+/** How many jobs may run at once on a node, and for one app. `hasShare` divides an app's slots among its databases. */
 interface Slots {
   readonly perNode: number
   readonly perApp: number

@@ -27,20 +27,20 @@ import type { Intent, Stage, Work } from './work.js'
 export const STATUS_WAIT_MS = 1_000
 /** A job without a request for this long is cancelled, and its files are deleted. */
 export const IDLE_MS = 60_000
-/** Checks for idle jobs within that time. */
+/** How many times per idle period the runner checks for idle jobs. */
 const IDLE_POLLS = 12
 /** Ended jobs are kept for a day. Beyond these numbers, the oldest go earlier. */
 const KEPT = { ms: 24 * 3_600_000, perApp: 256, perNode: 10_000 } as const
-/** Nodes and clients retry these by themselves. A job that meets one before its first response has not begun, so its id stays free. */
+/** Nodes and clients retry these errors. If a job fails with one before its first response, the runner forgets the job, so the retry can reuse the id. */
 const FALSE_STARTS: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NOT_LEADER', 'NO_LEADER', 'DATABASE_UNAVAILABLE'])
 
 /** Settings and collaborators of a {@link JobRunner}. */
 export interface JobRunnerInit {
-  /** For the files of running jobs. */
+  /** The directory for the files of running jobs. */
   readonly transfersDirectory: string
-  /** For the records. Without it, a restart forgets all jobs. */
+  /** The directory for the job records. Without it, a restart forgets all jobs. */
   readonly jobsDirectory?: string | undefined
-  /** Of this node. */
+  /** The peer id of this node. */
   readonly peerId: string
   readonly audit: AuditLog
   readonly logger: Logger
@@ -54,7 +54,7 @@ export interface JobRunnerInit {
 /** Which job a request wants. */
 export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest' | 'generation'>
 
-/** The request that begins a job, for the audit log, and the part of its app that it counts for. */
+/** Who began a job: the fields for the audit log, and the part of the app whose share of slots the job uses. */
 type JobCaller = Omit<JobRecord['audit'], 'action'> & Pick<Holder, 'part'>
 
 /** The jobs of a node. It admits, runs and cancels them, and stores and audits each outcome once. */
@@ -63,7 +63,7 @@ export class JobRunner {
   readonly forwardThrottle: Throttle
   readonly #init: JobRunnerInit
   readonly #store: JobStore | undefined
-  /** The oldest first. */
+  /** All jobs of this node, oldest first. */
   readonly #jobs = new Map<string, Job>()
   readonly #stopping = new AbortController()
   readonly #timer: NodeJS.Timeout
@@ -77,7 +77,7 @@ export class JobRunner {
     this.#timer = setInterval(() => this.#cleanUp(idleMs), idleMs / IDLE_POLLS).unref()
   }
 
-  /** Reads the jobs of an earlier run. None resumes: an interrupted job has failed, unless the metadata has its database. */
+  /** Loads the jobs from before a restart. No job resumes: an interrupted job fails, unless the metadata shows that it created its database. */
   async load(metadata: Pick<Coordinator, 'record'>): Promise<void> {
     for (const record of (await this.#store?.load()) ?? []) {
       const job = this.#add(record)
@@ -120,7 +120,7 @@ export class JobRunner {
     return [...this.#jobs.values()].map(({ info }) => info)
   }
 
-  /** Ends the jobs of a name up to a generation, and deletes their files and records. Their notes and errors may quote rows. */
+  /** Cancels the jobs of a database up to a generation, and deletes their files. Their records go too, because notes and errors may quote rows. */
   async erase({
     app,
     database,
@@ -136,7 +136,7 @@ export class JobRunner {
     }
   }
 
-  /** The node begins to stop. Call it before the coordinator stops, whose errors say nothing about a vote from then on. */
+  /** Marks the node as stopping. Call it before the coordinator stops, so that jobs do not mistake the coordinator's errors for a lost vote. */
   drain(): void {
     this.#stopping.abort(interrupted())
   }
@@ -217,7 +217,7 @@ export class JobRunner {
     this.#init.audit.record({ ...audit, outcome: outcomeOf(code), code })
   }
 
-  /** A caller sees a state only when it is stored. */
+  /** Stores the record first, so that callers never see a state that a crash could lose. */
   async #update(job: Job, record: JobRecord): Promise<void> {
     await this.#store?.save(record)
     job.record = record

@@ -56,7 +56,7 @@ const findJob = (jobs: JobRunner, { principal }: RequestContext, transfer: strin
   throw noTransfer(transfer)
 }
 
-/** The error for a transfer that has ended, or whose file is deleted. */
+/** The error for a job that has ended, or whose file is deleted. */
 export const noTransfer = (transfer: string): DbClusterError =>
   new DbClusterError('TRANSFER_NOT_FOUND', `there is no transfer ${transfer}`, {
     hint: `it was ended, or nothing was asked of it for ${IDLE_MS / 1_000} s. \`dbcluster jobs\` shows its outcome`,
@@ -69,7 +69,7 @@ const atItsNode = async (
 ): Promise<TransferResult> => {
   try {
     const { result } = await forward(network, nodeOfTransfer(transfer), context, { readOnly: true })
-    // Afterwards, so that only parts of real transfers count.
+    // Throttle after the request has succeeded, so that requests for unknown jobs cannot slow down real ones.
     if (op === 'readPart' || op === 'writePart') await jobs.forwardThrottle.wait({ overLibp2p: true })
     return result as TransferResult
   } catch (error) {

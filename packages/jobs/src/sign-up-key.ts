@@ -10,10 +10,10 @@ import {
 } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 
-/** What the key of a sign-up is made with. */
+/** What a node needs to create the key of a sign-up. */
 export type SignUpKeyComponents = KeyComponents & { readonly audit: AuditLog }
 
-/** Refuses a key that cannot be made, while its database does not exist yet. @throws DbClusterError `INVALID_VALUE`, `QUOTA_EXCEEDED` */
+/** Checks that the requested key can be created, before the sign-up creates the database. @throws DbClusterError `INVALID_VALUE`, `QUOTA_EXCEEDED` */
 export const checkKey = (node: KeyComponents, { app }: Principal, key: NonNullable<CreateOperation['key']>): void => {
   checkKeyQuota(node, app)
   if (key.expiresAtMs === undefined || key.expiresAtMs > node.nowMs()) return
@@ -27,8 +27,8 @@ export const checkKey = (node: KeyComponents, { app }: Principal, key: NonNullab
 }
 
 /**
- * The key that a sign-up asks for. A repeat gets one only with an `owner`: without it, the caller may be another customer who has chosen
- * the same name. Call it in the turn of the event loop in which the database was recognised, because the key binds to the name's current database.
+ * Creates the key that a sign-up requests. A repeated sign-up gets a key only if it has an `owner`. Otherwise the caller could be another customer
+ * who chose the same name. Do not await between checking the database and this call: the key binds to whichever database has the name.
  * @throws DbClusterError `OUTCOME_UNKNOWN` if this call has made the database; otherwise why the key was refused
  */
 export const keyOfSignUp = async (

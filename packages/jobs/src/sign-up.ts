@@ -31,8 +31,8 @@ type Components = JobComponents & SignUpKeyComponents & { readonly jobs: JobRunn
 const POLL_MS = 100
 
 /**
- * Makes a database with an install, and waits for it. The decree names the sign-up. So every node recognises a repeat for as long as
- * the database lives, whatever became of the job and its node.
+ * Creates a database with an install job, and waits for the job. The decree stores a hash of the sign-up.
+ * So every node recognises a repeated sign-up while the database exists, even if the job's node is gone.
  * @throws DbClusterError `CONFLICT`, `DATABASE_NOT_FOUND` for the template, `OUTCOME_UNKNOWN`; what an install throws
  */
 export const signUp = async (
@@ -47,7 +47,7 @@ export const signUp = async (
   } catch (thrown) {
     const { code, message, hint, details } = toDbClusterError(thrown)
     if (details?.job === undefined) throw thrown
-    // The failure of one job is not the outcome of the sign-up: a client may try again.
+    // Remove the job's id from the error, so that the client may retry the sign-up with a new job.
     const { job: _, ...rest } = details
     throw new DbClusterError(code, message, { hint, details: rest, cause: thrown })
   }
@@ -71,7 +71,7 @@ class SignUpRequest {
     if (source !== undefined) authorize(context.principal, 'read', source)
     if (operation.key !== undefined) checkManagesKeys(context.principal)
     const settings = readFirstSettings(context, operation, node)
-    // A caller computes an expiry again for each call.
+    // The hash omits the expiry, because callers recompute it for each call.
     const { expires_at: _, ...lasting } = settings
     const text = canonicalText([this.#name, source ?? null, owner ?? null, lasting])
     this.#mark = { digest: createHash('sha256').update(text).digest('hex').slice(0, 32), call }
@@ -93,7 +93,7 @@ class SignUpRequest {
     return fromPresent(node, context, from, (source) => this.#make(source))
   }
 
-  /** This node may have missed a deletion. An empty change of settings brings what a majority knows. */
+  /** Refreshes the record, because this node may have missed a deletion. An empty change of settings fetches the record from a majority. */
   async #catchUp(): Promise<void> {
     const { coordinator } = this.#node
     const known = coordinator.database(this.#name)
@@ -129,7 +129,7 @@ class SignUpRequest {
     return this.#resultOf(record)
   }
 
-  /** Whether a node that is up makes a database of this name from a file. A job here would only fail. */
+  /** Whether a connected node is already installing a database of this name. A second job on this node would fail. */
   #isMadeElsewhere(): boolean {
     const { coordinator, network } = this.#node
     const record = coordinator.record(this.#name)
@@ -137,7 +137,7 @@ class SignUpRequest {
     return network.connectedPeers().includes(record.decree.replicas[0]?.peerId ?? '')
   }
 
-  /** A repeat follows the job that runs already. That also keeps the runner from cancelling it. */
+  /** Starts the job, or joins the running job of an earlier attempt. Polling its status prevents the runner from cancelling it as idle. */
   async #runJob(source: Source): Promise<void> {
     const { jobs } = this.#node
     const { principal, deadline } = this.#context

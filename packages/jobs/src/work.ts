@@ -3,7 +3,7 @@ import type { JobKind, Operation, TransferStatus } from '@dbcluster/protocol'
 /** The progress of a job, or its result. */
 export type Stage = Omit<TransferStatus, 'transfer' | 'job'>
 
-/** What an install stores before the network votes on it. After a restart, the metadata shows whether it came true. */
+/** What an install stores before the network votes on it. After a restart, the metadata shows whether the install succeeded. */
 export interface Intent {
   /** The generation that the name had; 0 if it had none. */
   readonly generation: number
@@ -13,7 +13,7 @@ export interface Intent {
 /** What the runner gives to the work of a job. */
 export interface JobContext {
   readonly id: string
-  /** For its files. The runner removes it. */
+  /** The directory for the job's files. The runner removes it. */
   readonly directory: string
   /** Aborts when the job is cancelled, or the node stops. */
   readonly signal: AbortSignal

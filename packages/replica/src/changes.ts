@@ -4,7 +4,7 @@ export class Changes {
   isUnsettled = false
   /** Counts the writes of this node that may have changed a row or the schema. */
   effects = 0
-  /** Writes that were sent, and have no response yet. Their callers may have left, and hold no lock then. */
+  /** The number of writes that wait for rqlited's response. If a caller has given up, its write still counts here, but holds no lock. */
   openWrites = 0
   /** When a write last ended without an outcome, by `monotonicMs`. */
   unknownAtMs = Number.NEGATIVE_INFINITY

@@ -30,50 +30,50 @@ import { atStatement } from './failures.js'
 import type { Timed } from './own-time.js'
 import type { Lessons } from './rewrite/lessons.js'
 
-/** A statement of a request, checked. */
+/** A statement of a request that has passed the checks. */
 export interface CheckedStatement extends Timed {
   readonly plan: StatementPlan
   readonly args?: SqlArgs | undefined
-  /** It gives no rows, but ends its transaction unless the first value of its first row is true. */
+  /** An assertion returns no rows. It fails its transaction unless the first value of its first row is true. */
   readonly assert?: boolean
   /** Whether the types of the columns are wanted, too. */
   readonly types?: boolean
-  /** The temporary table or index that it creates or drops. Its plan treats that as an ordinary one. */
+  /** The temporary table or index that the statement creates or drops. `plan` treats it as an ordinary table or index. */
   readonly temporary?: TemporaryChange | undefined
-  /** Whether it certainly sets last_insert_rowid() or fails. @default false */
+  /** Whether the statement always sets last_insert_rowid() when it succeeds. @default false */
   readonly setsRowid?: boolean
-  /** A query that comes before it in the same transaction, and fails if it must not run. */
+  /** A guard query that runs first, in the same transaction. The guard fails if the statement must not run. */
   readonly check?: string | undefined
-  /** Statements that follow it in the same transaction, to store triggers or indexes again. */
+  /** Statements that run after this one, in the same transaction, to recreate triggers or indexes. */
   readonly after?: readonly string[] | undefined
-  /** What an empty copy of the schema runs in the place of a definition that SQLite does not have. */
+  /** If SQLite lacks this kind of DDL statement, an empty copy of the schema runs these statements instead. */
   readonly onCopy?: readonly string[] | undefined
-  /** Its transaction fails if the database is larger than this after it. */
+  /** The transaction fails if the statement leaves the database larger than this. */
   readonly ceilingBytes?: number | undefined
-  /** A read before its rewrite. Its columns get their names and types from this. @default the text of the plan */
+  /** The text of a read before the rewrite. The names and types of the result's columns come from this text. @default the text of the plan */
   readonly writtenSql?: string
   /** A write before its rewrite, for the history. @default this statement */
   readonly given?: Pick<CheckedStatement, 'plan' | 'args'>
-  /** Why this statement of a batch cannot run, or a view cannot run this read. The others run without it. */
+  /** Why the statement cannot run in its batch, or on a private view. The other statements still run. */
   readonly refusal?: DbClusterError
-  /** The size of the random values for its rows. It fails if it has more rows than values. */
+  /** The size of the random values that the node has generated for the statement. The statement fails if it has more rows than values. */
   readonly drawnBytes?: number
-  /** The form of later statements in its batch is right only if it succeeds. */
+  /** The rewrite of later statements in the batch assumes that this statement succeeds. */
   readonly isReliedOn?: boolean
-  /** A definition of a batch that has failed in a trial. */
+  /** True for a DDL statement of a batch that has failed in a trial. */
   readonly willFail?: boolean
-  /** How many rows it changed when its open transaction ran it. */
+  /** How many rows the statement changed when it first ran in its open transaction. */
   readonly changed?: number | undefined
   /** The idempotency key of its request. */
   readonly key?: WriteKey | undefined
-  /** Its time, its random bytes and what its attempts have shown, the same at each call. @default those of the moment in which it runs */
+  /** Returns the statement's time, random bytes and retry hints, which are the same at each call. @default the current time and new random bytes */
   readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'> & { readonly lessons?: Lessons }
 }
 
 /** What is known of an operation's statements once they are checked. */
 export interface CheckedOperation {
   readonly statements: readonly CheckedStatement[]
-  /** Whether they only read. */
+  /** Whether all statements are reads. */
   readonly onlyReads: boolean
   /** Whether the operation changes nothing, so that it may be repeated. */
   readonly readOnly: boolean
@@ -117,7 +117,7 @@ const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): re
     case 'interact': {
       checkStatementCount(operation.statements.length, limits.statementsMax)
       const statements = operation.statements as readonly Statement[]
-      // The transaction plans them again, when it knows its temporary tables.
+      // The open transaction plans these statements again later, because only the transaction knows its temporary tables.
       const unsure: Planning = { plan: (sql) => ({ plan: checkInTransaction(planner, sql) }) }
       return statements.flatMap((statement, index) =>
         transactionControl(statement.sql) === undefined ? [plannedAt(unsure, statement, index)] : [],
@@ -154,14 +154,14 @@ interface Planning {
   plan(sql: string): TransactionPlan
 }
 
-/** For statements that commit one by one. */
+/** Plans statements that commit one by one. */
 const alone = (planner: SqlPlanner): Planning => ({ plan: (sql) => ({ plan: planner.plan(sql) }) })
 
 /** The statements of a batch or transaction. @throws DbClusterError with `statementIndex` */
 export const planStatements = (planner: Planning, statements: readonly Statement[]): readonly CheckedStatement[] =>
   statements.map((statement, index) => plannedAt(planner, statement, index))
 
-/** A syntax error fails only its own statement of a batch, as SQLite's other errors do. A read takes its place. */
+/** A syntax error fails only one statement of a batch, as SQLite's other errors do. `SELECT 1` serves as a placeholder for that statement. */
 const plannedInBatch = (planner: SqlPlanner, statement: Statement, index: number): CheckedStatement => {
   try {
     return plannedAt(alone(planner), statement, index)
@@ -192,7 +192,7 @@ const planned = (planner: Planning, { sql, args, types }: Statement): CheckedSta
   }
 }
 
-/** About how large the texts and arguments of statements are. */
+/** The approximate size of the statements' texts and arguments. */
 export const bytesOfStatements = (statements: readonly CheckedStatement[]): number =>
   statements.reduce((sum, { plan, args = [] }) => Object.values(args).reduce(addValue, sum + plan.sql.length), 0)
 

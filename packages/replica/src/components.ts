@@ -23,7 +23,7 @@ export interface QueryNetwork {
       readonly requestsMax?: number
     },
   ): Promise<Uint8Array>
-  /** Standing leases need it. */
+  /** Sends a message that gets no response. Standing leases need this method. */
   notify?(peerId: string, protocol: string, payload: Uint8Array): void
   multiaddrs(): readonly string[]
   connectedPeers(): readonly string[]
@@ -53,7 +53,7 @@ export interface DatabaseComponents {
   readonly network: QueryNetwork
   readonly replicas: LocalReplicas
   readonly copies: Copies
-  /** For files that are imported or exported, and for the pages of private views. */
+  /** The directory for imported and exported files, and for the pages of private views. */
   readonly transfersDirectory: string
   /** Reads the files of replicas. */
   readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'> & {

@@ -8,7 +8,7 @@ export interface CopySource {
   readonly path: string
   /** Aborted when rqlited is about to start or stop. */
   readonly ending: AbortSignal
-  /** Whether the copy must not show half of a batch. @default false */
+  /** Whether to take the copy between two requests, so that it never contains half of a batch. @default false */
   readonly betweenRequests?: boolean
 }
 
@@ -17,7 +17,7 @@ export interface CopyTarget {
   /** The new file. */
   readonly to: string
   readonly signal: AbortSignal
-  /** Files of this size that must fit on the disk. @default 1 */
+  /** How many files of the database's size must fit on the disk. @default 1 */
   readonly files?: number
   /** Whether the copy must be exactly the state at an index, with its data version. @default false */
   readonly asImage?: boolean | undefined

@@ -2,7 +2,7 @@ import { open, stat } from 'node:fs/promises'
 import { freeBytes as freeBytesOf } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 
-/** Stays free: a node stops its replicas when its disk is full. */
+/** Disk space that must stay free, because a node stops its replicas when its disk is full. */
 const RESERVE_BYTES = 256 * 1024 * 1024
 
 /** @throws DbClusterError `DISK_FULL` unless `neededBytes` and a reserve fit on the disk of this directory */

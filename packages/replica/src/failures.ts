@@ -28,7 +28,7 @@ export const writeFailure = (thrown: unknown, deadline: Deadline, isTransaction 
   })
 }
 
-/** The part of the response that was not read may hold an error, which would have rolled the transaction back. */
+/** The outcome is unknown, because the unread part of the response may contain an error that rolled the transaction back. */
 const unreadResult = (cause: DbClusterError): DbClusterError =>
   new DbClusterError(
     'OUTCOME_UNKNOWN',
@@ -46,14 +46,14 @@ export const readFailure = (thrown: unknown, deadline: Deadline): DbClusterError
   return (error.code === 'TIMEOUT' || error.code === 'CANCELLED' ? deadline.error : undefined) ?? error
 }
 
-/** The same error, of the statement that the caller knows by this index. */
+/** A copy of the error with the index of the failed statement in the caller's request. */
 export const atIndex = (error: DbClusterError, statementIndex: number): DbClusterError =>
   withIndex(error, statementIndex)
 
-/** The same error, of the only statement there was. */
+/** A copy of the error without a statement index, for a request with a single statement. */
 export const withoutIndex = (error: DbClusterError): DbClusterError => withIndex(error, undefined)
 
-/** Does something for one statement of several, so that an error says which. */
+/** Runs `work`, and adds the statement's index to any DbClusterError that it throws. */
 export const atStatement = <T>(index: number, work: () => T): T => {
   try {
     return work()
@@ -96,7 +96,7 @@ const EXPLANATIONS: Readonly<Record<Marker, { readonly message: string; readonly
   },
 }
 
-/** Explains an error that the node has planted to keep replicas equal. Other errors stay as they are. */
+/** Explains the failure of a check that the node added to keep replicas equal. Other errors stay as they are. */
 export const explainMarker = (error: DbClusterError, plan?: StatementPlan): DbClusterError => {
   const lost = lostRowsIn(error.message)
   if (lost !== undefined) return losesRows(lost, error)
@@ -121,7 +121,7 @@ const losesRows = (lost: string, cause: DbClusterError): DbClusterError =>
     },
   )
 
-/** The error for rows beyond the limits. @param isApplied a write gave them, and its caller must know that it was applied */
+/** The error for a result that exceeds the limits. @param isApplied whether the rows come from an applied write. The error then says so */
 export const tooLarge = (what: string, isApplied: boolean): DbClusterError =>
   isApplied
     ? new DbClusterError('RESULT_TOO_LARGE', `the statements were carried out, but their rows have ${what}`, {
@@ -148,9 +148,6 @@ const ROUTE_CODES: ReadonlySet<string> = new Set([
   'OVERLOADED',
 ])
 
-/**
- * Whether a request may be tried again after this error: whatever reads, and a write only when it certainly was not
- * applied.
- */
+/** Whether a request may be retried after this error. A write is retried only if it was certainly not applied. */
 export const mayRetry = (error: DbClusterError, readOnly: boolean): boolean =>
   ROUTE_CODES.has(error.code) || (readOnly && error.code === 'OUTCOME_UNKNOWN')

@@ -14,10 +14,9 @@ interface Slot {
 }
 
 /**
- * Shares this node's replicas among callers, round robin. A caller with hundreds of requests does not delay a caller with one: that
- * waits for the few that run, and for one request of each other caller. A caller that is alone never waits.
- *
- * Admission limits the number of requests that wait.
+ * Shares this node's replicas among callers, round robin, so that a caller with hundreds of requests cannot starve the others.
+ * A new caller waits only for the running requests, and for one request of each other caller.
+ * A caller that is alone never waits. Admission limits the number of waiting requests.
  */
 export class FairScheduler {
   readonly #nowMs: () => number

@@ -12,12 +12,12 @@ const HELD_LIMIT_MS = 20_000
 /** Interval between wake requests to the coordinator. */
 const WAKE_REQUEST_INTERVAL_MS = 500
 
-/** A replica that leaves closes its gate for at most a quarter of a second, until no operation is in progress. */
+/** Before a replica stops, its gate closes for at most a quarter of a second, so that operations in progress can finish. */
 const LEAVE_POLLS = 50
 const LEAVE_POLL_MS = 5
-/** Pause before its next attempt. */
+/** The pause between two attempts to stop a busy replica. */
 const LEAVE_PAUSE_MS = 1_000
-/** After this time it leaves even with operations in progress. Only a transaction can take longer. */
+/** After this time, the replica stops even with operations in progress. Only a transaction can take longer. */
 const LEAVE_LIMIT_MS = LIMITS.queryTimeoutMs
 
 /** The activity of a database's replica on this node. */
@@ -42,14 +42,14 @@ interface Waiter {
 
 interface Gate {
   inFlight: number
-  /** When an operation last began or ended, or else the replica came up: idleness counts from here. */
+  /** The start of the idle time: when an operation last began or ended, or when the replica woke. */
   busyAtMs: number
   queriedAtMs: number | undefined
   lastOperation: OperationName | undefined
   closed: boolean
-  /** How many stops and handovers of its replica keep it closed. */
+  /** The number of replica stops and handovers that keep the gate closed. */
   holds: number
-  /** Since when it is closed because another app needs the replica's place. */
+  /** When the gate was closed because another app needs the replica's place. */
   wantedSinceMs?: number | undefined
   readonly waiters: Set<Waiter>
   timer: NodeJS.Timeout | undefined
@@ -67,7 +67,7 @@ export class QueryGates {
   #lastTouchMs = Number.NEGATIVE_INFINITY
   readonly #waitsBecause: (name: string) => string | undefined
 
-  /** @param waitsBecause names the nodes that have no place for a database that is to wake */
+  /** @param waitsBecause explains a slow wake: it names the nodes that have no free place for the database */
   constructor(
     replicas: Pick<ReplicaHost, 'get'>,
     waitsBecause: (name: string) => string | undefined = () => undefined,
@@ -189,8 +189,8 @@ export class QueryGates {
   }
 
   /**
-   * Calls `go` to stop a replica when no operation is in progress. Until then the database is served: its gate closes only for
-   * moments, however long its slowest operation takes.
+   * Waits until no operation is in progress, and then calls `go`, which stops the replica.
+   * Each attempt closes the gate only briefly, so a slow operation does not block the database.
    */
   async leave(name: string, go: () => Promise<void>): Promise<void> {
     const untilMs = performance.now() + LEAVE_LIMIT_MS
@@ -208,7 +208,7 @@ export class QueryGates {
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Holds new operations for the work. After `untilMs` it does not depend on those in progress. @returns whether it was done */
+  /** Closes the gate, and runs `work` if the operations in progress end soon, or if `untilMs` has passed. @returns whether `work` ran */
   async #holdFor(name: string, work: () => PromiseLike<void>, untilMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     const gate = this.#gate(name)
     gate.holds += 1
@@ -243,7 +243,7 @@ export class QueryGates {
     gate.timer = undefined
   }
 
-  /** Drops the unused gates of replicas that are gone. Sleeping replicas keep theirs, so the next sweep waits until a tenth more have come. */
+  /** Drops the unused gates of removed replicas. Many gates may remain, so the next sweep waits until their number has grown by 10 %. */
   #sweep(): void {
     for (const [name, { inFlight, closed, waiters }] of this.#gates)
       if (inFlight === 0 && !closed && waiters.size === 0 && this.#replicas.get(name) === undefined)

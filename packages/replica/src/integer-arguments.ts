@@ -2,7 +2,7 @@ import { type DataOperation, isWholeReal } from '@dbcluster/protocol'
 
 type SentStatement = Extract<DataOperation, { readonly op: 'execute' }>['statement']
 
-/** The operation as a database with the setting `integer_arguments` runs it: whole REALs among its arguments are INTEGERs. */
+/** Applies the setting `integer_arguments`: each REAL argument that is a whole number becomes an INTEGER. */
 export const withIntegerArguments = <O extends DataOperation>(operation: O): O => {
   if ('statement' in operation) return { ...operation, statement: withIntegers(operation.statement) }
   return 'statements' in operation ? { ...operation, statements: operation.statements.map(withIntegers) } : operation

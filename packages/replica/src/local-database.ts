@@ -22,9 +22,9 @@ import { GroupCommit } from './writes/group-commit.js'
 /** How a request with writes is sent. */
 export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'returnsRows' | 'proof'> {
   readonly deadline: Deadline
-  /** For the history. A trial has none. */
+  /** Describes the writes for the history. Absent for a trial. */
   readonly writes?: SentWrites | undefined
-  /** Whether these results have left the data as it was. @default only a rollback does */
+  /** Whether the results show that no data has changed. @default only a rollback counts as unchanged */
   readonly changesNothing?: (results: readonly RqliteResult[]) => boolean
 }
 
@@ -35,7 +35,7 @@ export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'ret
 export class LocalDatabase {
   /** The internal name, with the app in front. */
   readonly name: string
-  /** Of the replica's SQLite file. */
+  /** The path of the replica's SQLite file. */
   readonly path: string
   readonly leases: ReplicaLeases
   /** Lets an open transaction write alone. */
@@ -48,7 +48,7 @@ export class LocalDatabase {
   readonly changes = new Changes()
   readonly schema = new SchemaCache()
   readonly size = new SizeWatch()
-  /** Transactions that begin before this time, by `monotonicMs`, get the results of their writes from rqlited. */
+  /** Until this time (`monotonicMs`), new transactions take the results of their writes from rqlited instead of a private view. */
   distrustsViewsUntilMs = 0
 
   readonly #components: DatabaseComponents
@@ -80,7 +80,7 @@ export class LocalDatabase {
     known?.checkTerm()
     if (known !== undefined && hosted !== undefined && known.hosted.incarnation === hosted.incarnation) return known
     this.#running = hosted && new RunningReplica(this.name, hosted)
-    // The file was checked for another process.
+    // rqlited has stopped or restarted, so the lease's check of the file is outdated.
     if (known !== undefined) this.leases.standing.end()
     return this.#running
   }
@@ -95,7 +95,7 @@ export class LocalDatabase {
     return this.#components.coordinator.level >= PROOF_LEVEL && this.running?.hosted.proof !== undefined
   }
 
-  /** Whether a job still uses the file, or the replica runs. */
+  /** Whether a task still uses the file, or the replica runs. */
   get isInUse(): boolean {
     return this.#jobs.size > 0 || this.running !== undefined
   }
@@ -160,7 +160,7 @@ export class LocalDatabase {
 
   /**
    * A {@link lease} for another process of this node.
-   * @param holder without one, the lease cannot be revoked. It then does not stand, and a follower lends none
+   * @param holder lets the node revoke the lease. Without a holder, the lease is short, and a follower gives none
    */
   async lend(level: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
     const revocations = this.#revocations
@@ -181,8 +181,8 @@ export class LocalDatabase {
   }
 
   /**
-   * Lets a job in another process use the file while the database sleeps. A wake does not wait for the job: it aborts the signal.
-   * @returns undefined if there is no lease, or if the database began to wake. The job's result or error is dropped then
+   * Lets a task in another process use the file while the database sleeps. A wake aborts the task through its signal.
+   * @returns undefined if there is no lease, or if the database began to wake. The task's result or error is dropped then
    */
   async whileAsleep<T>(
     level: Consistency,
@@ -198,7 +198,7 @@ export class LocalDatabase {
     return lease.released.aborted || stopped !== lease.stopped ? undefined : running
   }
 
-  /** rqlited is about to open, close or replace the file. Ends its leases, and resolves when no job uses the file. */
+  /** rqlited is about to open, close or replace the file. Ends its leases, and resolves when no task uses the file. */
   async release(): Promise<void> {
     this.#release.abort()
     this.#release = new AbortController()

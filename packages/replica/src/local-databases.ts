@@ -14,7 +14,7 @@ const UNUSED_MS = 10 * 60_000
 interface Entry {
   readonly database: LocalDatabase
   usedAtMs: number
-  /** The record that its leases were given under. */
+  /** The database's record at the time when its leases were given. */
   record: DatabaseRecord | undefined
 }
 
@@ -59,7 +59,7 @@ export class LocalDatabases {
   /**
    * Prepares entries of a database's log for its history: leaves out trials, and adds the outcomes that this node remembers. It waits up
    * to 1 s for responses that are still on their way. A second call gives the same outcomes.
-   * @param _name ids are unique among all databases, so the outcomes of a deleted one are found too
+   * @param _name unused, because the ids of notes are unique across all databases, including deleted ones
    */
   annotate(_name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
     return this.#notebook.annotate(entries)

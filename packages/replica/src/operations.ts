@@ -73,7 +73,7 @@ export class Operations {
     this.transactions.close()
   }
 
-  /** @param fallback with it, rqlited answers what the file cannot */
+  /** @param fallback if given, rqlited answers the reads that the file cannot answer */
   async #read(request: DataRequest, operation: ReadOperation, fallback?: Execution): Promise<unknown> {
     const { record, statements, deadline, principal } = request
     const { reader, limits } = this.#components

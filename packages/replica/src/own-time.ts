@@ -6,7 +6,7 @@ export interface OwnTime {
   ms: number
 }
 
-/** A statement that may be timed. Those that the node adds are not. */
+/** A statement whose run time is recorded. Statements that the node adds have no `ownTime`. */
 export interface Timed {
   readonly ownTime?: OwnTime | undefined
 }

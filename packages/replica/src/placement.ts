@@ -2,7 +2,7 @@ import { peerOfRaftId } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
-/** Names one line of a database's Raft log: its cluster, and how often an operator has recovered that from a single replica. */
+/** A database's cluster between two recoveries. `recovery` counts how often an operator has recovered the cluster from a single replica. */
 export interface History {
   readonly clusterId: string
   readonly recovery: number
@@ -13,7 +13,7 @@ export const historyOf = ({ decree, placement }: DatabaseRecord): History => ({
   recovery: placement?.recovery ?? 0,
 })
 
-/** The history as text; empty without a database. */
+/** The lineage as text; empty without a database. */
 export const historyKeyOf = (record: DatabaseRecord | undefined): string =>
   record === undefined ? '' : `${record.decree.clusterId}.${record.placement?.recovery ?? 0}`
 
@@ -21,7 +21,7 @@ export const historyKeyOf = (record: DatabaseRecord | undefined): string =>
 export const nodesOfVoters = (voters: readonly { readonly id: string }[]): readonly string[] =>
   voters.map(({ id }) => peerOfRaftId(id)).sort()
 
-/** Whether a database still has this history. */
+/** Whether a database still has this lineage. */
 export const hasHistory = (record: DatabaseRecord | undefined, { clusterId, recovery }: History): boolean =>
   record?.decree.clusterId === clusterId && historyOf(record).recovery === recovery
 

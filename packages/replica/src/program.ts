@@ -3,8 +3,8 @@ import type { CheckedStatement } from './check-statements.js'
 import { keyOf, type RequestKey } from './entries/request-key.js'
 
 /**
- * What the failure of one statement does. A `batch` goes on behind it, so a batch can never be sent again. A `transaction` is undone as a
- * whole. A `single` statement may share its commit with those of other callers.
+ * What happens when one statement fails. A `batch` continues, so the node can never send a batch again. A `transaction` is rolled back as a whole.
+ * A `single` statement may share its commit with statements of other callers.
  */
 export type Atomicity = 'single' | 'batch' | 'transaction'
 

@@ -19,7 +19,7 @@ export interface ResultCheck {
   readonly isApplied: boolean
 }
 
-/** The bytes of a value beside its content, about as in CBOR. */
+/** The approximate overhead of one value in CBOR. */
 const VALUE_BYTES = 9
 
 /** The first error among outcomes, and its index. */
@@ -73,7 +73,7 @@ export const batchResult = (outcomes: readonly StatementOutcome[], check: Result
   return { results }
 }
 
-/** The result of a transaction. @throws DbClusterError that of the statement that failed, unless the result reports it */
+/** The result of a transaction. @throws DbClusterError the error of the failed statement, unless the result reports it */
 export const transactionResult = (
   outcomes: readonly StatementOutcome[],
   { limits, isApplied }: ResultCheck,

@@ -16,7 +16,7 @@ interface Waiter {
  * Keeps other writers of one database waiting while an open transaction writes, so that it need not fail because of them. Waiters are
  * admitted in the order of their arrival.
  *
- * The lock only saves work. The version of the data prevents lost updates (`writes/data-version.ts`).
+ * The lock only saves work. The version of the data prevents lost updates (`entries/data-version.ts`).
  */
 export class WriteLock {
   readonly #waiters: Waiter[] = []
@@ -62,7 +62,7 @@ export class WriteLock {
         end()
         this.#waiters.splice(this.#waiters.indexOf(waiter), 1)
         reject(error)
-        // The waiters behind this one may share the lock with its holders.
+        // The next waiters may now be able to share the lock with its current holders.
         this.#admitWaiters()
       }
       const admit = (): void => {

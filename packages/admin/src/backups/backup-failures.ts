@@ -5,7 +5,7 @@ import type { StoreComponents } from '../components.js'
 
 /** A store that takes longer to write three bytes counts as failing. */
 const PROBE_LIMIT_MS = 15_000
-/** Other nodes answer after their probe. */
+/** The time limit for other nodes, which probe their store before they respond. */
 const ANSWER_LIMIT_MS = PROBE_LIMIT_MS + 5_000
 
 type Failing = NonNullable<OperationResults['backups']['failing']>
@@ -21,10 +21,7 @@ export const failingHere = async ({ backups, coordinator }: StoreComponents): Pr
   return backups.failing(probe.signal).finally(() => clearTimeout(timer))
 }
 
-/**
- * The nodes with a replica of a database that cannot back it up. A node that is down is not among them, because the others take over.
- * Nodes of version 0.1.0 report nothing.
- */
+/** The nodes that hold a replica of a database but cannot back it up. Nodes that are down are omitted, because the others take over. */
 export const failuresOf = async (
   node: StoreComponents,
   context: RequestContext,
@@ -35,7 +32,7 @@ export const failuresOf = async (
   const holders = record === undefined ? [] : holdersOf(record)
   const others = network.connectedPeers().filter((peerId) => holders.includes(peerId))
   const operation = { op: 'backups', app: splitInternalName(name).app } as const
-  // The request that began the check may be over.
+  // Use a new deadline, because the request that began the check may have ended.
   const deadline = new Deadline(ANSWER_LIMIT_MS)
   const options = { operation, timeoutMs: ANSWER_LIMIT_MS }
   const [own, answers] = await Promise.all([

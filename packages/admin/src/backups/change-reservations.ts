@@ -3,7 +3,7 @@ import { forward, peerAnswers, type RequestContext } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 import type { ReservedNames } from '../databases/reserved-names.js'
 
-/** What a node reserves names with. */
+/** What a node needs to reserve names. */
 export interface ReservationComponents extends Pick<AdminComponents, 'coordinator' | 'network'> {
   readonly reserved: ReservedNames
 }
@@ -51,7 +51,7 @@ export const changeReservations = async (
       },
     ),
   )
-  // The end of this request would cancel the others.
+  // Wait for all nodes even if one fails, because ending this request would cancel the forwarded requests.
   await Promise.allSettled(answers)
   return merge([own, ...(await Promise.all(answers))])
 }

@@ -12,7 +12,7 @@ import {
 } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 
-/** What a replica is copied with. */
+/** What a node needs to copy a replica. */
 export interface CopyComponents
   extends Pick<AdminComponents, 'coordinator' | 'copies' | 'gates' | 'logs' | 'replicas'> {
   readonly databases: LocalDatabases
@@ -20,9 +20,9 @@ export interface CopyComponents
 
 /** How a database was when it was copied. */
 export interface CopiedState {
-  /** The awake period after which it slept; absent: it was awake. */
+  /** The number of the database's last run before it fell asleep. Absent if the database was awake. */
   readonly asleepSinceRun?: number
-  /** The copy holds at least this much. Absent where the caller knew that the replica is complete. */
+  /** The copy contains the log at least up to this position. Absent if the caller knew that the replica is complete. */
   readonly position?: CopyPosition
   /** The copy is exactly the state at its position. */
   readonly isImage?: true
@@ -55,7 +55,7 @@ export const copyWhole = async (
   const before = historyOf(record)
   const copyRunning = options.asImage === true ? takeImage : copyAwake
   const copied = await (replicas.get(name) === undefined ? copyAsleep : copyRunning)(node, name, options)
-  // The copy may be of the database that has replaced this one, or of another history of it.
+  // Discard the copy if the database was replaced or recovered meanwhile.
   if (copied === undefined || !hasHistory(coordinator.record(name), before)) return undefined
   const { index, ...state } = copied
   if (index === undefined) return state
@@ -89,7 +89,7 @@ const takeImage = async (node: CopyComponents, name: string, options: CopyOption
   const incarnation = replicas.get(name)?.incarnation
   await checkFreeSpace(dirname(to), files * (await sizeOf(replicas.file(name))))
   const image = await logs?.takeImage(name, { to, signal })
-  // An rqlited that has just started has not applied its whole log yet.
+  // Discard the image if rqlited has restarted meanwhile, because it may not have applied its whole log yet.
   return image && replicas.get(name)?.incarnation === incarnation ? { index: image.index } : undefined
 }
 
@@ -100,7 +100,7 @@ const copyAwake = async (node: CopyComponents, name: string, options: CopyOption
   if (options.isComplete !== true && index === undefined) return undefined
   try {
     await replicas.readFile(name, (path, ending) => copyFile(copies, { path, ending, betweenRequests: true }, options))
-    // An rqlited that has just started has not applied its whole log yet.
+    // Discard the copy if rqlited has restarted meanwhile, because it may not have applied its whole log yet.
     return replicas.get(name)?.incarnation === incarnation ? { index } : undefined
   } catch (error) {
     if (['DATABASE_UNAVAILABLE', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined

@@ -62,7 +62,7 @@ export const listBackups = async (
     found.push(...summaries.filter(({ exists, backups }) => exists || backups > 0))
   }
   const { items, paged } = selection.cut(found, ({ database }) => database)
-  // A longer list has no pages, and would take too many requests.
+  // Check at most one page for damage. A list without paging can be longer, and would need too many requests to the store.
   const checked = items.slice(0, LIMITS.databasesPerPage).flatMap(({ database }) => lasts.get(database) ?? [])
   const damaged = await backupsOf(node).catalog().damagedAmong(checked, deadline.signal)
   const databases = items.map((item) => ({
@@ -94,7 +94,7 @@ interface Stored {
   of(database: string): Promise<readonly Backup[]>
 }
 
-/** For a page: lists the folders, and later only those of the page. */
+/** For one page: lists the databases' folders now, and the backups of each database on demand. */
 const readEach = async (backups: Backups, signal: AbortSignal): Promise<Stored> => ({
   names: new Set(await backups.catalog().databases(signal)),
   of: (database) => backups.list(database, signal),

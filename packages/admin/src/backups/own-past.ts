@@ -1,17 +1,17 @@
 import type { Coordinator } from '@dbcluster/coordinator'
 import { DbClusterError, internalName, type Principal } from '@dbcluster/protocol'
 
-/** A backup, a replica in quarantine, or a part of a history. One without a network is of this network. */
+/** A backup, a replica in quarantine, or a part of a history. If `network` is absent, the copy belongs to this network. */
 export interface PastCopy {
   readonly generation: number
   readonly network?: string | undefined
 }
 
-/** The first generation of a name that belongs to a credential. Undefined: all do, also those of other networks. */
+/** The first generation of a name that a credential may access. Undefined if it may access all generations, even those of other networks. */
 export const firstGenerationOf = ({ life, since }: Principal, database: string): number | undefined =>
   life ?? (since !== undefined && Object.hasOwn(since, database) ? since[database] : undefined)
 
-/** Tells the copies of a name that a credential may read from those of the name's other owners. */
+/** Returns a filter that accepts the copies that a credential may read, and rejects the copies of other owners of the same name. */
 export const ownPastOf = (
   { coordinator }: { readonly coordinator: Pick<Coordinator, 'record' | 'roster'> },
   principal: Principal,
@@ -19,14 +19,14 @@ export const ownPastOf = (
 ): ((copy: PastCopy) => boolean) => {
   const first = firstGenerationOf(principal, database)
   if (first === undefined) return () => true
-  // A node that has missed the deletion may find the backups of the next owner in the store.
+  // Stop at the generation that this node knows. If the node has missed a deletion, later backups belong to the name's next owner.
   const known = coordinator.record(internalName(principal.app, database))?.decree.generation ?? 0
   const last = principal.life === undefined ? Number.POSITIVE_INFINITY : known
   const own = coordinator.roster?.networkId
   return ({ generation, network = own }) => network === own && generation >= first && generation <= last
 }
 
-/** The refusal of work on the past of a name's other owners. */
+/** The error for a request that would touch the backups of another owner of the same name. */
 export const notOwnPast = (database: string, what: string): DbClusterError =>
   new DbClusterError('FORBIDDEN', `the credential is for the present database ${database}, so it cannot ${what}`, {
     hint: 'use a credential for all databases of the app',

@@ -31,8 +31,8 @@ export const restorableOf = async (
 ): Promise<readonly Restorable[]> => usable(node, context, await find(node, context, database))
 
 /**
- * The same, for a restore. A deletion or replacement is confirmed before the old replicas have stopped, and only they have the last
- * writes. So it waits for them.
+ * Like {@link restorableOf}, but first waits for the replicas of a deleted or replaced database to reach the quarantine.
+ * The deletion is confirmed before those replicas stop, and only they have the last writes.
  */
 export const restorableOnceRemoved = async (
   node: RestorableComponents,
@@ -42,7 +42,7 @@ export const restorableOnceRemoved = async (
   const { deadline, hops } = context
   const spareMs = Math.max(deadline.leftMs() - REMOVAL_WITHIN_MS, deadline.leftMs() / 2)
   for (;;) {
-    // Read first: a replica that is removed during the search may be missing from its result.
+    // Read the record before the search, because the search may miss a replica that is removed while it runs.
     const record = node.coordinator.record(internalName(context.principal.app, database))
     const found = await find(node, context, database)
     const isFirstOwn = record?.decree.generation === firstGenerationOf(context.principal, database) && !record?.deleted
@@ -68,8 +68,8 @@ const isBeingRemoved = (
 }
 
 /**
- * The nodes whose last report is about an earlier database of the name. Those without a new replica never report again, so they count only
- * while the store awaits the last copy.
+ * The nodes that last reported a replica of the name's previous database. A node without a replica of the new database never updates its report.
+ * So that node counts only while the store still lacks the final backup.
  */
 const formerHolders = (record: DatabaseRecord, awaitsLastCopy: boolean): readonly string[] =>
   Object.entries(record.replicas)

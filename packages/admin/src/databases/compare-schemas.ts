@@ -58,7 +58,7 @@ const partsOf = ({ sql, type }: Definition): readonly Part[] => {
     if (token.type === 'rparen') depth -= 1
     const isInList = type === 'table' && depth === 1
     if (type === 'table' && depth === 0 && token.type === 'rparen') endLine(true)
-    // Without its comma, the last column stays the same when another one follows it.
+    // Drop the comma, so that adding a column does not make the previous line differ.
     if (isInList && token.type === 'comma') endLine(true)
     else tokens.push(token)
     if (token.type === 'semicolon' || (type === 'table' && depth === 0 && token.type === 'lparen')) endLine(false)
@@ -91,7 +91,10 @@ const linesOf = (definition: Definition | undefined, names: ReadonlySet<string>)
 const DEFAULT_KEYWORD = /^(?:null|true|false|current_(?:date|time|timestamp))$/
 const BEFORE_NAME = /^(?:constraint|collate|references|as|\.)$/
 
-/** SQLite takes a word after DEFAULT for a string, and so a text in double quotes that names nothing. Their case counts. */
+/**
+ * Normalizes tokens for the comparison: names lose their case, and strings keep it.
+ * SQLite also treats a word after DEFAULT as a string, and likewise a double-quoted text that names nothing.
+ */
 const keysOf = (sql: string, tokens: readonly Token[], names: ReadonlySet<string>): readonly string[] => {
   const words = tokens.map(({ start, end }) => folded(sql.slice(start, end)))
   return tokens.map((token, at) => {
@@ -104,7 +107,7 @@ const keysOf = (sql: string, tokens: readonly Token[], names: ReadonlySet<string
   })
 }
 
-/** A line that has moved is removed in one place and added in another. */
+/** Compares two lists of lines. A moved line appears once as removed and once as added. */
 const compareLines = (olds: readonly Line[], news: readonly Line[]): readonly string[] => {
   const places = new Map<string, number[]>()
   for (const [at, { key }] of [...news.entries()].reverse()) {

@@ -36,12 +36,12 @@ export const checkMayCreate = ({ principal }: Pick<RequestContext, 'principal'>,
   throw notFound(database, 'the credential may not create it: use one that may, once')
 }
 
-/** How many databases an app may have, 0 for any number, and how many it has or is about to get. */
+/** `limit` is how many databases an app may have, or 0 for no limit. `used` counts its databases, including those that jobs are creating. */
 export type Quota = Readonly<Record<'limit' | 'used', number>>
 
 /**
- * The quota for a new database. Creations by a first request do not count until they are complete, so an app can exceed it by those.
- * @param jobs the running ones among them hold a place for each other name that they create
+ * The quota for a new database. A database that a first request creates counts only once it exists, so concurrent requests can exceed the quota.
+ * @param jobs each running job that creates another database counts as one database
  */
 export const quotaOf = ({ coordinator, admission }: QuotaComponents, name: string, jobs: readonly JobInfo[]): Quota => {
   const { app } = splitInternalName(name)

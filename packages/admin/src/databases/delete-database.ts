@@ -4,7 +4,7 @@ import { existing } from '../find-database.js'
 import { type KeyListComponents, keysNaming } from '../keys/keys.js'
 
 /**
- * Deletes a database, and names the keys that still open its name to a caller who may list keys.
+ * Deletes a database. If the caller may list keys, the result lists the keys that would still open a new database of this name.
  * @throws DbClusterError `DATABASE_NOT_FOUND`, and the errors of the request `delete`
  */
 export const deleteDatabase = async (

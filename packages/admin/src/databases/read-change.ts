@@ -14,7 +14,7 @@ import {
 import { type NamedSetting, SETTING_ROWS } from '@dbcluster/protocol/internal'
 
 const LABEL_KEY = /^[A-Za-z0-9][A-Za-z0-9._/-]*$/
-/** They could move the cursor of a terminal, or forge a line. */
+/** Control characters, which could move the cursor of a terminal or forge a line of output. */
 const CONTROL = /[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/u
 const SHOWN_MAX_CHARS = 60
 const TIME = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(:\d\d(\.\d{1,9})?)?(Z|[+-]\d\d:\d\d)$/
@@ -23,7 +23,7 @@ const EXPIRY_MAX_DAYS = 3_650
 
 /**
  * Checks a change of settings, and gives it the form of the record.
- * @param labels those that the database has now
+ * @param labels the database's current labels
  * @throws DbClusterError `INVALID_VALUE`
  */
 export const readChange = (
@@ -56,7 +56,7 @@ const readDuration: Reader = ({ name, zero }, given) => {
   throw invalid(name, given, hint)
 }
 
-/** A size that is rounded to 0 must not pass for "no limit". */
+/** Reads a size. A small size that rounds to 0 is refused, because 0 means "no limit". */
 const readSize: Reader = ({ name, zero }, given) => {
   const text = String(given)
   const bytes = /^\d+$/.test(text) ? Number(text) : parseBytes(text)
@@ -76,7 +76,7 @@ const readTime: Reader = ({ name }, value, nowMs) => {
 const READERS = { switch: (): true => true, duration: readDuration, size: readSize, time: readTime }
 
 /**
- * @param given as the caller wrote it
+ * @param given the caller's text, for the error message
  * @returns the same time
  * @throws DbClusterError `INVALID_VALUE` for a time in the past, or too far ahead
  */

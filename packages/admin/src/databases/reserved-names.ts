@@ -18,8 +18,8 @@ interface Components {
 }
 
 /**
- * The names that this node keeps free for the databases of a lost network. A reservation names the last generation that the name had,
- * and ends when the metadata has a later one. So a restore needs no further message to open its database.
+ * The names that this node reserves for the databases of a lost network. A reservation stores the name's last generation,
+ * and ends when the metadata shows a later one. So a finished restore ends the reservation without an extra message.
  */
 export class ReservedNames {
   readonly #components: Components
@@ -48,7 +48,7 @@ export class ReservedNames {
     }
   }
 
-  /** @param name the internal one */
+  /** Whether a name is reserved. @param name an internal name */
   has(name: string): boolean {
     const generation = this.#generations.get(name)
     if (generation === undefined) return false
@@ -93,7 +93,7 @@ export class ReservedNames {
   }
 }
 
-/** The generation of a name, also a deleted one; 0 unless its creation has succeeded. */
+/** The last generation of a name, even if that database is deleted; 0 if its creation has not succeeded. */
 export const lastGeneration = (coordinator: Components['coordinator'], name: string): number => {
   const record = coordinator.record(name)
   return record?.established === true ? record.decree.generation : 0

@@ -5,7 +5,7 @@ import { type CommandStatement, decodeCommand } from '@dbcluster/rqlite'
 import { type FoundWrite, showValues } from './show-values.js'
 import { unnotedWrites } from './unnoted-writes.js'
 
-/** Writes that are shown for one entry, and the characters of their texts and arguments. The last write may exceed the characters. */
+/** The limits for showing one entry: the number of writes, and the length of their SQL and arguments. The last write may exceed the length. */
 const ENTRY_MAX_WRITES = 1_000
 const ENTRY_MAX_CHARS = 512 * 1024
 
@@ -13,7 +13,7 @@ const ENTRY_MAX_CHARS = 512 * 1024
 export interface DescribeOptions {
   /** Whether literals, arguments and comments are shown. Without them, a statement is its fingerprint. @default false */
   readonly values?: boolean | undefined
-  /** Only writes whose shown text has this part, whatever its case, spacing and quotes of names. The limits of an entry apply to those. @default all */
+  /** Shows only writes that contain this text, ignoring case, spacing and quotes around names. The limits of an entry apply after this filter. @default all */
   readonly match?: string | undefined
   /** Only writes that are known to have changed at least this many rows. @default all */
   readonly minRows?: number | undefined
@@ -51,7 +51,7 @@ export const describeEntry = (record: HistoryRecord, options: DescribeOptions = 
   return rest.length === 0 ? shown : [...shown, summaryOf(rest)]
 }
 
-/** Tools quote names, and fingerprints have their own spaces around signs. */
+/** Normalizes SQL for `match`, because tools quote names, and fingerprints change the spaces around operators. */
 const searchForm = (text: string): string =>
   text
     .toLowerCase()
@@ -63,7 +63,7 @@ const writesOf = ({ command, outcome }: HistoryRecord): readonly (FoundWrite & {
   const statements = decodeCommand(command)?.statements ?? []
   const note = noteIn(statements)
   if (note === undefined) return unnotedWrites(statements)
-  // A later entry has the same statements, each with its own outcome.
+  // Hide a group that was rolled back. The node sent its statements again, so a later entry shows them with their outcomes.
   if (note.isGroup && outcome?.isRolledBack === true) return []
   return note.writes.map(({ at, before, after, ...noted }) => {
     const { sql, args } = statements[at] as CommandStatement
@@ -80,11 +80,11 @@ const fateOf = (outcome: EntryOutcome | undefined, index: number): Fate => {
   return result === undefined ? UNKNOWN : { outcome: 'applied', rows: result }
 }
 
-/** Most statements of a large entry have the same text, so each text is read once. */
+/** Returns a function that shows a write as its fingerprint. It caches fingerprints, because most statements of a large entry have the same text. */
 const hideValues = (): ((write: FoundWrite, fate: Fate) => Pick<HistoryWrite, 'sql' | 'args'>) => {
   const known = new Map<string, string>()
   return ({ sql: sent, written = sent }, { error }) => {
-    // With wrong quotes, any word may be a part of a value.
+    // Invalid SQL may have unbalanced quotes, so any word could be part of a value and must be hidden.
     if (error === 'SQL_ERROR') return { sql: fingerprintOf(written, true) }
     const sql = known.get(written) ?? fingerprintOf(written)
     known.set(written, sql)
@@ -92,7 +92,7 @@ const hideValues = (): ((write: FoundWrite, fate: Fate) => Pick<HistoryWrite, 's
   }
 }
 
-/** It has the caller and the outcome that all of the writes share, and the rows of those that were applied. */
+/** One item that summarizes the omitted writes: their common caller and outcome, and the total rows of the applied writes. */
 const summaryOf = (writes: readonly Omit<HistoryWrite, 'sql'>[]): HistoryWrite => {
   const [{ caller, outcome }] = writes as readonly [Omit<HistoryWrite, 'sql'>]
   const applied = writes.filter((write) => write.outcome === 'applied')

@@ -5,14 +5,14 @@ import { backupsOf } from '../backups/backups.js'
 import type { AdminComponents } from '../components.js'
 import { recoverVersion, withVersions } from './replayed-versions.js'
 
-/** What a history is replayed with. */
+/** What a node needs to replay a history. */
 export type RebuildComponents = Pick<AdminComponents, 'backups' | 'copies' | 'logs' | 'sqliteVersion'>
 
 /** What is known of a file that was made from a backup. */
 export interface Rebuilt {
   readonly settings: SettingValues | undefined
   readonly foreignKeys: boolean | undefined
-  /** Where the replay has stopped. Absent: there was none. */
+  /** Where the replay stopped. Absent if nothing was replayed. */
   readonly reached?: { readonly index: number; readonly nextAtMs: number | undefined }
   /** Warnings for the user. */
   readonly notes: readonly string[]

@@ -1,9 +1,9 @@
-/** The data versions (`database/writes/data-version.ts`) in a history. Its entries are stored, so later releases must read these forms. */
+/** Finds the data versions (`entries/data-version.ts` of `@dbcluster/replica`) in a history. Entries are stored, so later releases must read these forms. */
 import { open } from 'node:fs/promises'
 import type { HistoryRecord } from '@dbcluster/protocol'
 import { decodeCommand, type ReplayEntry } from '@dbcluster/rqlite'
 
-/** In the header of a SQLite file. */
+/** The offset of `application_id` in the header of a SQLite file. */
 const VERSION_AT = 68
 
 const SETS = /^PRAGMA application_id=(\d+)/
@@ -14,14 +14,14 @@ const CHECKS = /^SELECT CASE \(SELECT application_id FROM pragma_application_id\
 
 /** What an entry does with the version. */
 interface VersionChange {
-  /** It sets the version only if it commits. */
+  /** A transaction sets the version only if it commits. */
   readonly isTransaction: boolean
   readonly to: number
-  /** The version without which it fails. Only the commit of an open transaction has one. */
+  /** The version that the entry requires. Only the commit of an open transaction requires one. */
   from(): number | undefined
 }
 
-/** Leaves out the transactions that were rolled back, and adds to those that were committed the version that they must reach. */
+/** Prepares records for a replay: skips rolled-back transactions, and gives each committed transaction the version that it must produce. */
 export async function* withVersions(records: AsyncIterable<HistoryRecord>): AsyncGenerator<ReplayEntry> {
   for await (const record of records) {
     const change = record.outcome && changeOf(record)
@@ -31,8 +31,8 @@ export async function* withVersions(records: AsyncIterable<HistoryRecord>): Asyn
 }
 
 /**
- * Release 0.3.0 stored the image of a sleeping database with the version 0. This gives it the version that the next commit checks.
- * @param records those after the image
+ * Repairs the image of a sleeping database from release 0.3.0, which has the version 0. The image gets the version that the next commit expects.
+ * @param records the history after the image
  * @returns warnings for the user
  */
 export const recoverVersion = async (
@@ -60,7 +60,10 @@ interface Check {
   readonly record: HistoryRecord
 }
 
-/** The check of a version that no record has set, up to the first write that surely took effect. A known commit goes before a guess. */
+/**
+ * Finds the commit that reveals the image's version: it expects a version that no earlier record has set.
+ * The search ends at the first write that certainly took effect. A commit with a known outcome is preferred.
+ */
 const firstCheck = async (records: AsyncIterable<HistoryRecord>): Promise<Check | undefined> => {
   const later = new Set<number>()
   let found: Check | undefined
@@ -76,7 +79,7 @@ const firstCheck = async (records: AsyncIterable<HistoryRecord>): Promise<Check 
   return found
 }
 
-/** It reads only places at which a caller has no text. */
+/** How an entry changes the version. Only the node's own statements are examined, so a caller's SQL cannot forge a version. */
 const changeOf = ({ command }: HistoryRecord): VersionChange | undefined => {
   const { isTransaction = false, statements: [last] = [] } = decodeCommand(command, { onlyLast: true }) ?? {}
   const sqlAt = (at: number): string => decodeCommand(command)?.statements[at]?.sql ?? ''

@@ -13,11 +13,11 @@ import { backupsOf } from '../backups/backups.js'
 import { notOwnPast, ownPastOf } from '../backups/own-past.js'
 import type { StoreComponents } from '../components.js'
 
-/** A database that takes longer to store its last writes is read from the store as it is. */
+/** The time limit for storing a database's last writes. After it, the node reads the history without them. */
 const SHIP_WITHIN_MS = 5_000
 
 /**
- * Has the last writes of a database stored by the node whose replica has everything. It wakes no database.
+ * Asks a node whose replica has every write to send the database's last writes to the backup store. It wakes no database.
  * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`, `BACKUP_STORE_FAILED`
  */
 export const shipHistory = (
@@ -65,7 +65,7 @@ export const shipLastWrites = async (
   )
 }
 
-/** The same for deleted and replaced databases of that name, if their newest copies are in quarantine. */
+/** Like {@link shipLastWrites}, for deleted and replaced databases of this name whose newest copies are in quarantine. */
 export const shipQuarantined = async (
   node: StoreComponents,
   context: RequestContext,

@@ -5,11 +5,11 @@ import { planStatement } from '@dbcluster/sql'
 
 /** Arguments that are shown for one statement. One `…` stands for the others. */
 const ARGUMENTS_MAX = 100
-/** Characters of a text, or digits of a blob. */
+/** The most characters of a text, or hex digits of a blob, that are shown. */
 const ARGUMENT_MAX_CHARS = 1_000
 const CUT = '…'
 
-/** The expressions in which `bindTyped` restores a text, a blob or an infinity from what it has sent. */
+/** Matches the SQL that `bindTyped` puts around a parameter to decode a text, a blob or an infinity. */
 const DETOUR = /\(unhex\(\?(\d+)\)\|\|''\)|unhex\(\?(\d+)\)|\(\?(\d+)\*9e999\)/g
 
 /** A write as rqlited got it, and as its caller wrote it. */
@@ -41,7 +41,7 @@ const restored = (values: SqlValue[], sent: string, written: string): readonly S
     if (written.includes(detour)) continue
     if (infinity !== undefined && typeof value === 'number') values[at] = value * Number.POSITIVE_INFINITY
     else if (blob !== undefined && typeof value === 'string') values[at] = Buffer.from(value, 'hex')
-    // A parameter may stand in several places.
+    // A parameter can occur several times. A value that contains a quote is already decoded.
     else if (text !== undefined && typeof value === 'string' && !value.includes("'"))
       values[at] = Buffer.from(value, 'hex').toString()
   }

@@ -2,20 +2,20 @@ import { UNDO } from '@dbcluster/replica'
 import type { CommandStatement } from '@dbcluster/rqlite'
 import { APPLICATION_ID_TABLE, isRead, originalDefinition, planStatement, splitStatements } from '@dbcluster/sql'
 
-/** What nodes add to the statements of callers, beside queries. Callers cannot send any of these. */
+/** Matches the statements that a node adds to a request, other than queries. Callers cannot send any of them. */
 const OWN = new RegExp(
   `^(?:BEGIN|COMMIT|ROLLBACK|PRAGMA (?:(?:temp\\.)?journal_size_limit|application_id|foreign_keys)=|CREATE TEMP TABLE |CREATE TABLE ${APPLICATION_ID_TABLE}\\(|CREATE \\w+ IF NOT EXISTS _dbcluster_|(?:REPLACE INTO|INSERT INTO|DELETE FROM) (?:temp\\.)?_dbcluster_)`,
 )
-/** In a text of several statements, it comes before each one of the caller. */
+/** In a text with several statements, this PRAGMA precedes each statement of the caller. */
 const CLOCK = /^PRAGMA journal_size_limit=/
 const SETS_APPLICATION_ID = `DROP TABLE IF EXISTS ${APPLICATION_ID_TABLE}`
-/** The other first words show whether a statement writes. */
+/** These statements need parsing. For all others, the first word shows whether they write. */
 const MAY_READ = /^(?:WITH|PRAGMA)\b/i
 const READS = /^(?:SELECT|VALUES|EXPLAIN)\b/i
 
 /**
- * Finds the callers' writes in a request without a note, by leaving out what nodes add. They keep their rewritten form, except for
- * definitions. A trial has none.
+ * Finds the callers' writes in an entry without a note, by removing the statements that the node added.
+ * DDL gets its original text back; other writes stay rewritten. A trial has no writes.
  */
 export const unnotedWrites = (statements: readonly CommandStatement[]): readonly CommandStatement[] => {
   if (statements.at(-1)?.sql === UNDO.sql) return []
@@ -25,7 +25,7 @@ export const unnotedWrites = (statements: readonly CommandStatement[]): readonly
   return statements.flatMap(({ args }, at) => writesAmong(texts[at] ?? []).map((sql) => ({ sql, args })))
 }
 
-/** The statements that follow a caller's in the same text store triggers or indexes again. */
+/** The caller's writes in one SQL text. Statements directly after a caller's write are skipped: the node added them to recreate triggers or indexes. */
 const writesAmong = (parts: readonly string[]): readonly string[] => {
   const writes: string[] = []
   let isExpected = true

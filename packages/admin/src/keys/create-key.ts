@@ -17,7 +17,7 @@ import {
 import type { AdminComponents } from '../components.js'
 import { notFound } from '../find-database.js'
 
-/** What keys are made with. */
+/** What a node needs to create keys. */
 export type KeyComponents = Pick<AdminComponents, 'coordinator' | 'network' | 'nowMs'>
 
 /** A key that a caller wants, for an app that it may manage. */
@@ -41,7 +41,7 @@ export const createKey = async (node: KeyComponents, principal: Principal, wante
     })
   }
   checkKeyQuota(node, grant.app, keys)
-  // The callers of earlier releases compute the id from the hash, so their keys need a record of that id.
+  // Clients of earlier releases compute a key's id from its hash, so their keys cannot reuse a record. Those clients set neither `name` nor `life`.
   const mayReuse = (grant.name ?? grant.life) !== undefined
   if (!mayReuse && keys.length >= LIMITS.keyRecordsPerApp) throw tooManyRecords(grant.app)
   const free = mayReuse ? freeRecord(node, keys, grant.owner) : undefined
@@ -125,7 +125,7 @@ const rightsByLife = ({ coordinator }: KeyComponents, database: string, wanted: 
 const firstUndeleted = (record: DatabaseRecord | undefined): number =>
   record === undefined ? 1 : record.deleted ? record.decree.generation + 1 : lifeOf(record)
 
-/** The record of the oldest ended key that this node has made, if the app has enough ended keys in its list. */
+/** A record that a new key can reuse: that of the oldest ended key from this node. Undefined until the app has `endedKeysKept` ended keys. */
 const freeRecord = (
   node: KeyComponents,
   keys: readonly KeyRecord[],

@@ -7,7 +7,7 @@ import { notFound } from '../find-database.js'
 const LIFE_MIN_MS = 1_000
 
 /**
- * Signs a token for one database. Nothing is stored. It has at most the rights of its maker, and does not outlast it.
+ * Signs a token for one database, and stores nothing. The token has at most the rights of the caller's credential, and expires no later.
  * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`, `DATABASE_NOT_FOUND`
  */
 export const createToken = (
@@ -25,7 +25,7 @@ export const createToken = (
   if (record === undefined) throw notFound(database, 'create it first: a token cannot')
   if (credential === undefined || authenticator.signToken === undefined)
     throw new DbClusterError('INVALID_REQUEST', 'this node cannot sign a token for this request')
-  // An operator's own token lasts a minute, but it stands for the cluster key.
+  // An operator's token lasts only a minute, but represents the cluster key. So it does not limit the new token's expiry.
   const makerEndsMs = operator ? Number.POSITIVE_INFINITY : (authenticator.expiryMs?.(credential) ?? 0)
   const exp = Math.min(Math.ceil((nowMs() + lifeMs) / 1_000), Math.floor(makerEndsMs / 1_000))
   const token = authenticator.signToken(credential, { sub, app, database, life: lifeOf(record), scope, exp })

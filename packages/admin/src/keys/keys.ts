@@ -18,7 +18,7 @@ import { createKey, hasEnded, isValid, type KeyComponents, keysOfApp } from './c
 /** Operations on API keys. */
 export type KeyOperation = Extract<Operation, { op: 'createKey' | 'listKeys' | 'revokeKey' }>
 
-/** What keys are found with, also those of the configuration. */
+/** What a node needs to find keys, including those in its configuration. */
 export type KeyListComponents = KeyComponents & Pick<AdminComponents, 'authenticator'>
 
 /** A key for one database. */
@@ -70,14 +70,14 @@ export const checkManagesKeys = (principal: Principal, what = 'manage API keys')
   )
 }
 
-/** A key whose list has a database. */
+/** A key that names a given database in its list of databases. */
 export interface KeyNaming extends Pick<KeyInfo, 'id' | 'name'> {
   readonly recordId: string
-  /** Whether it is valid and outlasts the database, so that it would open the next one of this name. */
+  /** Whether the key stays valid after the database's deletion, and so would open the next database of this name. */
   readonly outlasts: boolean
 }
 
-/** The keys whose lists have a database, also ended ones and those in this node's configuration. */
+/** The keys that name this database, including ended keys and the keys in this node's configuration. */
 export const keysNaming = (node: KeyListComponents, app: string, database: string): readonly KeyNaming[] => {
   const stored = keysOfApp(node, app)
     .filter((key) => lists(key, database))

@@ -8,8 +8,8 @@ import { keysOfApp } from './create-key.js'
 type Components = Pick<StoreComponents, 'coordinator'>
 
 /**
- * Takes over the keys of a lost network. Generations count from 1 again here, so a key that ends with its database waits for the restore
- * of that database.
+ * Restores the keys of a lost network. Generations restart at 1 in this network,
+ * so a key that is bound to one life of a database stays inactive until that database is restored.
  * @throws DbClusterError `NOT_ADMITTED`
  */
 export const restoreKeys = async (
@@ -35,7 +35,7 @@ export const restoreKeys = async (
   }
 }
 
-/** Gives a database that was just restored from a lost network the keys that have waited for it. @param name the internal one */
+/** Activates the keys that waited for this database's restore from a lost network. @param name an internal name */
 export const resumeKeys = async (node: Components, name: string, network: string): Promise<void> => {
   const { coordinator } = node
   const record = coordinator.database(name)

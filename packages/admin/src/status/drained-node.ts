@@ -1,14 +1,14 @@
-/** A drained node deletes its quarantine. Once it is forgotten, no erasure would reach those rows. */
+/** A drained node deletes its quarantine, because no erasure can reach those rows after the node has left the network. */
 import type { Coordinator } from '@dbcluster/coordinator'
 import { toldCondition, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, NodeRecord, NodeStatus } from '@dbcluster/protocol'
 import { holdersOf } from '@dbcluster/replica'
 import type { Remains, Remnant } from '@dbcluster/rqlite'
 
-/** Names that a status lists. */
+/** The most names of kept directories that a status lists. */
 const KEPT_MAX = 100
 
-/** `waits`: its database lacks a replica. `kept`: it may be the only copy of some rows (I5). */
+/** `goes`: delete the directory. `waits`: wait until its database has all replicas. `kept`: keep it, as it may be the only copy of some rows (I5). */
 type Verdict = 'goes' | 'waits' | 'kept'
 
 /** Whether a node is being drained, and has no replica left. */
@@ -24,7 +24,7 @@ export const judge = (
   others: ReadonlySet<string>,
 ): Verdict => {
   if (record === undefined || (generation === undefined && isReplaced !== true)) return 'kept'
-  // The nodes of the other replicas have a deleted or replaced database in quarantine too.
+  // The database was deleted or replaced. If it had other replicas, their nodes have it in quarantine too.
   if (generation !== undefined) return wantedReplicas(record) > 1 ? 'goes' : 'kept'
   if (record.deleted || record.decree.clusterId !== clusterId) return 'goes'
   const isSafe = (peerId: string): boolean =>

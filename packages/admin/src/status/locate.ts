@@ -3,7 +3,7 @@ import type { DatabaseRecord, OperationResults } from '@dbcluster/protocol'
 import { historyOf, type LocalDatabases, type RequestContext, type Routing } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 
-/** Where a database's replicas are reached, the leader's node first where it is known. */
+/** The addresses of the nodes that hold a database. The leader's node comes first, if it is known. */
 export const locate = async (
   {
     coordinator,

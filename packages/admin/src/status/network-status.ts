@@ -10,8 +10,8 @@ import { quarantineLeft } from './drained-node.js'
 const MAX_LEAVING = 100
 
 /**
- * Every member of the network as this node sees it. The roster says who is one, so a forgotten node is gone at once,
- * although the metadata keeps its record. Names of databases are for operators alone: they belong to any app.
+ * The members of the network as this node sees them. The list comes from the roster, so a forgotten node disappears at once, although its record
+ * stays in the metadata. Only operators see database names, because the databases may belong to any app.
  */
 export const networkStatus = (
   { coordinator, network }: Pick<AdminComponents, 'coordinator' | 'network'>,

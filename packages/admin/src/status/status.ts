@@ -70,7 +70,7 @@ export const databaseStatus = async (
     const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
     if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
     const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
-    // A node with a newer placement answers, and leaves its own replica out.
+    // A node with a newer placement may respond without a replica. Use the status from the metadata in that case.
     const known = answers.has(peerId) ? { status: toldCondition(record, peerId) } : {}
     return { ...unreachableReplica(peerId), ...assigned, ...known, ...reported }
   })
@@ -145,7 +145,7 @@ export const inventory = async (
     request.names === undefined
       ? await selectionFor(network, context.principal, request).read(coordinator)
       : { items: request.names.flatMap((name) => coordinator.database(name) ?? []), paged: {} }
-  // The other nodes get the names, because their own metadata might select other databases. More than a page is left to them.
+  // Send the names, because the metadata of other nodes might select different databases. For more than one page, each node selects by itself.
   const names = isPage && records.length <= LIMITS.databasesPerPage ? records.map(({ name }) => name) : undefined
   const operation = names ? { op: request.op, names } : { op: request.op, ...(request.app && { app: request.app }) }
   const holders = new Set(records.flatMap(holdersOf))

@@ -15,11 +15,11 @@ import type { QueryNetwork } from '@dbcluster/replica'
 import type { Remains, Remnant } from '@dbcluster/rqlite'
 import type { JobRunner } from '../runner.js'
 
-/** What a node erases with. */
+/** The collaborators of an {@link Eraser}. */
 export interface EraserComponents {
   readonly coordinator: Pick<Coordinator, 'ask' | 'record' | 'records' | 'onChanged'> &
     Partial<Pick<Coordinator, 'nodes'>>
-  /** Without it, a drain leaves the quarantine as it is. */
+  /** Without the network, a drained node does not delete its quarantine. */
   readonly network?: QueryNetwork | undefined
   readonly remains: Remains
   readonly backups: Pick<Backups, 'purge'> | undefined
@@ -77,10 +77,10 @@ export class Eraser {
     this.#wakeUp.abort()
   }
 
-  /** One name at a time, because each purge reads the packs in the store. */
+  /** Erases one name at a time, because each purge reads the packs in the backup store. */
   async #run(): Promise<void> {
     const { signal } = this.#stopping
-    // A disk that was set back may have what this node has erased before.
+    // A disk that was restored from an older copy may contain data that this node has already erased.
     await this.#eraseQuarantine(() => true).catch((error: unknown) => this.#warn(undefined, error))
     while (!signal.aborted) {
       this.#wakeUp = new AbortController()
@@ -118,7 +118,7 @@ export class Eraser {
     await this.#eraseQuarantine((other) => other === name)
     // Each node purges, because each may have stored a last copy, or have writes in a pack that is still open.
     await backups?.purge(name, { signal: this.#stopping.signal, through: generation }).catch((error: unknown) => {
-      // The job reports the versions that a bucket keeps, and the cleaner deletes them when it can.
+      // Ignore old object versions that the bucket retains. The job reports them, and the cleaner deletes them later.
       if (toDbClusterError(error).details?.kept_versions === undefined) throw error
     })
     await coordinator.ask({ kind: 'putErasure', name, generation, pending: pending.filter((one) => one !== peerId) })
@@ -174,7 +174,7 @@ interface Knowledge {
   readonly peerId: string
 }
 
-/** Whether an erasure covers a directory. Those of the name's next owner must stay (invariant I5). */
+/** Whether an erasure covers a directory. The directories of a later database with the same name must stay (invariant I5). */
 export const isErased = (
   { name, clusterId, generation }: Remnant,
   { record, successor, peerId }: Knowledge,
@@ -183,9 +183,9 @@ export const isErased = (
   const { generation: erased, pending } = record.erasure
   if (record.decree.clusterId === clusterId && record.decree.generation > erased) return false
   if (successor?.decree.clusterId === clusterId && (successor?.decree.replaces ?? 0) > erased) return false
-  // A successor that failed has a later generation than the database whose rows it holds.
+  // Ignore the generation of a failed successor: it is higher than that of the erased database, although the directory holds the erased rows.
   if (name !== record.name) return pending.includes(peerId)
   if (generation !== undefined) return generation <= erased
-  // A replica that was moved or replaced does not say its generation. Once this node has done its part, a new one is the next owner's.
+  // A moved or replaced replica has no recorded generation. If it appears after this node has finished the erasure, it belongs to the name's next owner.
   return pending.includes(peerId) || record.decree.generation === erased
 }

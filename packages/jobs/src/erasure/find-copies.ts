@@ -2,9 +2,9 @@ import { earlierSourcesOf, sourcesOf } from '@dbcluster/metadata'
 import { compareText, type DatabaseRecord, type ErasureReport, finalName, splitInternalName } from '@dbcluster/protocol'
 
 /**
- * The databases that were copied from one, directly or through others. Deleted ones count unless they are erased, because their backups stay.
- * That holds too if the name has another database by now.
- * @param records of all names of the app
+ * Finds the direct and indirect copies of a database. A deleted copy counts until it is erased, because its backups remain,
+ * even if a new database has taken its name.
+ * @param records the records of all databases of the app
  */
 export const findCopies = (records: readonly DatabaseRecord[], database: string): ErasureReport['copies'] => {
   const bySource = new Map<string, DatabaseRecord[]>()

@@ -4,7 +4,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 /** Where a part of a file is: any process of this node can read it. */
 export interface FilePart {
   readonly path: string
-  /** The number of its first byte. */
+  /** The offset of the part's first byte. */
   readonly at: number
   readonly length: number
 }
@@ -15,7 +15,7 @@ export interface FilePart {
  * @throws DbClusterError `TRANSFER_NOT_FOUND` when the transfer has ended meanwhile
  */
 export const withBytes = async (result: unknown): Promise<unknown> => {
-  // The result of a live query has a text of this name.
+  // The result of a live query also has a field `part`, but there it is a string.
   const { part } = (result ?? {}) as { readonly part?: FilePart | string }
   return typeof part === 'object' ? { bytes: await bytesOf(part) } : result
 }

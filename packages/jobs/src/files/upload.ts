@@ -9,10 +9,10 @@ export class Upload {
   readonly #path: string
   readonly #maxBytes: number
   readonly #handle: Promise<FileHandle>
-  /** The hash of each part, by its first byte. Two files under one id must not be mixed. */
+  /** The hash of each part, by offset. The hashes detect a caller that sends two different files under one job id. */
   readonly #hashes = new Map<number, string>()
   readonly #received = new Set<number>()
-  /** Bytes that are there. */
+  /** The number of bytes received. */
   #bytes = 0
   /** Size of the file, once its last part is there. */
   #size: number | undefined

@@ -3,7 +3,7 @@ import { DbClusterError, internalName } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 import { hasTables, type TargetComponents } from './empty-target.js'
 
-/** What a node checks a name with. */
+/** What {@link checkUnreserved} needs from the node. */
 export type UnreservedComponents = TargetComponents & { readonly reserved: ReservedNames }
 
 /**

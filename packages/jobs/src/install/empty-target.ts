@@ -25,9 +25,9 @@ export interface TargetComponents extends Pick<DatabaseComponents, 'coordinator'
   readonly operations: LocalWork
 }
 
-/** The database that has the name to which a file goes. */
+/** The existing database that an install would replace. */
 interface Target {
-  /** As the app knows it. */
+  /** The database's name within its app. */
   readonly database: string
   readonly record: DatabaseRecord
 }
@@ -43,11 +43,9 @@ export const hasTables = async (
 }
 
 /**
- * Creates a database from a file, if the name is free or its database has no tables. Programs create such an empty database when
- * they open a name, so it may be replaced. A table that was ever committed under the name is never removed.
- *
- * The new database is made beside the empty one, which is sealed when the coordinator asks for it. `replacesUpTo` does not
- * apply: a request may create the empty database at any moment.
+ * Creates a database from a file, if the name is free or its database has no tables. Applications create an empty database just by opening a name.
+ * The new database starts beside the empty one. A seal then stops writes to the empty one, so no committed table is ever lost.
+ * `replacesUpTo` is ignored, because a request may create the empty database at any moment.
  * @throws DbClusterError `CONFLICT` if there is a table; the errors of the request `seed`
  */
 export const seedIfEmpty = async (
@@ -63,7 +61,7 @@ export const seedIfEmpty = async (
   const { replacesUpTo: _, ...wanted } = request
   const unsealed = new AbortController()
   const seeded = seedDatabase(node, { ...wanted, ifEmpty: true }, AbortSignal.any([signal, unsealed.signal]))
-  // The outcome does not wait for a seal. A seal that comes after the end has no effect.
+  // Seal in the background. A seal that arrives after the install has ended has no effect.
   void sealWhenDue(node, context, { database, request }).catch((error: unknown) => unsealed.abort(error))
   try {
     await seeded
@@ -73,7 +71,7 @@ export const seedIfEmpty = async (
 }
 
 /**
- * Has the coordinator make a database from a file, until the signal withdraws that.
+ * Asks the coordinator to create a database from a file. The signal cancels the request.
  * @throws DbClusterError `CANCELLED`, and the errors of the request `seed`
  */
 export const seedDatabase = async (
@@ -83,7 +81,7 @@ export const seedDatabase = async (
 ): Promise<void> => {
   signal.throwIfAborted()
   const { name, seed } = request
-  // It fails only on a node that stops. The request below then fails too.
+  // The cancellation fails only while the node stops. The request below then fails too.
   const cancel = (): void => void coordinator.ask({ kind: 'cancelSeed', name, seed }).catch(() => undefined)
   signal.addEventListener('abort', cancel)
   try {
@@ -93,7 +91,7 @@ export const seedDatabase = async (
   }
 }
 
-/** Seals the living database for each generation in which the seed gathers. @throws DbClusterError `CONFLICT` if it has a table */
+/** Seals the existing database whenever the coordinator requests it for a new generation. @throws DbClusterError `CONFLICT` if the database has a table */
 const sealWhenDue = async (
   node: TargetComponents,
   context: RequestContext,
@@ -119,7 +117,7 @@ const sealWhenDue = async (
   }
 }
 
-/** Runs an operation with its own time limit: the request that began the transfer may be over. */
+/** Runs an operation with its own time limit: the request that began the job may be over. */
 export const runOwn = async (
   node: TargetComponents,
   context: RequestContext,

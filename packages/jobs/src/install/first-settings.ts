@@ -4,7 +4,7 @@ import { DbClusterError, OPERATIONS, type SettingValues, type SignUp } from '@db
 import type { RequestContext } from '@dbcluster/replica'
 
 /**
- * The labels and settings that a request gives to a new database, in the form of the record. They take the scope that a change takes.
+ * Reads the labels and settings that a request gives to a new database, in their stored form. They require the same scope as `changeSettings`.
  * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`, `UPGRADE_REQUIRED`
  */
 export const readFirstSettings = (

@@ -28,17 +28,17 @@ import { awaitDecision, INSTALLED, seedOf } from './outcome.js'
 import { type InstallPlan, type InstallRequest, planInstall, type Situation } from './plan.js'
 import type { Fetched, Source } from './sources/source.js'
 
-/** What a file is installed with. */
+/** What an {@link Install} needs from the node. */
 export type InstallComponents = UnreservedComponents &
   JobListComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
 
-/** More databases than the jobs of one app can make at once in the largest network. With so much room, no other node is asked. */
+/** With this much free quota, the node need not count the jobs of other nodes. Even the largest network cannot run so many jobs for one app. */
 const AMPLE_QUOTA = 2_500
 
 /**
- * Makes a database from a file, for an import, a restore, a branch, a promotion or a sign-up. The new cluster gathers beside the old one, and one
- * vote puts it in place. Until then nothing has changed.
+ * Creates a database from a file, for an import, a restore, a branch, a promotion or a sign-up.
+ * The new cluster starts beside the old one, and a single vote switches the name to it. Nothing changes before that vote.
  */
 export class Install {
   readonly #node: InstallComponents
@@ -65,8 +65,8 @@ export class Install {
   }
 
   /**
-   * Starts the job. It holds its place in the quota from this very turn of the event loop.
-   * @param fromNetwork the network that made the backup, if the file is one of the target
+   * Checks the quota and starts the job synchronously, so that no other job can use the quota in between.
+   * @param fromNetwork the network that made the backup, if the target is restored from its own backup
    */
   start(source: Source, start: StartJob, fromNetwork?: string): Promise<TransferStatus> {
     this.#plan()
@@ -101,7 +101,7 @@ export class Install {
   }
 
   /**
-   * Plans again, now with the file, and has the network make the database.
+   * Plans again with the facts of the file, and asks the network to create the database.
    * @param intend stores the notes that apply if this node stops after the vote
    * @returns notes for the user
    */
@@ -141,24 +141,24 @@ export class Install {
       onBegun?.()
       return [...(await this.#reindex(computedIndexes)), ...(await this.#set(later))]
     }
-    // With a history, the seed becomes the first image.
+    // If the node keeps a history, the seed file becomes the database's first backup image.
     return backups?.withFirstImage({ database: this.#name, seed, file }, make) ?? make()
   }
 
-  /** An erasure of the source lists its copies by this. */
+  /** The setting that names the source of a copy. An erasure of the source uses it to list the copies. */
   #lineage(): SettingValues {
     const { source, target } = this.#request
     const isCopy = source !== undefined && source !== target
     return isCopy ? { [COPY_OF]: source } : {}
   }
 
-  /** A reserved name takes only its own backup. */
+  /** A reserved name can only be restored from its own backup. */
   async #checkUnreserved(): Promise<void> {
     const { source, target } = this.#request
     if (source !== target) await checkUnreserved(this.#node, this.#context, target)
   }
 
-  /** @param jobs those that count against the quota */
+  /** @param jobs the jobs that count against the quota */
   #plan(known: Partial<Situation> = {}, jobs: readonly JobInfo[] = this.#node.jobs.all()): InstallPlan {
     const { coordinator, maxSizeBytes, nowMs } = this.#node
     checkLife(this.#context.principal, (name) => coordinator.record(name))
@@ -190,7 +190,7 @@ export class Install {
     }
   }
 
-  /** The jobs of all nodes that get the last places of the quota before this one: older ones, and those that replicate already. */
+  /** The jobs on all nodes that have priority for the remaining quota: older jobs, and jobs that are already replicating. */
   async #jobsAhead(id: string): Promise<readonly JobInfo[]> {
     const { coordinator } = this.#node
     const { limit, used } = quotaOf(this.#node, this.#name, [])
@@ -203,7 +203,7 @@ export class Install {
   }
 
   /**
-   * Lets rqlited compute indexes again. It could not change a row whose entry another SQLite has computed differently.
+   * Rebuilds indexes on computed values in rqlited. If another SQLite computed an index entry differently, rqlited could not change that row.
    * @returns a note for each index that failed. The import is complete without it
    */
   async #reindex(indexes: readonly string[]): Promise<readonly string[]> {
@@ -221,7 +221,7 @@ export class Install {
     return notes
   }
 
-  /** @returns a note if it failed. The rows are restored without these settings */
+  /** Applies settings after the creation. @returns a note for the user if that fails. The rows are restored in any case */
   async #set(change: SettingValues): Promise<readonly string[]> {
     const [name, keys] = [this.#name, Object.keys(change).join(', ')]
     try {
@@ -239,7 +239,7 @@ const reindexOf = (index: string): string => `REINDEX main.${quoteIdentifier(ind
 const withNotes = (result: Stage, more: readonly string[]): Stage =>
   more.length === 0 ? result : { ...result, notes: [...(result.notes ?? []), ...more] }
 
-/** The work that follows the vote. A job does not resume, so the user must do it after an interruption. */
+/** Notes that describe the work after the vote. A job never resumes, so the user must do this work if the job is interrupted. */
 const leftUndone = (name: string, indexes: readonly string[], later: SettingValues): readonly string[] => [
   ...indexes.map(
     (index) => `The job was interrupted. Run ${reindexOf(index)}, because rqlited's SQLite may compute other entries`,
@@ -250,7 +250,7 @@ const leftUndone = (name: string, indexes: readonly string[], later: SettingValu
   ),
 ]
 
-/** Settings go into the decree. A timeout of 0 follows later, because the nodes may have no place for it. */
+/** Most settings go into the decree. A `hibernation_timeout` of 0 is set later, because the nodes may have no place to keep the database awake. */
 const splitSettings = (settings: SettingValues): Record<'first' | 'later', SettingValues> => {
   const { hibernation_timeout, ...first } = settings
   return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }

@@ -17,7 +17,7 @@ type Install = Pick<JobInfo, 'app' | 'job' | 'database'>
 const DECISION_WITHIN_MS = 2 * 60_000
 const POLL_MS = 100
 
-/** The result of an install of which a node knows only the decree. */
+/** The result for a finished install whose job record is unavailable, so that only the decree shows its success. */
 export const INSTALLED: Stage = {
   phase: 'done',
   bytes: null,
@@ -50,7 +50,7 @@ export const awaitDecision = async (records: Records, install: Install, stopping
 }
 
 /**
- * The result of a job that the end of its node has interrupted.
+ * The result of a job that was interrupted when its node stopped.
  * @returns undefined if it has installed nothing
  * @throws DbClusterError `OUTCOME_UNKNOWN`
  */

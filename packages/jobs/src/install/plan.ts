@@ -24,11 +24,11 @@ export interface InstallRequest {
   readonly source?: string
   /** Whether it may replace a database that has tables. */
   readonly replace: boolean
-  /** Of a branch. */
+  /** When a branch expires. */
   readonly expiresAtMs?: number | undefined
-  /** Those that the caller of a branch or a sign-up names. They win over all others. */
+  /** The settings that the caller gives to a branch or a sign-up. They override inherited settings. */
   readonly settings?: SettingValues
-  /** Of a sign-up. */
+  /** Identifies the sign-up that creates the database. */
   readonly signUp?: Decree['signUp']
   /** Whether the source belongs to an earlier network. */
   readonly isFromNetwork?: boolean
@@ -38,7 +38,7 @@ export interface InstallRequest {
 export interface SourceFacts {
   readonly settings?: SettingValues | undefined
   readonly foreignKeys?: boolean | undefined
-  /** The pages in use. */
+  /** The bytes of the pages in use. */
   readonly usedBytes?: number
 }
 
@@ -50,9 +50,9 @@ export interface Situation {
   readonly source: SourceFacts
   /** The database that has the name now. */
   readonly target: DatabaseRecord | undefined
-  /** Absent: not known. The seal of an empty database has the last word. */
+  /** Whether the target has tables; absent if unknown. The final check happens when the target is sealed. */
   readonly hasTables?: boolean
-  /** The generation that had the name when the request arrived; 0 if none had. */
+  /** The target's generation when the request arrived; 0 if the target did not exist. */
   readonly seenGeneration: number
   readonly quota: Quota
   /** `database.max_size` of this node; 0 for no limit. */
@@ -62,11 +62,11 @@ export interface Situation {
 
 /** How a file becomes a database. */
 export interface InstallPlan {
-  /** What the new database may take the place of: any database without tables, or the generations up to this one. */
+  /** What the new database may replace: any database without tables, or the generations up to this number. */
   readonly replaces: 'empty' | number
-  /** Absent: as the node is configured. */
+  /** If undefined, the node's configuration decides. */
   readonly foreignKeys: boolean | undefined
-  /** What it has from its first moment, beside the settings that it keeps from the target. */
+  /** The initial settings of the new database, in addition to those that it keeps from the target. */
   readonly settings: SettingValues
 }
 
@@ -75,7 +75,7 @@ type Rule = (situation: Situation) => boolean
 
 const isCopy = ({ kind }: InstallRequest): boolean => kind === 'branch' || kind === 'create'
 const isItself: Rule = ({ request }) => request.source === request.target
-/** A restore gives back what was there, unless somebody has configured the name since, or it replaces another database. */
+/** A restore brings back the source's settings, unless a user has configured the target, or the restore replaces a different database. */
 const ifRestored: Rule = (situation) => {
   const { request, target } = situation
   if (request.kind !== 'restore') return false
@@ -95,7 +95,7 @@ const HEIRS: Readonly<Record<Heir, Rule>> = {
   replacement: (situation) => !isCopy(situation.request) && !ifRestored(situation),
 }
 
-/** Applies `inheritedBy` to a key of the source. A key without a row of its own is a label. */
+/** Whether the new database inherits this setting from the source. A key that is not in `SETTING_ROWS` is a label. */
 const inherits = (situation: Situation, key: string): boolean => {
   if (key === LINEAGE || key === RESTORED_FROM) return ifRestoredAsItself(situation)
   const { inheritedBy } = SETTING_ROWS.find(({ name }) => name === key) ?? SETTINGS.labels
@@ -134,7 +134,7 @@ const planCreation = (situation: Situation): InstallPlan['replaces'] => {
     throw notFound(request.target, 'a promotion replaces a database; a branch makes a new one')
   checkMayCreate({ principal: caller }, request.target)
   checkQuota(caller.app, quota)
-  // Any request may create the name meanwhile.
+  // Any request may create an empty database of this name while the job runs.
   return mayFill(situation) ? 'empty' : 0
 }
 
@@ -143,7 +143,7 @@ const planReplacement = ({ request, caller, seenGeneration }: Situation, target:
   authorize(caller, OPERATIONS.delete.scope, request.target)
   checkUnprotected(target)
   checkWritable(target)
-  // An application creates a deleted database again while its restore runs.
+  // An application's request may recreate a deleted database while its restore runs. The restore may replace that database.
   const isCreatedByRequest = seenGeneration === 0 && seed === undefined
   if (generation !== seenGeneration && !isCreatedByRequest) throw changedMeanwhile(request)
   return generation
@@ -162,7 +162,10 @@ const planFilling = (situation: Situation, target: DatabaseRecord): 'empty' => {
   return 'empty'
 }
 
-/** Programs create a database when they open its name. Filling it is a write, and an expiry deletes it. A sign-up never does: the database may be another customer's. */
+/**
+ * Whether the request may replace an empty database, which applications create just by opening a name. That needs the scope `write`, or `admin`
+ * if an expiry will delete the database. A sign-up never replaces one, because it may belong to another customer.
+ */
 const mayFill = ({ caller, request }: Situation): boolean =>
   request.kind !== 'create' && scopeCovers(caller.scope, request.expiresAtMs === undefined ? 'write' : 'admin')
 
@@ -175,7 +178,7 @@ const firstSettings = (situation: Situation): SettingValues => {
   if (request.kind === 'branch' && request.source !== undefined) settings[LINEAGE] = request.source
   if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
     settings[RESTORED_FROM] = request.source
-  // An expiry belongs to one cluster, so the target keeps it only through the decree.
+  // An expiry applies to one cluster only. To keep the target's expiry, the new decree must repeat it.
   const inherited = request.replace && target !== undefined ? undefined : (kept.expires_at ?? expires_at)
   const expiry = request.expiresAtMs ?? (Number(inherited) > nowMs ? inherited : undefined)
   return expiry === undefined ? settings : { ...settings, expires_at: expiry }
@@ -197,7 +200,7 @@ const checkLabelCount = ({ request, target }: Situation, settings: SettingValues
 
 const checkSize = (situation: Situation, settings: SettingValues): void => {
   const { request, caller, source, target, maxSizeBytes } = situation
-  // A backup comes back as it was. Above its limit, it then takes only deletions.
+  // A backup is restored even if it exceeds its size limit. The database then refuses to grow.
   if (request.kind === 'restore' && (target === undefined || settings.max_size !== undefined)) return
   const limitBytes = Number(settings.max_size ?? (target && settingValuesOf(target))?.max_size ?? maxSizeBytes)
   const { usedBytes = 0 } = source
@@ -206,7 +209,7 @@ const checkSize = (situation: Situation, settings: SettingValues): void => {
   throw databaseFull(internalName(caller.app, request.target), limitBytes, cause, howToMakeRoom(situation))
 }
 
-/** Names the place where the limit comes from, because the target may not exist yet. */
+/** The hint for a file that is too large. It names the origin of the limit, because the target may not exist yet. */
 const howToMakeRoom = ({ request, caller, source, target }: Situation): string => {
   const raise = (database: string): string => howToChange(internalName(caller.app, database), 'max_size=SIZE')
   if (request.settings?.max_size !== undefined) return 'Ask for a larger max_size'

@@ -5,7 +5,7 @@ import { atOneHolder, type RequestContext } from '@dbcluster/replica'
 import type { JobOrder } from '../work.js'
 
 /**
- * Has a database copied by the node whose replica has everything: the leader's, or any if it sleeps. It is not woken.
+ * Starts a backup on a node whose replica has every write: the leader's node, or any replica's node if the database sleeps. It wakes no database.
  * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`; why it failed, if it did so within a second
  */
 export const backUp = (
@@ -27,7 +27,7 @@ export const backUp = (
   )
 }
 
-/** The caller does not know which node makes a backup, and a store may fail on one node only. */
+/** Adds the node's name to an error. The store may fail on one node only, and the caller does not know which node made the backup. */
 const onThisNode = (node: StoreComponents, cause: unknown): DbClusterError => {
   const { code, message, hint, details } = toDbClusterError(cause)
   const { peerId } = node.network

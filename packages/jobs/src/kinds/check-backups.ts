@@ -17,7 +17,7 @@ import type { JobContext, JobOrder } from '../work.js'
 
 type Components = StoreComponents & RebuildComponents
 
-/** These are about the history; all other errors end the check. */
+/** These errors mean that the history is damaged, and go into the report. Any other error aborts the check. */
 const DAMAGE: ReadonlySet<string> = new Set(['BACKUP_DAMAGED', 'BACKUP_NOT_FOUND', 'FILE_INVALID'])
 
 /**
@@ -83,7 +83,7 @@ const checkHistory = async (
     const subject = { network: backups.catalog().network, database: name, backups: checked, only }
     return { damaged, replayed, gaps: await backups.historyReader.gaps(subject, work.signal) }
   } catch (thrown) {
-    // The first segment of a timeline is read to find its stretches.
+    // Listing the stretches can find damage too, because it reads the first segment of each timeline.
     const { code, message } = toDbClusterError(thrown)
     const last = checked.at(-1)
     if (code !== 'BACKUP_DAMAGED' || last === undefined) throw thrown

@@ -35,7 +35,7 @@ interface Subject {
   readonly name: string
 }
 
-/** The job waits so long for the nodes that are up. Its report names those that take longer. */
+/** How long the job waits for the reachable nodes to erase their data. The report names the nodes that take longer. */
 const NODES_WITHIN_MS = 45_000
 const POLL_MS = 100
 
@@ -95,7 +95,7 @@ const checkErasable = ({ coordinator, network }: EraseComponents, { name, databa
   )
 }
 
-/** A silent node may have run the first attempt, and another customer may have taken the name since. */
+/** Refuses a retry if the name was reused. An unreachable node may have run the first attempt, and the name may now belong to another customer. */
 const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: Subject): void => {
   const record = coordinator.database(name)
   if (record === undefined || lifeOf(record) === 1) return
@@ -105,7 +105,7 @@ const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: S
   )
 }
 
-/** A copy that is still being made would be missing from the report, and a restore would bring the rows back. */
+/** Refuses the erasure while a job copies from or to the database. The report would miss that copy, and a restore would bring the rows back. */
 const checkUnused = async (node: EraseComponents, context: RequestContext, database: string): Promise<void> => {
   const other = (await runningJobsOfApp(node, context)).find(
     (job) => isJobActive(job) && (job.source === database || (job.source !== undefined && job.database === database)),
@@ -122,7 +122,7 @@ const erase = async (node: EraseComponents, subject: Subject, job: JobContext): 
   const keys = keysNaming(node, app, database)
   const takeOut = (some: readonly KeyNaming[]) =>
     Promise.all(some.map(({ recordId: id }) => coordinator.ask({ kind: 'putKey', id, without: database })))
-  // These go first. Otherwise their next request would create the database again.
+  // First remove the name from the keys that outlast the database. Otherwise a request with such a key would create the database again.
   await takeOut(keys.filter(({ outlasts }) => outlasts))
   const generation = await endGeneration(node, name)
   const pending = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId)

@@ -22,7 +22,7 @@ import {
 } from '@dbcluster/replica'
 import type { JobOrder } from '../work.js'
 
-/** A replica that is further behind leaves the work to the leader's. */
+/** If a follower needs longer than this to catch up, the leader's node does the export. */
 const CATCH_UP_MAX_MS = 1_000
 const POLL_MS = 20
 /** Errors that the leader's node would return too. */
@@ -86,8 +86,7 @@ const exportWork = (node: Components, context: RequestContext, operation: JobOrd
 })
 
 /**
- * Begins an export from the replica on this node, which has everything that was acknowledged before the request arrived. It may
- * sleep, and sleeps on.
+ * Begins an export from the local replica, which must have every write acknowledged before the request. A sleeping replica stays asleep.
  * @throws DbClusterError `CONCURRENCY_LIMITED`; why it failed, if it did so within a second
  */
 const beginExport = (
@@ -103,7 +102,7 @@ const beginExport = (
     const copied = await copyWhole(node, name, { to: copy, signal, files: 2, isComplete: true }).finally(leave)
     if (copied === undefined) throw changedMeanwhile(name)
     report({ phase: 'writing', bytes: null })
-    // With the schema as its owner wrote it.
+    // The export shows the schema as the user wrote it, without the node's rewrites.
     await copies.writeOut({ copy, to, format, spreadsheet, ...(table === undefined ? {} : { table }) }, { signal })
     await rm(copy)
     return to
@@ -131,7 +130,7 @@ const exportAtFollower = async (
     return await beginExport(node, name, operation)
   } catch (error) {
     if (CERTAIN.has(toDbClusterError(error).code)) throw error
-    // A timeout may be that of the catch-up only.
+    // Fail only if the request itself has timed out. After a timeout of the catch-up, the leader's node can still export.
     context.deadline.check()
     return undefined
   }
@@ -154,7 +153,7 @@ const hasCaughtUp = async (
     timeoutMs: CATCH_UP_MAX_MS,
   })
   const { applied } = result as OperationResults['locate']
-  // Its node may know of another database of this name already.
+  // The leader's node may already have a newer database of this name.
   if (applied === undefined || !hasHistory(record, applied)) return false
   while (performance.now() < untilMs) {
     context.deadline.check()

@@ -47,7 +47,7 @@ export const branch = async (
 ): Promise<TransferStatus> => {
   const { database, as: target, expiresAtMs } = operation
   const isPast = operation.atMs !== undefined || operation.before !== undefined
-  // The past has rows that were deleted since.
+  // A past state may contain rows that were deleted since, so it needs the scope of a restore.
   if (isPast) authorize(context.principal, OPERATIONS.restore.scope, database)
   if (context.hops === 0) {
     checkOtherName(operation, `a branch of ${database} cannot have the name of its source`)
@@ -60,7 +60,7 @@ export const branch = async (
   await install.check()
   if (!isPast) return fromPresent(node, context, database, (source) => install.start(source, start))
   const present = node.coordinator.database(internalName(context.principal.app, database))
-  // The limit that the source has today applies to its branches.
+  // A branch of a past state inherits the source's current settings, such as its size limit.
   const withPresentSettings =
     (source: Source): Source =>
     async (to, job) => ({ ...(await source(to, job)), ...(present && { settings: settingValuesOf(present) }) })

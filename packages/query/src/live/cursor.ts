@@ -11,7 +11,7 @@ import type { SqlPlanner } from '@dbcluster/sql'
 
 type Position = number | bigint | string
 
-/** The cursor of one request. Its event ids are `HISTORY.POSITION`, so any node can continue the feed. */
+/** The cursor of one request. Its event ids are `LINEAGE.POSITION`, so any node can continue the feed. */
 export interface Cursor {
   /** The arguments of the statement, with `after`. */
   readonly args: Record<string, unknown>
@@ -23,7 +23,7 @@ const EXAMPLE = 'write the query as in SELECT id, … FROM changes WHERE id > :a
 
 /**
  * Binds `:after` to the position in `lastEventId`, else to the argument `after`, else to 0.
- * @throws DbClusterError `INVALID_REQUEST`, `INVALID_VALUE`; `CONFLICT` for the id of another history
+ * @throws DbClusterError `INVALID_REQUEST`, `INVALID_VALUE`; `CONFLICT` for the id of another lineage
  */
 export const cursorOf = (operation: WatchOperation, history: string, planner: SqlPlanner): Cursor => {
   const { statement, cursor: column = '', lastEventId } = operation
@@ -55,7 +55,7 @@ const lastPosition = (result: WatchChange['result'], column: string, after: Posi
   let last = after
   for (const { [at]: value } of rows) {
     if (!isPosition(value)) throw refusal(`the cursor ${name} has a value that is neither a number nor a text`)
-    // Only SQLite knows the collation of texts.
+    // Texts are only checked for inequality, because only SQLite knows their collation.
     const rises =
       typeof value === 'string' || typeof last === 'string' ? value !== last && value !== after : value > last
     if (!rises)
@@ -89,7 +89,7 @@ const positionIn = (id: string, tag: string): Position => {
       },
     )
   }
-  // The rows up to this position may be others now, so going on could miss rows without notice.
+  // After a restore or replacement, the same position may refer to other rows. Continuing could silently skip rows.
   if (idTag !== tag) {
     throw new DbClusterError('CONFLICT', 'the database was restored or replaced after the last event of this feed', {
       hint: 'read the present state, and begin a new feed without the last event id',

@@ -12,7 +12,7 @@ import {
   type ReadLease,
 } from '@dbcluster/replica'
 
-/** Nobody recalls a lease that does not stand, so it is taken again after this time. That happens while a voter's node is unknown. */
+/** The polling interval without a standing lease, when no recall announces a write. That happens while a voter's node is unknown. */
 const WITHOUT_RECALL_MS = 1_000
 
 type Lease = ReadLease & HeldLease
@@ -25,15 +25,14 @@ export interface VersionRequest {
 }
 
 /**
- * Waits for another version of a database's data, at the leader's node or at a sleeping replica. That node takes a lease once. After
- * that, each write is either its own, or begins with the end of that lease, so it waits without timers or messages.
- *
- * A version is a text: the history of the database, a slash, and the number in the file's header. It is the same on all nodes.
+ * Waits for a new data version, at the leader's node or at a sleeping replica. The node takes a lease once, and then needs no polling:
+ * it sees its own writes, and another node must recall the lease before it writes.
+ * A version is a text that is equal on all nodes: the database's lineage, a slash, and the number in the file's header.
  */
 export class DataVersions {
   readonly #components: Pick<DatabaseComponents, 'coordinator' | 'network' | 'reader'>
   readonly #databases: LocalDatabases
-  /** A lease that was taken after so many announcements. Taking it again would resume a paused leader. */
+  /** Each database's lease, which is reused until `changes.count` rises. Taking a new lease would resume a paused leader. */
   readonly #leases = new WeakMap<LocalDatabase, { readonly count: number; readonly lease: Lease }>()
 
   constructor(components: Pick<DatabaseComponents, 'coordinator' | 'network' | 'reader'>, databases: LocalDatabases) {
@@ -41,14 +40,14 @@ export class DataVersions {
     this.#databases = databases
   }
 
-  /** Waits at a node. @throws DbClusterError as {@link here} does; why the node did not answer */
+  /** Waits for a new version at the given node. @throws DbClusterError as {@link here} does; why the node did not answer */
   async at(peerId: string, { name, seen }: VersionRequest, deadline: Deadline): Promise<string> {
     const { network } = this.#components
     if (peerId === network.peerId) return this.here({ name, seen }, deadline)
     const replaced = this.#databases.running(name)?.hosted.leadership?.onReplaced(peerId, deadline.cancel)
     try {
       const payload = encodeMessage(seen === undefined ? { name } : { name, seen })
-      // The deadline ends the request first.
+      // The network's timeout is a second longer, so that the deadline always fires first.
       const options = {
         signal: deadline.signal,
         timeoutMs: deadline.leftMs() + 1_000,
@@ -69,7 +68,7 @@ export class DataVersions {
       const history = historyKeyOf(this.#components.coordinator.database(name))
       const kept = this.#leases.get(database)
       const lease = kept?.count === count ? kept.lease : await takeLease(database, deadline)
-      // A sleeping replica also learns of a wake by its record.
+      // A sleeping replica needs no standing lease, because a wake changes the database's record, which is announced too.
       const stands = lease.role === 'asleep' || lease.epochs !== undefined
       if (stands) this.#leases.set(database, { count, lease })
       const version = `${history}/${this.#versionOf(database, lease)}`

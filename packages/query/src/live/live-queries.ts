@@ -30,18 +30,18 @@ import { RunSlots } from './run-slots.js'
 import type { LastRun, Waiter } from './shared-query.js'
 import { WatchedDatabase } from './watched-database.js'
 
-/** Runs at once. One write can outdate thousands of queries, and their runs must not crowd out ordinary requests. */
+/** The most live queries that run at once. One write can outdate thousands of them, and they must not crowd out ordinary requests. */
 const RUNS_MAX = { database: 4, app: 16 } as const
-/** A stream counts once for each so many bytes of its statement and credential, which the node holds while it waits. */
+/** A stream uses one unit of the limit per this many bytes of its statement and credential, because the node keeps both in memory. */
 const STREAM_BYTES = 2_048
 /** The credentials of all streams are checked this long after a key has changed. Further changes share that check. */
 const RECHECK_AFTER_MS = 250
-/** A request ends this long before its deadline, and a credential that is about to expire is checked this seldom. */
+/** A request ends this long before its deadline. It is also the shortest interval between checks of a credential that is about to expire. */
 const MARGIN_MS = 1_000
 /** A peek that meets the start of a wake is refused by all replicas. It is repeated after these pauses. */
 const WAKE_PAUSES_MS = [100, 300, 600] as const
 
-/** Sends a read the way of all reads. */
+/** Sends a read through the ordinary query path. */
 export type Read = (
   context: RequestContext,
   operation: Peek,
@@ -58,7 +58,7 @@ export class LiveQueries {
   readonly #lastRuns = new LruMap<LastRun>(4 * LIMITS.streamsPerNode)
   readonly #slots = { database: new RunSlots(RUNS_MAX.database), app: new RunSlots(RUNS_MAX.app) }
   readonly #versionChecker = createChecker(DataVersionRequestSchema)
-  /** Of other nodes that wait for a version here. */
+  /** The deadlines of other nodes' requests that wait here for a new version. */
   readonly #peerWaits = new Set<Deadline>()
   #waiting = 0
   #recheck: NodeJS.Timeout | undefined
@@ -71,7 +71,7 @@ export class LiveQueries {
     this.#versions = new DataVersions(components, databases)
   }
 
-  /** Requests that wait now. */
+  /** The number of waiting requests. */
   get waiting(): number {
     return this.#waiting
   }
@@ -129,7 +129,7 @@ export class LiveQueries {
     watched.end(present === undefined ? deletedMeanwhile(record.name) : undefined)
   }
 
-  /** A node that is cut off hears of no recall. So the leases that it may have supported are checked when that support is over. */
+  /** A disconnected member cannot send recalls. So live queries check their leases as soon as that member's support has expired. */
   onMemberDisconnected(peerId: string): void {
     setTimeout(() => this.#databases.announceLossOf(peerId), this.#databases.leases.config.periodMs + 100).unref()
   }
@@ -191,7 +191,7 @@ export class LiveQueries {
     return watched
   }
 
-  /** The router knows the way, so the node sends a read of its own and sees who answers. */
+  /** Finds the node to watch, by sending a read through the router and noting which node serves it. */
   async #findSource(app: string, database: string, deadline: Deadline): Promise<string> {
     const { peerId } = this.#components.network
     const operation: Peek = { op: 'query', database, statement: { sql: 'SELECT 1' }, peek: true }
@@ -208,7 +208,7 @@ export class LiveQueries {
       } catch (thrown) {
         const [cause, pauseMs] = [toDbClusterError(thrown), WAKE_PAUSES_MS[attempt]]
         if (!isAsleepRefusal(cause)) throw cause
-        // A stream should go on when the database is awake again.
+        // Use a retryable error, so that the stream continues when the database is awake again.
         if (pauseMs === undefined)
           throw new DbClusterError('DATABASE_UNAVAILABLE', cause.message, {
             hint: 'wake it: `dbcluster db wake`',
@@ -225,7 +225,7 @@ export class LiveQueries {
       if (!(await this.#isAllowed(waiter.context))) waiter.end()
   }
 
-  /** If not, the request ends without a result. The next one gets the reason, or brings a new token. */
+  /** Whether the credential is still valid. If it is not, the request ends without a result, and the client's retry gets the error or brings a new token. */
   async #isAllowed({ request: { credential, operation } }: RequestContext): Promise<boolean> {
     try {
       const principal = await this.#components.authenticator.authenticate(credential)

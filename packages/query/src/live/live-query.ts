@@ -28,13 +28,13 @@ export interface LiveQuery {
 
 /**
  * Checks a request, and binds its cursor.
- * @param history of the database, as `historyKeyOf` gives it
+ * @param lineage the database's lineage, from `lineageKeyOf`
  * @throws DbClusterError `SQL_TOO_LARGE`; as {@link cursorOf} does
  */
 export const liveQueryOf = (operation: WatchOperation, history: string, planner: SqlPlanner): LiveQuery => {
   const { database, statement, consistency = 'weak', lastEventId = '' } = operation
   const { sql, args } = statement
-  // A stale replica could miss the last write for good, because no later run would follow.
+  // `none` becomes `weak`. A stale replica could miss the last write, and no later run would correct the result.
   const level = consistency === 'none' ? 'weak' : consistency
   const encoded = encodeMessage([sql, args ?? []])
   if (encoded.length > LIMITS.streamStatementBytes) {

@@ -12,11 +12,11 @@ const REST_MAX_MS = 1_000
 /** One request that waits for another result. */
 export interface Waiter {
   readonly context: RequestContext
-  /** The id of the result that its caller has. */
+  /** The id of the result that the caller already has. */
   readonly seen: string | undefined
-  /** The last version of the data for which a run has given `seen`. */
+  /** The last data version at which the query's result was still `seen`. */
   confirmedFor?: string | undefined
-  /** Its time is over. It ends as soon as a run has confirmed `seen`. */
+  /** Whether the wait has expired. The request then ends as soon as a run confirms `seen`. */
   isDue: boolean
   /** Answers the request. Without an outcome, its caller sends it again. */
   end(outcome?: WatchChange | DbClusterError): void
@@ -37,7 +37,7 @@ export interface SharedQueryComponents {
   inSlot(run: () => Promise<void>): Promise<void>
   peek(context: RequestContext, read: Peek): Promise<{ readonly result: unknown }>
   readonly lastRuns: LruMap<LastRun>
-  /** The query has no waiter and no run. */
+  /** Called when the query has no waiter and is not running. */
   onUnused(key: string): void
 }
 
@@ -68,14 +68,14 @@ export class SharedQuery {
     if (!this.#isRunning) this.#components.onUnused(this.#query.key)
   }
 
-  /** The data has another version. */
+  /** Call it when the data version has changed. */
   onChanged(): void {
     const version = this.#components.version()
     for (const waiter of [...this.waiters]) this.#confirm(waiter, version)
     this.#start()
   }
 
-  /** Confirms the result of a waiter without a run, if the last run has given it for this version. */
+  /** Confirms that a waiter's result is current, if the last run returned the same result at this version. */
   #confirm(waiter: Waiter, version: string | undefined): boolean {
     const last = this.#components.lastRuns.get(this.#query.key)
     if (version === undefined || last?.version !== version || last.id !== waiter.seen) return false
@@ -126,7 +126,7 @@ export class SharedQuery {
       const change = { id: idOf(result), result }
       const last = { id: change.id, version, nextAtMs: nextAtMs() }
       lastRuns.set(key, last)
-      // A feed goes on as another query, which has to keep the pace.
+      // A feed continues under a new key after each result. The new key inherits the earliest time of the next run.
       const next = keyAfter(change.id)
       if (next !== key && lastRuns.peek(next) === undefined) lastRuns.set(next, { nextAtMs: last.nextAtMs })
       for (const waiter of present) if (waiter.seen !== change.id) waiter.end(change)

@@ -9,7 +9,7 @@ import { SharedQuery, type SharedQueryComponents, type Waiter } from './shared-q
 
 /** After a new version, the node asks for the next one this much later. Queries could not keep up with more. */
 const VERSION_INTERVAL_MS = 50
-/** The node follows a database this long without a request, because a stream sends its next one in a moment. */
+/** The node keeps watching a database this long after the last request, because a stream sends its next request soon. */
 const LINGER_MS = 5_000
 
 /** What a {@link WatchedDatabase} works with. */
@@ -20,7 +20,7 @@ export interface WatchedComponents extends Omit<SharedQueryComponents, 'version'
   onEnded(): void
 }
 
-/** The live queries on one history of one database at this node. One request for the next version serves all of them. */
+/** The live queries on one lineage of one database at this node. One request for the next version serves all of them. */
 export class WatchedDatabase {
   readonly history: string
   readonly #name: string
@@ -80,7 +80,7 @@ export class WatchedDatabase {
       this.#deadline = deadline
       try {
         source ??= await this.#components.findSource(deadline)
-        // A new source answers at once, which shows that it works.
+        // Omit `seen` for a new source, so that it responds at once and proves that it works.
         const seen = isNew ? undefined : this.#version
         this.#onVersion(await this.#components.versions.at(source, { name: this.#name, seen }, deadline))
         failing = undefined

@@ -17,7 +17,7 @@ export const pauseAfterMs = (attempt: number): number => PAUSES_MS[Math.min(atte
 /** The longest pause during an election. Another node may know a leader that this one cannot hear. */
 const ELECTION_PAUSE_MS = 1_000
 
-/** Waits for the next attempt. After the loss of a node, attempts would take processor time from its many elections, so they wait for those. */
+/** Waits before the next attempt. If the leader is lost, waits for the election: a lost node causes many elections, and retries would slow them down. */
 export const pauseBeforeRetry = async (deadline: Deadline, pauseMs: number, leadership?: Leadership): Promise<void> => {
   const lost = leadership?.lostLeader
   if (leadership === undefined || lost === undefined) return deadline.pause(pauseMs)

@@ -116,7 +116,7 @@ export class Router implements Routing {
     if (served !== undefined) return served
     const endsAtSilence =
       follower === undefined && readOnly && STATELESS.has(operation.op) && holdersOf(record).length > 1
-    // The commit of an open transaction takes two requests.
+    // Forward the current step instead of the original operation, because the commit of an open transaction is split into two requests.
     const sent = operation.op === 'interact' ? operation : context.request.operation
     const options = { operation: sent, readOnly: changesNothing(route), leadership, endsAtSilence }
     const { result, meta } = await forward(network, target, context, options)
@@ -177,7 +177,7 @@ export class Router implements Routing {
     return woke ? performance.now() - sinceMs : 0
   }
 
-  /** A request that has waited must not reach the next owner of the name. */
+  /** Checks that the credential's database still exists. While the request waited, another owner may have taken the name. */
   #checkLife({ principal }: Route): void {
     if (principal.life !== undefined) checkLife(principal, (name) => this.#components.coordinator.record(name))
   }
@@ -196,7 +196,7 @@ export class Router implements Routing {
       const leader = replica ? nodeOf(record, await replica.leaderId(deadline)) : this.#rememberedHolder(record)
       if (leader !== undefined && (leader === network.peerId || mayForward)) return leader
     }
-    // The sender knew no better, and neither does this node. The replica here will report why it cannot serve.
+    // Do not forward a forwarded request to a guessed node. The local replica will serve it, or report why it cannot.
     if (replica !== undefined && hops > 0) return network.peerId
     if (hops > 0) {
       const message = `this node, to which the request was passed on, holds no running replica of ${record.name}`
@@ -226,7 +226,7 @@ export class Router implements Routing {
     )
   }
 
-  /** Resolves when the next attempt may start. @throws DbClusterError the error for the client, if there is none */
+  /** Resolves when the next attempt may start. @throws DbClusterError the client's error, if no attempt may follow */
   async #pauseOrThrow(
     route: Route,
     error: DbClusterError,
@@ -246,7 +246,7 @@ export class Router implements Routing {
       // Without a majority, the advice to wake the database would not help.
       throw noMajority() ?? error
     }
-    // The fate of a transaction is the answer of its leader, and no fault on the way.
+    // An error with `fate` is the leader's final answer about a transaction, so it is not retried.
     const isRetryable = error.details?.fate === undefined && mayRetry(error, changesNothing(route))
     const gone = isRetryable ? noMajority() : undefined
     // A replica has had no leader for long, and this attempt showed that no majority is back. More attempts would only delay the error.
@@ -259,7 +259,7 @@ export class Router implements Routing {
     const failingMs = performance.now() - failingSinceMs
     if (failingMs < PATIENCE_MS && deadline.leftMs() > pauseMs)
       return pauseBeforeRetry(deadline, pauseMs, replica?.hosted.leadership)
-    // Only now, because an import may take the name of a deleted database.
+    // Check for a deletion only after the last attempt, because an import may be about to reuse the name.
     if (coordinator.record(name)?.deleted === true) throw deletedMeanwhile(name)
     throw gone ?? unavailable(name, error, failingMs)
   }

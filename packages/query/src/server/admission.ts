@@ -7,7 +7,7 @@ import { RateLimiter } from './rate-limiter.js'
 
 /** A request that was admitted. */
 export interface Admitted {
-  /** What the credential has left. */
+  /** What remains of the credential's rate limit. */
   readonly rate: RateState | undefined
   /** Ends the request. Idempotent. */
   leave(): void
@@ -38,7 +38,7 @@ export class Admission {
   enter({ principal, hops, request: { operation } }: RequestContext): Admitted {
     // Only the node that the client reached counts the credential.
     const caller = hops === 0 ? callerOf(principal) : undefined
-    // Live queries wait for minutes. They have limits of their own, and a rate beside that of other requests.
+    // Live queries wait for minutes, so they have their own concurrency limits, and their rate is counted separately.
     if (operation.op === 'watch')
       return { rate: take(this.#keyRate, `watch/${callerOf(principal)}`, 'credential'), leave: () => undefined }
     // The name is not checked yet. An invalid one is refused a moment later.

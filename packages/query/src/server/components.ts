@@ -12,9 +12,9 @@ export interface NodeComponents extends AdminComponents {
   /** Counts the statements that clients send to this node. */
   readonly usage: Pick<UsageCounter, 'count' | 'countRequest'>
   readonly audit: AuditLog
-  /** For the records of jobs. Without it, a restart forgets them. */
+  /** The directory for the job records. Without it, a restart forgets all jobs. */
   readonly jobsDirectory: string | undefined
-  /** For the names that wait for the restore of a network. Without it, a restart forgets them. */
+  /** The file for the names that are reserved for a network's restore. Without it, a restart forgets them. */
   readonly reservationsFile: string | undefined
 }
 

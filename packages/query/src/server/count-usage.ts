@@ -19,7 +19,7 @@ import type { NodeComponents } from './components.js'
 type Usage = NodeComponents['usage']
 type Outcome = Partial<WriteResult> | JsonRows | { readonly error: Pick<ErrorBody, 'code' | 'message'> }
 
-/** Who uses which database. @param database the app's name for it */
+/** The account that a request's usage counts for. @param database the database's name within its app */
 export const accountOf = ({ app, subject }: Principal, database: string, { decree }: DatabaseRecord): UsageAccount => ({
   app,
   database,
@@ -80,21 +80,21 @@ export class Meter {
       readonly results: readonly StatementResult[]
     }
     if (failure === undefined) return this.#ran(checked, results)
-    // A transaction that fails has changed nothing. An open one goes on.
+    // A failed transaction is rolled back, so its rows do not count. An open transaction keeps its earlier changes.
     const before = op === 'interact' ? results : results.map((one) => ({ ...one, rowsAffected: 0 }))
     this.#ran(checked, [...before, { error: failure }])
   }
 
   /** The request failed as a whole. */
   failed(checked: readonly CheckedStatement[], { code, message, statementIndex }: DbClusterError): void {
-    // No replica took it. Clients send it again, and then its statements count.
+    // No replica ran the request. The client will retry, and the statements are counted then.
     if (errorTraits(code).retryable && code !== 'TIMEOUT') {
       const durationMs = performance.now() - this.#startedMs
       return this.#usage.countRequest(this.#account.app, { durationMs, code })
     }
     const failure = { error: { code, message } }
     const { length } = textsOf(this.#operation)
-    // Without an index, nothing says which statement is at fault. Without statements, it is the commit.
+    // If the error has no index, all statements count as failed. If the request has no statements, the commit counts as failed.
     const outcomes: Outcome[] =
       statementIndex === undefined
         ? new Array(Math.max(1, length)).fill(failure)
@@ -102,7 +102,7 @@ export class Meter {
     this.#ran(checked, outcomes)
   }
 
-  /** @param outcomes of the statements as they were sent. One more is that of the commit. */
+  /** @param outcomes one for each statement of the request. An extra outcome at the end belongs to the commit */
   #ran(checked: readonly CheckedStatement[], outcomes: readonly Outcome[]): void {
     const operation = this.#operation
     const statements: CountedStatement[] = []

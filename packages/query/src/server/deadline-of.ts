@@ -3,7 +3,7 @@ import { type CancelSignal, type ClientRequest, timeLimitMs } from '@dbcluster/p
 
 /** The time limit of a request. The signal cancels it. */
 export const deadlineOf = ({ timeoutMs, operation }: ClientRequest, signal?: CancelSignal): Deadline => {
-  // The migration of a large database takes minutes, and a live query waits that long. The protocol allows ten.
+  // A large migration or a live query can take minutes, so these operations may use the protocol's maximum of ten minutes.
   const mayTakeLonger = operation.op === 'transaction' || operation.op === 'batch' || operation.op === 'watch'
   const deadline = new Deadline(mayTakeLonger ? timeoutMs : Math.min(timeoutMs, timeLimitMs(operation.op)))
   if (signal?.aborted === true) deadline.cancel()

@@ -30,7 +30,7 @@ export interface QueryComponents
   readonly leaseMemory?: LeaseMemory
 }
 
-/** Supplies the components that programs of earlier releases do not give. Behind this function, each component is required. */
+/** Supplies defaults for the components that applications written for earlier releases omit. All other code can rely on complete components. */
 export const withDefaults = (given: QueryComponents): NodeComponents => ({
   backups: undefined,
   jobsDirectory: undefined,

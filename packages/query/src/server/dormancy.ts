@@ -16,8 +16,8 @@ const WHILE_DORMANT: ReadonlySet<OperationName> = new Set([
 export const isDormant = ({ coordinator }: Pick<QueryNode, 'coordinator'>): boolean => coordinator.level < OLDEST_LEVEL
 
 /**
- * Code behind this check may use all that `OLDEST_LEVEL` has.
- * @throws DbClusterError `NOT_ADMITTED` to a client, `NOT_REPLICA` to a node. Each then tries another node, in every release
+ * Refuses requests while the node is dormant. Code after this check may rely on all features of `OLDEST_LEVEL`.
+ * @throws DbClusterError `NOT_ADMITTED` to a client, `NOT_REPLICA` to a node. Clients and nodes of every release then try another node
  */
 export const refuseIfDormant = (node: Pick<QueryNode, 'coordinator'>, { request, hops }: RequestContext): void => {
   if (!isDormant(node) || WHILE_DORMANT.has(request.operation.op)) return

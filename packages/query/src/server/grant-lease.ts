@@ -18,28 +18,28 @@ const STANDS_MS = 120_000
 /** A lease for a serving process. It lets the process answer the reads of one credential from one database. */
 export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs'> {
   readonly limits: QueryLimits
-  /** When the node began to work on it, by `monotonicMs`. A later release or revocation of the file ends it. */
+  /** When the node began to grant the lease, by `monotonicMs`. Any later release or revocation of the file ends the lease. */
   readonly sinceMs: number
   /** The peer id of this node. */
   readonly servedBy: string
   /** What the credential has left of its rate. */
   readonly rate?: RateState
-  /** For the reads that take longer than microseconds. Each process counts its own. @default none */
+  /** The concurrency limits for reads that take longer than microseconds. Each process counts only its own reads. @default none */
   readonly concurrency?: readonly ConcurrencyLimit[]
-  /** A {@link LeaseRenewal} that has this among `revoked` ends the lease. @default the subject of the account */
+  /** The lease ends when a {@link LeaseRenewal} lists this subject in `revoked`. @default the subject of the account */
   readonly revokedAs?: string
-  /** What the reads count for. Absent: they are not counted. */
+  /** The usage account for the reads. If absent, they are not counted. */
   readonly account?: UsageAccount
   /** The database has the setting `integer_arguments`. */
   readonly integerArguments?: true | undefined
-  /** Whether the database enforces them. @default true */
+  /** Whether the database enforces foreign keys. @default true */
   readonly foreignKeys?: boolean
-  /** With it, the lease lasts beyond `untilMs` while the process has a {@link LeaseRenewal} with support for all these epochs. */
+  /** Present for a standing lease, which stays valid after `untilMs` while the latest {@link LeaseRenewal} has support for all these epochs. */
   readonly standing?: {
     readonly epochs: readonly string[]
     /** When the credential must be checked again. */
     readonly untilMs: number
-    /** For the report of its reads. */
+    /** The process reports its reads under this database name and caller. */
     readonly name: string
     readonly caller: string
   }
@@ -48,17 +48,17 @@ export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs
 /** A serving process's request for a lease. */
 export interface LeaseRequest {
   readonly credential: string | undefined
-  /** The app's name for it. */
+  /** The database's name within its app. */
   readonly database: string
   /** Requests that the process has answered and not reported yet. They count for the rate limits. */
   readonly requests: number
-  /** Whether a read through Raft must come first, as the levels `strong` and `linearizable` promise. */
+  /** Whether a read through Raft must come first, as the consistencies `strong` and `linearizable` promise. */
   readonly proven: boolean
 }
 
 /** What a serving process has done under its standing leases. */
 export interface LeaseReport {
-  /** `atMs` of its last renewal; 0 before the first. */
+  /** `atMs` of the process's last renewal; 0 before the first. */
   readonly sinceMs: number
   readonly reads: readonly (readonly [name: string, caller: string, count: number])[]
 }
@@ -107,7 +107,7 @@ export class ProcessLeases {
     if (lease === undefined || present?.decree.clusterId !== record.decree.clusterId) return undefined
     const { file, term, epochs, role, untilMs } = lease
     return {
-      // Any write recalls the standing lease of a follower or of a sleeping replica.
+      // The file of a follower or sleeping replica cannot change under a standing lease, because any write recalls the lease first.
       file: epochs !== undefined && role !== 'leader' ? { ...file, isFixed: true } : file,
       limits,
       term,
@@ -143,7 +143,7 @@ export class ProcessLeases {
     this.#revoked.push({ subject: `key:${id}`, atMs })
   }
 
-  /** A token ends with its key, and a key with its record. */
+  /** The subject whose revocation ends a lease. For a key, and for a token signed with that key, it names the key's record. */
   #revokedAs(subject: string): string {
     const [, id] = /^key:([^/]+)/.exec(subject) ?? []
     return id === undefined ? subject : `key:${recordOfKey((one) => this.#node.coordinator.key(one), id)?.id ?? id}`

@@ -46,7 +46,7 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   const { onlyReads, readOnly } = checked
   if (!onlyReads) authorizeWrites(checksFor(node, known), context, { operation, record: known })
   const record = known ?? (await create(node, context, operation))
-  // The node that has created the database has chosen its foreign keys.
+  // Check again for a new database, because only its record shows whether foreign keys are enforced.
   const { statements } = record === known ? checked : checkStatements(checksFor(node, record), operation)
   context.checked = statements
   const route = { record, operation, statements, readOnly, principal, deadline, context, local: node.operations }
@@ -71,7 +71,7 @@ const checksFor = (node: Checks, record: DatabaseRecord | undefined): Checks =>
     ? { planner: plannerWithoutForeignKeys(node.planner), limits: node.limits }
     : node
 
-/** In an open transaction only the write is refused, so the error says which statement that is. */
+/** Checks that the caller may write. In an open transaction, the error has the index of the first write, because only that statement is refused. */
 const authorizeWrites = (
   { planner }: Checks,
   { principal }: RequestContext,
@@ -79,7 +79,7 @@ const authorizeWrites = (
 ): void => {
   const check = (): void => {
     authorize(principal, OPERATIONS[operation.op].scope)
-    // The commit checks that too. A refusal here wakes no database, but would hide that a keyed write was applied.
+    // The commit checks this too, but an early refusal avoids a wake. A keyed write goes on, so that a retry learns whether it was already applied.
     if (!isKeyed(operation)) checkWritable(record)
   }
   if (operation.op !== 'interact') return check()

@@ -77,7 +77,7 @@ export const handle = (node: QueryNode, context: RequestContext): Promise<Handle
     .then(() => handler(node, context, operation))
 }
 
-/** This node may know more, or less, about the database of a credential than the node that has accepted it. */
+/** Checks that the credential's database still exists. This node's metadata may be newer or older than that of the node that accepted the credential. */
 const checkOwner = ({ coordinator, reserved }: QueryNode, { principal, hops }: RequestContext): void => {
   const name = internalName(principal.app, principal.databases?.[0] ?? '')
   const record = coordinator.record(name)
@@ -90,12 +90,12 @@ const checkOwner = ({ coordinator, reserved }: QueryNode, { principal, hops }: R
 const usesRows = (operation: Operation): operation is Operation & { readonly database: string } =>
   isDataOperation(operation) || ['open', 'branch', 'promote', 'watch'].includes(operation.op)
 
-/** For work that keeps to the deadline by itself, or that must say whether it has changed something. */
+/** Wraps a handler that observes the deadline itself, or that must finish to report whether it has changed something. */
 const untimed =
   <O extends OperationName>(work: Handler<O, unknown>): Handler<O> =>
   async (node, context, operation) => ({ result: await work(node, context, operation) })
 
-/** The response does not wait for the work beyond the deadline. */
+/** Wraps a handler so that the request fails at its deadline, even if the work continues. */
 const timed = <O extends OperationName>(work: Handler<O, unknown>): Handler<O> =>
   untimed((node, context, operation) =>
     context.deadline.wait(Promise.resolve(work(node, context, operation))).catch((cause: unknown) => {

@@ -24,7 +24,7 @@ import type { NodeComponents } from './components.js'
 import { Meter } from './count-usage.js'
 import type { GrantedLease } from './grant-lease.js'
 
-/** What a serving process reads with. */
+/** What a serving process needs to answer reads. */
 export interface LeasedReadComponents {
   readonly reader: Pick<FileReader, 'read' | 'readCheap'> & Partial<Pick<FileReader, 'readTogether'>>
   readonly planner: SqlPlanner
@@ -38,18 +38,18 @@ export interface LeasedRead extends Pick<HeldLease, 'released'> {
   readonly lease: GrantedLease
   /** When the request arrived, by `performance.now`. */
   readonly startedMs: number
-  /** Without one, only a single read that takes microseconds is answered. */
+  /** The request's time limit. If absent, the process answers only a single read that takes microseconds. */
   readonly time?: { readonly deadline: Deadline; readonly timeoutMs: number }
 }
 
-/** Saves a batch of writes from being planned twice. The planner decides what a read is. */
+/** A quick filter for obvious writes, so that they are not planned both here and in the node. The planner makes the final decision. */
 const MAY_READ = /^(?!\s*(?:insert|update|delete|replace|create|drop|alter)\b)/i
 
-/** The level of an operation that a serving process may be able to answer; undefined if only the node can. */
+/** The consistency of an operation that a serving process may be able to answer; undefined if only the node can. */
 export const leasedLevel = (operation: Operation): Consistency | undefined => {
   // A lease keeps the database awake, which a peek must not do.
   if (operation.op === 'query') return isPeek(operation) ? undefined : levelOf(operation)
-  // A lease shows only that the credential may read. `execute` needs more, also for a SELECT.
+  // A lease proves only the scope `read`. `execute` needs a higher scope, even for a SELECT.
   if (operation.op !== 'batch' && operation.op !== 'transaction') return undefined
   return (operation.statements as readonly Statement[]).every(({ sql }) => MAY_READ.test(sql))
     ? levelOf(operation)
@@ -60,7 +60,7 @@ const NEVER_ABORTED: Caller = { signal: new AbortController().signal }
 
 /**
  * Answers an operation from the file, with the code that the node uses.
- * @returns undefined if the node has to answer. It knows why, and can try another replica
+ * @returns undefined if the node has to answer. The node can explain the failure, or try another replica
  * @throws DbClusterError SQLite's error; `RESULT_TOO_LARGE`, `TIMEOUT`, `CANCELLED`
  */
 export const leasedRead = async (

@@ -32,7 +32,7 @@ export const nodeLeases =
   }
 
 /**
- * For programs from before release 0.4.0, whose nodes exchange no lease messages. A write needs only the promise of its own node. Such a
+ * For applications written before release 0.4.0, whose nodes exchange no lease messages. A write needs only the promise of its own node. Such a
  * lease excludes no other writer, so it serves no read: each `weak` read goes through Raft.
  */
 class UnconnectedLeases extends StandingLeases {

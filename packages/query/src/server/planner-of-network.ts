@@ -10,7 +10,7 @@ export const plannerOfNetwork = ({ planner, coordinator }: NodeComponents): SqlP
 export const dialectOfNetwork = ({ coordinator }: NodeComponents): Dialect =>
   new Dialect({ engine: () => engineOf(coordinator), evaluate: createEvaluator(), level: () => coordinator.level })
 
-/** What the SQLite of each member can do. Any of them may get a replica, and apply each write. */
+/** The SQLite features that all members have. Any member may get a replica, and must then apply every write. */
 const engineOf = (coordinator: NodeComponents['coordinator']): Engine => {
   const members = new Set(coordinator.roster?.members.map(({ peerId }) => peerId))
   const infos = coordinator.nodes().flatMap(({ peerId, info }) => (members.has(peerId) ? [info.value] : []))

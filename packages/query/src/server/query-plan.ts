@@ -3,12 +3,12 @@ import type { Principal, RowsResult } from '@dbcluster/protocol'
 import type { QueryNode } from './components.js'
 import { handle } from './handlers.js'
 
-/** An answer about usage waits no longer for a plan. */
+/** The time limit for getting a query plan for a usage report. */
 const PLAN_WITHIN_MS = 2_000
 
 /**
- * The steps of SQLite's plan for a statement, with NULL for each parameter. Each level of the tree adds two spaces.
- * It is a peek, and does not use up the principal's rate.
+ * The steps of SQLite's plan for a statement, with NULL for each parameter. A child step is indented by two spaces.
+ * The query is a peek, and does not count for the principal's rate limit.
  * @throws DbClusterError as a query does
  */
 export const queryPlan = async (

@@ -21,7 +21,7 @@ export class RateLimiter {
   /** When each caller may send a full burst again. */
   readonly #wholeAtMs = new LruMap<number>(CALLERS_MAX)
 
-  /** @param perSecond requests; also the size of a burst */
+  /** @param perSecond the allowed requests per second, which is also the size of a burst */
   constructor(perSecond: number, nowMs: () => number) {
     this.#perSecond = perSecond
     this.#nowMs = nowMs
@@ -31,7 +31,7 @@ export class RateLimiter {
     const nowMs = this.#nowMs()
     const wholeAtMs = Math.max(this.#wholeAtMs.get(caller) ?? 0, nowMs)
     const next = wholeAtMs + 1_000 / this.#perSecond
-    // A little more than a second: fractions of a millisecond must not cost the burst its last request.
+    // The extra 0.001 ms prevents rounding errors from refusing the last request of a burst.
     const waitMs = next - nowMs - 1_000.001
     // Rounding could otherwise report one request as remaining.
     if (waitMs > 0) return { state: { ...this.#state(wholeAtMs - nowMs), remaining: 0 }, waitMs }

@@ -3,8 +3,8 @@ import type { DiffOperation, RowsResult, SchemaDiff } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 
 /**
- * Without what SQLite and the nodes keep for themselves, such as the tables behind a full-text index. SQLite knows those only by their
- * names, and an app may have made `NAME_content` itself. The full-text modules write that name in single quotes.
+ * Reads the schema without the internal tables of SQLite and the nodes, such as the shadow tables of a full-text index. SQLite also reports
+ * an app's own `NAME_content` as a shadow table. The query tells them apart by the single quotes that full-text modules put around the name.
  */
 const DEFINITIONS = `SELECT type, name, sql FROM sqlite_schema
   WHERE sql IS NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND tbl_name NOT GLOB '_dbcluster_*'

@@ -56,7 +56,7 @@ export interface IncomingRequest {
 /** A request that is being answered. */
 export interface Answering {
   readonly response: Promise<ClientResponse>
-  /** The caller no longer waits. */
+  /** Call it when the caller no longer waits for the response. */
   readonly cancel: () => void
 }
 
@@ -101,7 +101,7 @@ export class QueryService {
     this.leases = createLeaseService(this.#node, this.#processes)
   }
 
-  /** As {@link handleClient}, without encoding: for the HTTP API of this node, which gives the result `withBytes`. */
+  /** Like {@link handleClient}, but without encoding, for this node's HTTP API. The caller must pass the result through `withBytes`. */
   answer(from: string, request: ClientRequest): Answering {
     const deadline = deadlineOf(request)
     return {
@@ -112,7 +112,7 @@ export class QueryService {
     }
   }
 
-  /** A request of an application or a gateway: its credential decides. */
+  /** Handles a request from an application or a gateway, and authenticates its credential. */
   handleClient(incoming: IncomingRequest): Promise<Uint8Array> {
     return this.#handle(incoming, (message) => {
       const request = this.#clientChecker.check(message) as ClientRequest
@@ -164,7 +164,7 @@ export class QueryService {
     )
   }
 
-  /** Ends the leases on a file, and resolves when no job of this node uses it. Call it before rqlited opens, closes or replaces the file. */
+  /** Ends the leases on a file, and resolves when no task of this node uses it. Call it before rqlited opens, closes or replaces the file. */
   releaseFile(path: string): Promise<void> {
     return this.#node.databases.release(path)
   }

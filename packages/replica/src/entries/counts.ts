@@ -2,38 +2,38 @@ import type { RqliteStatement } from '@dbcluster/rqlite'
 import { firstCallOf, type StatementPlan } from '@dbcluster/sql'
 
 /*
- * The counts of writes on rqlited's connection. A temporary table is in no snapshot and in no file, and a tenant can neither make
- * nor write one.
+ * These statements record `changes()` and `last_insert_rowid()` in temporary tables of rqlited's connection.
+ * Temporary tables are in no snapshot and no database file, and tenants can neither create nor write them.
  */
 
-/** Holds the row of {@link FORGET_ID}. */
+/** Creates the table into which {@link FORGET_ID} inserts. */
 export const TEMPORARY: RqliteStatement = {
   sql: 'CREATE TEMP TABLE IF NOT EXISTS _dbcluster_insert(id INTEGER PRIMARY KEY)',
 }
 
 /**
- * SQLite's last_insert_rowid keeps what an earlier insert left: an upsert that found its row, or an insert without rowid,
- * would report that id. So before an insert that may set none, the connection inserts a 0 of its own.
+ * Resets last_insert_rowid() to 0 before an insert that may not set it, such as an upsert or an insert into a table WITHOUT ROWID.
+ * Otherwise that insert would report the id of an earlier insert.
  */
 export const FORGET_ID: RqliteStatement = { sql: 'REPLACE INTO temp._dbcluster_insert VALUES (0)' }
 
-/** What each statement of a request did. Without rowids, it leaves `last_insert_rowid()` as it was. */
+/** The table that records the counts of each statement of a request. It has no rowids, so an insert into it keeps `last_insert_rowid()`. */
 export const NOTES = 'temp._dbcluster_notes'
 
-/** Empties {@link NOTES}. As writes, these also keep rqlite from taking the request for a read. */
+/** Creates and empties {@link NOTES}. These statements are writes, so they also prevent rqlite from treating the request as a read. */
 export const CLEAR_NOTES: readonly RqliteStatement[] = [
   { sql: 'CREATE TEMP TABLE IF NOT EXISTS _dbcluster_notes(at INTEGER PRIMARY KEY, changes, id) WITHOUT ROWID' },
   { sql: `DELETE FROM ${NOTES}` },
 ]
 
-/** Gives the statements that note the counts of the statement at an index. They follow it at once. */
+/** Returns the SQL that records the counts of the statement at index `at`. That SQL must run directly after the statement. */
 export interface CountNoter {
   (at: number, changes?: string, id?: string): readonly string[]
   /** The index of the last statement that calls `changes()`; -1 if there is none. */
   readonly lastUse: number
 }
 
-/** @param statements all of the request */
+/** @param statements all statements of the request */
 export const countNoter = (statements: readonly { readonly plan: StatementPlan }[]): CountNoter => {
   const lastUse = statements.findLastIndex(({ plan }) => firstCallOf(plan.sql, ['changes']) !== undefined)
   const note = (at: number, changes = 'changes()', id = 'last_insert_rowid()'): readonly string[] => [
@@ -43,6 +43,6 @@ export const countNoter = (statements: readonly { readonly plan: StatementPlan }
   return Object.assign(note, { lastUse })
 }
 
-/** A note sets `changes()` to 1. This sets it back, by writing a spare note once for each row. */
+/** Recording the counts sets `changes()` to 1. This SQL restores the earlier count n, by replacing a spare row n times. */
 const restoreChanges = (at: number, spare: number): string =>
   `REPLACE INTO ${NOTES} WITH n(i) AS (SELECT changes FROM ${NOTES} WHERE at = ${at} UNION ALL SELECT i - 1 FROM n WHERE i > 1) SELECT ${spare}, 0, 0 FROM n WHERE i > 0`

@@ -14,14 +14,14 @@ import type { StatementOutcome } from '../results.js'
  */
 const VERSION_MAX = 2 ** 31
 
-/** Images keep the version in their header. An import would take a small number or four letters there for the owner's `application_id`. */
+/** A random version that is neither a small number nor four letters. The import of an image would mistake those for the user's own `application_id`. */
 export const newVersion = (): number => {
   const version = randomInt(2 ** 24, VERSION_MAX)
   const text = String.fromCharCode(version >> 24, (version >> 16) & 0xff, (version >> 8) & 0xff, version & 0xff)
   return /\W/.test(text) ? version : newVersion()
 }
 
-/** Gives the data a new version. It comes last, so that a reader that sees the version also sees all rows of the request. */
+/** Sets a new data version. This statement runs last, so a reader that sees the version also sees all rows of the request. */
 export const raiseVersion = (version = newVersion()): RqliteStatement => ({ sql: `PRAGMA application_id=${version}` })
 
 /**
@@ -35,22 +35,25 @@ export const isWithoutEffect = ({ plan }: CheckedStatement, outcome: StatementOu
 }
 
 const hasWord = (word: string): string => `lower(sql) GLOB '*[^a-z0-9_]${word}[^a-z0-9_]*'`
-/** The keyword never follows a quote, so the text 'fail' does not count. */
+/** Finds the keyword FAIL. The pattern excludes a leading quote, so the string 'fail' does not match. */
 const HAS_FAIL = "lower(sql) GLOB '*[^a-z0-9_'']fail[^a-z0-9_]*'"
 
-/** Gives a row if a write may change the database although it fails or counts no row: under `FAIL`, or by a trigger that runs first. */
+/**
+ * Returns a row if the schema has `FAIL`, or a trigger that may run before its statement.
+ * In such a schema, a write can change data even though it fails or reports 0 changed rows.
+ */
 export const SIDE_EFFECTS = `SELECT 1 FROM sqlite_schema WHERE ${HAS_FAIL} OR type = 'trigger' AND (${hasWord('instead')} OR ${hasWord('ignore')} OR ${hasWord('before')} OR NOT ${hasWord('after')}) LIMIT 1`
 
-/** What {@link checkVersion} fails with; SQLite quotes it back. */
+/** SQLite's error message contains this text when {@link checkVersion} fails. */
 export const CHANGED_MARKER = 'dbcluster data has changed'
 
-/** What a transaction fails with when a statement changes more or fewer rows than when it was tried; SQLite quotes it back. */
+/** SQLite's error message contains this text when a statement changes a different number of rows than in its trial. */
 export const DIFFERS_MARKER = 'dbcluster tried it with another result'
 
-/** Reads the number of the data. */
+/** Reads the data version. */
 export const READ_VERSION = 'SELECT application_id FROM pragma_application_id'
 
-/** Reads the number of the data. @param expected with any other one it fails with {@link CHANGED_MARKER} */
+/** Reads the data version. @param expected if the version differs from this one, the query fails with {@link CHANGED_MARKER} */
 export const checkVersion = (expected: number | undefined): RqliteStatement =>
   expected === undefined
     ? { sql: READ_VERSION }

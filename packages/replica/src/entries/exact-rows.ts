@@ -14,16 +14,16 @@ import { type Description, needsColumns } from '../reads/describe.js'
 import type { StatementOutcome } from '../results.js'
 import type { PlannedStatement } from './write-units.js'
 
-/** Stands in for a statement that SQLite cannot compile. It fails, so that a transaction ends at the same place. */
+/** Marks a failing query that replaces a statement which SQLite cannot compile. A transaction then still fails at the right statement. */
 const REFUSED_MARKER = 'dbcluster refused this statement'
 const REFUSED = { sql: `SELECT json_extract('{}','${REFUSED_MARKER}')` }
 
-/** SQLite's error for an exact form that has another number of columns than the statement. */
+/** SQLite's error if the rewrite for exact values assumed the wrong number of columns. */
 const OTHER_COLUMNS = /^table _dbc\d* has \d+ values for/
 
 /**
- * Rewrites statements so that rqlite returns their rows as SQLite holds them: the rows of RETURNING, and of reads.
- * @param descriptions by index. A statement without one is only bound, as by {@link plain}
+ * Rewrites reads and RETURNING clauses so that rqlite returns their values exactly as SQLite stores them.
+ * @param descriptions the columns of each statement. A statement without a description only goes through {@link plain}
  */
 export const withExactRows = (
   statements: readonly CheckedStatement[],
@@ -37,11 +37,11 @@ export const withExactRows = (
     return statement.plan.returning ? exactWrite(statement, description) : exactRead(statement, description)
   })
 
-// Each spread stands last: V8 takes microseconds for each property behind one.
+// The object literals below put the spread last, because V8 takes microseconds for each property after a spread.
 
 /**
- * Binds a statement whose rows do not come from rqlite, which cannot send all values. A RETURNING only loses its columns: without the
- * clause, SQLite may visit the rows in another order, or give them other rowids.
+ * Binds a statement whose rows are not needed from rqlite. A RETURNING clause becomes `RETURNING 1`, because rqlite cannot send all values.
+ * The clause itself must stay: without it, SQLite may visit the rows in another order, or assign other rowids.
  */
 const plain = (statement: CheckedStatement): PlannedStatement => {
   const { plan, args, assert } = statement
@@ -74,7 +74,7 @@ const exactWrite = (statement: CheckedStatement, described: ReturnedColumns): Pl
   const hasExtra = rowidAt === described.columns.length
   const rows = (result: RqliteResult): RowsResult =>
     rowsOf(statement, described, hasExtra ? result.rows.map((row) => row.slice(0, -1)) : result.rows)
-  // Each row was inserted, so a second statement need not ask for the counts.
+  // If each returned row is an inserted row, the rows give the counts, and no extra query is needed.
   const hasCounts = rowidAt !== undefined && statement.setsRowid === true && statement.changed === undefined
   const counts = (result: RqliteResult): Pick<RqliteResult, 'rowsAffected' | 'lastInsertId'> => {
     const [id] = decodeExactRows([[result.rows.at(-1)?.[rowidAt ?? 0] ?? '0']], 1).rows[0] as [number | bigint]
@@ -99,16 +99,16 @@ const otherColumns = (): DbClusterError =>
     hint: 'an earlier definition in the batch has failed, or another request has changed the table. Nothing of this statement was applied: send it again',
   })
 
-/** Whether the statements behind this one in its batch find the schema without it. */
+/** Whether a statement of a batch is known to fail. Later statements then see the schema without its change. */
 export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean =>
   willFail === true || refusal !== undefined
 
-/** A `*` that is not that of `count(*)`. */
+/** Matches `*`, except in `count(*)`. */
 export const STAR = /(?<!\()\*/
 
 /**
- * A batch goes on after a failure. If a definition failed although it worked on the empty copy, the descriptions behind it may be
- * wrong. The statements whose rows or errors rest on them are refused.
+ * A batch continues after a failure. If a DDL statement worked on the empty schema copy but failed in rqlited, the node may have predicted
+ * the wrong columns for later statements. This function replaces the outcomes of those statements with an error.
  */
 export const afterFailedDefinition = async (
   outcomes: readonly StatementOutcome[],
@@ -136,16 +136,16 @@ export const afterFailedDefinition = async (
   })
 }
 
-/** What may have other columns than expected behind a failed definition: all views, and what it and later ones define. */
+/** The tables and views whose columns are uncertain after a failed DDL statement: all views, and the targets of these DDL statements. */
 const doubtfulNames = (
   statements: readonly CheckedStatement[],
   { definitions = [] }: KnownSchema,
 ): readonly string[] => {
   const plans = statements.map(({ plan }) => plan).filter(({ verb }) => /TABLE|VIEW/.test(verb))
-  // A table may get any name.
+  // A renamed table can have any name. The empty string matches all names.
   if (plans.some(({ verb, sql }) => verb === 'ALTER TABLE' && /rename/i.test(sql))) return ['']
   const views = definitions.filter(({ type }) => type === 'view').map(({ name }) => name)
-  // Quotes within a name may be doubled in the text.
+  // Keep only the part before the first quote, because SQL may double the quotes within a name.
   return [...views, ...plans.map(({ target = '' }) => target)].map(
     (name) => name.toLowerCase().split(/["'`]/, 1)[0] ?? '',
   )

@@ -24,7 +24,7 @@ interface Keyed {
   readonly key?: WriteKey | undefined
 }
 
-/** Expired keys that each new key removes. The bound keeps the first write after a busy hour short. */
+/** The most expired keys that are deleted for each new key. The limit keeps the first write after a busy hour fast. */
 const REMOVED_PER_KEY = 32
 
 const CREATE = [
@@ -32,12 +32,12 @@ const CREATE = [
   `CREATE INDEX IF NOT EXISTS ${KEYS_TABLE}_expiry ON ${KEYS_TABLE}(expires_at)`,
 ]
 
-/** Whether the counts of a statement are stored with its key. All others have none. */
+/** Whether the counts of a statement are stored with its idempotency key. Only statements that change rows have counts. */
 export const keepsCounts = ({ plan, key }: Keyed): boolean => key !== undefined && plan.kind === 'write'
 
 /**
  * The last statements of a transaction, which store its keys with the counts from {@link NOTES}. They fail if a key is in use.
- * @param statements of one request, or of a group of requests
+ * @param statements the statements of one request, or of a group of requests
  */
 export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
   const keys = [...new Set(statements.flatMap(({ key }) => key ?? []))]
@@ -68,7 +68,7 @@ export const findKey = ({ id, request, nowMs }: WriteKey): ReadStatement => ({
   params: [],
 })
 
-/** The results of the first `count` statements of the request that has stored this text. */
+/** Parses stored counts into the results of the request's first `count` statements. */
 export const storedCounts = (text: string, count: number): readonly WriteResult[] => {
   const stored = new Map(text.split(' ').map((one) => [one.split(':', 1)[0], one.split(':')]))
   return Array.from({ length: count }, (_, at) => {

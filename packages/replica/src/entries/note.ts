@@ -1,51 +1,51 @@
 import type { RqliteStatement } from '@dbcluster/rqlite'
 
 /*
- * A note is a comment in an entry of the Raft log. It names the callers, and the places of their statements among those of the node.
- * Notes are stored, so later releases must read this form: another one needs another number in the comment.
+ * A note is an SQL comment in an entry of the Raft log. It names the callers, and says where their statements are in the entry.
+ * Notes are stored, so later releases must read this format. A new format needs a new number after `dbcluster` in the comment.
  */
 
 /** The most characters of a statement that a history shows. */
 export const SHOWN_SQL_MAX_CHARS = 4_000
-/** Original texts in one note. Beyond this, a history shows further statements in their rewritten form. */
+/** The most characters of original SQL in one note. The history shows further statements in their rewritten form. */
 const TEXTS_MAX_CHARS = 64 * 1024
 
-/** The statements of the node that end a request with writes. SQLite stores neither, and callers cannot send them. */
+/** A note is attached to one of these PRAGMAs, with which the node ends each write request. SQLite never stores their text, and callers cannot send them. */
 const CARRIER = 'PRAGMA (?:application_id=\\d+|foreign_keys=(?:ON|OFF))'
 const WITHOUT_NOTE = new RegExp(`^${CARRIER}$`)
 const WITH_NOTE = new RegExp(`^${CARRIER} /\\*dbcluster1 ([\\w-]+)\\*/$`)
 
 /** One write of a caller in a request to rqlited. */
 export interface NotedWrite {
-  /** The index of the text that holds it. */
+  /** The index of the SQL text that contains the write. */
   readonly at: number
-  /** The characters of that text before it. */
+  /** The number of characters before the write in its SQL text. */
   readonly before: number
-  /** The characters of that text after it. */
+  /** The number of characters after the write in its SQL text. */
   readonly after: number
   readonly caller: string
-  /** What the caller wrote, if the node has sent something else. One character more than {@link SHOWN_SQL_MAX_CHARS} shows a cut. */
+  /** The caller's original SQL, if the node has rewritten it. A text longer than {@link SHOWN_SQL_MAX_CHARS} was truncated. */
   readonly written: string | undefined
-  /** How many of the first arguments are the caller's. -1: they only fit the text that was sent. */
+  /** How many of the leading arguments came from the caller; -1 if the arguments fit only the rewritten SQL. */
   readonly argumentCount: number
 }
 
 /** What a node says about a request that it has sent. */
 export interface Note {
-  /** The key of its outcome. */
+  /** The node remembers the outcome of the request under this id. */
   readonly id: string
-  /** It is a transaction of several requests. If it fails, the node sends their statements again, one by one. */
+  /** Whether several requests share this transaction. If the transaction fails, the node sends their statements again, one by one. */
   readonly isGroup: boolean
   readonly writes: readonly NotedWrite[]
 }
 
-/** Writes of one form at equal distances. Callers and texts are indexes into their lists, and -1 is no text. */
+/** Run-length encoding of `count` similar writes that are `step` statements apart. `caller` and `text` are list indexes; a `text` of -1 means none. */
 type Run = [count: number, step: number, before: number, after: number, caller: number, text: number, args: number]
 type Stored = [id: string, isGroup: 0 | 1, callers: string[], texts: string[], runs: Run[]]
 
 /**
- * Adds a note to the last statement of a request. It is in base64url, because a caller's name or text may hold the end of a comment.
- * @returns undefined if the last statement is not one of the node's own. A comment could change what another one stores or returns
+ * Appends a note to the last statement of a request. The note is in base64url, because a caller's name or SQL could otherwise close the comment.
+ * @returns undefined if the last statement is a caller's. A comment could change what that statement stores or returns
  */
 export const withNote = (
   statements: readonly RqliteStatement[],
@@ -61,7 +61,7 @@ export const withNote = (
 export const noteIn = (statements: readonly { readonly sql: string }[]): Note | undefined =>
   readNote(statements.at(-1)?.sql, (stored) => unpack(stored, statements))
 
-/** The id of that note, from the last statement alone. */
+/** The id of a request's note, read from the request's last statement. */
 export const noteIdIn = (sql: string | undefined): string | undefined => readNote(sql, ([id]) => id)
 
 const readNote = <T>(sql: string | undefined, read: (stored: Stored) => T): T | undefined => {
@@ -105,7 +105,7 @@ const unpack = ([id, isGroup, callers, texts, runs]: Stored, statements: readonl
     for (let made = 0; made < count; made += 1) {
       at += step
       const caller = callers[callerAt]
-      // Writes that share a text differ in their places.
+      // Two writes in the same SQL text cannot have the same offsets.
       const isRepeated = step === 0 && made > 0
       if (caller === undefined || statements[at] === undefined || isRepeated) throw new RangeError('no such place')
       writes.push({ at, before, after, caller, written: texts[text], argumentCount })

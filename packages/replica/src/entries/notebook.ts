@@ -7,7 +7,7 @@ import { noteIdIn, withNote } from './note.js'
 import { entryOutcome, failedOutcome, notedWrites, type SentWrites } from './sent-writes.js'
 import { UNDO } from './write-units.js'
 
-/** The memory of an outcome beside its results, and that of a result. */
+/** The estimated memory of one outcome without its results, and of each result. */
 const OUTCOME_BYTES = 256
 const RESULT_BYTES = 8
 /** The longest time for which {@link Notebook.annotate} keeps other requests waiting, unless one entry takes longer. */
@@ -28,7 +28,7 @@ type Execute = (statements: readonly RqliteStatement[]) => Promise<readonly Rqli
 export class Notebook {
   readonly #halfBytes: number
   readonly #waitMaxMs: number
-  /** No other node, and no other run of this one, has the same. */
+  /** A random prefix, so that ids are unique across nodes and restarts. */
   readonly #idPrefix = randomBytes(9).toString('base64url')
   #count = 0
   /** Requests without a response. Each has a caller that waits for it, so admission limits their number. */
@@ -102,8 +102,8 @@ export class Notebook {
 }
 
 /**
- * A transaction of rqlite whose last statement always fails. It leaves only the clock of the triggers and the last rowid on the
- * connection. No later entry reads those before it sets them, because a restart of rqlited loses them too.
+ * Whether an entry is a trial: a transaction whose last statement always fails. A replay can skip a trial, because it changes only the triggers'
+ * clock and the last rowid of the connection. Later entries set both before they read them, since a restart of rqlited resets them too.
  */
 const isTrial = ({ isTransaction, statements }: DecodedCommand): boolean =>
   isTransaction && statements.at(-1)?.sql === UNDO.sql

@@ -8,27 +8,27 @@ import { CHANGED_MARKER, DIFFERS_MARKER } from './data-version.js'
 import { type NotedWrite, SHOWN_SQL_MAX_CHARS } from './note.js'
 import { isFull } from './size-limit.js'
 
-/** Stands in an outcome for the code of a statement that has failed because the node guessed wrong. The node sends it again. */
+/** The code in a stored outcome if a statement failed because the rewriter guessed wrong. The node retries such a statement. */
 export const WRONG_GUESS = 'WRONG_GUESS'
 
 /** Where a statement of a caller is in a request to rqlited. */
 export interface Place {
   readonly statement: CheckedStatement
-  /** The index of the text that holds it. */
+  /** The index of the SQL text that contains the statement. */
   readonly at: number
-  /** The form in which it is sent. */
+  /** The statement as it is sent. */
   readonly sql: string
-  /** Where that begins in the text. @default where it first occurs */
+  /** The offset of `sql` in the text. @default its first occurrence */
   readonly start?: number
 }
 
 /** The callers' statements in a request to rqlited. Only a node that keeps a history calls the functions. */
 export interface SentWrites {
-  /** The subject of the credential; one for each statement if they come from several requests. */
+  /** The subject of the caller's credential. For a group of requests, a list with the subject of each statement. */
   readonly callers: string | readonly string[]
   /** All of the statements are applied, or none. */
   readonly isAtomic: boolean
-  /** One for each statement, reads included. */
+  /** The position of each statement, including reads. */
   places(): readonly Place[]
   /** What each statement did, up to the failure of a transaction. Rows may be missing. @throws DbClusterError `OUTCOME_UNKNOWN` */
   outcomes(results: readonly RqliteResult[]): readonly StatementOutcome[]
@@ -46,9 +46,9 @@ export const notedWrites = (
     const { sql: text, params = [] } = statements[at] as RqliteStatement
     const before = start ?? (text === sql ? 0 : text.indexOf(sql))
     const { plan, args = [] } = statement.given ?? statement
-    // A query that fails stands in for a write that cannot run. It has none of the arguments.
+    // A write that cannot run was replaced with a failing SELECT, which has no arguments.
     const count = sql.startsWith('SELECT ') ? 0 : plan.parameters.count
-    // The names of random values take numbers between those of the caller's names.
+    // Parameters for random values shift the numbers of the caller's named parameters.
     const isRenumbered = (statement.drawnBytes ?? 0) > 0 && !Array.isArray(args)
     writes.push({
       at,
@@ -72,7 +72,7 @@ export const entryOutcome = (
   try {
     outcomes = sent.outcomes(answer)
   } catch {
-    // The sender gets the same error when it reads the results.
+    // The error is not lost: the sender of the request gets it when it reads the results.
     return undefined
   }
   // The check of the version may have failed on this replica alone.
@@ -88,7 +88,7 @@ export const entryOutcome = (
   return isRolledBack ? { results, isRolledBack } : { results }
 }
 
-/** The outcome of a request that has failed as a whole. Only a deferred foreign key leaves no doubt. */
+/** The outcome of a request that failed as a whole. It is known only for a deferred foreign key violation, which always rolls back. */
 export const failedOutcome = (error: unknown): EntryOutcome | undefined =>
   isDbClusterError(error) && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY'
     ? { results: [], isRolledBack: true }

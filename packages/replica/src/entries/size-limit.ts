@@ -3,23 +3,23 @@ import { type DatabaseRecord, DbClusterError, formatSize, splitInternalName } fr
 import { HIDDEN_TABLES, isRead, KEYS_TABLE, type StatementPlan, type TemporaryChange } from '@dbcluster/sql'
 
 /*
- * The size limit is a query behind a write, in the same transaction and the same entry of the Raft log. It has the limit in its text,
- * and fails if the database is larger. So no replica needs a setting, and a replay of the log gives the same result (DESIGN.md).
+ * The node enforces the size limit with a query after the write, in the same transaction and Raft entry. The query contains the limit, and fails
+ * if the database is larger. So no replica needs a setting, and a replay of the log gives the same result (DESIGN.md).
  */
 
-/** Bytes of the pages in use. Applications cannot create tables in `temp`, so none of theirs can stand in for these functions. */
+/** The bytes of the pages in use. The prefix `temp.` prevents an application's table from shadowing these functions. */
 const ALL_BYTES =
   'SELECT (page_count - freelist_count) * page_size FROM temp.pragma_page_count, temp.pragma_freelist_count, temp.pragma_page_size'
 
 const HIDDEN_NAMES = [...HIDDEN_TABLES, `${KEYS_TABLE}_expiry`].map((name) => `'${name}'`).join()
 const PAGES = 'SELECT pgsize FROM temp.dbstat WHERE name'
-/** The definition of the keys may have added two pages to a schema, when the database was full. */
+/** Up to two pages of the schema do not count, because the node may have added the table of idempotency keys to a full database. */
 const SCHEMA_PAGES = `${PAGES}='sqlite_schema' AND EXISTS(${PAGES}='${KEYS_TABLE}') LIMIT 2 OFFSET 1`
 
-/** The bytes that count for the limit: all but those of the node's own tables. It reads their pages, so it takes longer with many keys. */
+/** Queries the bytes that count for the limit, which exclude the node's own tables. The query scans those tables, so many idempotency keys slow it down. */
 export const USED_BYTES = `SELECT (${ALL_BYTES}) - coalesce(sum(pgsize), 0) FROM (${PAGES} IN (${HIDDEN_NAMES}) UNION ALL SELECT * FROM (${SCHEMA_PAGES}))`
 
-/** What the query fails with; SQLite quotes it back. */
+/** SQLite's error message contains this text when {@link checkSize} fails. */
 const FULL_MARKER = 'dbcluster database is full'
 
 /** A deletion can take pages too: for the delete marks of a full-text index, or for rows that triggers add. */
@@ -27,7 +27,7 @@ const DELETION_SPARE_BYTES = 1024 * 1024
 
 /** The limit of a database for one request. */
 export interface SizeLimit {
-  /** Its `max_size`. */
+  /** The setting `max_size`. */
   readonly limitBytes: number
   /** The limit, or the size of a database that was already larger when the limit was set. */
   readonly allowedBytes: number
@@ -41,8 +41,8 @@ interface Limited {
 }
 
 /**
- * Remembers how far a database is above its limit. That takes one read after each change of its settings, and one per write for as
- * long as it is above. An equal limit proves nothing: it may have been lifted in between.
+ * Tracks how far a database is above its limit. It reads the size after each change of settings, and before each write while the database is
+ * too large. It does so even if the limit looks unchanged, because the limit may have been removed and set again.
  */
 export class SizeWatch {
   #known: { readonly limit: SizeLimit; readonly basis: unknown } | undefined
@@ -70,8 +70,9 @@ export const limitEach = <T extends Limited>(statements: readonly T[], limit: Si
   limit === undefined ? statements : statements.map((one) => withCeiling(one, ceilingOf([one], limit)))
 
 /**
- * Gives a transaction one check, after its last write. Temporary tables are gone by then, so each write from the first of them on has one.
- * @param eachFrom the writes from this index on are checked too, so that the failure is that of the right statement
+ * Adds one size check to a transaction, after its last write. That check would miss temporary tables, which are dropped before it.
+ * So from the first temporary table on, each write gets its own check.
+ * @param eachFrom the writes from this index on also get their own checks, so that the error names the right statement
  */
 export const limitTogether = <T extends Limited>(
   statements: readonly T[],

@@ -17,55 +17,54 @@ import { Misses } from './misses.js'
 import type { SentWrites } from './sent-writes.js'
 import { checkSize } from './size-limit.js'
 
-/** Runs a query so that its failure ends the text that it begins. rqlite takes a text that begins with a SELECT for a read. */
+/** A prefix that turns a guard query into a write. rqlite would treat a text that begins with SELECT as a read, and skip the guard. */
 const CHECK = 'REPLACE INTO temp._dbcluster_insert'
 const COUNTS: RqliteStatement = { sql: 'SELECT changes(), last_insert_rowid()' }
 
 /** The last statement of a trial. It fails, and so rolls back everything before it. */
 export const UNDO: RqliteStatement = { sql: "SELECT json_extract('{}','dbcluster only tried this')" }
 
-/** The counts again, if the rows are as many as expected. */
+/** Like {@link COUNTS}, but fails unless the previous statement changed exactly `changed` rows. */
 const countsOfTried = (changed: number): RqliteStatement => ({
   sql: `SELECT CASE changes() WHEN ${changed} THEN ${changed} ELSE json_extract('{}','${DIFFERS_MARKER}') END, last_insert_rowid()`,
 })
 
 /**
- * Put before a statement, in the same text, it makes rqlite's /db/request run the statement as a query: SQLite steps the
- * text's last statement, whatever it is. Without it rows of RETURNING are lost wherever rqlite's own parser does not
- * understand the statement, and a transaction is committed although one of its statements did not compile or its
- * RETURNING failed (measured; DESIGN.md).
+ * This prefix makes rqlite's /db/request run the statement after it as a query. That avoids two faults of rqlite (measured; DESIGN.md):
+ * - It loses the rows of RETURNING if its own parser does not understand the statement.
+ * - It commits a transaction even though a statement did not compile, or failed with RETURNING.
  */
 export const AS_QUERY = 'SELECT 1;'
 
-/** Functions that report on the previous statement. The node must put none of its own statements in between. */
+/** Whether the SQL calls a function that reports on the previous statement. The node must then insert no statement of its own before it. */
 export const callsPast = (sql: string): boolean =>
   firstCallOf(sql, ['last_insert_rowid', 'changes'], { withoutArguments: true }) !== undefined
 
 /** A statement in the form that rqlite gets, and the way to decode its rows. */
 export interface PlannedStatement extends CheckedStatement {
   readonly bound: RqliteStatement
-  /** Decodes its rows. @default they are exact as they come */
+  /** Decodes the statement's rows. @default the rows need no decoding */
   rows?(result: RqliteResult): RowsResult
-  /** Takes its counts from its rows. @default rqlite reports them, or a second statement does */
+  /** Derives the counts from the returned rows. @default rqlite or an extra query reports the counts */
   readonly counts?: ((result: RqliteResult) => Counts) | undefined
-  /** Turns an error about its rewritten form into one for the caller. */
+  /** Translates an error about the rewritten statement into an error for the caller. */
   explain?(error: DbClusterError): DbClusterError
 }
 
 type Counts = Pick<WriteResult, 'rowsAffected' | 'lastInsertId'>
 
-/** Statements as they go to rqlite in one request, and the way back. */
+/** The statements of one request to rqlite, and the functions that interpret its results. */
 export interface WriteUnits {
   readonly statements: readonly RqliteStatement[]
-  /** They must go to rqlite's endpoint that gives rows. */
+  /** Whether the request needs the endpoint of rqlite that returns rows. */
   readonly returnsRows: boolean
-  /** Undefined if they only read, or need no proof. */
+  /** Undefined if the statements only read, or need no proof. */
   readonly proof: ExecuteOptions['proof']
   /** Whether none of these outcomes has changed a row or the schema. Triggers are not considered. */
   changesNothing(results: readonly RqliteResult[]): boolean
-  /** What each did; in a transaction up to the first failure. @throws DbClusterError `OUTCOME_UNKNOWN`, `SQLITE_BUSY_SNAPSHOT` */
+  /** The outcome of each statement. For a transaction, the list ends at the first failure. @throws DbClusterError `OUTCOME_UNKNOWN`, `SQLITE_BUSY_SNAPSHOT` */
   collect(results: readonly RqliteResult[]): readonly StatementOutcome[]
-  /** Describes them for the history. */
+  /** Describes the statements for the history. */
   sentBy(callers: SentWrites['callers']): SentWrites
 }
 
@@ -79,16 +78,16 @@ interface Layout {
 
 interface Unit {
   readonly planned: PlannedStatement
-  /** Where its own result is, counted from the first of all. */
+  /** The index of the statement's result in rqlite's response. */
   readonly at: number
   readonly countsAt: number | undefined
-  /** The commit of a statement that has a transaction of its own. */
+  /** The index of the COMMIT, if the statement has a transaction of its own. */
   readonly commitAt: number | undefined
   readonly end: number
 }
 
 /**
- * Lays statements out for one request.
+ * Builds one request to rqlite from the callers' statements and the node's helper statements.
  * @param transaction must be true if a statement has a key
  */
 export const writeUnits = (
@@ -107,13 +106,13 @@ export const writeUnits = (
   const statements: RqliteStatement[] = versionCheck === undefined ? [] : [versionCheck]
   // This statement also keeps rqlite from taking the request for a read.
   if (needsTable) statements.push(TEMPORARY)
-  // A stored id must not come from an earlier request, which a restarted replica has not run.
+  // Reset the last rowid, which is stored with the key. A value from an earlier request would differ on a replica that has restarted since.
   if (note !== undefined) statements.push(...CLEAR_NOTES, FORGET_ID)
   if (misses !== undefined) statements.push(misses.start)
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
   const beganAtMs = Date.now()
   let clock = ''
-  /** For triggers and views. */
+  /** Sets the clock from which triggers and views read the time. */
   const setTime = ({ moment }: PlannedStatement): void => {
     const sql = setClock(moment?.().nowMs ?? beganAtMs)
     if (sql !== clock) push({ sql })
@@ -146,7 +145,7 @@ export const writeUnits = (
         ? push(one.changed === undefined ? COUNTS : countsOfTried(one.changed))
         : undefined
     if (note !== undefined && keepsCounts(one)) for (const sql of note(index)) push(as({ sql }))
-    // The note is within the transaction of a size check, and is rolled back with it.
+    // Record the success before the size check commits, so that a failed check rolls the record back too.
     for (const sql of noted?.after(index, !isQuery) ?? []) push({ sql })
     let commitAt: number | undefined
     if (lastCheck !== undefined && transaction) push(as({ sql: lastCheck }))
@@ -178,15 +177,15 @@ export const writeUnits = (
   return { statements, returnsRows, proof, changesNothing, collect, sentBy }
 }
 
-/** Outside of a transaction, only statements of the same text stop at a failure. */
+/** Joins a statement with its guard and follow-up statements. Outside a transaction, a failure stops only the rest of the same SQL text. */
 const oneText = (check: string | undefined, sql: string, after: readonly string[]): string => {
   const first = check === undefined ? TEMPORARY.sql : `${CHECK} ${check}`
   return after.length === 0 ? `${first};${sql}` : `${first};BEGIN IMMEDIATE;${sql}\n;${after.join(';')};COMMIT`
 }
 
 /**
- * Whether the statement at an index gets {@link FORGET_ID}. An id of the same request stays if a later statement asks for it: in
- * SQLite, an insert that adds no row leaves last_insert_rowid() as it is.
+ * Decides which statements get {@link FORGET_ID} before them. The id from an earlier insert of this request is kept if a later statement
+ * calls last_insert_rowid(). That matches SQLite, where an insert that adds no row keeps the id.
  */
 const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => boolean) => {
   const first = planned.findIndex(
@@ -219,7 +218,7 @@ const untilFailed = (
       },
     )
   }
-  // The statements that store keys and raise the version belong to no unit. Their failure counts for the last one.
+  // The statements that store keys and raise the version belong to no unit. If they fail, the last unit gets the error.
   const index = units.findIndex(({ end }, at) => failed < end || at === units.length - 1)
   return units
     .slice(0, index + 1)

@@ -20,7 +20,7 @@ import { holdersOf } from '../placement.js'
 import { takeOwnTimes } from './own-times.js'
 import type { RequestContext } from './request-context.js'
 
-/** A forwarded request gets this much less time. The other node knows whether anything was applied, so its timeout should come first. */
+/** A forwarded request gets this much less time, so that the other node times out first. Only that node knows whether anything was applied. */
 const ANSWER_MARGIN_MS = 20
 /** Time limit for other nodes to report on their replicas. A late status is of no use. */
 const STATUS_WITHIN_MS = 1_000
@@ -33,13 +33,13 @@ export interface Forwarded {
 
 /** How a request is forwarded. */
 export interface ForwardOptions {
-  /** Whether it can change nothing. */
+  /** Whether the request cannot change anything. */
   readonly readOnly: boolean
   /** @default the operation of the request */
   readonly operation?: Operation
   /** @default what is left of the request's time */
   readonly timeoutMs?: number
-  /** Of the follower here. The request fails when the other node is silent and has lost its role. @default it waits */
+  /** The local follower's view of elections. With it, the request fails once the other node is silent and no longer leads. @default the request waits */
   readonly leadership?: Leadership | undefined
   /** The request fails as soon as the other node is silent. @default false */
   readonly endsAtSilence?: boolean
@@ -93,7 +93,7 @@ const fellSilent = (): DbClusterError =>
     details: { outcome: 'unknown' },
   })
 
-/** Sends a request to other nodes in parallel. The result has those that responded in time. A forwarded request goes no further. */
+/** Sends a request to other nodes in parallel, and returns the responses that arrive in time. A forwarded request is not forwarded again. */
 export const peerAnswers = async <T>(
   network: QueryNetwork,
   peerIds: readonly string[],
@@ -117,12 +117,12 @@ export const peerAnswers = async <T>(
     }
   }
   const late = await Promise.all(peerIds.map(isLate))
-  // If all have missed the short limit, this node has probably stalled. It would report a sound database as unavailable.
+  // If all nodes timed out, this node has probably stalled. Retry once, so that a healthy database is not reported as unavailable.
   if (options.timeoutMs === undefined && late.every(Boolean)) await Promise.all(peerIds.map(isLate))
   return answers
 }
 
-/** The connected ones of these nodes, with the silent ones last. */
+/** Keeps the nodes that are connected, and sorts the silent ones last. */
 export const reachedOf = (network: QueryNetwork, peerIds: readonly string[]): readonly string[] => {
   const connected = new Set(network.connectedPeers())
   const rank = (peerId: string): number => Number(network.health(peerId).silent === true)
@@ -171,7 +171,7 @@ export const atOneHolder = async <T>(
   )
 }
 
-/** The error for a database whose majority this node cannot reach; undefined if it reaches one. */
+/** The error if this node cannot reach a majority of the database's replicas; otherwise undefined. */
 export const majorityGone = (
   network: QueryNetwork,
   record: DatabaseRecord,

@@ -5,7 +5,7 @@ import type { RequestContext } from './request-context.js'
 /** The response to a forwarded request. */
 type ForwardResponse = ClientResponse & { readonly ownMs?: readonly number[] }
 
-/** Reports the own time of each statement to the node that has forwarded a request, because that node counts it. */
+/** Adds each statement's run time to the response to a forwarded request, because the forwarding node keeps the usage statistics. */
 export const withOwnTimes = (
   { hops, checked }: Pick<RequestContext, 'hops' | 'checked'>,
   response: ClientResponse,

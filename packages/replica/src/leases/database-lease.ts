@@ -3,14 +3,14 @@ import type { Held } from './core/holder.js'
 import { areSameVoters, type Basis, writerOf } from './core/types.js'
 import { noLease, type StandingLeases } from './standing-leases.js'
 
-/** A recall takes one period at most. The router retries after this many. */
+/** The time limit for getting the writer's lease, in periods. A recall takes at most one period. After the limit, the router retries. */
 const CLAIM_PERIODS = 3
-/** The longest wait for a lease after a commit. Giving up leaves the client without an outcome, so it is long. */
+/** The longest wait for a lease after a commit. The limit is generous, because a timeout leaves the client with an unknown outcome. */
 const FENCE_LIMIT_MS = 10_000
 /** Pauses between a follower's requests while the leader's node grants nothing. */
 const FOLLOWER_PAUSES = { firstMs: 50, maxMs: 1_000 } as const
 
-/** Why a file has every acknowledged write. */
+/** The role in which a replica holds its lease. Each role has its own proof that the file has every acknowledged write. */
 export type Role = 'leader' | 'follower' | 'asleep'
 
 /** The members of a database's Raft cluster. */
@@ -23,7 +23,7 @@ export interface Members {
 
 /** A replica that is believed to lead. Both methods throw if it does not. */
 export interface Leader {
-  /** As it reported them a moment ago. */
+  /** The members that the replica reported a moment ago. */
   members(): Promise<Members>
   /** Reads through Raft, so that the file has every committed write. @returns the voters after that */
   prove(): Promise<readonly string[]>
@@ -36,7 +36,7 @@ export interface Leader {
 export class DatabaseLease {
   readonly #leases: StandingLeases
   readonly #name: string
-  /** A node has one lease on a database, so callers that need different ones take turns. */
+  /** A node has only one lease on a database, so callers that need different leases must run one after the other. */
   readonly #turns = new Mutex()
   #turnsTaken = 0
   #claim: Promise<void> | undefined
@@ -66,7 +66,7 @@ export class DatabaseLease {
     return this.#writes === 0 && this.basis('leader') !== undefined
   }
 
-  /** Defined if the file has every acknowledged write now. */
+  /** The support of the lease in this role. Undefined unless the file is known to have every acknowledged write. */
   basis(role: Role): Basis | undefined {
     return this.#held(role) && this.#leases.basis(this.#name)
   }
@@ -82,7 +82,7 @@ export class DatabaseLease {
 
   /**
    * Takes one step towards a follower's lease, and never waits.
-   * @param versionHere of the file; undefined if that is not known
+   * @param versionHere returns the version of the local file, or undefined
    */
   follow(grantor: string, members: Members, versionHere: () => number | undefined): void {
     const held = this.#leases.held(this.#name)
@@ -95,13 +95,13 @@ export class DatabaseLease {
     if (this.#turnsTaken > 0 || nowMs < this.#requestAtMs) return
     this.#requestAtMs = nowMs + backoffMs(this.#refusals, FOLLOWER_PAUSES)
     this.#refusals += 1
-    // The file may never get this version: a write without an outcome can have overtaken it.
+    // Request a new grant. The file may never reach the granted version, because a write with an unknown outcome may have replaced that version.
     if (held !== undefined) this.end()
     this.#leases.dispatch({ type: 'wanted', name: this.#name, terms: { grantor, ...termsOf(members, grantor) } })
   }
 
   /**
-   * Takes one step towards a lease on a sleeping file: the first proof leads to the requests, and the next one checks the file.
+   * Takes one step towards a lease on a sleeping file. The first call requests the promises, and a later call checks the file under them.
    * @param prove shows that the database sleeps, and that the file has every write; it returns undefined otherwise
    */
   async sleep<Proof extends Members>(prove: () => Promise<Proof | undefined>): Promise<Proof | undefined> {
@@ -125,7 +125,7 @@ export class DatabaseLease {
     }
   }
 
-  /** Resolves when the leader here may get a write. @throws DbClusterError as {@link lead} does */
+  /** Resolves when this node may send a write: it holds the writer's lease, and has recalled all grants. @throws DbClusterError as {@link lead} does */
   async beforeCommit(leader: Leader): Promise<void> {
     await this.lead(leader)
     await this.#leases.recallGrants(this.#name)
@@ -134,7 +134,7 @@ export class DatabaseLease {
   /**
    * Resolves when a committed write may be acknowledged. A node that has lost its lease meanwhile takes it again: that ends all leases
    * whose files were checked before the commit.
-   * @param members as the replica here reports them now
+   * @param members returns the members that the local replica reports now
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
   async afterCommit(members: () => Promise<Members>): Promise<void> {
@@ -170,7 +170,7 @@ export class DatabaseLease {
       const members = await leader.members()
       if (!this.#leases.reachesMajority(members.voters)) throw noLease(this.#name)
       const id = await this.#leases.acquire(this.#name, termsOf(members, peerId), untilMs)
-      // A lease that only lacked support keeps its check.
+      // If the same lease was only suspended for lack of support, the file needs no new check.
       if (id !== this.#checked?.id && areSameVoters(await leader.prove(), members.voters))
         this.#checked = { id, role: 'leader' }
     }

@@ -9,7 +9,7 @@ const VERSIONS = 2 ** 31
 /** Reads what the file of a running replica says about its own state. */
 export class FileVersions {
   readonly #reader: DatabaseComponents['reader']
-  /** The last file that was found to be a past state. */
+  /** The last version for which {@link isPastState} was true. */
   #past: { readonly run: string; readonly version: number } | undefined
 
   constructor(reader: DatabaseComponents['reader']) {
@@ -17,7 +17,7 @@ export class FileVersions {
   }
 
   /**
-   * The version for a grant. It names the last write (`writes/data-version.ts`), and by the proof what all writes did.
+   * The version for a grant: the data version (`entries/data-version.ts`) plus the proof's checksum over all writes.
    * @returns undefined if the file cannot be read now
    */
   of(replica: RunningReplica, file: DatabaseFile): number | undefined {
@@ -30,8 +30,8 @@ export class FileVersions {
   }
 
   /**
-   * Whether the file is a state that its database has had. A file that cannot be opened now counts as one, because its read
-   * fails too and reports the cause. A file whose proof cannot be read does not.
+   * Whether the file holds a state that the database really had at some time. False if the file's proof cannot be read.
+   * True if the file cannot be opened at all, because the read that follows then fails and reports the cause.
    */
   isPastState(replica: RunningReplica, file: DatabaseFile): boolean {
     let version: number | undefined

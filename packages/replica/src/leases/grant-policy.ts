@@ -1,15 +1,15 @@
 import { monotonicMs } from '@dbcluster/base'
 
-/** Raft reports a commit to the followers with the next write, or after 50 to 100 ms. An earlier lease would be of no use. */
+/** The shortest time between a write and a grant. Raft takes 50 to 100 ms to report a last commit to followers, so an earlier grant would be useless. */
 export const QUIET_MS = 100
-/** A lease costs the next write a round trip. It pays after so many reads without a write, or after so much time. */
+/** A grant costs the next write a round trip. So the leader grants only after this many reads, or this much time, without a write. */
 export const PAYS_AFTER = { reads: 24, ms: 1_000 } as const
 
 /** Decides when the leader's node grants leases to followers. */
 export class GrantPolicy {
   #lastWriteMs = Number.NEGATIVE_INFINITY
   #reads = 0
-  /** Counts writes that failed, and those of them that a read through Raft has followed. rqlited may still apply the others. */
+  /** rqlited may still apply a failed write until a read through Raft has settled it. These two fields count failed and settled writes. */
   #failedWrites = 0
   #settledWrites = 0
 
@@ -24,7 +24,7 @@ export class GrantPolicy {
     if (!isSettled) this.#failedWrites += 1
   }
 
-  /** @param readBarrier is called after a failed write. A later request gets its lease */
+  /** Whether a follower may get a lease now. @param readBarrier is called after a failed write. Requests are refused until it has succeeded */
   grants(readBarrier: () => Promise<void>): boolean {
     const quietMs = monotonicMs() - this.#lastWriteMs
     if (quietMs < (this.#reads < PAYS_AFTER.reads ? PAYS_AFTER.ms : QUIET_MS)) return false

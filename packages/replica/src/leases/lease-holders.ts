@@ -3,7 +3,7 @@ import { LEASE_MS } from './read-lease.js'
 
 /** Another process of this node that reads files under leases. */
 export interface LeaseHolder {
-  /** Resolves when the process has stopped starting reads of this file under its present or requested leases. */
+  /** Resolves when the process will start no more reads of this file, under either its current or its requested leases. */
   revoke(path: string): Promise<unknown>
 }
 
@@ -22,8 +22,8 @@ export class LeaseHolders {
   }
 
   /**
-   * Revokes all leases. A process that does not respond delays this until its last renewal expires: it gets the revocation before the next.
-   * @returns a promise that resolves when no lease from before the call is in use; undefined if that is so already
+   * Revokes all leases. If a process does not respond, this waits until its lease expires. The process sees the revocation before any renewal.
+   * @returns a promise that resolves when no earlier lease is in use; undefined if there is nothing to wait for
    */
   revoke(): Promise<unknown> | undefined {
     const held = [...this.#holders].map((holder) => holder.revoke(this.#path))
@@ -48,7 +48,7 @@ const returnedOrExpired = (revoked: Promise<unknown>): Promise<void> =>
     revoked.then(returned, () => undefined)
   })
 
-/** A timer of Node.js can fire up to a millisecond early. @returns a function that cancels the call */
+/** Calls `call` at `atMs` and never before, although a timer of Node.js can fire a millisecond early. @returns a function that cancels the call */
 const callAt = (atMs: number, call: () => void): (() => void) => {
   let timer: NodeJS.Timeout | undefined
   const check = (): void => {

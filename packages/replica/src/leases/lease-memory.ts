@@ -13,12 +13,12 @@ export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs'
 }
 
 /**
- * Reads the memory. Call it as soon as the earlier run of this node has certainly ended: its promises expire one period later.
- * @param periodMs how long a response to a heartbeat supports its sender
+ * Reads the stored lease period. Call it as soon as the node's previous process has certainly ended, whose promises expire one period later.
+ * @param periodMs how long the support from one heartbeat lasts
  */
 export const openLeaseMemory = async (file: string, periodMs: number, logger: Logger): Promise<LeaseMemory> => {
   const storedMs = await readLongestPeriodMs(file)
-  // A node may go back to release 0.4.0, which takes a file without `confirmed` for damaged.
+  // Keep the field `confirmed` for a downgrade: release 0.4.0 treats a file without it as damaged.
   if (storedMs < periodMs)
     await writeJsonFile(file, { longestPeriodMs: periodMs, confirmed: [] }).catch((error: unknown) =>
       logger.warn('Could not store the period of the leases', { file, error: toDbClusterError(error).message }),
@@ -34,6 +34,6 @@ const readLongestPeriodMs = async (file: string): Promise<number> => {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return 0
   }
-  // The file is damaged. To assume the period of the slowest profile costs only time.
+  // The file is damaged. Assume the longest period of any profile, which is safe and only delays the start.
   return TIMING_PROFILES.wan.electionMs
 }

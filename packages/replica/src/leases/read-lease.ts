@@ -12,14 +12,14 @@ export const LEASE_MS = 100
 
 /** Permission to read the file of one replica. */
 export interface ReadLease {
-  /** `stale` promises nothing about recent writes. It is for the level `none`. */
+  /** `stale` promises nothing about recent writes. It serves the consistency `none`. */
   readonly role: 'leader' | 'follower' | 'asleep' | 'stale'
   readonly file: DatabaseFile
   /** The term of the leader, or the last term of a sleeping replica's log; 0 for `stale`. */
   readonly term: number
   /** The lease serves requests that arrive before this time, by `monotonicMs`. */
   readonly untilMs: number
-  /** Of a standing lease. It lasts beyond `untilMs` while all these epochs have support, until it is revoked. */
+  /** Only a standing lease has epochs. It stays valid after `untilMs` while all of them have support, unless it is revoked. */
   readonly epochs?: readonly string[]
 }
 

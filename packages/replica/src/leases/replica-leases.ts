@@ -12,7 +12,7 @@ import type { RunningReplica } from './running-replica.js'
 import { leaseOnStopped, type SleepingLease, sleepingLease } from './sleeping-file.js'
 import type { StandingLeases } from './standing-leases.js'
 
-/** A follower or a sleeping replica requests a lease after so many reads within this time. A single read is cheaper without. */
+/** A follower or a sleeping replica requests a lease after this many reads within this time. For a single read, a lease costs more than it saves. */
 export const IN_USE = { reads: 2, withinMs: 60_000 } as const
 
 type Components = Pick<DatabaseComponents, 'coordinator' | 'reader' | 'replicas'>
@@ -49,7 +49,7 @@ export class ReplicaLeases {
       try {
         await this.#lead(replica, deadline)
       } catch (error) {
-        // Raft may still have its majority, because an rqlited outlives its node.
+        // Without a lease, read through Raft. Raft may still have a majority, because rqlited keeps running when its node dies.
         if (toDbClusterError(error).details?.lease === false) return replica.provenLease(deadline)
         throw error
       }
@@ -60,14 +60,14 @@ export class ReplicaLeases {
   }
 
   /**
-   * A lease for reads at the level `none`. The file may be behind, but it must be a state that the database has had.
+   * A lease for reads with the consistency `none`. The file may be behind, but it must be a state that the database has had.
    * @throws DbClusterError `DATABASE_UNAVAILABLE`, `NOT_LEADER`, `TIMEOUT`
    */
   async stale(replica: RunningReplica, deadline: Deadline): Promise<ReadLease> {
     const lease = await replica.staleLease(deadline)
     if (replica.hosted.proof?.isSettled === true && !replica.follows) return lease
     if (this.#versions.isPastState(replica, lease.file)) return lease
-    // A new leader sends the claim that ends the doubt.
+    // The file may lack a write. A leader can find out by itself, because a read through Raft also settles the proof.
     if (!replica.follows) return replica.provenLease(deadline)
     throw new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${this.#name} on this node may lack a write`, {
       hint: 'it waits for the leader to confirm that the write has failed everywhere; the other replicas are tried meanwhile',
@@ -87,7 +87,7 @@ export class ReplicaLeases {
     return this.standing.basis('leader') !== undefined
   }
 
-  /** A lease on the file of a sleeping replica, as {@link sleepingLease} gives it. For `weak` reads of a database in use, it stands. */
+  /** A lease on the file of a sleeping replica, from {@link sleepingLease}. Repeated `weak` reads get a standing lease. */
   async asleep(level: Consistency): Promise<SleepingLease | undefined> {
     const [components, name, { standing }] = [this.#components, this.#name, this]
     if (level !== 'weak') return sleepingLease(components, name, level)
@@ -184,7 +184,7 @@ export class ReplicaLeases {
     }
   }
 
-  /** A replica that has followed in between may have replaced its file by a snapshot. */
+  /** Ends the lease if the term has changed. The replica may have been a follower meanwhile, and replaced its file with a snapshot. */
   #checkTerm({ lastView }: RunningReplica): void {
     if (lastView !== undefined && lastView.raft.term !== this.#term && this.standing.leads) this.standing.end()
   }

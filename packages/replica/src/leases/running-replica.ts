@@ -6,7 +6,7 @@ import type { ReadLease } from './read-lease.js'
 
 /** A process that does not report its status within this time counts as unavailable. */
 const POLL_LIMIT_MS = 2_000
-/** A replica that takes longer to apply its log leaves the read to the others. The next read checks again. */
+/** If the replica takes longer than this to apply its log, another replica serves the read. The next read checks again. */
 const CATCH_UP_LIMIT_MS = 2_000
 /** A read through Raft that takes longer fails. The next caller starts another one. */
 const BARRIER_LIMIT_MS = 10_000
@@ -44,7 +44,7 @@ export class RunningReplica {
     return this.hosted.client
   }
 
-  /** It is a new object whenever the file may have changed. */
+  /** The replica's file. The getter returns a new object whenever the file may have changed. */
   get file(): DatabaseFile {
     return this.#file
   }
@@ -65,10 +65,7 @@ export class RunningReplica {
     return this.#hasCaughtUp
   }
 
-  /**
-   * The Raft id of the leader, as this replica last knew it. It need not be fresh: a node that is wrongly taken for the leader's does
-   * nothing and says so, and the caller then calls {@link forget}.
-   */
+  /** The Raft id of the last known leader. A stale id is harmless: the wrong node refuses the request, and the caller then calls {@link forget}. */
   async leaderId(deadline: Deadline): Promise<string | undefined> {
     return this.#view?.raft.leaderId ?? (await this.viewNow(deadline))?.raft.leaderId
   }
@@ -78,7 +75,7 @@ export class RunningReplica {
     return deadline.wait(this.#recentView()).catch(() => undefined)
   }
 
-  /** The view turned out to be wrong. */
+  /** Drops the cached view after it has proved wrong. */
   forget(): void {
     this.#view = undefined
   }
@@ -88,7 +85,7 @@ export class RunningReplica {
     if ((this.#view?.raft.term ?? 0) < (this.hosted.leadership?.term ?? 0)) this.forget()
   }
 
-  /** The file for a write under a standing lease. A write without an outcome may change it at any time, so the object is renewed. */
+  /** The file for a write under a standing lease. The object is renewed regularly, because a write with an unknown outcome may change the file later. */
   writerFile(): DatabaseFile {
     const nowMs = monotonicMs()
     if (nowMs - this.#fileRenewedMs < RECENT_MS) return this.#file
@@ -121,7 +118,7 @@ export class RunningReplica {
     return { role: 'leader', file: this.#file, term: this.#view?.raft.term ?? 0, untilMs }
   }
 
-  /** A lease for reads at the level `none`. @throws DbClusterError `DATABASE_UNAVAILABLE`, `TIMEOUT` */
+  /** A lease for reads with the consistency `none`. @throws DbClusterError `DATABASE_UNAVAILABLE`, `TIMEOUT` */
   async staleLease(deadline: Deadline): Promise<ReadLease> {
     if (this.#hasCaughtUp || (await deadline.wait(this.catchUp())))
       return { role: 'stale', file: this.renewFile(), term: 0, untilMs: monotonicMs() }
@@ -131,7 +128,7 @@ export class RunningReplica {
     })
   }
 
-  /** Gives the file a new object, so that the reader checks it again. A commit changes it, and a follower may install a snapshot without notice. */
+  /** Creates a new file object, which makes the reader check the file again. A commit or a follower's snapshot may have changed the file. */
   renewFile(): DatabaseFile {
     this.#file = { ...this.#file }
     return this.#file
@@ -166,12 +163,12 @@ export class RunningReplica {
   async #recentView(): Promise<View> {
     const oldestMs = monotonicMs() - RECENT_MS
     let view = this.#view
-    // A poll that is in progress may be too old already. The one after it is not.
+    // A poll in progress may have started too early. In that case the loop polls once more.
     while (view === undefined || view.requestedAtMs <= oldestMs) view = await this.#poll()
     return view
   }
 
-  /** One poll at a time. It belongs to no caller, so no caller's deadline ends it. */
+  /** All callers share one poll, so no caller's deadline cancels it. */
   #poll(): Promise<View> {
     this.#polling ??= this.#requestView().finally(() => {
       this.#polling = undefined
@@ -202,7 +199,7 @@ export class RunningReplica {
     return this.#nextBarrier
   }
 
-  /** To have applied an entry is not enough: its writes may have failed on this machine alone. */
+  /** Checks the proof of the applied entries, because their writes may have failed on this machine alone. */
   async #settle(view?: RaftView): Promise<void> {
     await this.hosted.proof?.settle(view).catch((thrown: unknown) => Promise.reject(this.#unavailable(thrown)))
   }
@@ -219,10 +216,10 @@ export class RunningReplica {
     }
   }
 
-  /** The time limit was this class's own. For the caller, whose time is not over, the replica is unavailable. */
+  /** Reports a timeout of this class as `DATABASE_UNAVAILABLE`, because the caller still has time to try another replica. */
   #unavailable(thrown: unknown): DbClusterError {
     const error = toDbClusterError(thrown)
-    // A process that has just started answers before it has any state to report.
+    // `INTERNAL` counts too: an rqlited that has just started responds before it has any state to report.
     if (error.code !== 'TIMEOUT' && error.code !== 'INTERNAL') return error
     return new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${this.#name} on this node does not answer`, {
       hint: 'it may be starting or overloaded; the other replicas are tried meanwhile',

@@ -11,8 +11,8 @@ export interface SleepingLease extends ReadLease {
 }
 
 /**
- * A lease on the file of a database that sleeps, and that stays asleep. Except at the level `none`, a majority of the replicas confirms
- * after this call that it sleeps, so the lease serves every level.
+ * A lease on the file of a sleeping database, without waking it. A majority of the replicas first confirms that the database sleeps,
+ * so the lease serves every consistency. Only `none` needs no confirmation.
  * @returns undefined if the database is awake or waking, if the replica here had not applied everything, or without that majority
  */
 export const sleepingLease = async (
@@ -31,7 +31,7 @@ export const sleepingLease = async (
   return leaseOnStopped(components, name, { stopped: proven, untilMs })
 }
 
-/** A lease on the file, if the directory is still as this stop has left it. */
+/** A lease on the file, if the replica's directory is unchanged since the stop in `stopped`. */
 export const leaseOnStopped = async (
   { coordinator, replicas }: Components,
   name: string,

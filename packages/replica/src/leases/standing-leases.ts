@@ -11,7 +11,7 @@ const REQUESTS_PER_PERIOD = 4
 /** Two nodes that recall each other's promises pause for a random time below this share of a period. It doubles at each attempt. */
 const FIRST_PAUSE_SHARE = 1 / 200
 
-/** What the leases of a node need of it. */
+/** What the leases need from their node. */
 export interface StandingLeasesComponents {
   nowMs(): number
   /** @returns a function that cancels the call */
@@ -33,7 +33,7 @@ export class StandingLeases {
   readonly #components: StandingLeasesComponents
   readonly #core: LeaseCore
   readonly #outbox = new Map<string, Message[]>()
-  /** Each is called after each event. A database has at most one for its lease, and one for each write. */
+  /** Callbacks that run after each event. A database has at most one for its lease, and one for each write. */
   readonly #waiters = new Set<() => void>()
   #usedAtMs = Number.NEGATIVE_INFINITY
   #isTicking = false
@@ -100,7 +100,7 @@ export class StandingLeases {
     return this.#core.giver.hasGrants(name, this.#use())
   }
 
-  /** Resolves when no follower does. That takes a period at most. */
+  /** Recalls all grants, and resolves when no follower relies on one. That takes at most one period. */
   async recallGrants(name: string): Promise<void> {
     const areReturned = (): boolean => !this.hasGrants(name)
     while (!areReturned()) {

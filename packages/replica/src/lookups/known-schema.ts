@@ -19,7 +19,7 @@ export const knownSchema = async (execution: Execution): Promise<KnownSchema> =>
   return deadline.wait(database.schema.get('', () => readForAll(execution).then(schemaOfRows)))
 }
 
-/** Has its own deadline, because other requests wait for the same answer. */
+/** Reads the schema with a deadline of its own, because several requests share the result. */
 const readForAll = async (execution: Execution): Promise<RowsResult> => {
   const deadline = new Deadline(READ_LIMIT_MS)
   try {

@@ -20,7 +20,7 @@ export const readThroughRqlited = (
 ): Promise<readonly RowsOutcome[]> =>
   checked === undefined ? readPlain(execution, statements) : readExact(execution, checked)
 
-/** The node's own reads are about names and texts, which rqlite does not convert. */
+/** The node's own reads need no rewrite for exact values: they return only names and texts, which rqlite does not convert. */
 const readPlain = async (execution: Execution, statements: readonly ReadStatement[]): Promise<RowsOutcome[]> => {
   return (await query(execution, statements)).map(({ error, columns, rows }) =>
     error === undefined ? { columns, rows } : { error: withoutIndex(error) },
@@ -28,8 +28,8 @@ const readPlain = async (execution: Execution, statements: readonly ReadStatemen
 }
 
 /**
- * rqlited runs each statement by itself. The version of the data, before and after them, shows that they saw one state. The schema
- * after them shows that they had the columns that its copy gave.
+ * rqlited runs each statement separately. So this function reads the data version before and after them, to check that they saw one state.
+ * It also reads the schema again at the end, to check that the predicted columns were right.
  */
 const readExact = async (execution: Execution, checked: readonly CheckedStatement[]): Promise<RowsOutcome[]> => {
   const [texts] = await query(execution, [SCHEMA_TEXTS])

@@ -19,14 +19,14 @@ import {
 import { read } from '../reads/read.js'
 import { readForWrite } from './read-for-write.js'
 
-/** Descriptions that are kept for one database, and about the characters of their texts and names. */
+/** The limits of one database's cache of column descriptions: the number of entries, and their approximate size. */
 const KEPT_MAX = 500
 const KEPT_MAX_CHARS = 512 * 1024
 const COLUMN_CHARS = 128
 
 /**
  * The schema as the leader has it: the replica's file where that is possible, and otherwise an empty copy.
- * @param isChanged whether definitions will run on it
+ * @param isChanged whether DDL statements will run, which requires the copy
  */
 export const schemaAtLeader =
   (execution: Execution, isChanged: boolean): SchemaSource =>
@@ -43,7 +43,7 @@ export const schemaAtLeader =
     return onSchemaCopy(execution, rows)(statements)
   }
 
-/** What is known about the present schema under a key. */
+/** Caches the result of `load` under a key until the schema changes. */
 export const keptWithSchema = async <T>(execution: Execution, key: string, load: () => Promise<T>): Promise<T> => {
   const { database, deadline, reader } = execution
   const { file } = await database.leaseForWrite('weak', deadline)
@@ -52,10 +52,10 @@ export const keptWithSchema = async <T>(execution: Execution, key: string, load:
 }
 
 /**
- * The columns that the statements of a request will have in rqlited, each after the definitions before it.
- * @param statements as the caller gave them, and as they are sent
- * @param from statements before this index need none
- * @returns by index. A definition has an entry if later columns depend on it
+ * Predicts the result columns of a request's statements, taking earlier DDL statements of the request into account.
+ * @param statements both as the caller gave them and as they are sent
+ * @param from statements before this index need no columns
+ * @returns a description by statement index. A DDL statement has one if later columns depend on it
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
 export const resultColumns = async (

@@ -1,17 +1,17 @@
 import type { DatabaseFile } from '@dbcluster/reader'
 import { WriteLock } from '../write-lock.js'
 
-/** Answers for one database. At the limit, the cache starts empty again. */
+/** The most cached answers for one database. At the limit, the cache is emptied. */
 const ANSWERS_MAX = 1_000
-/** No request has a longer time limit, so its own one ends the wait. */
+/** As long as the longest time limit of a request, so the request's deadline always ends the wait first. */
 const LOCK_WAIT_MS = 600_000
 
 /** What writes have looked up in the schema of one database. SQLite numbers the versions of a schema, and a new number empties the cache. */
 export class SchemaCache {
-  /** Writes that return rows share it from the lookup of their columns to their commit. Those that can change columns take it alone. */
+  /** A write that returns rows holds this lock shared, from the lookup of its columns to its commit. A write that can change columns holds it exclusively. */
   readonly lock = new WriteLock(LOCK_WAIT_MS)
   readonly #answers = new Map<string, Promise<unknown>>()
-  /** Each commit gives leases a new file object, so the number is read only once between two commits. */
+  /** The file object of the last check. Each commit creates a new object, so the schema version is read only once between two commits. */
   #checkedFile: DatabaseFile | undefined
   #version: string | undefined
 

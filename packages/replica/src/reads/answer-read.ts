@@ -36,14 +36,14 @@ export interface ReadRequest {
   readonly operation: ReadOperation
   readonly statements: readonly CheckedStatement[]
   readonly limits: QueryLimits
-  /** Whether SQLite also writes the rows of a query as objects. That doubles their size, so only the last hop wants it. */
+  /** Whether SQLite also encodes the rows as JSON objects. That doubles the result's size, so only the process that answers the client sets it. */
   readonly withObjects?: boolean
 }
 
 /**
  * The result of an operation that only reads.
  * @returns undefined if the source cannot give the rows
- * @throws DbClusterError SQLite's error, unless the result has a place for it; what the source throws
+ * @throws DbClusterError SQLite's error, unless the result reports it; what the source throws
  */
 export const answerRead = async (source: ReadSource, request: ReadRequest): Promise<unknown> => {
   const { operation, statements, limits, withObjects = false } = request
@@ -64,7 +64,7 @@ export const answerRead = async (source: ReadSource, request: ReadRequest): Prom
 export const readChecked: typeof readStored = (source, checked, options) =>
   (checked.some(({ plan }) => readsCatalog(plan)) ? readCatalog : readStored)(source, checked, options)
 
-/** Tools that read the schema see it as its owner wrote it. */
+/** Runs reads of the catalog. They show the schema as the user wrote it, without the node's rewrites. */
 const readCatalog: typeof readStored = async (source, checked, options) => {
   const statements = await withCatalogAsWritten(source, checked)
   const outcomes = statements && (await readStored(source, statements, options))

@@ -17,7 +17,7 @@ export const asWritten = (rows: RowsResult['rows']): RowsResult['rows'] =>
   rows.map((row) => row.map((value) => (typeof value === 'string' ? decodeDefault(originalDefinition(value)) : value)))
 
 /**
- * Reads whose expressions see those texts too, as in `length(sql)`, and that do not see the node's own tables.
+ * Rewrites reads of the catalog to hide the node's own tables, and so that expressions such as `length(sql)` see the user's original definitions.
  * @returns undefined if the source cannot give the schema
  */
 export const withCatalogAsWritten = async (

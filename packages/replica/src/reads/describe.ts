@@ -16,7 +16,7 @@ export type Description = Columns | { readonly error: DbClusterError }
 
 /** The columns of a statement. */
 export interface Columns extends ReturnedColumns {
-  /** For an insert: whether the table itself may compute a large value for one of them. */
+  /** For an insert: whether a default or a generated column may put a large value into the returned columns. */
   readonly mayBeLarge?: boolean
 }
 
@@ -40,7 +40,7 @@ export const needsColumns = ({ plan, assert }: CheckedStatement): boolean =>
 export const isDefinition = ({ kind, verb }: StatementPlan): boolean =>
   kind === 'ddl' && /^(?:CREATE|ALTER|DROP|ANALYZE)/.test(verb)
 
-/** An empty database in the memory of a reader process, with the schema of these texts. Its statements may be definitions. */
+/** Runs statements, including DDL, on an empty in-memory database with the schema in `texts`. A reader process holds that database. */
 export const onSchemaCopy =
   ({ database, deadline, reader }: Execution, texts: RowsResult['rows']): SchemaSource =>
   async (statements) => {
@@ -62,7 +62,7 @@ export const onSchemaCopy =
     return outcomes
   }
 
-/** A definition as it runs on the copy. The query of CREATE TABLE … AS gives its columns, but need not run. */
+/** Prepares a DDL statement for the schema copy. The query of CREATE TABLE … AS gets `LIMIT 0`, because only its columns matter. */
 export const asDefinition = ({ sql, verb }: StatementPlan): ReadStatement => {
   const next =
     verb === 'CREATE TABLE'
@@ -72,17 +72,17 @@ export const asDefinition = ({ sql, verb }: StatementPlan): ReadStatement => {
   return { sql: `${sql.slice(0, next.end)} SELECT * FROM (${sql.slice(next.end)}\n) LIMIT 0`, params: [] }
 }
 
-/** The text that has the columns of a statement. Statements that differ only before their RETURNING share it. */
+/** A query with the same result columns as the statement. Writes with the same table and RETURNING clause get the same query. */
 export const describedSql = (plan: StatementPlan): string => (plan.returning ? returningAsQuery(plan) : plan.sql)
 
-/** Generated columns, and those whose default is long or has a function that can make much of little. */
+/** Finds columns that may get large values: generated columns, and those whose default is long or calls a function such as zeroblob(). */
 const LARGE_COLUMNS = `SELECT name FROM (SELECT name, hidden, lower(dflt_value) AS d FROM pragma_table_xinfo(?))
   WHERE hidden > 1 OR length(d) > 1000 OR d GLOB '*randomblob*[0-9][0-9][0-9][0-9]*'
     OR instr(d, 'zeroblob') OR instr(d, 'printf') OR instr(d, 'format') OR instr(d, 'replace')`
 
 /**
- * Lets SQLite compile the statements that have rows, and run the definitions among them.
- * @returns an entry for each plan. That of a definition has no columns
+ * Finds the result columns of statements. SQLite compiles the statements that return rows, and runs the DDL statements between them.
+ * @returns a description for each plan. A DDL statement has no columns
  */
 export const describe = async (
   source: SchemaSource,

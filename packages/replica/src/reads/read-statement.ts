@@ -21,7 +21,7 @@ const boundRead = (
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
 ): ReadStatement => {
   const { sql, values: typed } = withWholeTexts(plan, typedArguments(plan, args))
-  // The reader takes whole REALs too. Its public type cannot say so without breaking programs that read the values.
+  // The reader also accepts whole REALs. Adding them to its public type would break existing applications, hence the cast.
   const values = typed as readonly SqlValue[]
   const written = sql === plan.sql ? undefined : { writtenSql: plan.sql }
   const { names } = plan.parameters
@@ -34,7 +34,7 @@ const boundRead = (
 
 const hasNul = (value: SqlArgument | undefined): value is string => typeof value === 'string' && value.includes('\0')
 
-/** The reader's binding cuts an argument off at U+0000. Such a text is bound as bytes, and SQLite makes a text of them. */
+/** The reader's SQLite binding truncates a text at U+0000. So a text with that character is bound as bytes, and converted back in SQL. */
 const withWholeTexts = (
   plan: StatementPlan,
   values: readonly SqlArgument[],
@@ -56,7 +56,7 @@ const withWholeTexts = (
 
 const PAST = ['last_insert_rowid', 'changes', 'total_changes']
 
-/** What an earlier request did: each has a connection of its own, where these functions give 0. */
+/** Refuses functions that report on earlier writes. A read runs on another connection than writes, where these functions would return 0. */
 export const refusePast = (sql: string): void => {
   const name = firstCallOf(sql, PAST, { withoutArguments: true })
   if (name === undefined) return

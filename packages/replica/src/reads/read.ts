@@ -21,7 +21,7 @@ export type ReadSource = (reads: Reads) => Promise<readonly RowsOutcome[] | unde
 
 /** What reads a file, for whom, and within which limits. */
 export interface ReadContext {
-  /** Each method may decline a job by returning undefined. */
+  /** Each method may decline a read by returning undefined. */
   readonly reader: {
     read(job: ReadJob, caller: Caller, times: number[]): Promise<JsonRows | undefined>
     readTogether?: DatabaseComponents['reader']['readTogether']
@@ -31,8 +31,8 @@ export interface ReadContext {
 }
 
 /**
- * Reads the file of a replica. This is the only way to it, in the node and in serving processes, for the leader, a follower and a
- * sleeping replica. Reads never enter the Raft log: nothing could end them there, and each replica would run them again at each start.
+ * Reads the file of a replica. All reads use this function, in the node and in serving processes, whether the replica leads, follows or sleeps.
+ * Reads never enter the Raft log, because nothing could cancel them there, and each replica would repeat them at each start.
  * @returns undefined for the few results that only rqlited can give
  * @throws DbClusterError `RESULT_TOO_LARGE`; `DATABASE_UNAVAILABLE` or `OVERLOADED` if a retry may help
  */
@@ -95,7 +95,7 @@ const failedRead = (
     case 'bytes':
       throw tooLarge(`more than ${bytesMax} bytes, the limit (sql.max_result_size of the node)`, false)
     case 'killed':
-      // Not OVERLOADED, which is retried: each attempt would end two more processes.
+      // Do not report OVERLOADED: the router would retry, and each attempt would kill two more reader processes.
       throw new DbClusterError('RESULT_TOO_LARGE', `the read needs more memory than a reader may have: ${message}`, {
         hint: 'read fewer rows at a time, and compute smaller values',
       })

@@ -7,10 +7,7 @@ const TABLES = `SELECT name, type, sql, coalesce(rootpage, 0) = 0 FROM sqlite_sc
   AND sql IS NOT NULL ORDER BY rowid`
 const COLUMNS = `SELECT m.name, p.name FROM sqlite_schema AS m, pragma_table_xinfo(m.name) AS p
   WHERE p.hidden <> 1 AND m.type = 'table' AND m.rootpage > 0 AND m.name NOT LIKE 'sqlite\\_%' ESCAPE '\\' ORDER BY m.rowid, p.cid`
-/**
- * Views and virtual tables get one statement each. A view of a dropped table, or a virtual table without its own tables, would fail a
- * statement for all.
- */
+/** Each view and virtual table is queried separately. A broken one, such as a view of a dropped table, would make a combined query fail. */
 const COLUMNS_OF_ONE = 'SELECT ?1, name FROM pragma_table_xinfo(?1) WHERE hidden <> 1 ORDER BY cid'
 
 /**

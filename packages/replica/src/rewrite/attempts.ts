@@ -39,7 +39,7 @@ const isSame = (one: CheckedStatement, other: CheckedStatement | undefined): boo
 
 const isStale = (error: DbClusterError): boolean => isForOtherSchema({ error }) || markerIn(error.message) === 'default'
 
-/** Takes the node's own texts out of errors and rows. */
+/** Removes the traces of the node's rewrites from errors and rows. */
 export const forCaller = (
   { execution, statements }: Rewriter,
   outcomes: readonly StatementOutcome[],

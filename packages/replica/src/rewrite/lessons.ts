@@ -1,22 +1,22 @@
 import type { DbClusterError } from '@dbcluster/protocol'
 import { otherDefinitionsIn, otherTriggersIn, type SchemaRow, shortageIn } from '@dbcluster/sql'
 
-/** Random bytes for the rows of a statement at first. Few, since most statements change few rows. */
+/** The first guess of the random bytes that a statement needs. It is small, because most statements change few rows. */
 const FIRST_BYTES = 1024
-/** What the statements of a request get together before each has shown what it needs. */
+/** The limit for the guessed random bytes of all statements of a request together. */
 const GUESS_MAX_BYTES = 2 * 1024 * 1024
 
 /**
- * What failed attempts have shown about a statement. The node cannot know how many rows need random values, or how SQLite has
- * changed a trigger or table in an earlier statement. A wrong guess fails on all replicas alike, and its error says what is right.
+ * What failed attempts have revealed about a statement. The rewriter must guess how many rows need random values, and how earlier statements
+ * have changed a trigger or table. A wrong guess fails equally on all replicas, and its error message contains the right value.
  */
 export class Lessons {
-  /** Rows that need random values, by numbering. */
+  /** How many rows need random values, for each set of rows that the rewrite numbers. */
   readonly randomNeeds = new Map<number, number>()
-  /** Random bytes for the other numberings. It never falls, so that a statement which has run once runs again. */
+  /** The random bytes for sets of rows that are not in `randomNeeds`. The guess never shrinks, so a statement that succeeded once succeeds again. */
   randomGuessBytes = 0
   triggers: readonly SchemaRow[] | undefined
-  /** The table whose column it alters, with its indexes and triggers. */
+  /** The table whose column the statement alters, with its indexes and triggers. */
   definitions: readonly SchemaRow[] | undefined
 
   /** @returns whether the error shows something new */
@@ -38,8 +38,8 @@ export class Lessons {
   }
 
   /**
-   * Guesses higher with each failure of the request, so that it does not need an attempt for each of its statements.
-   * @param statements how many of the request have random values
+   * Raises the guess with each failure of the request, so that the request does not need one attempt per statement.
+   * @param statements the number of statements in the request that need random values
    */
   guess(failures: number, statements: number): void {
     const bytes = Math.min(FIRST_BYTES * 4 ** failures, GUESS_MAX_BYTES / statements)

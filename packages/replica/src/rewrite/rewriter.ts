@@ -42,13 +42,13 @@ import { Lessons } from './lessons.js'
 
 const NOTHING_KNOWN: KnownSchema = new Map()
 
-/** What a statement may grow to when values are written into it: an `INSERT` of many rows gets one for each. */
+/** The size limit of a rewritten statement. It is higher than the caller's limit, because each row of an `INSERT` may get extra values. */
 const limits = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
 
-/** Random values for the rows of all statements of a request. They are part of its entry in the Raft log. */
+/** The limit for all random values of a request, which become part of its entry in the Raft log. */
 const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
 
-/** The codes for what rqlited's SQLite cannot compile or compute. A batch goes on behind these, as behind SQLite's own errors. */
+/** The codes for SQL that rqlited's SQLite cannot compile or compute. They fail only one statement of a batch, like SQLite's own errors. */
 const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
 
 /** Definitions that change what `*` stands for, and that can fail although they work on an empty copy. */
@@ -57,12 +57,12 @@ const MAY_FAIL_ON_ROWS = /^(?:ALTER|DROP) TABLE$/
 /** How statements are sent. */
 interface WriteOptions {
   readonly atomicity: Atomicity
-  /** They continue an open transaction. */
+  /** Present if the statements continue an open transaction. */
   readonly earlier?: {
     readonly state: RewriteState
     /** The schema that the transaction began with. */
     readonly schema: () => Promise<KnownSchema>
-    /** For its reads, which run on its view only. */
+    /** The dialect for the transaction's reads, which run only on its private view. */
     readonly readDialect: Dialect
   }
 }
@@ -81,7 +81,7 @@ export interface RewriteState {
 
 export const FIRST_STATE: RewriteState = { schema: undefined, past: NO_PAST, hasWrites: false, hides: false, drawn: 0 }
 
-/** Attempts of one request. Each gets further than the one before; a few are usual for thousands of random values. */
+/** The most attempts for one request. Each attempt corrects a guess. Thousands of random values usually take a few attempts. */
 export const ATTEMPTS_MAX = 100
 
 /** Whether this rewritten statement or a later one fails if the node has guessed wrong. */
@@ -93,9 +93,9 @@ export class Rewriter {
   readonly execution: Execution
   readonly statements: readonly CheckedStatement[]
   readonly options: WriteOptions
-  /** By index. Most statements never need any. */
+  /** The retry hints by statement index. Most statements never need any. */
   readonly #lessons: Lessons[] = []
-  /** The definitions of a batch that fail, by index. */
+  /** The indexes of the batch's DDL statements that are known to fail. */
   readonly #failing = new Set<number>()
   #failures = 0
   #state = FIRST_STATE
@@ -115,19 +115,19 @@ export class Rewriter {
     return isNew
   }
 
-  /** From now on, the statements behind this definition find the schema without it. @returns whether that is new */
+  /** Makes later rewrites assume that this DDL statement fails. @returns false if they assumed that already */
   expectFailure(index: number): boolean {
     const isNew = !this.#failing.has(index)
     this.#failing.add(index)
     return isNew
   }
 
-  /** From now on, gives the statements as many random values as a guess may. */
+  /** Makes later rewrites use the largest allowed guess for the number of random values. */
   guessHigh(): void {
     this.#failures = Number.POSITIVE_INFINITY
   }
 
-  /** The state after the first statements of the last rewrite. */
+  /** The state after the first `count` statements of the last rewrite. */
   async stateAfter(count: number): Promise<RewriteState> {
     if (count === this.statements.length) return this.#state
     const first = new Rewriter(this.execution, this.statements.slice(0, count), this.options)
@@ -136,7 +136,7 @@ export class Rewriter {
   }
 
   /**
-   * One statement for each of the request.
+   * Returns the rewritten form of each statement of the request.
    * @param way `withoutView` gives the reads of an open transaction the form that they would have in a single request
    * @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex`
    */
@@ -149,7 +149,7 @@ export class Rewriter {
     const hasWrites = first.hasWrites || statements.some(({ plan }) => !isRead(plan))
     const readDialect = way === undefined ? earlier?.readDialect : undefined
     const staysOnView = ({ plan }: CheckedStatement): boolean => readDialect !== undefined && isRead(plan)
-    // Nothing enters a replica's state by reads alone. Outside of a transaction, nothing depends on whether a read fails.
+    // A read must be deterministic only in a transaction with writes, because there its failure would roll the writes back.
     const fixesReads = transaction && hasWrites
     const isFixed = ({ plan }: CheckedStatement): boolean =>
       fixesReads || !isRead(plan) || (hasWrites && callsUuid(plan))
@@ -215,7 +215,7 @@ export class Rewriter {
         ? alterColumn(plan, { schema, dialect, limits, definitions, triggers, usedChars })
         : undefined
       if (altered !== undefined) {
-        // Its statements set changes().
+        // The statements that alter the column overwrite changes().
         past = { ...past, changes: false }
         usedChars = altered.usedChars
       }
@@ -272,10 +272,10 @@ export class Rewriter {
   }
 }
 
-/** rqlited lacks that function, so a read that it runs needs the values too. */
+/** rqlited has no uuid(), so the node must supply the values even for a read. */
 const callsUuid = ({ sql }: StatementPlan): boolean => MAY_BE_RANDOM.test(sql) && calledFunctions(sql).includes('uuid')
 
-/** False for the usual writes, which need no guess. An `INSERT … SELECT` may omit a column with a random default. */
+/** Whether a statement may need a guess. Most writes do not. An `INSERT … SELECT` does, because it may omit a column with a random default. */
 const mayDraw = ({ kind, isInsert, computed, sql }: StatementPlan): boolean =>
   kind === 'ddl' || (isInsert && computed.length > 0) || MAY_BE_RANDOM.test(sql)
 

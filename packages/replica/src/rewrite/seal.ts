@@ -2,18 +2,18 @@ import { DbClusterError, successorName } from '@dbcluster/protocol'
 import { type HostedReplica, sealGuard, storeSeal } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../components.js'
 
-/** What this node knows about an import into one of its replicas. */
+/** The SQL for the seal of one replica. A seal stops writes to an empty database while an import replaces it. */
 export interface Seal {
   /** The query that must come before each statement that creates a table. */
   readonly guard: string
   /**
    * The statements that seal the replica's cluster.
-   * @throws DbClusterError `DATABASE_UNAVAILABLE` unless this node knows that this generation is waiting to fill it
+   * @throws DbClusterError `DATABASE_UNAVAILABLE` unless an import with this generation is waiting to replace the database
    */
   store(generation: number): readonly [string, string]
 }
 
-/** Reads the records. The running replica may belong to a cluster that has been replaced: then all its seals stay in force. */
+/** Builds the seal from the metadata. If the running replica belongs to a replaced cluster, all its seals stay in force. */
 export const sealOf = (
   coordinator: Pick<DatabaseComponents['coordinator'], 'database' | 'record'>,
   name: string,

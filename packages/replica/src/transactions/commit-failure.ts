@@ -4,7 +4,7 @@ import { CHANGED_MARKER, changed, DIFFERS_MARKER } from '../entries/data-version
 import { explainFull } from '../entries/size-limit.js'
 import type { Execution } from '../execution.js'
 
-/** After rqlited has given another result than a view, it runs the writes of new transactions for this long. So a retry succeeds. */
+/** After rqlited and a private view have disagreed, new transactions take their results from rqlited for this long, so that a retry succeeds. */
 const DISTRUST_MS = 60_000
 
 /** The caller's error for a statement that has succeeded in an open transaction, and then failed in its commit. */

@@ -14,7 +14,7 @@ const OUTCOMES: Readonly<Record<State, OutcomeResult['outcome']>> = {
   inDoubt: 'unknown',
 }
 
-/** Why no open transaction has a name. Errors have it in `details.fate`. */
+/** The reasons why a name matches no open transaction. An error reports the reason in `details.fate`. */
 const FATES = {
   renamed: [
     'this name of the transaction was used already',
@@ -31,11 +31,11 @@ const FATES = {
   ],
 } as const
 
-/** What a node remembers of one transaction, also after its end. A response may get lost, and its request arrive again. */
+/** The state of one transaction, which the node keeps after the transaction ends. A client may repeat a request whose response was lost. */
 export class Course {
   readonly clusterId: string
   #state: State = 'open'
-  /** The names that stand for its end. It has two if its last statements and its commit were two requests. */
+  /** The names used by the transaction's final requests. There are two if the last statements and the commit came separately. */
   #lastNames: readonly string[] = []
   /** Set from the first request of a commit until its result. */
   #commit: { readonly done: Promise<void>; readonly resolve: () => void } | undefined
@@ -58,7 +58,7 @@ export class Course {
     this.#commit = { done, resolve }
   }
 
-  /** Notes the result of a request, or the end of an idle transaction. @param idleName its name while it was idle */
+  /** Notes the result of a request, or the end of an idle transaction. @param idleName the name that the idle transaction had */
   settle(state: State, idleName?: string): void {
     this.#state = state
     if (state === 'open') this.#lastNames = []
@@ -84,7 +84,7 @@ export class Course {
    * @throws DbClusterError `TRANSACTION_NOT_FOUND`; `OUTCOME_UNKNOWN` while a commit may be applied
    */
   async answerAgain(name: string, operation: InteractOperation, deadline: Deadline): Promise<InteractResult> {
-    // Clients roll back after an error, which must not take as long as the commit.
+    // A rollback does not wait for the running commit. Clients send it after an error, and need a quick response.
     if (this.#commit !== undefined && this.#lastNames.includes(name) && operation.end !== 'rollback')
       await deadline.wait(this.#commit.done).catch(() => undefined)
     const state = this.#state

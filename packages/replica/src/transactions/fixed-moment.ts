@@ -14,7 +14,7 @@ export const fixedMoment = (): NonNullable<CheckedStatement['moment']> => {
       lessons,
       randomBytes: (count) => {
         const known = given[calls] ?? Buffer.alloc(0)
-        // A second attempt may want more of them than the first.
+        // A later attempt may need more random bytes than the first.
         const bytes = known.length >= count ? known : Buffer.concat([known, randomBytes(count - known.length)])
         given[calls] = bytes
         calls += 1

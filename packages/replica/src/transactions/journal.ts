@@ -2,37 +2,37 @@ import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { bytesOfStatements, type CheckedStatement } from '../check-statements.js'
 import { FIRST_STATE, type RewriteState } from '../rewrite/rewriter.js'
 
-/** What the writes of one transaction may hold together: the commit sends them as one request. */
+/** The size limit for all writes of one transaction. The commit sends them as one request. */
 const BYTES_MAX = LIMITS.requestMaxBytes
-/** What a statement or savepoint takes beside its texts. */
+/** The estimated memory of a statement or savepoint, without its texts. */
 const ENTRY_BYTES = 256
-/** What each table takes in the schema that a savepoint keeps. */
+/** The estimated memory per table in a savepoint's copy of the schema. */
 const TABLE_BYTES = 64
 
 /** The limits of a {@link Journal}. */
 export interface JournalLimits {
-  /** Writes, and savepoints. */
+  /** The most writes of a transaction, and also the most savepoints. */
   readonly statementsMax: number
   /** Takes memory from the share of the app, until the journal is closed. @throws DbClusterError `OVERLOADED` */
   readonly hold: (bytes: number) => () => void
 }
 
-/** What the writes up to some point add up to. */
+/** The running totals of the writes so far. */
 interface Totals {
   readonly state: RewriteState
-  /** One write of each verb. They decide how large the database may become. */
+  /** One example write for each SQL verb. The verbs decide which size limit applies. */
   readonly kinds: readonly CheckedStatement[]
-  /** As the caller gave them, and with their rewritten forms. */
+  /** The size of the writes as the caller gave them. `heldBytes` is their size after the rewrite. */
   readonly givenBytes: number
   readonly heldBytes: number
 }
 
 interface Savepoint {
   readonly name: string
-  /** How many writes came before it. */
+  /** The number of writes before the savepoint. */
   readonly writes: number
   readonly totals: Totals
-  /** Of this savepoint and those before it. */
+  /** The memory of this savepoint and all earlier ones. */
   readonly bytes: number
 }
 
@@ -67,7 +67,7 @@ export class Journal {
     this.#checkBytes(bytesOf(writes))
   }
 
-  /** @param state what the rewriter knows after them. @throws DbClusterError `OVERLOADED` */
+  /** @param state the rewriter's state after these writes. @throws DbClusterError `OVERLOADED` */
   add(writes: readonly CheckedStatement[], state: RewriteState): void {
     const { kinds, givenBytes, heldBytes } = this.#totals
     for (const write of writes) this.#writes.push(write)
@@ -91,7 +91,7 @@ export class Journal {
     this.#hold()
   }
 
-  /** The place of a savepoint. @throws DbClusterError `SQL_ERROR` for an unknown name */
+  /** The index of a savepoint in the stack. @throws DbClusterError `SQL_ERROR` for an unknown name */
   depthOf(name: string): number {
     const depth = this.#savepoints.findLastIndex((savepoint) => savepoint.name === name)
     if (depth < 0) throw new DbClusterError('SQL_ERROR', `no such savepoint: ${name}`)

@@ -37,7 +37,7 @@ import { partsOf, refusePartialFailure } from './parts.js'
 import { TransactionView } from './transaction-view.js'
 import { UnchangedData } from './unchanged-data.js'
 
-/** What statements gave, up to the first failure. */
+/** The results of statements, up to the first failure. */
 export interface Progress {
   readonly results: readonly WriteResult[]
   readonly failure?: DbClusterError
@@ -55,7 +55,7 @@ export interface OpenTransactionComponents {
 }
 
 interface OpenAttempt extends Attempt {
-  /** Whether its failure has ended the transaction. */
+  /** Whether a failure in this attempt has ended the transaction. */
   readonly isOver: boolean
 }
 
@@ -71,17 +71,17 @@ export class OpenTransaction {
   readonly #journal: Journal
   readonly #view: TransactionView
   readonly #trust: ViewTrust
-  /** Lets the database sleep. */
+  /** Leaves the gate, so that the database can sleep. */
   readonly #leave: () => void
-  /** Lets others write. */
+  /** Releases the write lock. */
   #unlock: (() => void) | undefined
-  /** Undefined before its first statement. */
+  /** Undefined before the transaction's first statement. */
   #unchanged: UnchangedData | undefined
   #hasEnded = false
-  /** Of the request in progress. The transaction plans its statements again. */
+  /** The run times of the current request's statements. The transaction plans each statement again, and must carry these objects over. */
   #ownTimes = new WeakMap<Statement, OwnTime | undefined>()
 
-  /** @param foreignKeys whether they count, if the database has them */
+  /** @param foreignKeys false suspends the database's foreign keys for this transaction */
   constructor(components: OpenTransactionComponents, execution: Execution, foreignKeys: boolean) {
     const { database, clusterId, limits } = execution
     this.database = database
@@ -94,7 +94,7 @@ export class OpenTransaction {
     this.#leave = components.gates.enterAsleep(database.name, 'interact')
   }
 
-  /** Whether it keeps others from writing. */
+  /** Whether the transaction blocks other writers. */
   get hasWriteLock(): boolean {
     return this.#unlock !== undefined
   }
@@ -111,7 +111,7 @@ export class OpenTransaction {
     this.#view.version = version
   }
 
-  /** Gives up what it holds. Idempotent. */
+  /** Releases the journal, the view, the write lock and the gate. Idempotent. */
   end(): void {
     this.#hasEnded = true
     this.#journal.close()
@@ -123,7 +123,7 @@ export class OpenTransaction {
 
   /**
    * Runs statements up to the first failure.
-   * @param commits whether what the transaction did stays if none does
+   * @param commits whether to commit if all statements succeed
    * @throws DbClusterError what ends the transaction: `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, and why the replica did not answer
    */
   async run(given: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
@@ -141,7 +141,7 @@ export class OpenTransaction {
       if (commits) await this.#commit(execution)
       return { results }
     } catch (thrown) {
-      // After a refused commit, the caller can still mend a deferred foreign key.
+      // The transaction stays open after a refused commit, so the caller can still fix a deferred foreign key violation.
       return { results, failure: atIndex(refusalOf(thrown), results.length) }
     }
   }
@@ -173,7 +173,7 @@ export class OpenTransaction {
     }
   }
 
-  /** @throws DbClusterError a refusal has the index of its statement among these. None of them has run then */
+  /** @throws DbClusterError if a statement is refused, with its index in `statements`. No statement has run in that case */
   async #runTogether(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
     const temporaries = new TemporaryTables(execution.planner, this.#journal.writes)
     const added = planStatements(temporaries, statements).map((one, at) =>
@@ -218,7 +218,7 @@ export class OpenTransaction {
     this.#unchanged.onLease()
   }
 
-  /** The view runs the statements even if rqlited must give their results: it shows that they end. */
+  /** The statements always run on the view first, even if rqlited must supply the results. That proves that they finish in time. */
   async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<OpenAttempt> {
     const view = this.#view
     const viewed = await view.run(execution, sent)
@@ -229,7 +229,7 @@ export class OpenTransaction {
     return attempt
   }
 
-  /** Only here do reads need a guess at their number of random values, so only here can that be wrong. */
+  /** Runs the statements through the fallback. Here reads also need a guessed number of random values, so a wrong guess for a read is retried. */
   async #attemptWithoutView(execution: Execution, rewriter: Rewriter): Promise<OpenAttempt> {
     const [view, { writes: earlier }, { hasWriteLock }] = [this.#view, this.#journal, this]
     for (let attempts = 1; ; attempts += 1) {
@@ -253,7 +253,7 @@ export class OpenTransaction {
     const depth = kind === 'savepoint' ? journal.savepoints.length : journal.depthOf(name)
     await this.#view.control(execution, kind, depth)
     if (kind === 'savepoint') journal.savepoint(name)
-    // This setting belongs to the connection, so a rollback leaves it as it is.
+    // Keep `PRAGMA defer_foreign_keys` in the journal. It is a setting of the connection, so a rollback does not undo it.
     else journal.add(journal.leave(depth, kind).filter(defersForeignKeys), journal.totals.state)
     this.#view.accept()
     return { results: [{ rowsAffected: 0, lastInsertId: 0 }] }
@@ -265,7 +265,7 @@ const isGuessingRead = (one?: CheckedStatement): boolean => one !== undefined &&
 const defersForeignKeys = ({ plan }: CheckedStatement): boolean =>
   plan.verb === 'PRAGMA' && /defer_foreign_keys/i.test(plan.sql)
 
-/** @throws DbClusterError unless it concerns only a statement */
+/** Returns an error that refuses only one statement. @throws DbClusterError any other error */
 const refusalOf = (thrown: unknown): DbClusterError => {
   const error = toDbClusterError(thrown)
   if (!isStatementRefusal(error)) throw error

@@ -1,7 +1,7 @@
 import { DbClusterError, type Statement } from '@dbcluster/protocol'
 import { hasPhrase, transactionControl } from '@dbcluster/sql'
 
-/** Divides the statements of a request into parts that run together. Each SAVEPOINT and the like is one by itself. */
+/** Divides the statements of a request into parts that run together. Each SAVEPOINT, RELEASE or ROLLBACK TO is a part of its own. */
 export const partsOf = (statements: readonly Statement[]): readonly (readonly Statement[])[] => {
   const parts: Statement[][] = [[]]
   for (const statement of statements) {
@@ -11,7 +11,10 @@ export const partsOf = (statements: readonly Statement[]): readonly (readonly St
   return parts.filter((part) => part.length > 0)
 }
 
-/** SQLite keeps the rows before the row that failed; here they would be undone. @throws DbClusterError `SQL_FORBIDDEN` */
+/**
+ * Refuses `OR FAIL`. SQLite would keep the rows changed before the failure, but an open transaction undoes the whole statement.
+ * @throws DbClusterError `SQL_FORBIDDEN`
+ */
 export const refusePartialFailure = (sql: string): void => {
   if (/^(?:create|explain)\b/i.test(sql) || !(hasPhrase(sql, 'INSERT OR FAIL') || hasPhrase(sql, 'UPDATE OR FAIL')))
     return

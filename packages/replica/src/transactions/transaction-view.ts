@@ -10,23 +10,23 @@ import { runOnView } from '../trials/run-on-view.js'
 import { BEGIN, outcomeOnView, stepOf } from '../trials/view-steps.js'
 import type { Journal } from './journal.js'
 
-/** What statements gave on the view. */
+/** The results of statements on the view. */
 export interface Viewed extends Pick<ViewResult, 'isEstimate' | 'isInTransaction'> {
   readonly outcomes: readonly StatementOutcome[]
 }
 
 const CONTROLS = { savepoint: 'SAVEPOINT', release: 'RELEASE', rollbackTo: 'ROLLBACK TO' } as const
 
-/** Keeps a private view equal to the database after the writes of a journal. Without views, its methods give nothing. */
+/** Keeps a private view that shows the database with the journal's writes applied. If the reader has no views, the methods return undefined. */
 export class TransactionView {
   /** The version of the data at the first statement. */
   version: number | undefined
   readonly #journal: Journal
   #view: PrivateView | undefined
   #isClosed = false
-  /** It has writes that the journal has not taken. */
+  /** Whether the view has writes that are not in the journal. */
   #isAhead = false
-  /** `changes()` and `last_insert_rowid()` report on a write that was undone. The commit will not know that one. */
+  /** Whether `changes()` and `last_insert_rowid()` on the view refer to an undone write. The commit omits that write, and would see other values. */
   #hasUndone = false
 
   constructor(journal: Journal) {
@@ -63,25 +63,25 @@ export class TransactionView {
     }
   }
 
-  /** The journal has taken the writes of the last run. */
+  /** Call it when the writes of the last run have been added to the journal. */
   accept(): void {
     this.#isAhead = false
   }
 
-  /** Sets, releases or returns to a savepoint. The journal must do the same afterwards. @param depth its place among the savepoints */
+  /** Sets, releases or returns to a savepoint. The journal must do the same afterwards. @param depth the savepoint's index in the stack */
   async control(execution: Execution, kind: keyof typeof CONTROLS, depth: number): Promise<void> {
     await this.#run(execution, { steps: [controlStep(kind, depth)] })
     this.#isAhead = true
     this.#hasUndone ||= kind === 'rollbackTo'
   }
 
-  /** The schema that the view shows. Other requests may have changed that of the database. */
+  /** The schema that the view shows. The database's schema may have changed since. */
   async schema(execution: Execution): Promise<KnownSchema | undefined> {
     const [found] = (await this.#run(execution, { steps: [{ sql: DEFINITIONS }], limits: OWN_LIMITS }))?.outcomes ?? []
     return found === undefined || 'failure' in found ? undefined : schemaOfRows(found)
   }
 
-  /** The next run begins with the journal. */
+  /** Discards the view's state. The next run rebuilds it from the journal. */
   reset(): void {
     this.#view?.reset()
     this.#isAhead = false

@@ -14,32 +14,32 @@ import { mayRetry } from '../failures.js'
 import { announcesCommit, Course, endedBy, type InteractOperation, inDoubt, notFound, onlyEnds } from './course.js'
 import { OpenTransaction, type OpenTransactionComponents } from './open-transaction.js'
 
-/** Transactions that are open on one node, and the bytes of their writes. An app gets half, and a database half of that ({@link Shares}). */
+/** The limits for a node's open transactions and for the bytes of their writes. An app gets half, and a database a quarter ({@link Shares}). */
 const OPEN_MAX = 2_000
 const BYTES_MAX = 256 * 1024 * 1024
 /** A transaction without a request for this long is rolled back. */
 const IDLE_MS = 10_000
-/** The same while others wait for it. */
+/** The shorter idle limit that applies while other writers wait for the transaction. */
 const IDLE_WANTED_MS = 2_000
 /** The time that a transaction has left when another app needs the place of its database (I10). */
 const PLACE_WANTED_MS = 3_000
-/** The longest life of a transaction. */
+/** The longest time that a transaction may stay open. */
 const LIFE_MS = 60_000
 /** How long a commit goes on after the time limit of its request. */
 const COMMIT_GRACE_MS = 10_000
 
-/** Former names of transactions that are remembered. */
+/** How many former names of transactions the node remembers. */
 const NAMES_MAX = 10_000
 
 /** An open transaction, and what it holds on this node. */
 interface Held {
   readonly open: OpenTransaction
   readonly course: Course
-  /** Whether its time is over. It holds nothing then. */
+  /** Whether the transaction has timed out and released its resources. */
   isExpired: boolean
-  /** Its name and its timer between two requests. */
+  /** The transaction's name and idle timer. Set only between two requests. */
   idle: { readonly name: string; timer: NodeJS.Timeout } | undefined
-  /** Gives up what it holds. Idempotent. */
+  /** Releases the transaction's resources. Idempotent. */
   end(): void
 }
 
@@ -49,7 +49,7 @@ interface Held {
  */
 export class Transactions {
   readonly #components: Omit<OpenTransactionComponents, 'hold'>
-  /** By former names. */
+  /** The state of each transaction, keyed by its former names. */
   readonly #courses = new LruMap<Course>(NAMES_MAX)
   readonly #idle = new Map<string, Held>()
   readonly #places = new Shares(OPEN_MAX)
@@ -66,7 +66,7 @@ export class Transactions {
   async answer(execution: Execution, operation: InteractOperation, principal: Principal): Promise<InteractResult> {
     const { transaction, foreignKeys = true } = operation
     const course = transaction === undefined ? undefined : this.#courseOf(transaction, execution.clusterId)
-    // A follower that has just started knows no leader, and tries requests itself. It must not answer for the leader.
+    // Check that this replica leads. A follower that has just started knows no leader, so the router may send it the request.
     if (course === undefined) await execution.database.leaseForWrite('weak', execution.deadline)
     if (transaction === undefined)
       return this.#run(this.#begin(execution, holderOf(principal), foreignKeys), execution, operation, principal)
@@ -88,7 +88,7 @@ export class Transactions {
     return this.#courseOf(name, clusterId)?.outcome(deadline)
   }
 
-  /** Rolls all of them back. */
+  /** Rolls back all idle transactions. */
   close(): void {
     for (const held of [...this.#idle.values()]) this.#expire(held)
   }
@@ -120,9 +120,9 @@ export class Transactions {
       const isUnknown = error.code === 'OUTCOME_UNKNOWN'
       if (isCommit && isUnknown) course.settle('inDoubt')
       else course.settle(isCommit && error.details?.applied === true ? 'committed' : 'rolledBack')
-      // Without a commit, rqlited undoes all that it runs.
+      // Without a commit, rqlited rolls everything back. So report a plain timeout instead of an unknown outcome.
       if (!isCommit && isUnknown) execution.deadline.check()
-      // Another attempt would only find that the transaction has ended, and hide why.
+      // Prevent a retry by the router. A retry would only find that the transaction has ended, and the cause would be lost.
       throw transaction !== undefined && mayRetry(error, !isCommit) ? endedBy(error) : error
     } finally {
       if (held.idle === undefined) held.end()
@@ -143,7 +143,7 @@ export class Transactions {
       return free
     }
     const open = new OpenTransaction({ hold, ...this.#components }, execution, foreignKeys)
-    // It also fires in the middle of a request, so that no request can keep writers waiting for longer.
+    // This timer also fires in the middle of a request, so that a slow request cannot block other writers beyond the limit.
     const life = setTimeout(() => this.#expire(held), LIFE_MS)
     const end = (): void => {
       clearTimeout(life)
@@ -154,7 +154,7 @@ export class Transactions {
     return held
   }
 
-  /** The caller of a commit in two steps knows only the name of the first step, so that name can end the transaction too. */
+  /** Takes an idle transaction for a request. In a two-step commit the client knows only the first step's name, so that name can also end it. */
   #take({ database }: Execution, course: Course, operation: InteractOperation): Held | undefined {
     const { transaction = '' } = operation
     const held =

@@ -1,8 +1,8 @@
 import type { ViewOutcome } from '@dbcluster/reader'
 
 /*
- * `EXPLAIN` lists the program of a statement, and then those of its triggers and of the actions of its foreign keys
- * (https://sqlite.org/opcode.html). Query plans show neither. The format may change with SQLite, whose version in views is fixed.
+ * `EXPLAIN` lists the bytecode of a statement, followed by a routine for each trigger and foreign key action (https://sqlite.org/opcode.html).
+ * Query plans omit triggers and foreign keys. The format depends on the SQLite version, which is fixed for private views.
  */
 
 /** One row of `EXPLAIN`. */
@@ -16,14 +16,14 @@ export interface Instruction {
   readonly p5: number
 }
 
-/** Each instruction is at the index of its address. */
+/** The bytecode of a statement, a trigger or a foreign key action, indexed by address. */
 export type Program = readonly Instruction[]
 
 /** Instructions that can run again and again. */
 export interface Loop {
   readonly first: number
   readonly last: Instruction
-  /** The instruction that opened its table or index. Absent for a loop over values that the program has collected. */
+  /** The instruction that opened the loop's table or index. Absent for a loop over intermediate results. */
   readonly source: Instruction | undefined
 }
 
@@ -31,7 +31,7 @@ const NEXT_ROW = /^(?:Next|Prev|VNext)$/
 const OTHER_JUMP = /^(?:SorterNext|Goto)$/
 const OPENS_TABLE = /^(?:OpenRead|OpenWrite|ReopenIdx|VOpen)$/
 
-/** The statement's own program comes first. There is none if it does not compile. */
+/** Splits the output of `EXPLAIN` into routines, the statement's own first. Empty if the statement does not compile. */
 export const programsOf = (explained: ViewOutcome | undefined): readonly Program[] => {
   const programs: Instruction[][] = []
   if (explained === undefined || 'failure' in explained) return programs
@@ -42,10 +42,10 @@ export const programsOf = (explained: ViewOutcome | undefined): readonly Program
   return programs
 }
 
-/** The loops of a program, in the order of their ends. */
+/** The loops of a routine, in the order of their ends. */
 export const loopsOf = (program: Program): readonly Loop[] => {
   const sources = new Map(program.filter(({ opcode }) => OPENS_TABLE.test(opcode)).map((open) => [open.p1, open]))
-  // The last instruction only returns from the program's preamble.
+  // Skip the last instruction: it jumps back from the routine's setup code, and is not a loop.
   return program.slice(0, -1).flatMap((last) => {
     const isOverRows = NEXT_ROW.test(last.opcode)
     if (last.p2 > last.address || !(isOverRows || OTHER_JUMP.test(last.opcode))) return []
@@ -63,7 +63,7 @@ export const innerLoops = (loops: readonly Loop[]): readonly Loop[] => {
   })
 }
 
-/** Whether a loop visits only the rows that it wants: an index has them together, and it compares no further column. */
+/** Whether a loop visits only matching rows: it reads one range of an index, and filters on no other column. */
 export const isExactSearch = (program: Program, { first, last }: Loop): boolean =>
   program[first - 1]?.opcode === 'SeekGE' &&
   program[first]?.opcode === 'IdxGT' &&

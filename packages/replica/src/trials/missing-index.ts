@@ -4,7 +4,7 @@ import type { Execution } from '../execution.js'
 import { innerLoops, type Loop, loopsOf, type Program, programsOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
-/** The loops of a program that are examined, and the indexes that a hint names. */
+/** The most loops that are examined per routine, and the most indexes that a hint suggests. */
 const LOOPS_MAX = 100
 const INDEXES_MAX = 5
 
@@ -19,7 +19,7 @@ const STORED_COLUMNS = `SELECT rootpage, tbl_name, coalesce(
     (SELECT json_group_array(json_array(name, type)) FROM pragma_table_xinfo(s.name) WHERE hidden <> 2))
   FROM sqlite_schema AS s WHERE rootpage > 1 AND tbl_name NOT GLOB 'sqlite_*'`
 
-/** These bits of a comparison's `p5` have its affinity. From `numeric` on, it converts texts to numbers. */
+/** `mask` extracts the affinity from a comparison's `p5`. An affinity of `numeric` or higher converts texts to numbers. */
 const AFFINITY = { mask: 0x47, numeric: 0x43 } as const
 /** Declared types that give a column no numeric affinity (https://sqlite.org/datatype3.html#determination_of_column_affinity). */
 const NOT_NUMERIC = /^(?!.*INT)(?:$|.*(?:CHAR|CLOB|TEXT|BLOB))/i
@@ -32,10 +32,10 @@ export interface MissingIndex {
   readonly mistyped: string
 }
 
-/** A column for which a loop skips a row unless it equals some value. */
+/** A column that a loop filters by equality. */
 interface Compared {
   readonly name: string
-  /** As an index must have it. */
+  /** The column as `CREATE INDEX` must list it, with its collation. */
   readonly term: string
   readonly isMistyped: boolean
 }
@@ -43,8 +43,8 @@ interface Compared {
 type StoredColumn = readonly [name: string | null, type: string | null]
 
 /**
- * Finds scans that a statement repeats to find rows by equal values, also in its triggers and foreign keys.
- * @param steps of a request, up to the slow one
+ * Finds repeated table scans that an index would avoid, including those in triggers and foreign keys.
+ * @param steps the steps of the request, ending with the slow one
  */
 export const missingIndex = async (
   execution: Execution,

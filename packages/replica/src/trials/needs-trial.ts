@@ -4,34 +4,33 @@ import type { Execution } from '../execution.js'
 import { knownSchema } from '../lookups/known-schema.js'
 import { type Cost, HAS_QUERY, ShapeCosts } from './shape-costs.js'
 
-/** So many passes over tables need no trial. */
+/** A request with at most this many table scans needs no trial. */
 const PASSES_MAX = 8
 
-/** After such a definition, a statement may cost more than the present schema shows. */
+/** Matches DDL that can make later statements more expensive than the current schema suggests. */
 const ADDS_COST = /^(?:ALTER|DROP|PRAGMA\s+defer)|\b(?:trigger|references)\b/i
 
 /** The tables on which a write can do more than its text says, in lower case. */
 interface Effects {
   readonly withTriggers: ReadonlySet<string>
-  /** Other rows refer to theirs. */
+  /** Tables that a foreign key refers to. */
   readonly parents: ReadonlySet<string>
-  /** Their rows refer to others. */
+  /** Tables that have a foreign key. */
   readonly children: ReadonlySet<string>
-  /** Whether a plain insert into a parent can look for such rows. */
+  /** Whether a plain insert into a parent table can make SQLite search for child rows. */
   readonly insertsSearch: boolean
-  /** What such writes cost, with foreign keys on and off. */
+  /** The cached costs of writes, with foreign keys on and off. */
   readonly shapes: Readonly<Record<'withKeys' | 'withoutKeys', ShapeCosts>>
 }
 
 /**
- * Whether the cost of a request with writes is not plainly bounded. Its texts and the schema decide that, never its arguments or
- * the time of an earlier run.
+ * Whether a write request needs a trial, because its cost has no obvious bound. Only the SQL and the schema decide, never arguments or earlier runs.
  * @throws DbClusterError `NOT_LEADER`, `TIMEOUT`, and why the schema cannot be read
  */
 export const needsTrial = async (execution: Execution, statements: readonly CheckedStatement[]): Promise<boolean> => {
   const { foreignKeys, reader } = execution
   if (reader.views === undefined) return false
-  // Rows among writes must fit the limits before anything is applied.
+  // If the request also reads, a trial must show that the rows fit the result limits before any write is applied.
   if (statements.some(({ plan, assert }) => plan.kind === 'read' && !plan.explain && assert !== true)) return true
   const plans = statements.map(({ plan }) => plan)
   const changedAt = plans.findIndex(({ kind, sql }) => kind === 'ddl' && ADDS_COST.test(sql))
@@ -42,7 +41,7 @@ export const needsTrial = async (execution: Execution, statements: readonly Chec
   const unclear = plans.filter((_, at) => costs[at] !== 'lookups')
   if (unclear.some(({ kind, recursive }) => recursive || kind === 'ddl')) return true
   const found = await effects.shapes[foreignKeys ? 'withKeys' : 'withoutKeys'].of(execution, unclear)
-  // Each such insert can double a table for the next statement.
+  // Each `INSERT … SELECT` can double the size of a table that the next statement scans.
   const grows = unclear
     .slice(0, -1)
     .some((plan, at) => plan.isInsert && found[at] === 'pass' && HAS_QUERY.test(plan.sql))
@@ -67,7 +66,7 @@ const plainCost = (plan: StatementPlan, effects: Effects, foreignKeys: boolean):
   }
   if (effects.withTriggers.has(table) || HAS_QUERY.test(sql)) return 'unbounded'
   if (isParent && (!isInsert || effects.insertsSearch || /\b(?:replace|update)\b/i.test(sql))) return 'unbounded'
-  // After a row whose parent is missing, SQLite looks for the children of each further row. Each row has a parenthesis.
+  // After a row whose parent is missing, SQLite searches for the children of each further row. Counting parentheses estimates the number of rows.
   if (isParent && effects.children.has(table) && sql.split('(', PASSES_MAX + 3).length > PASSES_MAX + 2)
     return 'unbounded'
   return isInsert ? 'lookups' : 'pass'

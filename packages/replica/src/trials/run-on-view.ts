@@ -8,7 +8,7 @@ import { noteOwnTime, noteOwnTimes, type Timed } from '../own-time.js'
 import { fileInUse } from '../reads/read.js'
 import { missingIndex } from './missing-index.js'
 
-/** A view gets this part of the time that a request has left. The rest is for rqlited, which is faster, or for the hint. */
+/** A view gets this fraction of the request's remaining time. The rest is for rqlited, which is faster, or for finding a missing index. */
 const TIME_SHARE = 0.8
 
 /** Steps for a view. */

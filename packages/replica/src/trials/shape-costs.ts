@@ -7,23 +7,23 @@ import { inspect } from './open-view.js'
 /** The most that a statement can cost, with any arguments and any rows: a few lookups, a pass over tables, or more. */
 export type Cost = 'lookups' | 'pass' | 'unbounded'
 
-/** Shapes that are kept for one database, and their characters. */
+/** The limits of one database's cache of shapes: their number, and their total length. */
 const KEPT_MAX = 500
 const KEPT_MAX_CHARS = 256 * 1024
 /** A request with more new shapes, or with a longer one, gets a trial instead. */
 const NEW_SHAPES_MAX = 32
 const SHAPE_MAX_CHARS = 16 * 1024
-/** Triggers that each fire several others multiply. */
+/** The most calls of triggers and foreign key actions without a trial. The cost multiplies when triggers fire other triggers. */
 const CALLS_MAX = 8
-/** Only a statement that matches this can have more than one loop of its own. Texts in quotes match too, which costs only a check. */
+/** Only SQL that matches this pattern can have several loops of its own. A false match in a string literal only costs an extra check. */
 export const HAS_QUERY = /\bselect\b|^with\b|^update\b.*\bfrom\b|\bin\b\s*[^\s(]/is
-/** These hide how loops are nested, or let one repeat the rows of another. */
+/** Opcodes that hide how loops are nested, or that let one loop repeat the rows of another. */
 const INDIRECT = /^(?:InitCoroutine|Gosub|OpenDup|OpenAutoindex)$/
 
-/** The costs of statements under one schema, by their programs. */
+/** Estimates the costs of statements from their bytecode, and caches them for one schema. */
 export class ShapeCosts {
   readonly #byShape = new LruMap<Cost>(KEPT_MAX, { size: { max: KEPT_MAX_CHARS, of: (_, shape) => shape.length } })
-  /** The planner gives the same object for the same text, which spares its tokens. */
+  /** The planner returns the same object for the same SQL, so this cache avoids tokenizing a statement again. */
   readonly #byPlan = new WeakMap<StatementPlan, Cost>()
 
   /** @throws DbClusterError `NOT_LEADER`, `TIMEOUT` */
@@ -55,7 +55,7 @@ export class ShapeCosts {
   }
 }
 
-/** The text with placeholders for its literals. SQLite compiles it without knowing a value, so its cost holds for all. */
+/** The shape of a statement is its SQL with placeholders instead of literals. The cost of a shape therefore holds for all values. */
 const shapeOf = (plan: StatementPlan): string => {
   if (plan.sql.length > SHAPE_MAX_CHARS) return plan.sql
   const { sql } = plan.returning && !/\bselect\b/i.test(plan.sql) ? withoutReturning(plan).plan : plan
@@ -77,10 +77,10 @@ const costOf = (shape: string, programs: readonly Program[], clock: unknown): Co
     calls > CALLS_MAX
       ? 'unbounded'
       : costOfLoops(programs, (_, { source }) => source?.opcode === 'VOpen' && source.p4 === clock)
-  // The first instruction of a trigger has its name. That of a foreign key's action has none.
+  // A trigger's routine has the trigger's name in `p4` of its first instruction. A foreign key action has no name there.
   const onlyCascades =
     /^DELETE/i.test(shape) && !HAS_QUERY.test(shape) && programs.slice(1).every(([first]) => !first?.p4)
-  // Each row is deleted once, and has its own children. So all searches for them together are one pass.
+  // A cascade deletes each row only once. So all its index searches for child rows together cost no more than one scan.
   return cost === 'unbounded' && onlyCascades && costOfLoops(programs, isExactSearch) !== 'unbounded' ? 'pass' : cost
 }
 

@@ -9,7 +9,7 @@ import { runOnView } from './run-on-view.js'
 import { BEGIN, outcomeOnView, stepOf } from './view-steps.js'
 
 /**
- * Runs the statements of a program on a private view, to show that they end.
+ * Runs the statements of a program on a private view, to prove that they finish in time.
  * @returns their outcomes if the program must not be sent; otherwise undefined
  * @throws DbClusterError `TIMEOUT`, and the other errors of {@link runOnView} and of the rewriter
  */
@@ -17,9 +17,9 @@ export const tryProgram = async (rewriter: Rewriter): Promise<readonly Statement
   const { execution, options } = rewriter
   const outcomes = await runTrial(rewriter)
   if (outcomes === undefined || options.atomicity === 'batch' || firstFailure(outcomes) === undefined) return undefined
-  // A migration may add the missing column while the write waits for the lock. The write would then run without a trial.
+  // Report a missing table or column now. Otherwise a migration could add it while the write waits for the lock, and the write would run untried.
   if (options.atomicity === 'single') return outcomes.some(isForOtherSchema) ? outcomes : undefined
-  // The statements behind the failure were not tried, so the transaction ends here. Its error must be as fresh as a strong read.
+  // The statements after the failure were not tried, so the transaction is not sent. A read through Raft proves that the error is not stale.
   await execution.database.leaseForWrite('strong', execution.deadline)
   return forCaller(rewriter, outcomes)
 }
@@ -44,7 +44,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
       const outcomes = result.outcomes.map((outcome, at) => outcomeOnView(sent[at] as CheckedStatement, outcome))
       if (!learns(rewriter, sent, { outcomes, transaction })) return result.isEstimate ? undefined : outcomes
     } catch (error) {
-      // A trial may begin again on newer data.
+      // If the view's snapshot is gone, repeat the trial on newer data.
       if (toDbClusterError(error).code !== 'SQLITE_BUSY_SNAPSHOT') throw error
     } finally {
       view?.close()
@@ -53,7 +53,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
   return undefined
 }
 
-/** Only the first new failure counts, because later ones may follow from it. */
+/** Passes the first new failure to the rewriter. Later failures are ignored, because the first may have caused them. @returns whether there was one */
 const learns = (
   rewriter: Rewriter,
   sent: readonly CheckedStatement[],

@@ -23,7 +23,7 @@ const EXACT_CODES: ReadonlyMap<number, ErrorCode> = new Map([
  */
 export const stepOf = (statement: CheckedStatement, isAtomic: boolean): ViewStep => {
   const { plan, args, assert, check, after = [], ceilingBytes, given = statement, moment } = statement
-  // VACUUM changes no row, and would write the whole database.
+  // A trial skips VACUUM, which changes no row but would rewrite the whole database.
   if (statement.refusal !== undefined || (plan.verb === 'VACUUM' && !isAtomic)) return NOTHING
   const { sql, params } = bindTyped(plan, args)
   const clock = setClock(moment?.().nowMs ?? Date.now())
@@ -40,7 +40,7 @@ export const stepOf = (statement: CheckedStatement, isAtomic: boolean): ViewStep
   }
 }
 
-/** rqlited takes bytes as a text of hexadecimal digits, and so the statements say `unhex(?)`. */
+/** Encodes a blob as hexadecimal text, as for rqlited. The bound SQL decodes it with `unhex(?)`. */
 const asSent = (value: SqlArgument): SqlArgument =>
   value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value
 
@@ -48,7 +48,7 @@ const asSent = (value: SqlArgument): SqlArgument =>
 export const outcomeOnView = (statement: CheckedStatement, outcome: ViewOutcome): StatementOutcome => {
   if ('failure' in outcome) {
     const error = statementError(outcome.failure, 0)
-    // SQLite carries RESTRICT out as a trigger.
+    // Keep a foreign key error. SQLite implements RESTRICT as a trigger, so the extended code would name a trigger.
     const code = error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY' ? undefined : EXACT_CODES.get(outcome.code)
     return { error: code === undefined ? error : new DbClusterError(code, outcome.failure) }
   }

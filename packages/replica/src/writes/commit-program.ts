@@ -12,7 +12,7 @@ import type { StatementOutcome } from '../results.js'
 import { runWithoutForeignKeys } from './without-foreign-keys.js'
 
 /**
- * Lays a program out as an entry of the Raft log, and commits the entry: alone, or in a group with the writes of other callers.
+ * Builds an entry of the Raft log from a program, and commits the entry: alone, or in a group with the writes of other callers.
  * @param sent the statements of the program after their rewrite
  * @throws DbClusterError as `LocalDatabase.commit` does; `SQLITE_BUSY_SNAPSHOT` if the data has another version
  */

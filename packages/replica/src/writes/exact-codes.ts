@@ -17,8 +17,8 @@ import type { RowsOutcome } from '../reads/read.js'
 import { firstFailure, type StatementOutcome } from '../results.js'
 
 /*
- * rqlite reports the text of an error, and not SQLite's code. The text is the same for a primary key and for a unique index, and a
- * trigger's RAISE can have any. The schema shows which it was.
+ * rqlite reports only the message of an error, without SQLite's code. A primary key and a unique index give the same message,
+ * and a trigger's RAISE can give any message. This module finds the exact code from the schema.
  */
 
 /** The columns of each unique key as SQLite's error lists them. SQLite checks the rowid first, and then the indexes in this order. */
@@ -38,7 +38,7 @@ const UNIQUE = 'UNIQUE constraint failed: '
 /** The constraints of a schema, by the texts of their errors. */
 interface Constraints {
   readonly byMessage: ReadonlyMap<string, ErrorCode>
-  /** For each RAISE with an expression, which newer versions of SQLite allow: the texts in it. */
+  /** The string literals of each RAISE whose message is an expression. Newer versions of SQLite allow such messages. */
   readonly raisedParts: readonly (readonly string[])[]
 }
 
@@ -51,7 +51,7 @@ type SchemaTexts = RowsResult['rows']
 /** Foreign keys make DROP TABLE run the triggers of other tables. */
 const changesRows = ({ kind, verb }: StatementPlan): boolean => kind === 'write' || verb === 'DROP TABLE'
 
-/** The schema before a batch, if a definition in it may rename or drop what an earlier write has failed on. */
+/** Reads the schema before a batch that has ALTER or DROP after a write. If the write fails, its constraint may be gone from the later schema. */
 export const schemaToKeep = async (
   execution: Execution,
   statements: Program['statements'],
@@ -65,7 +65,7 @@ export const schemaToKeep = async (
 
 /**
  * Gives the failures of writes the extended codes that SQLite has for a duplicate primary key and for RAISE.
- * @param program with the result of {@link schemaToKeep}, if it is a batch
+ * @param program for a batch, `schemaBefore` is the result of {@link schemaToKeep}
  */
 export const withExactCodes = async (
   execution: Execution,
@@ -102,11 +102,11 @@ export const withExactCodes = async (
 interface Step {
   readonly plan: StatementPlan
   readonly hasRun: boolean
-  /** Its failure, if that may need another code. */
+  /** The statement's error, if it may need a more exact code. */
   readonly error: DbClusterError | undefined
 }
 
-/** Repeats the definitions of a batch on a copy of the schema before it, and reads the constraints where a write has failed. */
+/** Replays the DDL of a batch on a copy of the earlier schema, and reads the constraints that applied to each failed write. */
 const constraintsAtEach = async (
   copy: SchemaSource,
   steps: readonly Step[],
@@ -131,7 +131,7 @@ const codeOf = (message: string, { byMessage, raisedParts }: Constraints): Error
     : undefined
 }
 
-/** @param undone definitions of a transaction that failed, which are in no file */
+/** @param undone the DDL statements of a failed transaction. They were rolled back, so the file does not show them */
 const constraintsAfter = (execution: Execution, undone: readonly StatementPlan[]): Promise<Constraints> => {
   const load = async (): Promise<Constraints> => {
     const source = schemaAtLeader(execution, undone.length > 0)
@@ -157,7 +157,7 @@ const constraintsOf = (outcome: RowsOutcome | undefined): Constraints => {
   return { byMessage, raisedParts }
 }
 
-/** The message of each `RAISE(action, message)`: all of it if it is one token, and otherwise its texts outside of parentheses. */
+/** Extracts the message of each `RAISE(action, message)`. For an expression, it returns the string literals outside of parentheses. */
 const raisedBy = (trigger: string): readonly { readonly parts: readonly string[]; readonly isWhole: boolean }[] => {
   const tokens = significantTokens(trigger)
   const unquoted = ({ start, end, type }: (typeof tokens)[number]): string => {

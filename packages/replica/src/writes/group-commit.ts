@@ -7,16 +7,16 @@ import { type PlannedStatement, type WriteUnits, writeUnits } from '../entries/w
 import { writeFailure } from '../failures.js'
 import type { StatementOutcome } from '../results.js'
 
-/** Statements of one group. */
+/** The most statements in one group. */
 const GROUP_MAX_STATEMENTS = 128
-/** Approximate characters of their SQL and arguments. The last statement may exceed it. */
+/** The approximate limit for the SQL and arguments of a group. The last statement may exceed it. */
 const GROUP_MAX_CHARS = 1024 * 1024
 /** Statements that wait for one database. Further ones are refused with `OVERLOADED`. */
 const QUEUE_MAX_STATEMENTS = 4_096
 
-/** The longest wait for writers that were just answered. */
+/** How long a group waits at most for the callers of the previous group to write again. */
 const RETURN_LIMIT_MS = 10
-/** After this many misses in a row, only every 64th group waits. */
+/** Limits the backoff: after this many useless waits in a row, the next 64 groups do not wait. */
 const MISSES_MAX = 6
 
 /** Sends statements as one entry of the Raft log. */
@@ -49,9 +49,9 @@ export class GroupCommit {
   #isSending = false
   /** Ends the wait for returning writers when the queue has this length. */
   #awaited: { readonly length: number; readonly end: () => void } | undefined
-  /** Waits in a row after which most writers had not returned. */
+  /** The number of consecutive waits in which most callers did not write again. */
   #misses = 0
-  /** Groups that will be sent without a wait. */
+  /** How many of the next groups are sent without a wait. */
   #hurried = 0
 
   /** @param proves whether entries get a proof now */
@@ -62,7 +62,7 @@ export class GroupCommit {
 
   /**
    * Commits one write whose result is small.
-   * @param caller for the history
+   * @param caller the name that the history records
    * @returns its outcome, or the error of the whole commit. If the caller's deadline passes after the write was sent: `OUTCOME_UNKNOWN`
    * @throws DbClusterError `OVERLOADED`, `TIMEOUT`, `CANCELLED`
    */
@@ -129,7 +129,7 @@ export class GroupCommit {
   }
 
   /**
-   * One transaction takes half of SQLite's time.
+   * Sends the group as one transaction, which SQLite runs twice as fast as separate statements.
    * @returns undefined if a statement failed. Then none was applied, and each must get its own outcome
    */
   async #asTransaction(group: readonly Queued[], deadline: Deadline): Promise<readonly StatementOutcome[] | undefined> {
@@ -184,7 +184,7 @@ export class GroupCommit {
 
 const hasKey = ({ planned }: Queued): boolean => planned.key !== undefined
 
-/** The requests in which each write has its own outcome. A write and its idempotency key need a transaction of their own. */
+/** Splits a group into requests in which each write succeeds or fails by itself. A write with an idempotency key needs its own transaction. */
 const apart = (group: readonly Queued[]): readonly (readonly Queued[])[] =>
   [group.filter((one) => !hasKey(one)), ...group.filter(hasKey).map((one) => [one])].filter(({ length }) => length > 0)
 

@@ -31,7 +31,7 @@ export const runProgram = async (execution: Execution, program: Program): Promis
   // An open transaction holds the write lock, and has rewritten and tried each statement as it arrived. Only stage 4 is left.
   if (program.version !== undefined) return commitProgram(execution, program, limited)
 
-  // 1. Try. rqlited cannot cancel a write, so a program that may take long must first end on a private view.
+  // 1. Try. rqlited cannot cancel a write, so a program that may take long must first finish on a private view.
   if (await needsTrial(execution, statements)) {
     const failed = await tryProgram(new Rewriter(execution, limited, { atomicity }))
     if (failed !== undefined) return failed

@@ -13,7 +13,7 @@ import type { CommitOptions } from '../local-database.js'
 import type { StatementOutcome } from '../results.js'
 
 const BEGIN_WRITE: RqliteStatement = { sql: 'BEGIN IMMEDIATE' }
-/** It takes no lock, so it fails only within a transaction. */
+/** A plain BEGIN takes no lock, so it fails only if a transaction is already open. */
 const BEGIN: RqliteStatement = { sql: 'BEGIN' }
 const ROLLBACK: RqliteStatement = { sql: 'ROLLBACK' }
 /** The first statements of each request. */
@@ -22,7 +22,7 @@ const BEFORE = [...CLEAR_NOTES, { sql: 'PRAGMA foreign_keys=OFF' }]
 /**
  * Sends statements with foreign keys off. SQLite changes the setting only between transactions, so the statements must begin and end
  * their own. All of it is one entry of the Raft log: no other write comes between, and every replica ends with the setting that it had.
- * @param commit a trial has none
+ * @param commit absent for a trial
  * @returns a result for each statement. A failure stops none of the others
  */
 export const withForeignKeysOff = async (
@@ -47,8 +47,8 @@ export const tryWithoutForeignKeys = async (
   execution: Execution,
   statements: readonly RqliteStatement[],
 ): Promise<readonly RqliteResult[]> => {
-  // rqlite goes on after a failure, which may have ended the transaction. BEGIN keeps the next statement from committing itself
-  // then. Otherwise it fails, and has no effect.
+  // rqlite continues after a failure, even if the failure ended the transaction. A BEGIN before each statement prevents an autocommit in that case.
+  // While the transaction is still open, the BEGIN fails without effect.
   const guarded = statements.flatMap((statement) => [BEGIN, statement])
   const [, ...all] = await withForeignKeysOff(execution, [BEGIN_WRITE, ...guarded, ROLLBACK])
   const results = all.filter((_, at) => at % 2 === 1)
@@ -71,10 +71,10 @@ export const runWithoutForeignKeys = async (
   const nowMs = Date.now()
   // A statement that was tried before keeps its time.
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
-  // rqlite checks the first statement of a text. If that only reads, it runs the last one alone.
+  // The text must begin with a write. If it began with a read, rqlite would run only its last statement.
   let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
   const keys = storeKeys(statements)
-  // A stored id must not come from an earlier request, which a restarted replica has not run.
+  // Reset the last rowid, which is stored with the key. A value from an earlier request would differ on a replica that has restarted since.
   if (keys.length > 0) text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
   const note = countNoter(statements)
   const places = statements.map((statement, at): Place => {
@@ -122,7 +122,7 @@ const outcomesOf = (
   })
 }
 
-/** `changes()`. It fails if the statement has changed another number of rows when it was tried. */
+/** An SQL expression for `changes()` that fails if the count differs from the count in the trial. */
 const changesOf = (changed: number | undefined): string =>
   changed === undefined
     ? 'changes()'

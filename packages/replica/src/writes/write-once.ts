@@ -32,7 +32,10 @@ export const writeOnce = async (execution: Execution, program: Program): Promise
   return (failure && (await replay(execution, program, failure.error))) ?? { outcomes, isReplayed: false }
 }
 
-/** The stored counts of the earlier request. @returns undefined if the error stands */
+/**
+ * Returns the stored counts of an earlier request with the same key; undefined if the caller should get the original error.
+ * @returns undefined if the error stands
+ */
 const replay = async (
   execution: Execution,
   { key, statements }: Program,
@@ -41,7 +44,7 @@ const replay = async (
   if (key === undefined || mayRetry(error, false) || error.details?.applied === true) return undefined
   const results = await lookUp(execution, key).catch((cause: unknown) => {
     const failure = readFailure(cause, execution.deadline)
-    // Only the lookup can show that the key's write is not applied. So the lookup's error replaces any error that claims it.
+    // Most errors imply that nothing was applied, but an earlier request with this key may have been. So report the failed lookup instead.
     if (error.code !== 'OUTCOME_UNKNOWN' || failure.details?.idempotency_key !== undefined) throw failure
     return undefined
   })
@@ -73,7 +76,7 @@ const lookUp = async (execution: Execution, key: RequestKey): Promise<readonly W
 const returnsRows = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (isRead(plan) && assert !== true && !hasNoEffect(plan))
 
-/** Rows are not stored. A result without them would look like a write that has found no row. */
+/** The error for a repeated write that returns rows. Rows are not stored, and an empty result would suggest that the write matched no row. */
 const alreadyApplied = (idempotencyKey: string, results: readonly WriteResult[]): DbClusterError => {
   const counts = results.map(({ rowsAffected, lastInsertId }) => ({
     rows_affected: rowsAffected,

@@ -4,8 +4,8 @@ import type { Source } from './source.js'
 const PAGE_BYTES = 4_096
 
 /**
- * A database without tables. rqlited does not open an empty file, and a copy process would take far longer than these few bytes
- * (https://sqlite.org/fileformat2.html#the_database_header).
+ * Writes a SQLite file without tables (https://sqlite.org/fileformat2.html#the_database_header).
+ * rqlited does not open a file of 0 bytes, and starting a copy process would take far longer than writing this page.
  */
 export const fromNothing: Source = async (to) => {
   const page = Buffer.alloc(PAGE_BYTES)

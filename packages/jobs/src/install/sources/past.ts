@@ -33,14 +33,14 @@ import { checkFreeSpace, forward, type RequestContext } from '@dbcluster/replica
 import type { JobContext } from '../../work.js'
 import type { Source } from './source.js'
 
-/** What a past state of a database is found and rebuilt with. */
+/** What a node needs to find and rebuild a past state of a database. */
 export type PastComponents = StoreComponents & RestorableComponents & RebuildComponents & Pick<AdminComponents, 'nowMs'>
 
 const UNCHANGED = 'this was the present state, so no write is undone: give a time or a position to go further back'
 
-/** The way to a past state. */
+/** The plan for restoring a past state. */
 interface Past extends RestorePlan {
-  /** The database has had no write since then. */
+  /** Whether the database has had no write since that state. */
   readonly isPresent: boolean
 }
 
@@ -66,7 +66,7 @@ export const fromPast = async (
       plan.copy.stored?.network,
     )
   }
-  // The other node sees only its own quarantine. The time makes it take this very copy, and with a millisecond more it adds the note.
+  // The other node sees only its own quarantine, so select the copy by its exact time. One extra millisecond makes that node add the plan's note too.
   const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
   return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
     .result as TransferStatus
@@ -97,7 +97,7 @@ const findPast = async (
   const before = positionOf(node, operation)
   if (network !== undefined && firstGenerationOf(context.principal, database) !== undefined)
     throw notOwnPast(database, 'read the backups of a network')
-  // Before the store is listed, so that an image of this moment finds the segments that lead to it.
+  // Store the last writes before listing the store, so that the history is complete up to an image that is taken right now.
   const shipped = network === undefined ? await shipLastWrites(node, context, database) : undefined
   const copies =
     network === undefined
@@ -127,7 +127,7 @@ const findPast = async (
 const reaches = ({ copy, replay, notes }: RestorePlan, end: HistoryPosition, { atMs, before }: Moment): boolean => {
   const { generation, position, image } = copy.info
   if (before !== undefined || generation !== end.generation || position?.recovery !== end.recovery) return false
-  // Reads add entries to the log too. Without a moment, the plan has a note if later entries are writes.
+  // The log may be longer only because of reads. If the caller gave no time, a plan without notes means that no write follows the image.
   if (replay === undefined)
     return position.index >= end.index || (image === true && atMs === undefined && notes.length === 0)
   const { segments, lastIndex } = replay.chain
@@ -147,7 +147,7 @@ const positionOf = (node: PastComponents, { atMs, before }: Moment): HistoryPosi
   return position
 }
 
-/** Undefined unless the database is awake. It goes by the metadata, so that a slow response does not change what is restored. */
+/** The database's generation if it is awake; otherwise undefined. Only the metadata decides, so a slow response cannot change what is restored. */
 const servingGeneration = ({ coordinator, network }: PastComponents, name: string): number | undefined => {
   const record = coordinator.database(name)
   if (record === undefined) return undefined
@@ -163,7 +163,7 @@ const createsTable = (record: HistoryRecord): boolean =>
     ({ outcome }) => outcome === 'applied' || outcome === 'unknown',
   )
 
-/** A network comes back as it was: a database that was empty stays empty, and does not get the rows of a deleted one. */
+/** The backups of an earlier network. The flag `empty` is dropped, so that an empty database is restored empty, and not from a deleted predecessor. */
 const ofNetwork = async (
   { backups }: PastComponents,
   { deadline }: RequestContext,

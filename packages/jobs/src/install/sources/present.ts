@@ -27,22 +27,22 @@ import {
 import { hasTables, type TargetComponents } from '../empty-target.js'
 import type { Source } from './source.js'
 
-/** What the present state of a database is copied with. */
+/** What a node needs to copy the present state of a database. */
 export type PresentComponents = CopyComponents & JobListComponents & TargetComponents & Pick<AdminComponents, 'nowMs'>
 
 /** A database that falls asleep, wakes or elects a leader has no complete replica for a moment. A branch waits about 5 s for one. */
 const ATTEMPTS_MAX = 50
 const PAUSE_MS = 100
-/** After so many attempts, it sends a read. */
+/** After this many attempts, the node sends a read, which wakes the database if necessary. */
 const ATTEMPTS_BEFORE_READ = 10
 /** The node copies a sleeping file up to this size itself. That is faster than the start of a copy process, but a wake waits for it. */
 const SMALL_BYTES = 16 * 1024 * 1024
-/** The seed, which also becomes rqlited's snapshot, and the database that rqlited makes of that. */
+/** The disk must hold two copies: the seed, which also becomes rqlited's snapshot, and rqlited's database file. */
 const COPIES = 2
 
 /**
- * What a database holds now. The request goes to a node whose replica has all that was acknowledged: that of the leader, or any if the
- * database sleeps. It wakes the database only where a read would.
+ * Uses the present state of a database as the source. The request goes to a node whose replica has every acknowledged write:
+ * the leader's node, or any replica's node if the database sleeps. The database wakes only if a read would wake it too.
  * @param begin called on that node
  * @throws DbClusterError `DATABASE_NOT_FOUND`, `DATABASE_UNAVAILABLE`; the error of `begin`
  */
@@ -74,7 +74,7 @@ export const fromPresent = async <T>(
   }
 }
 
-/** This only chooses the node. The copy has its own proof. */
+/** Whether the local replica seems to have every write. This only selects the node; the copy verifies it again. */
 const isComplete = async (node: PresentComponents, { deadline }: RequestContext, name: string): Promise<boolean> => {
   const running = node.databases.running(name)
   if (running !== undefined) return (await running.viewNow(deadline))?.raft.isLeader === true

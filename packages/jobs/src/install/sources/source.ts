@@ -3,11 +3,11 @@ import type { SourceFacts } from '../plan.js'
 
 /** What a source has written. */
 export interface Fetched extends Pick<SourceFacts, 'settings' | 'foreignKeys'> {
-  /** For the result of the job. */
+  /** Fields for the result of the job. */
   readonly report: Omit<Stage, 'phase'>
   /** Indexes whose entries another SQLite may compute differently. */
   readonly computedIndexes?: readonly string[] | undefined
 }
 
-/** Writes the SQLite file that a database begins from to this path. A source knows nothing about the target. */
+/** Writes the initial SQLite file of a new database to the path `to`. A source knows nothing about the target. */
 export type Source = (to: string, job: JobContext) => Promise<Fetched>

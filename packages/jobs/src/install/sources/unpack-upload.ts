@@ -6,9 +6,9 @@ import { createGunzip } from 'node:zlib'
 import { DbClusterError } from '@dbcluster/protocol'
 import { checkFreeSpace, checkImportSize } from '@dbcluster/replica'
 
-/** How a file begins that is compressed with gzip (RFC 1952). */
+/** The first two bytes of a gzip file (RFC 1952). */
 const GZIP = 0x1f8b
-/** How a backup begins: the fastest level, and neither a name nor a time. */
+/** The gzip header of a backup: fastest compression, no file name, no time. */
 const BACKUP_HEADER = '1f8b08000000000004'
 const CHUNK_BYTES = 1024 * 1024
 

@@ -6,16 +6,13 @@ import type { Dialect } from '@dbcluster/sql'
 import type { Source } from './source.js'
 import { unpackUpload } from './unpack-upload.js'
 
-/** What an upload is loaded with. */
+/** What a node needs to load an uploaded file. */
 export interface UploadComponents
   extends Pick<AdminComponents, 'admission' | 'copies' | 'coordinator' | 'transfersDirectory'> {
   readonly dialect: Dialect
 }
 
-/**
- * Copies of the data that this node holds at once: first the upload and the database that is loaded from it, then that database
- * and the file and the snapshot of rqlited.
- */
+/** The most copies of the data on disk at once: the loaded database, rqlited's file and rqlited's snapshot. The upload is deleted before that. */
 const COPIES_MAX = 3
 
 /**

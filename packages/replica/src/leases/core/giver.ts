@@ -1,8 +1,8 @@
 import { type Emit, isOfHistory, type LeaseConfig, type MessageOf, type Sender } from './types.js'
 
-/** The holder counts only this share of its support, because its clock may run slower. */
+/** The holder relies on only this fraction of the support's duration, because its clock may run slower than the giver's. */
 const CLOCK_SHARE = 0.98
-/** A holder that has missed more recalls gets a new epoch instead of their repetition. That ends all its promises from this node. */
+/** If a holder has missed more recalls than this, the giver starts a new epoch instead of repeating them. That ends all promises to the holder. */
 const MISSED_RECALLS_MAX = 64
 
 /** The support that this node gives to one run of a node. */
@@ -26,11 +26,11 @@ interface Given {
 export class Giver {
   readonly #config: LeaseConfig
   readonly #emit: Emit
-  /** By the holder's run. */
+  /** The support for each holder, keyed by the holder's run. */
   readonly #supports = new Map<string, Support>()
-  /** By the name of the database, and the id of the lease. */
+  /** The promises of this node, keyed by database name and then by lease id. */
   readonly #given = new Map<string, Map<string, Given>>()
-  /** Promises that are sent when those for other writers have ended. */
+  /** Promises that must wait until the promises for other writers have ended. */
   readonly #unsent = new Set<Given>()
   #epochs = 0
 
@@ -50,7 +50,7 @@ export class Giver {
       if (nowMs - atMs > periodMs / 4)
         this.#emit({ type: 'send', to: from.peerId, message: { type: 'recall', name, id } })
     const [oldest] = support.recalls.values()
-    // This node may have relied on the expiry. New support would revive the recalled promise.
+    // Do not renew expired support while a recall is unconfirmed. That would revive a promise which this node may already treat as ended.
     if (oldest !== undefined && nowMs >= support.untilMs) return
     support.untilMs = Math.max(support.untilMs, (oldest?.atMs ?? nowMs) + periodMs)
     const untilMs = sentAtMs + CLOCK_SHARE * (support.untilMs - nowMs)
@@ -58,12 +58,12 @@ export class Giver {
     this.#emit({ type: 'send', to: from.peerId, message })
   }
 
-  /** The last request wins. Only a node with a reason sends one: its replica leads, or the database has just been seen asleep. */
+  /** The latest request wins. A node requests a lease only with a reason, such as that its replica leads, or that the database sleeps. */
   onRequest(from: Sender, request: MessageOf<'request'> & { readonly version?: number }, nowMs: number): void {
     const { name, id, writer, version } = request
     const support = this.#supportOf(from, nowMs)
     if (support.recalls.has(id)) return
-    // A node has one lease on a database. Its earlier promise is recalled only to forget it.
+    // A node has only one lease on a database, so the sender's earlier lease has ended. The recall only removes its promise from memory.
     const isReplaced = (other: Given): boolean => other.support.peerId === from.peerId && other.id !== id
     this.#recall(name, nowMs, (other) => other.writer !== writer || isReplaced(other))
     const given: Given = { name, id, writer, version, support }
@@ -76,7 +76,7 @@ export class Giver {
     this.#forget(name, id)
   }
 
-  /** Recalls the promises on other histories of the database. */
+  /** Recalls the promises on other lineages of the database. */
   keepOnly(name: string, history: string, nowMs: number): void {
     this.#recall(name, nowMs, ({ writer }) => !isOfHistory(writer, history))
   }

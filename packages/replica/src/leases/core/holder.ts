@@ -15,9 +15,9 @@ const NEVER = Number.NEGATIVE_INFINITY
 
 /** A lease that has a majority of promises with support. */
 export interface Held extends Terms {
-  /** While it stays the same, no other writer has acknowledged a write since the lease was first held. */
+  /** As long as this id is unchanged, no other writer has acknowledged a write since this node got the lease. */
   readonly id: string
-  /** Of a follower's lease: the version of the writer's data. */
+  /** The version of the writer's data. Only a follower's lease has one. */
   readonly version: number | undefined
 }
 
@@ -27,9 +27,9 @@ interface Lease extends Held {
   /** The epoch of each promise, by its giver. */
   readonly promises: Map<string, string>
   version: number | undefined
-  /** Whether it has had enough promises for the check of the file to begin. */
+  /** Whether the lease has reached a majority of promises, so that the check of the file can begin. */
   isGathered: boolean
-  /** Since when a caller waits for its support, or for its grantor. */
+  /** When a caller began to wait for the lease's missing support or grant. */
   stalledSinceMs: number | undefined
 }
 
@@ -38,7 +38,7 @@ export class Holder {
   readonly #config: LeaseConfig
   readonly #emit: Emit
   readonly #leases = new Map<string, Lease>()
-  /** By the giver. */
+  /** The support that this node has received, keyed by the giver's peer id. */
   readonly #supports = new Map<string, { readonly epoch: string; readonly untilMs: number }>()
   /** When each giver got its last heartbeat. */
   readonly #heartbeatsMs = new Map<string, number>()
@@ -61,7 +61,7 @@ export class Holder {
     return lease
   }
 
-  /** The majority of a lease that has the most time left. */
+  /** The support of the majority of voters whose promises stay valid longest. */
   basis(name: string): Basis {
     const lease = this.#leases.get(name)
     if (lease === undefined) return { epochs: [], untilMs: NEVER }
@@ -98,7 +98,7 @@ export class Holder {
     if (lease?.id !== id || lease.promises.has(from)) return
     const { voters, grantor, promises } = lease
     if (from === grantor) lease.version = version
-    // A promise says nothing about the time before it. Only a lease that holds without it knows that nobody wrote.
+    // Accept a late promise only while the lease holds without it. Otherwise another node may have written before the promise was given.
     else if (lease.isGathered && !this.#isHeld(lease, nowMs)) return
     promises.set(from, epoch)
     const count = voters.filter((voter) => promises.has(voter) || voter === grantor).length
@@ -125,7 +125,7 @@ export class Holder {
     this.#emit({ type: 'endReads', lease: { name, id: lease.id, givers: [...lease.asked] } })
   }
 
-  /** Ends a lease on another history of the database. */
+  /** Ends the lease if it belongs to another lineage of the database. */
   keepOnly(name: string, history: string): void {
     if (!isOfHistory(this.#leases.get(name)?.writer ?? '', history)) this.end(name)
   }
@@ -151,7 +151,7 @@ export class Holder {
 
   #ask(lease: Lease, voter: string, nowMs: number): void {
     const { name, id, writer, voters, grantor } = lease
-    // All suspended leases share the heartbeats. One for each would keep an overloaded node from catching up.
+    // All suspended leases share the heartbeats. A heartbeat per lease would prevent an overloaded node from catching up.
     if (lease.promises.has(voter)) return this.sendHeartbeats(nowMs)
     if (voter !== this.#config.peerId) this.#sendHeartbeat(voter, nowMs)
     lease.asked.add(voter)
@@ -191,5 +191,5 @@ export class Holder {
   }
 }
 
-/** Whether a lease has this writer and these voters. */
+/** Whether two leases have the same writer and the same voters. */
 export const isSame = (a: Terms, b: Terms): boolean => a.writer === b.writer && areSameVoters(a.voters, b.voters)

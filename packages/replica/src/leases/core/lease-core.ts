@@ -7,7 +7,7 @@ export type LeaseEvent =
   | { readonly type: 'received'; readonly from: Sender; readonly messages: readonly Message[] }
   | { readonly type: 'ticked' }
   | { readonly type: 'wanted'; readonly name: string; readonly terms: Terms }
-  /** The file of the replica here is about to change hands. */
+  /** This node gives up its lease, for example because rqlited is about to open or close the file. */
   | { readonly type: 'released'; readonly name: string }
   /** The database may have been deleted, replaced or recovered. */
   | { readonly type: 'recordChanged'; readonly name: string; readonly history: string }

@@ -12,26 +12,26 @@ export interface Sender {
 
 /** The settings of a node's leases. */
 export interface LeaseConfig extends Sender {
-  /** How long the response to one heartbeat supports its sender. */
+  /** How long the support from one heartbeat lasts. */
   readonly periodMs: number
   /** When all support from earlier runs of this node has expired. */
   readonly startsAtMs: number
 }
 
-/** What a lease says: only this writer can acknowledge writes while a majority of these voters promises so. */
+/** The terms of a lease: while a majority of `voters` keeps its promises, only `writer` can acknowledge writes. */
 export interface Terms {
   /** From {@link writerOf}. Promises exclude each other if their writers differ. */
   readonly writer: string
   /** The node of each voter of Raft's configuration, sorted. */
   readonly voters: readonly string[]
-  /** Of a follower's lease: the writer's node, which also has to promise not to write. */
+  /** The writer's node, which must also promise not to write. Only a follower's lease has a grantor. */
   readonly grantor?: string
 }
 
 /** The support that a lease rests on. It holds as long as each of these epochs has time left. */
 export interface Basis {
   readonly epochs: readonly string[]
-  /** When the first of them expires, unless a heartbeat extends it. */
+  /** When the support of the first epoch expires, unless a heartbeat extends it. */
   readonly untilMs: number
 }
 
@@ -52,7 +52,7 @@ export type Effect =
 
 export type Emit = (effect: Effect) => void
 
-/** @param history changes when the database is replaced or recovered */
+/** The name of a writer in promises. @param lineage changes when the database is replaced or recovered */
 export const writerOf = (history: string, who: string): string => `${history}/${who}`
 
 export const isOfHistory = (writer: string, history: string): boolean => writer.startsWith(writerOf(history, ''))

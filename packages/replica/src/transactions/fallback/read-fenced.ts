@@ -9,15 +9,15 @@ import type { StatementOutcome } from '../../results.js'
 
 /** What a transaction relies on. */
 export interface Fence {
-  /** The version of the data that it began with; undefined before its first statement. */
+  /** The data version at the start of the transaction; undefined before its first statement. */
   readonly version: number | undefined
-  /** Whether other writes wait for it. */
+  /** Whether the transaction holds the write lock. */
   readonly hasWriteLock: boolean
 }
 
 /** The outcomes of statements, up to the first failure. */
 export interface FencedOutcome {
-  /** The version of the data that they found. */
+  /** The data version that the statements saw. */
   readonly version: number
   readonly outcomes: readonly StatementOutcome[]
 }

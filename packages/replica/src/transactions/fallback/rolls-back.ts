@@ -7,7 +7,7 @@ import { withForeignKeysOff } from '../../writes/without-foreign-keys.js'
 
 const SCHEMA_SAYS_ROLLBACK = { sql: "SELECT 1 FROM sqlite_schema WHERE sql LIKE '%rollback%' LIMIT 1", params: [] }
 
-/** rqlite checks the first statement of a text. If that only reads, it runs the last one alone. This write has no effect. */
+/** A write without effect, for the start of a text. If a text begins with a read, rqlite runs only its last statement. */
 const AS_WRITE = 'CREATE TEMP TABLE IF NOT EXISTS _dbcluster_insert(id INTEGER PRIMARY KEY)'
 
 /**

@@ -11,9 +11,9 @@ import type { Viewed } from '../transaction-view.js'
 export class ViewTrust {
   /** Whether the view's rows may differ from those of rqlited after the writes. */
   #isLost: boolean
-  /** Whether only the last digits of fractions may. */
+  /** Whether the last digits of floating-point numbers may differ between the view and rqlited. */
   #doubtsDigits = false
-  /** Whether a write may have taken other rows of several that tie. Another version of SQLite can choose another plan. */
+  /** Whether a write may have chosen different rows among ties than rqlited would. Another version of SQLite can use another query plan. */
   #doubtsRows = false
 
   constructor({ database }: Execution) {

@@ -14,15 +14,15 @@ import { rollsBack } from './rolls-back.js'
 
 /** The next statements of a transaction. */
 interface Next extends Fence {
-  /** Its writes so far. */
+  /** The transaction's earlier writes. */
   readonly earlier: readonly CheckedStatement[]
-  /** In the form that rqlited needs. */
+  /** The new statements, rewritten for rqlited. */
   readonly statements: readonly CheckedStatement[]
 }
 
 /**
- * Runs statements of an open transaction for which a private view lacks something. Before the first write, the replica's file answers.
- * After it, rqlited runs all earlier writes again, then these statements, and rolls back. That takes an entry of the Raft log.
+ * Runs statements of an open transaction that a private view cannot answer. Before the first write, they read the replica's file.
+ * Later, rqlited repeats all earlier writes, runs these statements, and rolls back. That costs an entry of the Raft log.
  * @returns their outcomes, and whether a failure among them ends the transaction
  * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`, and why the replica did not answer
  */
