@@ -22,7 +22,7 @@ import type { RequestContext } from '@dbcluster/replica'
 import { INSTALLED, isInstalled, seedOf } from './install/outcome.js'
 import { type JobComponents, KINDS, type Kind } from './kinds.js'
 import { checkSameJob, type JobRunner, type JobSubject } from './runner.js'
-import { noTransfer } from './serve-transfer.js'
+import { jobNotFound } from './serve-job.js'
 import type { StartJob } from './work.js'
 
 type Components = JobComponents & { readonly jobs: JobRunner }
@@ -111,7 +111,7 @@ const earlierAttempt = (node: Components, subject: JobSubject, { jobs }: JobList
   const { app, job, database } = subject
   const known = decisiveJob(jobs)
   if (known !== undefined) checkSameJob(known, subject)
-  if (known?.kind === 'export' && known.status.phase === 'done') throw noTransfer(known.status.transfer)
+  if (known?.kind === 'export' && known.status.phase === 'done') throw jobNotFound(known.status.transfer)
   if (known !== undefined && known.error === undefined) return known.status
   if (isInstalled(node.coordinator.record(internalName(app, database)), seedOf(subject)))
     return { transfer: transferId(node.network.peerId, job), job, ...INSTALLED }

@@ -9,5 +9,5 @@ export { type InstallRequest, planInstall, type Situation } from './install/plan
 export { previewRestore } from './install/sources/past.js'
 export { KINDS } from './kinds.js'
 export { JobRunner } from './runner.js'
-export { serveTransfer } from './serve-transfer.js'
+export { serveJob } from './serve-job.js'
 export { signUp } from './sign-up.js'

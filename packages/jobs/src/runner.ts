@@ -32,7 +32,7 @@ const IDLE_POLLS = 12
 /** Ended jobs are kept for a day. Beyond these numbers, the oldest go earlier. */
 const KEPT = { ms: 24 * 3_600_000, perApp: 256, perNode: 10_000 } as const
 /** Nodes and clients retry these errors. If a job fails with one before its first response, the runner forgets the job, so the retry can reuse the id. */
-const FALSE_STARTS: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NOT_LEADER', 'NO_LEADER', 'DATABASE_UNAVAILABLE'])
+const RETRIED_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NOT_LEADER', 'NO_LEADER', 'DATABASE_UNAVAILABLE'])
 
 /** Settings and collaborators of a {@link JobRunner}. */
 export interface JobRunnerInit {
@@ -191,7 +191,7 @@ export class JobRunner {
     // The other nodes may still complete the install. The stored job stays open, and the next run of this node concludes it.
     if (this.#stopping.signal.aborted && job.record.intent !== undefined)
       return job.refuse(info.kind === 'erase' ? cause : undecided(info))
-    if (!job.isKnown && FALSE_STARTS.has(cause.code)) {
+    if (!job.isKnown && RETRIED_CODES.has(cause.code)) {
       job.refuse(cause)
       return this.#forget(job)
     }

@@ -28,7 +28,7 @@ import type { QueryLimits } from './components.js'
 import type { WriteKey } from './entries/key-table.js'
 import { atStatement } from './failures.js'
 import type { Timed } from './own-time.js'
-import type { Lessons } from './rewrite/lessons.js'
+import type { RetryHints } from './rewrite/retry-hints.js'
 
 /** A statement of a request that has passed the checks. */
 export interface CheckedStatement extends Timed {
@@ -67,7 +67,7 @@ export interface CheckedStatement extends Timed {
   /** The idempotency key of its request. */
   readonly key?: WriteKey | undefined
   /** Returns the statement's time, random bytes and retry hints, which are the same at each call. @default the current time and new random bytes */
-  readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'> & { readonly lessons?: Lessons }
+  readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'> & { readonly hints?: RetryHints }
 }
 
 /** What is known of an operation's statements once they are checked. */

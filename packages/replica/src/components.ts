@@ -58,7 +58,7 @@ export interface DatabaseComponents {
   /** Reads the files of replicas. */
   readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'> & {
     /** @returns undefined if rqlited has to run the reads */
-    readTogether(...job: Parameters<FileReader['readTogether']>): Promise<readonly ReadOutcome[] | undefined>
+    readTogether(...task: Parameters<FileReader['readTogether']>): Promise<readonly ReadOutcome[] | undefined>
     /** Without private views, writes get no trial, and rqlited runs open transactions. */
     readonly views: FileReader['views'] | undefined
   }

@@ -55,7 +55,7 @@ export class LocalDatabase {
   readonly #notebook: Notebook
   readonly #processes: LeaseHolders
   /** Work on the sleeping file in other processes, which {@link release} waits for. */
-  readonly #jobs = new Set<Promise<unknown>>()
+  readonly #tasks = new Set<Promise<unknown>>()
   #running: RunningReplica | undefined
   #release = new AbortController()
   #revocations = 0
@@ -97,7 +97,7 @@ export class LocalDatabase {
 
   /** Whether a task still uses the file, or the replica runs. */
   get isInUse(): boolean {
-    return this.#jobs.size > 0 || this.running !== undefined
+    return this.#tasks.size > 0 || this.running !== undefined
   }
 
   /** @throws DbClusterError `NOT_REPLICA` unless the replica runs */
@@ -114,13 +114,13 @@ export class LocalDatabase {
    * @returns undefined if the leader's node has to answer, or if the database has to wake
    * @throws DbClusterError `NOT_REPLICA`, `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
    */
-  async lease(level: Consistency, deadline: Deadline): Promise<(ReadLease & HeldLease) | undefined> {
-    if (this.#components.gates.isClosed(this.name)) return deadline.wait(this.#sleepingLease(level))
+  async lease(consistency: Consistency, deadline: Deadline): Promise<(ReadLease & HeldLease) | undefined> {
+    if (this.#components.gates.isClosed(this.name)) return deadline.wait(this.#sleepingLease(consistency))
     const replica = this.requireRunning()
     const released = this.#release.signal
     let lease: ReadLease | undefined
-    if (level === 'weak') lease = await this.leases.awake(replica, deadline)
-    else if (level === 'none') lease = await this.leases.stale(replica, deadline)
+    if (consistency === 'weak') lease = await this.leases.awake(replica, deadline)
+    else if (consistency === 'none') lease = await this.leases.stale(replica, deadline)
     else if (!replica.follows) lease = await replica.provenLease(deadline)
     return lease && { released, ...lease }
   }
@@ -129,10 +129,10 @@ export class LocalDatabase {
    * Permission for a read that belongs to a write or to an open transaction. The replica must run, and lead.
    * @throws DbClusterError as {@link lease} does
    */
-  async leaseForWrite(level: 'weak' | 'strong', deadline: Deadline): Promise<HeldLease> {
+  async leaseForWrite(consistency: 'weak' | 'strong', deadline: Deadline): Promise<HeldLease> {
     const released = this.#release.signal
     const replica = this.requireRunning()
-    const isLeased = level === 'weak' && (await this.leases.forWrite(replica, deadline))
+    const isLeased = consistency === 'weak' && (await this.leases.forWrite(replica, deadline))
     return { file: isLeased ? replica.writerFile() : (await replica.provenLease(deadline)).file, released }
   }
 
@@ -162,9 +162,9 @@ export class LocalDatabase {
    * A {@link lease} for another process of this node.
    * @param holder lets the node revoke the lease. Without a holder, the lease is short, and a follower gives none
    */
-  async lend(level: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
+  async lend(consistency: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
     const revocations = this.#revocations
-    const lease = await this.lease(level, deadline)
+    const lease = await this.lease(consistency, deadline)
     if (lease === undefined || lease.released.aborted || revocations !== this.#revocations) return undefined
     const { role, file, term, epochs } = lease
     const lent = { role, file, term, untilMs: Math.min(lease.untilMs, monotonicMs() + LEASE_MS) }
@@ -185,15 +185,15 @@ export class LocalDatabase {
    * @returns undefined if there is no lease, or if the database began to wake. The task's result or error is dropped then
    */
   async whileAsleep<T>(
-    level: Consistency,
-    job: (lease: SleepingLease, released: AbortSignal) => Promise<T>,
+    consistency: Consistency,
+    task: (lease: SleepingLease, released: AbortSignal) => Promise<T>,
   ): Promise<T | undefined> {
-    const lease = await this.#sleepingLease(level)
+    const lease = await this.#sleepingLease(consistency)
     if (lease === undefined) return undefined
-    const running = job(lease, lease.released)
-    this.#jobs.add(running)
+    const running = task(lease, lease.released)
+    this.#tasks.add(running)
     await Promise.allSettled([running])
-    this.#jobs.delete(running)
+    this.#tasks.delete(running)
     const { stopped } = this.#components.coordinator.ownReplica(this.name)
     return lease.released.aborted || stopped !== lease.stopped ? undefined : running
   }
@@ -205,7 +205,7 @@ export class LocalDatabase {
     this.leases.standing.end()
     this.schema.clear()
     this.changes.announce()
-    await Promise.allSettled(this.#jobs)
+    await Promise.allSettled(this.#tasks)
   }
 
   async #send(
@@ -238,9 +238,11 @@ export class LocalDatabase {
     }
   }
 
-  async #sleepingLease(level: Consistency): Promise<(SleepingLease & { readonly released: AbortSignal }) | undefined> {
+  async #sleepingLease(
+    consistency: Consistency,
+  ): Promise<(SleepingLease & { readonly released: AbortSignal }) | undefined> {
     const released = this.#release.signal
-    const lease = await this.leases.asleep(level)
+    const lease = await this.leases.asleep(consistency)
     return lease === undefined || released.aborted ? undefined : { released, ...lease }
   }
 }

@@ -6,7 +6,7 @@ import { Notebook } from './entries/notebook.js'
 import type { RunningReplica } from './leases/running-replica.js'
 import type { StandingLeases } from './leases/standing-leases.js'
 import { LocalDatabase } from './local-database.js'
-import { historyKeyOf, holdersOf } from './placement.js'
+import { holdersOf, lineageKeyOf } from './placement.js'
 
 /** The object of a database without a running replica is dropped after this time. No request lasts so long. */
 const UNUSED_MS = 10 * 60_000
@@ -68,7 +68,7 @@ export class LocalDatabases {
   /** Ends the leases on a database that was deleted, replaced or recovered, and those that carry an old setting. */
   onRecordChanged({ name }: DatabaseRecord): void {
     const [entry, record] = [this.#entries.get(name), this.#components.coordinator.database(name)]
-    this.leases.dispatch({ type: 'recordChanged', name, history: historyKeyOf(record) })
+    this.leases.dispatch({ type: 'recordChanged', name, lineage: lineageKeyOf(record) })
     if (entry === undefined) return
     if (settingsOf(record).integerArguments !== settingsOf(entry.record).integerArguments) void entry.database.revoke()
     entry.record = record

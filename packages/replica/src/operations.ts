@@ -11,7 +11,7 @@ import type { LocalDatabases } from './local-databases.js'
 import { readForWrite } from './lookups/read-for-write.js'
 import { readThroughRqlited } from './lookups/read-through-rqlited.js'
 import { programOf } from './program.js'
-import { answerRead, isReadOperation, levelOf, type ReadOperation } from './reads/answer-read.js'
+import { answerRead, consistencyOf, isReadOperation, type ReadOperation } from './reads/answer-read.js'
 import { type ReadSource, read } from './reads/read.js'
 import { sizeLimitOf } from './restrictions.js'
 import { writeResult } from './results.js'
@@ -77,7 +77,7 @@ export class Operations {
   async #read(request: DataRequest, operation: ReadOperation, fallback?: Execution): Promise<unknown> {
     const { record, statements, deadline, principal } = request
     const { reader, limits } = this.#components
-    const lease = await this.#databases.get(record.name).lease(levelOf(operation), deadline)
+    const lease = await this.#databases.get(record.name).lease(consistencyOf(operation), deadline)
     if (lease === undefined) return undefined
     const source: ReadSource = async (reads) =>
       (await read({ reader, limits, deadline }, lease, reads)) ?? (fallback && readThroughRqlited(fallback, reads))

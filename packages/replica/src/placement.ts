@@ -3,18 +3,18 @@ import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
 /** A database's cluster between two recoveries. `recovery` counts how often an operator has recovered the cluster from a single replica. */
-export interface History {
+export interface Lineage {
   readonly clusterId: string
   readonly recovery: number
 }
 
-export const historyOf = ({ decree, placement }: DatabaseRecord): History => ({
+export const lineageOf = ({ decree, placement }: DatabaseRecord): Lineage => ({
   clusterId: decree.clusterId,
   recovery: placement?.recovery ?? 0,
 })
 
 /** The lineage as text; empty without a database. */
-export const historyKeyOf = (record: DatabaseRecord | undefined): string =>
+export const lineageKeyOf = (record: DatabaseRecord | undefined): string =>
   record === undefined ? '' : `${record.decree.clusterId}.${record.placement?.recovery ?? 0}`
 
 /** The node of each voter of a Raft configuration, sorted. */
@@ -22,8 +22,8 @@ export const nodesOfVoters = (voters: readonly { readonly id: string }[]): reado
   voters.map(({ id }) => peerOfRaftId(id)).sort()
 
 /** Whether a database still has this lineage. */
-export const hasHistory = (record: DatabaseRecord | undefined, { clusterId, recovery }: History): boolean =>
-  record?.decree.clusterId === clusterId && historyOf(record).recovery === recovery
+export const hasLineage = (record: DatabaseRecord | undefined, { clusterId, recovery }: Lineage): boolean =>
+  record?.decree.clusterId === clusterId && lineageOf(record).recovery === recovery
 
 /** Peer ids of the nodes that hold a database. */
 export const holdersOf = (record: DatabaseRecord): readonly string[] =>

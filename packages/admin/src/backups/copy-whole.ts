@@ -5,9 +5,9 @@ import {
   type CopyTarget,
   checkFreeSpace,
   copyFile,
-  hasHistory,
-  historyOf,
+  hasLineage,
   type LocalDatabases,
+  lineageOf,
   sizeOf,
 } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
@@ -52,11 +52,11 @@ export const copyWhole = async (
   const { coordinator, replicas } = node
   const record = coordinator.record(name)
   if (record === undefined) return undefined
-  const before = historyOf(record)
+  const before = lineageOf(record)
   const copyRunning = options.asImage === true ? takeImage : copyAwake
   const copied = await (replicas.get(name) === undefined ? copyAsleep : copyRunning)(node, name, options)
   // Discard the copy if the database was replaced or recovered meanwhile.
-  if (copied === undefined || !hasHistory(coordinator.record(name), before)) return undefined
+  if (copied === undefined || !hasLineage(coordinator.record(name), before)) return undefined
   const { index, ...state } = copied
   if (index === undefined) return state
   return {

@@ -109,9 +109,9 @@ const keysOf = (sql: string, tokens: readonly Token[], names: ReadonlySet<string
 
 /** Compares two lists of lines. A moved line appears once as removed and once as added. */
 const compareLines = (olds: readonly Line[], news: readonly Line[]): readonly string[] => {
-  const places = new Map<string, number[]>()
+  const positions = new Map<string, number[]>()
   for (const [at, { key }] of [...news.entries()].reverse()) {
-    if (places.get(key)?.push(at) === undefined) places.set(key, [at])
+    if (positions.get(key)?.push(at) === undefined) positions.set(key, [at])
   }
   const lines: string[] = []
   let next = 0
@@ -119,8 +119,8 @@ const compareLines = (olds: readonly Line[], news: readonly Line[]): readonly st
     for (const { text } of news.slice(next, end)) lines.push(`+${text}`)
   }
   for (const { key, text } of olds) {
-    let at = places.get(key)?.pop()
-    while (at !== undefined && at < next) at = places.get(key)?.pop()
+    let at = positions.get(key)?.pop()
+    while (at !== undefined && at < next) at = positions.get(key)?.pop()
     if (at === undefined) lines.push(`-${text}`)
     else {
       addUpTo(at)

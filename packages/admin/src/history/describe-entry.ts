@@ -19,10 +19,10 @@ export interface DescribeOptions {
   readonly minRows?: number | undefined
 }
 
-type Fate = Pick<HistoryWrite, 'outcome' | 'rows' | 'error'>
+type WriteOutcome = Pick<HistoryWrite, 'outcome' | 'rows' | 'error'>
 
-const UNKNOWN: Fate = { outcome: 'unknown', rows: null }
-const ROLLED_BACK: Fate = { outcome: 'rolled_back', rows: null }
+const UNKNOWN: WriteOutcome = { outcome: 'unknown', rows: null }
+const ROLLED_BACK: WriteOutcome = { outcome: 'rolled_back', rows: null }
 
 /**
  * The callers' writes in one entry of a history, in the order in which they ran. Reads, trials and the node's own statements are left
@@ -37,14 +37,14 @@ export const describeEntry = (record: HistoryRecord, options: DescribeOptions = 
   let chars = 0
   for (const [index, write] of writesOf(record).entries()) {
     const { caller = null } = write
-    const fate = fateOf(record.outcome, index)
-    if ((fate.rows ?? 0) < (options.minRows ?? 0)) continue
+    const writeOutcome = writeOutcomeOf(record.outcome, index)
+    if ((writeOutcome.rows ?? 0) < (options.minRows ?? 0)) continue
     const isFull = shown.length >= ENTRY_MAX_WRITES || chars >= ENTRY_MAX_CHARS
-    const text = isFull && match === '' ? undefined : show(write, fate)
+    const text = isFull && match === '' ? undefined : show(write, writeOutcome)
     if (text !== undefined && match !== '' && !searchForm(text.sql).includes(match)) continue
-    if (isFull || text === undefined) rest.push({ caller, ...fate })
+    if (isFull || text === undefined) rest.push({ caller, ...writeOutcome })
     else {
-      shown.push({ caller, ...text, ...fate })
+      shown.push({ caller, ...text, ...writeOutcome })
       chars += Object.values(text.args ?? []).reduce((sum, { length }) => sum + length, text.sql.length)
     }
   }
@@ -71,7 +71,7 @@ const writesOf = ({ command, outcome }: HistoryRecord): readonly (FoundWrite & {
   })
 }
 
-const fateOf = (outcome: EntryOutcome | undefined, index: number): Fate => {
+const writeOutcomeOf = (outcome: EntryOutcome | undefined, index: number): WriteOutcome => {
   const result = outcome?.results[index]
   if (result === WRONG_GUESS) return ROLLED_BACK
   if (result === 'OUTCOME_UNKNOWN') return UNKNOWN
@@ -81,7 +81,7 @@ const fateOf = (outcome: EntryOutcome | undefined, index: number): Fate => {
 }
 
 /** Returns a function that shows a write as its fingerprint. It caches fingerprints, because most statements of a large entry have the same text. */
-const hideValues = (): ((write: FoundWrite, fate: Fate) => Pick<HistoryWrite, 'sql' | 'args'>) => {
+const hideValues = (): ((write: FoundWrite, writeOutcome: WriteOutcome) => Pick<HistoryWrite, 'sql' | 'args'>) => {
   const known = new Map<string, string>()
   return ({ sql: sent, written = sent }, { error }) => {
     // Invalid SQL may have unbalanced quotes, so any word could be part of a value and must be hidden.

@@ -10,7 +10,7 @@ const ARGUMENT_MAX_CHARS = 1_000
 const CUT = '…'
 
 /** Matches the SQL that `bindTyped` puts around a parameter to decode a text, a blob or an infinity. */
-const DETOUR = /\(unhex\(\?(\d+)\)\|\|''\)|unhex\(\?(\d+)\)|\(\?(\d+)\*9e999\)/g
+const DECODING = /\(unhex\(\?(\d+)\)\|\|''\)|unhex\(\?(\d+)\)|\(\?(\d+)\*9e999\)/g
 
 /** A write as rqlited got it, and as its caller wrote it. */
 export interface FoundWrite extends CommandStatement {
@@ -35,10 +35,10 @@ export const showValues = (write: FoundWrite): Pick<HistoryWrite, 'sql' | 'args'
 }
 
 const restored = (values: SqlValue[], sent: string, written: string): readonly SqlValue[] => {
-  for (const [detour, text, blob, infinity] of sent.matchAll(DETOUR)) {
+  for (const [decoding, text, blob, infinity] of sent.matchAll(DECODING)) {
     const at = Number(text ?? blob ?? infinity) - 1
     const value = values[at]
-    if (written.includes(detour)) continue
+    if (written.includes(decoding)) continue
     if (infinity !== undefined && typeof value === 'number') values[at] = value * Number.POSITIVE_INFINITY
     else if (blob !== undefined && typeof value === 'string') values[at] = Buffer.from(value, 'hex')
     // A parameter can occur several times. A value that contains a quote is already decoded.

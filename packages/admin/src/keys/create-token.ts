@@ -4,7 +4,7 @@ import type { RequestContext } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 import { notFound } from '../find-database.js'
 
-const LIFE_MIN_MS = 1_000
+const VALIDITY_MIN_MS = 1_000
 
 /**
  * Signs a token for one database, and stores nothing. The token has at most the rights of the caller's credential, and expires no later.
@@ -17,7 +17,7 @@ export const createToken = (
 ): TokenInfo => {
   const { app, subject: sub, operator } = principal
   authorize(principal, scope, database)
-  if (lifeMs < LIFE_MIN_MS || lifeMs > LIMITS.tokenLifeMs)
+  if (lifeMs < VALIDITY_MIN_MS || lifeMs > LIMITS.tokenLifeMs)
     throw new DbClusterError('INVALID_VALUE', `a token cannot last ${lifeMs / 1_000} seconds`, {
       hint: `choose from 1 to ${LIMITS.tokenLifeMs / 1_000} seconds. For longer, make a key for the database`,
     })

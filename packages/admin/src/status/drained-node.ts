@@ -34,10 +34,10 @@ export const judge = (
 
 /** What a drained node still has in its quarantine. */
 export const quarantineLeft = async (
-  remains: Pick<Remains, 'list'>,
+  quarantine: Pick<Remains, 'list'>,
   coordinator: Pick<Coordinator, 'record'>,
 ): Promise<NonNullable<NodeStatus['quarantine']>> => {
-  const all = await remains.list()
+  const all = await quarantine.list()
   const kept = all.filter((one) => judge(one, coordinator.record(one.name), new Set()) === 'kept')
   return { waiting: all.length - kept.length, kept: [...new Set(kept.map(({ name }) => name))].slice(0, KEPT_MAX) }
 }

@@ -1,6 +1,6 @@
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, OperationResults } from '@dbcluster/protocol'
-import { historyOf, type LocalDatabases, type RequestContext, type Routing } from '@dbcluster/replica'
+import { type LocalDatabases, lineageOf, type RequestContext, type Routing } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 
 /** The addresses of the nodes that hold a database. The leader's node comes first, if it is known. */
@@ -28,7 +28,7 @@ export const locate = async (
   const order = first === undefined ? placed : [first, ...placed.filter((replica) => replica !== first)]
   const addresses = new Map(coordinator.nodes().map((node) => [node.peerId, node.info.value.multiaddrs]))
   return {
-    ...(index === undefined ? {} : { applied: { ...historyOf(record), index } }),
+    ...(index === undefined ? {} : { applied: { ...lineageOf(record), index } }),
     replicas: order.map(({ peerId }) => ({
       peerId,
       multiaddrs: peerId === network.peerId ? network.multiaddrs() : (addresses.get(peerId) ?? []),

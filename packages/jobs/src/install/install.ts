@@ -118,7 +118,7 @@ export class Install {
     const ahead = await this.#jobsAhead(job.id)
     const { replaces, foreignKeys, settings } = await this.#planFile({ ...fetched, usedBytes }, ahead, signal)
     requireSettings(coordinator, Object.keys(settings))
-    const { first, later } = splitSettings({ ...settings, ...this.#lineage() })
+    const { first, later } = splitSettings({ ...settings, ...this.#copyOfSetting() })
     const request: CallerRequest<'seed'> = {
       kind: 'seed',
       name: this.#name,
@@ -146,7 +146,7 @@ export class Install {
   }
 
   /** The setting that names the source of a copy. An erasure of the source uses it to list the copies. */
-  #lineage(): SettingValues {
+  #copyOfSetting(): SettingValues {
     const { source, target } = this.#request
     const isCopy = source !== undefined && source !== target
     return isCopy ? { [COPY_OF]: source } : {}

@@ -83,7 +83,7 @@ const ifRestored: Rule = (situation) => {
 }
 const ifRestoredAsItself: Rule = (situation) => ifRestored(situation) && isItself(situation)
 
-const LINEAGE = `${LABEL_PREFIX}branch_of`
+const BRANCH_OF = `${LABEL_PREFIX}branch_of`
 /** The key of the label that marks a restored copy. */
 export const RESTORED_FROM = `${LABEL_PREFIX}${RESTORED_LABEL}`
 
@@ -97,7 +97,7 @@ const HEIRS: Readonly<Record<Heir, Rule>> = {
 
 /** Whether the new database inherits this setting from the source. A key that is not in `SETTING_ROWS` is a label. */
 const inherits = (situation: Situation, key: string): boolean => {
-  if (key === LINEAGE || key === RESTORED_FROM) return ifRestoredAsItself(situation)
+  if (key === BRANCH_OF || key === RESTORED_FROM) return ifRestoredAsItself(situation)
   const { inheritedBy } = SETTING_ROWS.find(({ name }) => name === key) ?? SETTINGS.labels
   return inheritedBy.some((heir) => HEIRS[heir](situation))
 }
@@ -175,7 +175,7 @@ const firstSettings = (situation: Situation): SettingValues => {
   const isInherited = ([key]: [string, SettingValue]): boolean => kept[key] === undefined && inherits(situation, key)
   const { expires_at, ...settings } = Object.fromEntries(Object.entries(source.settings ?? {}).filter(isInherited))
   Object.assign(settings, request.settings)
-  if (request.kind === 'branch' && request.source !== undefined) settings[LINEAGE] = request.source
+  if (request.kind === 'branch' && request.source !== undefined) settings[BRANCH_OF] = request.source
   if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
     settings[RESTORED_FROM] = request.source
   // An expiry applies to one cluster only. To keep the target's expiry, the new decree must repeat it.

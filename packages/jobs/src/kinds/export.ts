@@ -14,7 +14,7 @@ import {
 import {
   checkStatements,
   forward,
-  hasHistory,
+  hasLineage,
   type LocalWork,
   nodeOf,
   type RequestContext,
@@ -154,7 +154,7 @@ const hasCaughtUp = async (
   })
   const { applied } = result as OperationResults['locate']
   // The leader's node may already have a newer database of this name.
-  if (applied === undefined || !hasHistory(record, applied)) return false
+  if (applied === undefined || !hasLineage(record, applied)) return false
   while (performance.now() < untilMs) {
     context.deadline.check()
     if ((await replica.client.status({ timeoutMs: CATCH_UP_MAX_MS })).fsmIndex >= applied.index) return true

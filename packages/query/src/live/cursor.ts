@@ -25,7 +25,7 @@ const EXAMPLE = 'write the query as in SELECT id, … FROM changes WHERE id > :a
  * Binds `:after` to the position in `lastEventId`, else to the argument `after`, else to 0.
  * @throws DbClusterError `INVALID_REQUEST`, `INVALID_VALUE`; `CONFLICT` for the id of another lineage
  */
-export const cursorOf = (operation: WatchOperation, history: string, planner: SqlPlanner): Cursor => {
+export const cursorOf = (operation: WatchOperation, lineage: string, planner: SqlPlanner): Cursor => {
   const { statement, cursor: column = '', lastEventId } = operation
   const { sql, args = {} } = statement
   if (![...planner.plan(sql).parameters.names.keys()].some((name) => name.slice(1) === 'after'))
@@ -33,7 +33,7 @@ export const cursorOf = (operation: WatchOperation, history: string, planner: Sq
   if (Array.isArray(args) && args.length > 0)
     throw refusal('a query with a cursor takes named arguments', 'pass args as an object, such as {"after": 0}')
   const named: Record<string, unknown> = Array.isArray(args) ? {} : args
-  const tag = createHash('sha256').update(history).digest('hex').slice(0, 8)
+  const tag = createHash('sha256').update(lineage).digest('hex').slice(0, 8)
   const after = lastEventId === undefined ? (named.after ?? 0) : positionIn(lastEventId, tag)
   if (!isPosition(after))
     throw refusal('the argument after is neither a number nor a text', 'pass a value of the cursor')

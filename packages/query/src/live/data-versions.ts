@@ -5,9 +5,9 @@ import {
   type DatabaseComponents,
   fileInUse,
   type HeldLease,
-  historyKeyOf,
   type LocalDatabase,
   type LocalDatabases,
+  lineageKeyOf,
   notLeader,
   type ReadLease,
 } from '@dbcluster/replica'
@@ -65,13 +65,13 @@ export class DataVersions {
       deadline.check()
       const database = this.#databases.get(name)
       const { count } = database.changes
-      const history = historyKeyOf(this.#components.coordinator.database(name))
+      const lineage = lineageKeyOf(this.#components.coordinator.database(name))
       const kept = this.#leases.get(database)
       const lease = kept?.count === count ? kept.lease : await takeLease(database, deadline)
       // A sleeping replica needs no standing lease, because a wake changes the database's record, which is announced too.
       const stands = lease.role === 'asleep' || lease.epochs !== undefined
       if (stands) this.#leases.set(database, { count, lease })
-      const version = `${history}/${this.#versionOf(database, lease)}`
+      const version = `${lineage}/${this.#versionOf(database, lease)}`
       if (version !== seen) return version
       if (count === database.changes.count)
         await announcement(database.changes, deadline, stands ? undefined : WITHOUT_RECALL_MS)

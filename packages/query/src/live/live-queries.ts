@@ -21,7 +21,7 @@ import {
   type WatchChange,
   type WatchOperation,
 } from '@dbcluster/protocol'
-import { historyKeyOf, type LocalDatabases, type RequestContext } from '@dbcluster/replica'
+import { type LocalDatabases, lineageKeyOf, type RequestContext } from '@dbcluster/replica'
 import { isAsleepRefusal } from '../routing/peek.js'
 import { deletedMeanwhile } from '../routing/retry-policy.js'
 import { DataVersions } from './data-versions.js'
@@ -83,7 +83,7 @@ export class LiveQueries {
     if (this.#isClosed) throw streamStopped()
     const record = coordinator.database(internalName(app, operation.database))
     if (record === undefined) throw notFound(operation.database, 'a live query creates none; list shows what is there')
-    const query = liveQueryOf(operation, historyKeyOf(record), planner)
+    const query = liveQueryOf(operation, lineageKeyOf(record), planner)
     const bytes = query.bytes + (context.request.credential?.length ?? 0)
     const holder = holderOf(context.principal)
     const leave = this.#streams.take(holder, Math.ceil(bytes / STREAM_BYTES))
@@ -124,7 +124,7 @@ export class LiveQueries {
     if (record.kind !== 'database') return
     const watched = this.#watched.get(record.name)
     const present = this.#components.coordinator.database(record.name)
-    if (watched === undefined || watched.history === historyKeyOf(present)) return
+    if (watched === undefined || watched.lineage === lineageKeyOf(present)) return
     // After a restore, the callers send their requests again, and these are checked like new ones.
     watched.end(present === undefined ? deletedMeanwhile(record.name) : undefined)
   }
@@ -179,7 +179,7 @@ export class LiveQueries {
     this.onRecordChanged(record)
     const watched =
       this.#watched.get(name) ??
-      new WatchedDatabase(name, historyKeyOf(record), {
+      new WatchedDatabase(name, lineageKeyOf(record), {
         versions: this.#versions,
         lastRuns: this.#lastRuns,
         peek: (context, read) => this.#peek(context, read),

@@ -31,11 +31,11 @@ export interface LiveQuery {
  * @param lineage the database's lineage, from `lineageKeyOf`
  * @throws DbClusterError `SQL_TOO_LARGE`; as {@link cursorOf} does
  */
-export const liveQueryOf = (operation: WatchOperation, history: string, planner: SqlPlanner): LiveQuery => {
-  const { database, statement, consistency = 'weak', lastEventId = '' } = operation
+export const liveQueryOf = (operation: WatchOperation, lineage: string, planner: SqlPlanner): LiveQuery => {
+  const { database, statement, consistency: requested = 'weak', lastEventId = '' } = operation
   const { sql, args } = statement
   // `none` becomes `weak`. A stale replica could miss the last write, and no later run would correct the result.
-  const level = consistency === 'none' ? 'weak' : consistency
+  const consistency = requested === 'none' ? 'weak' : requested
   const encoded = encodeMessage([sql, args ?? []])
   if (encoded.length > LIMITS.streamStatementBytes) {
     const message = `a live query with its arguments has ${encoded.length} bytes, and the limit is ${LIMITS.streamStatementBytes}`
@@ -43,8 +43,8 @@ export const liveQueryOf = (operation: WatchOperation, history: string, planner:
       hint: 'put long lists into a table, or the query into a view',
     })
   }
-  const cursor = operation.cursor === undefined ? undefined : cursorOf(operation, history, planner)
-  const base = hashOf(JSON.stringify([history, level, operation.cursor]), encoded)
+  const cursor = operation.cursor === undefined ? undefined : cursorOf(operation, lineage, planner)
+  const base = hashOf(JSON.stringify([lineage, consistency, operation.cursor]), encoded)
   const keyAfter = (id: string): string => (cursor === undefined ? base : `${base} ${id}`)
   const bound = cursor?.args ?? args
   return {
@@ -56,7 +56,7 @@ export const liveQueryOf = (operation: WatchOperation, history: string, planner:
       op: 'query',
       database,
       statement: bound === undefined ? { sql } : { sql, args: bound },
-      consistency: level,
+      consistency,
       json: 'arrays',
       peek: true,
     },

@@ -22,7 +22,7 @@ export interface WatchedComponents extends Omit<SharedQueryComponents, 'version'
 
 /** The live queries on one lineage of one database at this node. One request for the next version serves all of them. */
 export class WatchedDatabase {
-  readonly history: string
+  readonly lineage: string
   readonly #name: string
   readonly #components: WatchedComponents
   readonly #queries = new Map<string, SharedQuery>()
@@ -32,9 +32,9 @@ export class WatchedDatabase {
   #isStarted = false
   #hasEnded = false
 
-  constructor(name: string, history: string, components: WatchedComponents) {
+  constructor(name: string, lineage: string, components: WatchedComponents) {
     this.#name = name
-    this.history = history
+    this.lineage = lineage
     this.#components = components
   }
 
@@ -100,7 +100,7 @@ export class WatchedDatabase {
   }
 
   #onVersion(version: string): void {
-    if (!version.startsWith(`${this.history}/`)) throw fileInUse('the database is being replaced')
+    if (!version.startsWith(`${this.lineage}/`)) throw fileInUse('the database is being replaced')
     if (version === this.#version) return
     this.#version = version
     for (const query of [...this.#queries.values()]) query.onChanged()

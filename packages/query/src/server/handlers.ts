@@ -30,7 +30,7 @@ import {
   whoami,
 } from '@dbcluster/admin'
 import { authorize, checkLife } from '@dbcluster/auth'
-import { beginJob, checkUnreserved, previewRestore, serveTransfer, signUp } from '@dbcluster/jobs'
+import { beginJob, checkUnreserved, previewRestore, serveJob, signUp } from '@dbcluster/jobs'
 import {
   DbClusterError,
   internalName,
@@ -172,10 +172,10 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   export: job,
   import: job,
   jobs: untimed(listJobs),
-  transfer: timed<'transfer'>(serveTransfer),
-  readPart: timed<'readPart'>(serveTransfer),
-  writePart: timed<'writePart'>(serveTransfer),
-  endTransfer: timed<'endTransfer'>(serveTransfer),
+  transfer: timed<'transfer'>(serveJob),
+  readPart: timed<'readPart'>(serveJob),
+  writePart: timed<'writePart'>(serveJob),
+  endTransfer: timed<'endTransfer'>(serveJob),
   backup: job,
   backups: timed(listBackups),
   backupsOf: untimed((node, context, { database }) => listBackupsOf(node, context, database)),

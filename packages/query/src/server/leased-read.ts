@@ -11,8 +11,8 @@ import {
   answerRead,
   type CheckedStatement,
   checkStatements,
+  consistencyOf,
   type HeldLease,
-  levelOf,
   type ReadContext,
   type ReadOperation,
   read,
@@ -48,11 +48,11 @@ const MAY_READ = /^(?!\s*(?:insert|update|delete|replace|create|drop|alter)\b)/i
 /** The consistency of an operation that a serving process may be able to answer; undefined if only the node can. */
 export const leasedLevel = (operation: Operation): Consistency | undefined => {
   // A lease keeps the database awake, which a peek must not do.
-  if (operation.op === 'query') return isPeek(operation) ? undefined : levelOf(operation)
+  if (operation.op === 'query') return isPeek(operation) ? undefined : consistencyOf(operation)
   // A lease proves only the scope `read`. `execute` needs a higher scope, even for a SELECT.
   if (operation.op !== 'batch' && operation.op !== 'transaction') return undefined
   return (operation.statements as readonly Statement[]).every(({ sql }) => MAY_READ.test(sql))
-    ? levelOf(operation)
+    ? consistencyOf(operation)
     : undefined
 }
 

@@ -55,10 +55,10 @@ export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
 /** The counts are `index:changes:id` for each write that changed rows, with spaces between them. */
 const rowOf = (key: WriteKey, statements: readonly Keyed[]): string => {
   const first = statements.findIndex((one) => one.key === key)
-  const places = (isWanted: (one: Keyed) => boolean): string =>
+  const positions = (isWanted: (one: Keyed) => boolean): string =>
     statements.flatMap((one, at) => (one.key === key && keepsCounts(one) && isWanted(one) ? at : [])).join()
-  const id = `CASE WHEN at IN (${places(({ plan }) => plan.isInsert)}) THEN id ELSE 0 END`
-  const counts = `SELECT group_concat((at - ${first}) || ':' || changes || ':' || ${id}, ' ') FROM ${NOTES} WHERE at IN (${places(() => true)}) AND changes > 0`
+  const id = `CASE WHEN at IN (${positions(({ plan }) => plan.isInsert)}) THEN id ELSE 0 END`
+  const counts = `SELECT group_concat((at - ${first}) || ':' || changes || ':' || ${id}, ' ') FROM ${NOTES} WHERE at IN (${positions(() => true)}) AND changes > 0`
   return `(x'${key.id}', x'${key.request}', ${key.nowMs + LIMITS.idempotencyKeyMs}, (${counts}))`
 }
 

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import { monotonicMs } from '@dbcluster/base'
 import type { EntryOutcome, HistoryRecord, LogEntry } from '@dbcluster/protocol'
 import { type DecodedCommand, decodeCommand, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
@@ -46,13 +46,13 @@ export class Notebook {
   send(statements: readonly RqliteStatement[], sent: SentWrites, execute: Execute): Promise<readonly RqliteResult[]> {
     this.#count += 1
     const id = `${this.#idPrefix}${this.#count.toString(36)}`
-    const places = sent.places()
+    const positions = sent.positions()
     const isGroup = sent.isAtomic && typeof sent.callers !== 'string'
-    const noted = withNote(statements, { id, isGroup, writes: notedWrites(statements, places, sent.callers) })
+    const noted = withNote(statements, { id, isGroup, writes: notedWrites(statements, positions, sent.callers) })
     if (noted === undefined) return execute(statements)
     const answer = execute(noted)
     const remembered = answer.then(
-      (results) => this.#remember(id, entryOutcome(sent, places, results)),
+      (results) => this.#remember(id, entryOutcome(sent, positions, results)),
       (error: unknown) => this.#remember(id, failedOutcome(error)),
     )
     this.#pending.set(id, remembered)
@@ -68,7 +68,7 @@ export class Notebook {
       if (command === undefined || !isTrial(command))
         kept.push({ entry, id: noteIdIn(command?.statements.at(-1)?.sql) })
       if (monotonicMs() - busySinceMs < BUSY_MAX_MS) continue
-      await nextTurn()
+      await yieldToEventLoop()
       busySinceMs = monotonicMs()
     }
     // rqlited applies an entry before it responds, so the log can be ahead of this process.

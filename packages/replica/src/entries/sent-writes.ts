@@ -12,7 +12,7 @@ import { isFull } from './size-limit.js'
 export const WRONG_GUESS = 'WRONG_GUESS'
 
 /** Where a statement of a caller is in a request to rqlited. */
-export interface Place {
+export interface StatementPosition {
   readonly statement: CheckedStatement
   /** The index of the SQL text that contains the statement. */
   readonly at: number
@@ -29,7 +29,7 @@ export interface SentWrites {
   /** All of the statements are applied, or none. */
   readonly isAtomic: boolean
   /** The position of each statement, including reads. */
-  places(): readonly Place[]
+  positions(): readonly StatementPosition[]
   /** What each statement did, up to the failure of a transaction. Rows may be missing. @throws DbClusterError `OUTCOME_UNKNOWN` */
   outcomes(results: readonly RqliteResult[]): readonly StatementOutcome[]
 }
@@ -37,11 +37,11 @@ export interface SentWrites {
 /** What a note says about these statements. It leaves out reads. */
 export const notedWrites = (
   statements: readonly RqliteStatement[],
-  places: readonly Place[],
+  positions: readonly StatementPosition[],
   callers: SentWrites['callers'],
 ): readonly NotedWrite[] => {
   const writes: NotedWrite[] = []
-  for (const [index, { statement, at, sql, start }] of places.entries()) {
+  for (const [index, { statement, at, sql, start }] of positions.entries()) {
     if (isRead(statement.plan)) continue
     const { sql: text, params = [] } = statements[at] as RqliteStatement
     const before = start ?? (text === sql ? 0 : text.indexOf(sql))
@@ -65,7 +65,7 @@ export const notedWrites = (
 /** The counts and error codes of the writes of a request. Undefined if the replicas may differ in what they applied. */
 export const entryOutcome = (
   sent: SentWrites,
-  places: readonly Place[],
+  positions: readonly StatementPosition[],
   answer: readonly RqliteResult[],
 ): EntryOutcome | undefined => {
   let outcomes: readonly StatementOutcome[]
@@ -78,12 +78,12 @@ export const entryOutcome = (
   // The check of the version may have failed on this replica alone.
   if (outcomes.length === 0 && answer.some(({ error }) => error && isReplicaFault(error.code))) return undefined
   const results: (number | string)[] = []
-  let isRolledBack = sent.isAtomic && outcomes.length < places.length
+  let isRolledBack = sent.isAtomic && outcomes.length < positions.length
   for (const [index, outcome] of outcomes.entries()) {
     const result = 'error' in outcome ? codeOf(outcome.error) : outcome.result.rowsAffected
     if (sent.isAtomic && result === 'OUTCOME_UNKNOWN') return undefined
     isRolledBack ||= sent.isAtomic && 'error' in outcome
-    if (!isRead((places[index] as Place).statement.plan)) results.push(result)
+    if (!isRead((positions[index] as StatementPosition).statement.plan)) results.push(result)
   }
   return isRolledBack ? { results, isRolledBack } : { results }
 }

@@ -13,9 +13,9 @@ import type { StatementOutcome } from '../results.js'
 import { CLEAR_NOTES, countNoter, FORGET_ID, TEMPORARY } from './counts.js'
 import { CHANGED_MARKER, changed, DIFFERS_MARKER, isWithoutEffect, raiseVersion } from './data-version.js'
 import { keepsCounts, storeKeys } from './key-table.js'
-import { Misses } from './misses.js'
 import type { SentWrites } from './sent-writes.js'
 import { checkSize } from './size-limit.js'
+import { WriteFailures } from './write-failures.js'
 
 /** A prefix that turns a guard query into a write. rqlite would treat a text that begins with SELECT as a read, and skip the guard. */
 const CHECK = 'REPLACE INTO temp._dbcluster_insert'
@@ -37,7 +37,7 @@ const countsOfTried = (changed: number): RqliteStatement => ({
 export const AS_QUERY = 'SELECT 1;'
 
 /** Whether the SQL calls a function that reports on the previous statement. The node must then insert no statement of its own before it. */
-export const callsPast = (sql: string): boolean =>
+export const readsLastCounts = (sql: string): boolean =>
   firstCallOf(sql, ['last_insert_rowid', 'changes'], { withoutArguments: true }) !== undefined
 
 /** A statement in the form that rqlite gets, and the way to decode its rows. */
@@ -96,7 +96,7 @@ export const writeUnits = (
   { versionCheck, proves = false }: Layout = {},
 ): WriteUnits => {
   const writes = planned.some(({ plan }) => !isRead(plan))
-  const misses = proves && writes && !transaction ? new Misses(planned) : undefined
+  const failures = proves && writes && !transaction ? new WriteFailures(planned) : undefined
   const returnsRows =
     versionCheck !== undefined ||
     planned.some(({ plan, assert }) => plan.returning || (isRead(plan) && assert !== true))
@@ -108,7 +108,7 @@ export const writeUnits = (
   if (needsTable) statements.push(TEMPORARY)
   // Reset the last rowid, which is stored with the key. A value from an earlier request would differ on a replica that has restarted since.
   if (note !== undefined) statements.push(...CLEAR_NOTES, FORGET_ID)
-  if (misses !== undefined) statements.push(misses.start)
+  if (failures !== undefined) statements.push(failures.start)
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
   const beganAtMs = Date.now()
   let clock = ''
@@ -133,7 +133,7 @@ export const writeUnits = (
     if (lastCheck !== undefined && !transaction) push({ sql: 'BEGIN IMMEDIATE' })
     const isOneText = !transaction && (check !== undefined || after.length > 0)
     const text = isOneText ? { ...bound, sql: oneText(check, bound.sql, after) } : as(bound)
-    const [noted, isQuery] = [isRead(plan) ? undefined : misses, asQuery && !isOneText]
+    const [noted, isQuery] = [isRead(plan) ? undefined : failures, asQuery && !isOneText]
     if (isQuery) for (const sql of noted?.beforeQuery(index) ?? []) push({ sql })
     const at = push(
       noted === undefined || isQuery ? text : { ...text, sql: noted.marked(index, text.sql, returnsRows) },
@@ -165,11 +165,11 @@ export const writeUnits = (
   const sentBy: WriteUnits['sentBy'] = (callers) => ({
     callers,
     isAtomic: transaction,
-    places: () => units.map(({ planned: statement, at }) => ({ statement, at, sql: statement.bound.sql })),
+    positions: () => units.map(({ planned: statement, at }) => ({ statement, at, sql: statement.bound.sql })),
     // No statement has run if the check of the version has failed.
     outcomes: (results) => (results.length > (versionCheck ? 1 : 0) ? collect(results, withoutRows) : []),
   })
-  const proof = proves && writes ? { misses: misses?.expression } : undefined
+  const proof = proves && writes ? { misses: failures?.expression } : undefined
   const changesNothing = (results: readonly RqliteResult[]): boolean =>
     note === undefined &&
     versionCheck === undefined &&
@@ -189,7 +189,7 @@ const oneText = (check: string | undefined, sql: string, after: readonly string[
  */
 const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => boolean) => {
   const first = planned.findIndex(
-    ({ plan, setsRowid }) => setsRowid === true || (plan.isInsert && !callsPast(plan.sql)),
+    ({ plan, setsRowid }) => setsRowid === true || (plan.isInsert && !readsLastCounts(plan.sql)),
   )
   const lastUse =
     planned.length > 2
@@ -200,7 +200,7 @@ const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => bo
 
 /** Whether an insert could report the id of an earlier one. */
 export const mayKeepOldId = ({ plan, setsRowid }: CheckedStatement): boolean =>
-  plan.isInsert && setsRowid !== true && !callsPast(plan.sql)
+  plan.isInsert && setsRowid !== true && !readsLastCounts(plan.sql)
 
 const untilFailed = (
   units: readonly Unit[],

@@ -16,7 +16,7 @@ export type Role = 'leader' | 'follower' | 'asleep'
 /** The members of a database's Raft cluster. */
 export interface Members {
   /** Changes when the database is replaced or recovered. */
-  readonly history: string
+  readonly lineage: string
   /** The node of each voter, sorted. */
   readonly voters: readonly string[]
 }
@@ -37,8 +37,8 @@ export class DatabaseLease {
   readonly #leases: StandingLeases
   readonly #name: string
   /** A node has only one lease on a database, so callers that need different leases must run one after the other. */
-  readonly #turns = new Mutex()
-  #turnsTaken = 0
+  readonly #mutex = new Mutex()
+  #mutexUsers = 0
   #claim: Promise<void> | undefined
   /** The lease under which the file was checked. */
   #checked: { readonly id: string; readonly role: Role } | undefined
@@ -74,7 +74,7 @@ export class DatabaseLease {
   /** Makes this node the writer, and checks the file. @throws DbClusterError `DATABASE_UNAVAILABLE`; what the replica throws */
   async lead(leader: Leader): Promise<void> {
     if (this.leads) return
-    this.#claim ??= this.#inTurn(() => this.#claimFor(leader)).finally(() => {
+    this.#claim ??= this.#exclusively(() => this.#claimFor(leader)).finally(() => {
       this.#claim = undefined
     })
     return this.#claim
@@ -92,7 +92,7 @@ export class DatabaseLease {
       return
     }
     const nowMs = this.#leases.nowMs()
-    if (this.#turnsTaken > 0 || nowMs < this.#requestAtMs) return
+    if (this.#mutexUsers > 0 || nowMs < this.#requestAtMs) return
     this.#requestAtMs = nowMs + backoffMs(this.#refusals, FOLLOWER_PAUSES)
     this.#refusals += 1
     // Request a new grant. The file may never reach the granted version, because a write with an unknown outcome may have replaced that version.
@@ -107,7 +107,7 @@ export class DatabaseLease {
   async sleep<Proof extends Members>(prove: () => Promise<Proof | undefined>): Promise<Proof | undefined> {
     const held = this.#leases.held(this.#name)
     const proof = await prove()
-    if (proof === undefined || this.#turnsTaken > 0) return proof
+    if (proof === undefined || this.#mutexUsers > 0) return proof
     const terms = termsOf(proof, 'nobody')
     const isChecked = held?.writer === terms.writer && areSameVoters(held.voters, terms.voters)
     if (isChecked) this.#checked = { id: held.id, role: 'asleep' }
@@ -178,18 +178,18 @@ export class DatabaseLease {
 
   #fence(members: Members, writer: string): Promise<unknown> {
     const untilMs = this.#leases.nowMs() + FENCE_LIMIT_MS
-    return this.#inTurn(() => this.#leases.acquire(this.#name, termsOf(members, writer), untilMs))
+    return this.#exclusively(() => this.#leases.acquire(this.#name, termsOf(members, writer), untilMs))
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    this.#turnsTaken += 1
-    return this.#turns.run(work).finally(() => {
-      this.#turnsTaken -= 1
+  #exclusively<T>(work: () => Promise<T>): Promise<T> {
+    this.#mutexUsers += 1
+    return this.#mutex.run(work).finally(() => {
+      this.#mutexUsers -= 1
     })
   }
 }
 
-const termsOf = ({ history, voters }: Members, writer: string): Pick<Held, 'writer' | 'voters'> => ({
-  writer: writerOf(history, writer),
+const termsOf = ({ lineage, voters }: Members, writer: string): Pick<Held, 'writer' | 'voters'> => ({
+  writer: writerOf(lineage, writer),
   voters,
 })

@@ -3,7 +3,7 @@ import { type Consistency, DbClusterError, toDbClusterError } from '@dbcluster/p
 import type { RaftView } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../components.js'
 import { notLeader } from '../failures.js'
-import { historyKeyOf, holdersOf, nodeOf, nodesOfVoters } from '../placement.js'
+import { holdersOf, lineageKeyOf, nodeOf, nodesOfVoters } from '../placement.js'
 import { DatabaseLease, type Leader, type Members } from './database-lease.js'
 import { FileVersions } from './file-versions.js'
 import { GrantPolicy } from './grant-policy.js'
@@ -88,12 +88,12 @@ export class ReplicaLeases {
   }
 
   /** A lease on the file of a sleeping replica, from {@link sleepingLease}. Repeated `weak` reads get a standing lease. */
-  async asleep(level: Consistency): Promise<SleepingLease | undefined> {
+  async asleep(consistency: Consistency): Promise<SleepingLease | undefined> {
     const [components, name, { standing }] = [this.#components, this.#name, this]
-    if (level !== 'weak') return sleepingLease(components, name, level)
+    if (consistency !== 'weak') return sleepingLease(components, name, consistency)
     const proven = { untilMs: monotonicMs() }
     const prove = async (): Promise<(Members & { readonly lease: SleepingLease }) | undefined> => {
-      const lease = await sleepingLease(components, name, level)
+      const lease = await sleepingLease(components, name, consistency)
       return lease && { lease, ...this.#membersOf(lease.stopped) }
     }
     const stands = standing.basis('asleep') !== undefined
@@ -139,14 +139,14 @@ export class ReplicaLeases {
   /** Ends the leases of all nodes, once for each configuration. @throws DbClusterError `DATABASE_UNAVAILABLE` */
   async beforeVotersChange(committed: Pick<RaftView, 'term' | 'voters'>): Promise<void> {
     const members = this.#membersOf(committed)
-    const configuration = [members.history, committed.term, ...committed.voters.map(({ id }) => id)].join()
+    const configuration = [members.lineage, committed.term, ...committed.voters.map(({ id }) => id)].join()
     if (configuration === this.#endedFor) return
     await this.standing.endEverywhere(members)
     this.#endedFor = configuration
   }
 
   #membersOf({ voters }: { readonly voters: readonly { readonly id: string }[] }): Members {
-    return { history: historyKeyOf(this.#components.coordinator.database(this.#name)), voters: nodesOfVoters(voters) }
+    return { lineage: lineageKeyOf(this.#components.coordinator.database(this.#name)), voters: nodesOfVoters(voters) }
   }
 
   #asFollower(replica: RunningReplica): ReadLease | undefined {
@@ -165,7 +165,7 @@ export class ReplicaLeases {
     const leader = record && nodeOf(record, replica.lastView?.raft.leaderId)
     const isRunning = this.#components.replicas.get(this.#name)?.pid !== undefined
     if (record === undefined || leader === undefined || !isRunning) return
-    const members = { history: historyKeyOf(record), voters: holdersOf(record).toSorted() }
+    const members = { lineage: lineageKeyOf(record), voters: holdersOf(record).toSorted() }
     this.standing.follow(leader, members, () => this.#versions.of(replica, replica.renewFile()))
   }
 

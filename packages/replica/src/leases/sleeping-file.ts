@@ -18,14 +18,14 @@ export interface SleepingLease extends ReadLease {
 export const sleepingLease = async (
   components: Components,
   name: string,
-  level: Consistency,
+  consistency: Consistency,
 ): Promise<SleepingLease | undefined> => {
   const { coordinator } = components
   const untilMs = monotonicMs() + LEASE_MS
   const known = coordinator.ownReplica(name).stopped
   // For a replica that is still stopping, the proof waits until it has stopped.
   const proven =
-    level === 'none' && known !== undefined
+    consistency === 'none' && known !== undefined
       ? known
       : (await coordinator.ask({ kind: 'proveAsleep', name }).catch(() => undefined))?.proof
   return leaseOnStopped(components, name, { stopped: proven, untilMs })

@@ -10,11 +10,11 @@ import { readThroughRqlited } from './read-through-rqlited.js'
  */
 export const readAtLeader = async (
   execution: Execution,
-  level: 'weak' | 'strong',
+  consistency: 'weak' | 'strong',
   reads: Reads,
 ): Promise<readonly RowsOutcome[]> => {
   const { database, deadline } = execution
-  const own = await read(execution, await database.leaseForWrite(level, deadline), reads)
+  const own = await read(execution, await database.leaseForWrite(consistency, deadline), reads)
   return own ?? readThroughRqlited(execution, reads)
 }
 

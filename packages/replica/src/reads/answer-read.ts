@@ -26,7 +26,7 @@ export const isReadOperation = (operation: DataOperation): operation is ReadOper
   READ_OPERATIONS.has(operation.op)
 
 /** How fresh the rows of an operation must be. Every transaction is `strong`, even if it only reads. */
-export const levelOf = (operation: ReadOperation): Consistency => {
+export const consistencyOf = (operation: ReadOperation): Consistency => {
   if (operation.op === 'query') return operation.consistency ?? 'weak'
   return operation.op === 'transaction' ? 'strong' : 'weak'
 }

@@ -7,7 +7,7 @@ import { firstCallOf, type StatementPlan, typedArguments } from '@dbcluster/sql'
  * @throws DbClusterError as {@link boundRead} does; `NONDETERMINISTIC_SQL` for functions that report on earlier writes
  */
 export const readStatement = (...read: Parameters<typeof boundRead>): ReadStatement => {
-  refusePast(read[0].sql)
+  refuseLastCounts(read[0].sql)
   return boundRead(...read)
 }
 
@@ -57,7 +57,7 @@ const withWholeTexts = (
 const PAST = ['last_insert_rowid', 'changes', 'total_changes']
 
 /** Refuses functions that report on earlier writes. A read runs on another connection than writes, where these functions would return 0. */
-export const refusePast = (sql: string): void => {
+export const refuseLastCounts = (sql: string): void => {
   const name = firstCallOf(sql, PAST, { withoutArguments: true })
   if (name === undefined) return
   throw new DbClusterError('NONDETERMINISTIC_SQL', `${name}() knows nothing of earlier requests`, {

@@ -23,7 +23,7 @@ export type ReadSource = (reads: Reads) => Promise<readonly RowsOutcome[] | unde
 export interface ReadContext {
   /** Each method may decline a read by returning undefined. */
   readonly reader: {
-    read(job: ReadJob, caller: Caller, times: number[]): Promise<JsonRows | undefined>
+    read(task: ReadJob, caller: Caller, times: number[]): Promise<JsonRows | undefined>
     readTogether?: DatabaseComponents['reader']['readTogether']
   }
   readonly limits: Pick<QueryLimits, 'resultRowsMax' | 'resultBytesMax'>
@@ -54,8 +54,8 @@ export const read = async (
       )
       return rows && [rows]
     }
-    const job = { file, statements, limits, stopsAtFailure }
-    const outcomes = await reader.readTogether?.(schema === undefined ? job : { schema, ...job }, deadline, times)
+    const task = { file, statements, limits, stopsAtFailure }
+    const outcomes = await reader.readTogether?.(schema === undefined ? task : { schema, ...task }, deadline, times)
     return outcomes?.map((outcome) => ('failure' in outcome ? { error: sqliteError(outcome.failure) } : outcome))
   } catch (error) {
     if (!isReadFailure(error)) throw toDbClusterError(error)

@@ -38,7 +38,7 @@ import { atStatement, readFailure } from '../failures.js'
 import { knownSchema } from '../lookups/known-schema.js'
 import type { Atomicity } from '../program.js'
 import { needsColumns } from '../reads/describe.js'
-import { Lessons } from './lessons.js'
+import { RetryHints } from './retry-hints.js'
 
 const NOTHING_KNOWN: KnownSchema = new Map()
 
@@ -94,7 +94,7 @@ export class Rewriter {
   readonly statements: readonly CheckedStatement[]
   readonly options: WriteOptions
   /** The retry hints by statement index. Most statements never need any. */
-  readonly #lessons: Lessons[] = []
+  readonly #hints: RetryHints[] = []
   /** The indexes of the batch's DDL statements that are known to fail. */
   readonly #failing = new Set<number>()
   #failures = 0
@@ -110,7 +110,7 @@ export class Rewriter {
 
   /** @returns whether the failure of a statement has shown how to rewrite it better */
   learn(index: number, error: DbClusterError): boolean {
-    const isNew = this.#lessonsOf(index).learn(error)
+    const isNew = this.#hintsOf(index).learn(error)
     if (isNew) this.#failures += 1
     return isNew
   }
@@ -197,9 +197,9 @@ export class Rewriter {
       }
       if (statement.temporary && 'creates' in statement.temporary)
         checkTemporaryName(statement.temporary.creates, schema)
-      const lessons = mayDraw(statement.plan) ? this.#lessonsOf(index) : undefined
-      lessons?.guess(this.#failures, drawing)
-      const { randomNeeds, randomGuessBytes, triggers, definitions } = lessons ?? {}
+      const hints = mayDraw(statement.plan) ? this.#hintsOf(index) : undefined
+      hints?.guess(this.#failures, drawing)
+      const { randomNeeds, randomGuessBytes, triggers, definitions } = hints ?? {}
       const moment = statement.moment?.() ?? { nowMs: Date.now(), randomBytes }
       const context = { schema, past, limits, level, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
       const fix = ({ plan, args }: BoundPlan) => deterministicStatement(plan, args, context)
@@ -258,9 +258,9 @@ export class Rewriter {
     return rewritten
   }
 
-  #lessonsOf(index: number): Lessons {
-    this.#lessons[index] ??= this.statements[index]?.moment?.().lessons ?? new Lessons()
-    return this.#lessons[index]
+  #hintsOf(index: number): RetryHints {
+    this.#hints[index] ??= this.statements[index]?.moment?.().hints ?? new RetryHints()
+    return this.#hints[index]
   }
 
   async #schema(): Promise<KnownSchema> {

@@ -1,17 +1,17 @@
 import { randomBytes } from 'node:crypto'
 import type { CheckedStatement } from '../check-statements.js'
-import { Lessons } from '../rewrite/lessons.js'
+import { RetryHints } from '../rewrite/retry-hints.js'
 
 /** Fixes the time and the random bytes of a statement that runs several times. */
 export const fixedMoment = (): NonNullable<CheckedStatement['moment']> => {
   const nowMs = Date.now()
   const given: Buffer[] = []
-  const lessons = new Lessons()
+  const hints = new RetryHints()
   return () => {
     let calls = 0
     return {
       nowMs,
-      lessons,
+      hints,
       randomBytes: (count) => {
         const known = given[calls] ?? Buffer.alloc(0)
         // A later attempt may need more random bytes than the first.

@@ -23,7 +23,7 @@ import type { LocalDatabase } from '../local-database.js'
 import { knownSchema } from '../lookups/known-schema.js'
 import { readForWrite } from '../lookups/read-for-write.js'
 import type { OwnTime } from '../own-time.js'
-import { refusePast } from '../reads/read-statement.js'
+import { refuseLastCounts } from '../reads/read-statement.js'
 import { checkResultSize, firstFailure } from '../results.js'
 import { type Attempt, forCaller, rewriteAfter } from '../rewrite/attempts.js'
 import { ATTEMPTS_MAX, isGuess, Rewriter } from '../rewrite/rewriter.js'
@@ -206,7 +206,7 @@ export class OpenTransaction {
   /** Checks statements, takes the lock for the first write, and opens the view for the first statement. */
   async #prepareFor(execution: Execution, statements: readonly CheckedStatement[]): Promise<void> {
     const writes = statements.filter(({ plan }) => !isRead(plan))
-    const refuse = writes.length + this.#journal.writes.length === 0 ? refusePast : refusePartialFailure
+    const refuse = writes.length + this.#journal.writes.length === 0 ? refuseLastCounts : refusePartialFailure
     for (const [index, { plan }] of statements.entries()) atStatement(index, () => refuse(plan.sql))
     this.#journal.check(writes)
     if (writes.length > 0) await this.takeWriteLock(execution)

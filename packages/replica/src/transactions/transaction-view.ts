@@ -1,7 +1,7 @@
 import type { PrivateView, ViewResult, ViewStep } from '@dbcluster/reader'
 import { explainDialect, isRead, type KnownSchema } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
-import { callsPast } from '../entries/write-units.js'
+import { readsLastCounts } from '../entries/write-units.js'
 import type { Execution } from '../execution.js'
 import { DEFINITIONS, schemaOfRows } from '../reads/definitions.js'
 import { firstFailure, type StatementOutcome } from '../results.js'
@@ -35,13 +35,13 @@ export class TransactionView {
 
   /** @throws DbClusterError as {@link openView} does */
   async open(execution: Execution): Promise<void> {
-    this.#view = await openView(execution, () => this.#history())
+    this.#view = await openView(execution, () => this.#replaySteps())
     if (this.#isClosed) this.close()
   }
 
   /** Runs rewritten statements, up to the first failure. Their writes stay only after {@link accept}. */
   async run(execution: Execution, statements: readonly CheckedStatement[]): Promise<Viewed | undefined> {
-    if (this.#hasUndone && statements.some(({ plan }) => callsPast(plan.sql))) this.reset()
+    if (this.#hasUndone && statements.some(({ plan }) => readsLastCounts(plan.sql))) this.reset()
     const result = await this.#run(execution, { steps: statements.map((one) => stepOf(one, true)), timed: statements })
     if (result === undefined) return undefined
     const outcomes = result.outcomes.map((outcome, at) => {
@@ -95,15 +95,15 @@ export class TransactionView {
 
   async #run(
     execution: Execution,
-    job: Omit<Parameters<typeof runOnView>[2], 'stopsAtFailure'>,
+    task: Omit<Parameters<typeof runOnView>[2], 'stopsAtFailure'>,
   ): Promise<ViewResult | undefined> {
     if (this.#isAhead) this.reset()
-    const result = this.#view && (await runOnView(execution, this.#view, { stopsAtFailure: true, ...job }))
+    const result = this.#view && (await runOnView(execution, this.#view, { stopsAtFailure: true, ...task }))
     this.version ??= result?.applicationId
     return result
   }
 
-  #history(): readonly ViewStep[] {
+  #replaySteps(): readonly ViewStep[] {
     const steps = this.#journal.writes.map((write) => stepOf(write, true))
     for (const [depth, { writes }] of [...this.#journal.savepoints.entries()].reverse())
       steps.splice(writes, 0, controlStep('savepoint', depth))

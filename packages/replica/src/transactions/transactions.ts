@@ -11,8 +11,16 @@ import {
 } from '@dbcluster/protocol'
 import type { Execution } from '../execution.js'
 import { mayRetry } from '../failures.js'
-import { announcesCommit, Course, endedBy, type InteractOperation, inDoubt, notFound, onlyEnds } from './course.js'
 import { OpenTransaction, type OpenTransactionComponents } from './open-transaction.js'
+import {
+  announcesCommit,
+  endedBy,
+  type InteractOperation,
+  inDoubt,
+  notFound,
+  onlyEnds,
+  TransactionState,
+} from './transaction-state.js'
 
 /** The limits for a node's open transactions and for the bytes of their writes. An app gets half, and a database a quarter ({@link Shares}). */
 const OPEN_MAX = 2_000
@@ -24,7 +32,7 @@ const IDLE_WANTED_MS = 2_000
 /** The time that a transaction has left when another app needs the place of its database (I10). */
 const PLACE_WANTED_MS = 3_000
 /** The longest time that a transaction may stay open. */
-const LIFE_MS = 60_000
+const OPEN_MAX_MS = 60_000
 /** How long a commit goes on after the time limit of its request. */
 const COMMIT_GRACE_MS = 10_000
 
@@ -34,7 +42,7 @@ const NAMES_MAX = 10_000
 /** An open transaction, and what it holds on this node. */
 interface Held {
   readonly open: OpenTransaction
-  readonly course: Course
+  readonly state: TransactionState
   /** Whether the transaction has timed out and released its resources. */
   isExpired: boolean
   /** The transaction's name and idle timer. Set only between two requests. */
@@ -50,9 +58,9 @@ interface Held {
 export class Transactions {
   readonly #components: Omit<OpenTransactionComponents, 'hold'>
   /** The state of each transaction, keyed by its former names. */
-  readonly #courses = new LruMap<Course>(NAMES_MAX)
+  readonly #states = new LruMap<TransactionState>(NAMES_MAX)
   readonly #idle = new Map<string, Held>()
-  readonly #places = new Shares(OPEN_MAX)
+  readonly #slots = new Shares(OPEN_MAX)
   readonly #bytes = new Shares(BYTES_MAX)
 
   constructor(components: Omit<OpenTransactionComponents, 'hold'>) {
@@ -65,15 +73,15 @@ export class Transactions {
    */
   async answer(execution: Execution, operation: InteractOperation, principal: Principal): Promise<InteractResult> {
     const { transaction, foreignKeys = true } = operation
-    const course = transaction === undefined ? undefined : this.#courseOf(transaction, execution.clusterId)
+    const state = transaction === undefined ? undefined : this.#stateOf(transaction, execution.clusterId)
     // Check that this replica leads. A follower that has just started knows no leader, so the router may send it the request.
-    if (course === undefined) await execution.database.leaseForWrite('weak', execution.deadline)
+    if (state === undefined) await execution.database.leaseForWrite('weak', execution.deadline)
     if (transaction === undefined)
       return this.#run(this.#begin(execution, holderOf(principal), foreignKeys), execution, operation, principal)
-    if (course === undefined) throw notFound('unknown')
-    const held = this.#take(execution, course, operation)
+    if (state === undefined) throw notFound('unknown')
+    const held = this.#take(execution, state, operation)
     if (held === undefined && this.#idle.has(transaction)) throw notFound('unknown')
-    if (held === undefined) return course.answerAgain(transaction, operation, execution.deadline)
+    if (held === undefined) return state.answerAgain(transaction, operation, execution.deadline)
     if (operation.end !== 'commit' || !held.open.hasWriteLock) return this.#run(held, execution, operation, principal)
     // The commit outlives its request, so that the caller can learn its outcome.
     const deadline = new Deadline(execution.deadline.leftMs() + COMMIT_GRACE_MS)
@@ -85,7 +93,7 @@ export class Transactions {
 
   /** What has become of a transaction. @returns undefined if this node does not know the name */
   outcomeOf(name: string, clusterId: string, deadline: Deadline): Promise<OutcomeResult> | undefined {
-    return this.#courseOf(name, clusterId)?.outcome(deadline)
+    return this.#stateOf(name, clusterId)?.outcome(deadline)
   }
 
   /** Rolls back all idle transactions. */
@@ -100,7 +108,7 @@ export class Transactions {
     { scope }: Principal,
   ): Promise<InteractResult> {
     const { transaction, immediate, statements, end } = operation
-    const { open, course } = held
+    const { open, state } = held
     const isCommit = end === 'commit'
     try {
       // A credential that cannot write has no reason to keep writers waiting.
@@ -109,17 +117,17 @@ export class Transactions {
       const answer = { results, ...(failure && { failure: toErrorBody(failure) }) }
       const isDone = end !== undefined && failure === undefined
       if (isDone || isOver === true) {
-        course.settle(isDone && isCommit ? 'committed' : 'rolledBack')
+        state.settle(isDone && isCommit ? 'committed' : 'rolledBack')
         return answer
       }
       if (held.isExpired || this.#isInTheWay(held)) throw notFound('rolledBack')
-      if (failure !== undefined || !announcesCommit(operation)) course.settle('open')
+      if (failure !== undefined || !announcesCommit(operation)) state.settle('open')
       return { transaction: this.#keep(held), ...answer }
     } catch (thrown) {
       const error = toDbClusterError(thrown)
       const isUnknown = error.code === 'OUTCOME_UNKNOWN'
-      if (isCommit && isUnknown) course.settle('inDoubt')
-      else course.settle(isCommit && error.details?.applied === true ? 'committed' : 'rolledBack')
+      if (isCommit && isUnknown) state.settle('inDoubt')
+      else state.settle(isCommit && error.details?.applied === true ? 'committed' : 'rolledBack')
       // Without a commit, rqlited rolls everything back. So report a plain timeout instead of an unknown outcome.
       if (!isCommit && isUnknown) execution.deadline.check()
       // Prevent a retry by the router. A retry would only find that the transaction has ended, and the cause would be lost.
@@ -129,14 +137,14 @@ export class Transactions {
     }
   }
 
-  #courseOf(name: string, clusterId: string): Course | undefined {
-    const course = this.#idle.get(name)?.course ?? this.#courses.get(name)
-    return course?.clusterId === clusterId ? course : undefined
+  #stateOf(name: string, clusterId: string): TransactionState | undefined {
+    const state = this.#idle.get(name)?.state ?? this.#states.get(name)
+    return state?.clusterId === clusterId ? state : undefined
   }
 
   #begin(execution: Execution, holder: Holder, foreignKeys: boolean): Held {
-    const leave = this.#places.take(holder)
-    if (leave === undefined) throw overloaded(this.#places.usedUp(holder), 'open transactions')
+    const leave = this.#slots.take(holder)
+    if (leave === undefined) throw overloaded(this.#slots.usedUp(holder), 'open transactions')
     const hold = (bytes: number): (() => void) => {
       const free = this.#bytes.take(holder, bytes)
       if (free === undefined) throw overloaded(this.#bytes.usedUp(holder), 'bytes in open transactions')
@@ -144,25 +152,31 @@ export class Transactions {
     }
     const open = new OpenTransaction({ hold, ...this.#components }, execution, foreignKeys)
     // This timer also fires in the middle of a request, so that a slow request cannot block other writers beyond the limit.
-    const life = setTimeout(() => this.#expire(held), LIFE_MS)
+    const expiry = setTimeout(() => this.#expire(held), OPEN_MAX_MS)
     const end = (): void => {
-      clearTimeout(life)
+      clearTimeout(expiry)
       open.end()
       leave()
     }
-    const held: Held = { open, course: new Course(execution.clusterId), isExpired: false, idle: undefined, end }
+    const held: Held = {
+      open,
+      state: new TransactionState(execution.clusterId),
+      isExpired: false,
+      idle: undefined,
+      end,
+    }
     return held
   }
 
   /** Takes an idle transaction for a request. In a two-step commit the client knows only the first step's name, so that name can also end it. */
-  #take({ database }: Execution, course: Course, operation: InteractOperation): Held | undefined {
+  #take({ database }: Execution, state: TransactionState, operation: InteractOperation): Held | undefined {
     const { transaction = '' } = operation
     const held =
-      onlyEnds(operation) && course.awaitsCommit(transaction)
-        ? [...this.#idle.values()].find((one) => one.course === course)
+      onlyEnds(operation) && state.awaitsCommit(transaction)
+        ? [...this.#idle.values()].find((one) => one.state === state)
         : this.#idle.get(transaction)
     if (held?.idle === undefined || held.open.database !== database) return undefined
-    course.onRequest(held.idle.name, operation)
+    state.onRequest(held.idle.name, operation)
     this.#forgetName(held)
     return held
   }
@@ -188,7 +202,7 @@ export class Transactions {
   }
 
   #expire(held: Held): void {
-    if (held.idle !== undefined) held.course.settle('rolledBack', held.idle.name)
+    if (held.idle !== undefined) held.state.settle('rolledBack', held.idle.name)
     this.#forgetName(held)
     held.isExpired = true
     held.end()
@@ -198,7 +212,7 @@ export class Transactions {
     if (held.idle === undefined) return
     clearTimeout(held.idle.timer)
     this.#idle.delete(held.idle.name)
-    this.#courses.set(held.idle.name, held.course)
+    this.#states.set(held.idle.name, held.state)
     held.idle = undefined
   }
 }

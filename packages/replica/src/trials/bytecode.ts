@@ -17,7 +17,7 @@ export interface Instruction {
 }
 
 /** The bytecode of a statement, a trigger or a foreign key action, indexed by address. */
-export type Program = readonly Instruction[]
+export type Routine = readonly Instruction[]
 
 /** Instructions that can run again and again. */
 export interface Loop {
@@ -32,21 +32,21 @@ const OTHER_JUMP = /^(?:SorterNext|Goto)$/
 const OPENS_TABLE = /^(?:OpenRead|OpenWrite|ReopenIdx|VOpen)$/
 
 /** Splits the output of `EXPLAIN` into routines, the statement's own first. Empty if the statement does not compile. */
-export const programsOf = (explained: ViewOutcome | undefined): readonly Program[] => {
-  const programs: Instruction[][] = []
-  if (explained === undefined || 'failure' in explained) return programs
+export const routinesOf = (explained: ViewOutcome | undefined): readonly Routine[] => {
+  const routines: Instruction[][] = []
+  if (explained === undefined || 'failure' in explained) return routines
   for (const [address, opcode, p1, p2, p3, p4, p5] of explained.rows) {
-    if (address === 0) programs.push([])
-    programs.at(-1)?.push({ address, opcode, p1, p2, p3, p4, p5 } as Instruction)
+    if (address === 0) routines.push([])
+    routines.at(-1)?.push({ address, opcode, p1, p2, p3, p4, p5 } as Instruction)
   }
-  return programs
+  return routines
 }
 
 /** The loops of a routine, in the order of their ends. */
-export const loopsOf = (program: Program): readonly Loop[] => {
-  const sources = new Map(program.filter(({ opcode }) => OPENS_TABLE.test(opcode)).map((open) => [open.p1, open]))
+export const loopsOf = (routine: Routine): readonly Loop[] => {
+  const sources = new Map(routine.filter(({ opcode }) => OPENS_TABLE.test(opcode)).map((open) => [open.p1, open]))
   // Skip the last instruction: it jumps back from the routine's setup code, and is not a loop.
-  return program.slice(0, -1).flatMap((last) => {
+  return routine.slice(0, -1).flatMap((last) => {
     const isOverRows = NEXT_ROW.test(last.opcode)
     if (last.p2 > last.address || !(isOverRows || OTHER_JUMP.test(last.opcode))) return []
     return [{ first: last.p2, last, source: isOverRows ? sources.get(last.p1) : undefined }]
@@ -64,7 +64,7 @@ export const innerLoops = (loops: readonly Loop[]): readonly Loop[] => {
 }
 
 /** Whether a loop visits only matching rows: it reads one range of an index, and filters on no other column. */
-export const isExactSearch = (program: Program, { first, last }: Loop): boolean =>
-  program[first - 1]?.opcode === 'SeekGE' &&
-  program[first]?.opcode === 'IdxGT' &&
-  program.slice(first, last.address).every(({ opcode }) => opcode !== 'Ne')
+export const isExactSearch = (routine: Routine, { first, last }: Loop): boolean =>
+  routine[first - 1]?.opcode === 'SeekGE' &&
+  routine[first]?.opcode === 'IdxGT' &&
+  routine.slice(first, last.address).every(({ opcode }) => opcode !== 'Ne')

@@ -1,7 +1,7 @@
 import type { ViewStep } from '@dbcluster/reader'
 import { quoteIdentifier } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
-import { innerLoops, type Loop, loopsOf, type Program, programsOf } from './bytecode.js'
+import { innerLoops, type Loop, loopsOf, type Routine, routinesOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
 /** The most loops that are examined per routine, and the most indexes that a hint suggests. */
@@ -59,12 +59,12 @@ export const missingIndex = async (
     stored.rows.map(([page, table, columns]) => [page, { table: String(table), columns: String(columns) }]),
   )
   const isRepeated = steps.at(-2)?.sql === steps.at(-1)?.sql
-  const scans = programsOf(explained).flatMap((program, at) => {
-    const loops = loopsOf(program)
+  const scans = routinesOf(explained).flatMap((routine, at) => {
+    const loops = loopsOf(routine)
     return (at > 0 || isRepeated ? loops : innerLoops(loops)).slice(0, LOOPS_MAX).flatMap((loop) => {
       const tree = trees.get(loop.source?.p2 ?? 0)
-      if (tree === undefined || program[loop.first - 1]?.opcode !== 'Rewind') return []
-      return [{ table: tree.table, columns: comparedColumns(program, loop, JSON.parse(tree.columns)) }]
+      if (tree === undefined || routine[loop.first - 1]?.opcode !== 'Rewind') return []
+      return [{ table: tree.table, columns: comparedColumns(routine, loop, JSON.parse(tree.columns)) }]
     })
   })
   const statements = scans.flatMap(({ table, columns }) => {
@@ -80,13 +80,13 @@ export const missingIndex = async (
 const firstOf = (texts: readonly string[]): readonly string[] => [...new Set(texts)].slice(0, INDEXES_MAX)
 
 const comparedColumns = (
-  program: Program,
+  routine: Routine,
   { first, last }: Loop,
   stored: readonly StoredColumn[],
 ): readonly Compared[] => {
   const inRegister = new Map<number, StoredColumn | undefined>()
   const compared = new Map<string, Compared>()
-  for (const { opcode, p1, p2, p3, p4, p5 } of program.slice(first, last.address)) {
+  for (const { opcode, p1, p2, p3, p4, p5 } of routine.slice(first, last.address)) {
     if (opcode === 'Column') inRegister.set(p3, p1 === last.p1 ? stored[p2] : undefined)
     if (opcode !== 'Ne' || p2 !== last.address) continue
     const [name, type] = inRegister.get(p1) ?? inRegister.get(p3) ?? []

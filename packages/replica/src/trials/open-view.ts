@@ -14,13 +14,19 @@ export const OWN_LIMITS = { rowsMax: SCHEMA_LIMITS.resultRowsMax, bytesMax: SCHE
  */
 export const openView = async (
   { database, deadline, reader, foreignKeys, transfersDirectory }: Execution,
-  history: () => readonly ViewStep[],
+  replaySteps: () => readonly ViewStep[],
 ): Promise<PrivateView | undefined> => {
   if (reader.views === undefined) return undefined
   const { file, released } = await database.leaseForWrite('weak', deadline)
   if (released.aborted) throw fileInUse('rqlited needs the file')
   const tenant = splitInternalName(database.name).app
-  return reader.views.open({ path: file.path, foreignKeys, spillDirectory: transfersDirectory, tenant, history })
+  return reader.views.open({
+    path: file.path,
+    foreignKeys,
+    spillDirectory: transfersDirectory,
+    tenant,
+    history: replaySteps,
+  })
 }
 
 /** Runs statements of the node on a view of their own. @returns no outcomes if the view fails. @throws as {@link openView} does */

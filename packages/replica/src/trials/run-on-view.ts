@@ -29,9 +29,9 @@ export const runOnView = async (
 ): Promise<ViewResult | undefined> => {
   const { deadline, limits } = execution
   const timeLimitMs = Math.floor(TIME_SHARE * deadline.leftMs())
-  const job = { limits: { rowsMax: limits.resultRowsMax, bytesMax: limits.resultBytesMax }, timeLimitMs, ...given }
+  const task = { limits: { rowsMax: limits.resultRowsMax, bytesMax: limits.resultBytesMax }, timeLimitMs, ...given }
   try {
-    const result = await deadline.wait(view.run(job))
+    const result = await deadline.wait(view.run(task))
     noteOwnTimes(timed, result.times)
     const isEstimate = result.outcomes.some((one) => 'failure' in one && isForRqlited(execution, one.failure))
     return isEstimate ? { ...result, isEstimate } : result
@@ -40,8 +40,8 @@ export const runOnView = async (
     const failure = thrown as ViewFailure
     if (failure.reason === 'unsupported') return undefined
     if (failure.reason === 'timeout') noteOwnTime(timed?.[failure.step ?? -1], timeLimitMs)
-    const error = failure.reason === 'timeout' ? await tooSlow(execution, job, failure) : errorOf(failure, job)
-    throw failure.step === undefined || job.steps.length === 1 ? error : atIndex(error, failure.step)
+    const error = failure.reason === 'timeout' ? await tooSlow(execution, task, failure) : errorOf(failure, task)
+    throw failure.step === undefined || task.steps.length === 1 ? error : atIndex(error, failure.step)
   }
 }
 

@@ -1,7 +1,7 @@
 import { LruMap } from '@dbcluster/base'
 import { CLOCK_QUERY, type StatementPlan, significantTokens, withoutReturning } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
-import { innerLoops, isExactSearch, type Loop, loopsOf, type Program, programsOf } from './bytecode.js'
+import { innerLoops, isExactSearch, type Loop, loopsOf, type Routine, routinesOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
 /** The most that a statement can cost, with any arguments and any rows: a few lookups, a pass over tables, or more. */
@@ -46,11 +46,11 @@ export class ShapeCosts {
 
   async #explain(execution: Execution, shapes: readonly string[]): Promise<void> {
     const steps = [CLOCK_QUERY, ...shapes].map((sql) => ({ sql: `EXPLAIN ${sql}` }))
-    const [ofClock, ...explained] = (await inspect(execution, steps, execution.deadline.leftMs() / 2)).map(programsOf)
+    const [ofClock, ...explained] = (await inspect(execution, steps, execution.deadline.leftMs() / 2)).map(routinesOf)
     const clock = ofClock?.[0]?.find(({ opcode }) => opcode === 'VOpen')?.p4
-    for (const [at, programs] of explained.entries()) {
+    for (const [at, routines] of explained.entries()) {
       const shape = shapes[at] ?? ''
-      this.#byShape.set(shape, costOf(shape, programs, clock))
+      this.#byShape.set(shape, costOf(shape, routines, clock))
     }
   }
 }
@@ -70,25 +70,25 @@ const shapeOf = (plan: StatementPlan): string => {
 }
 
 /** @param clock the virtual table from which triggers read the time. It has one row */
-const costOf = (shape: string, programs: readonly Program[], clock: unknown): Cost => {
-  if (programs.some((program) => program.some(({ opcode }) => INDIRECT.test(opcode)))) return 'unbounded'
-  const calls = programs.flat().filter(({ opcode }) => opcode === 'Program').length
+const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Cost => {
+  if (routines.some((routine) => routine.some(({ opcode }) => INDIRECT.test(opcode)))) return 'unbounded'
+  const calls = routines.flat().filter(({ opcode }) => opcode === 'Program').length
   const cost =
     calls > CALLS_MAX
       ? 'unbounded'
-      : costOfLoops(programs, (_, { source }) => source?.opcode === 'VOpen' && source.p4 === clock)
+      : costOfLoops(routines, (_, { source }) => source?.opcode === 'VOpen' && source.p4 === clock)
   // A trigger's routine has the trigger's name in `p4` of its first instruction. A foreign key action has no name there.
   const onlyCascades =
-    /^DELETE/i.test(shape) && !HAS_QUERY.test(shape) && programs.slice(1).every(([first]) => !first?.p4)
+    /^DELETE/i.test(shape) && !HAS_QUERY.test(shape) && routines.slice(1).every(([first]) => !first?.p4)
   // A cascade deletes each row only once. So all its index searches for child rows together cost no more than one scan.
-  return cost === 'unbounded' && onlyCascades && costOfLoops(programs, isExactSearch) !== 'unbounded' ? 'pass' : cost
+  return cost === 'unbounded' && onlyCascades && costOfLoops(routines, isExactSearch) !== 'unbounded' ? 'pass' : cost
 }
 
-const costOfLoops = (programs: readonly Program[], isFree: (program: Program, loop: Loop) => boolean): Cost => {
-  const [own, ...called] = programs.map((program): Cost => {
-    const loops = loopsOf(program).filter((loop) => !isFree(program, loop))
+const costOfLoops = (routines: readonly Routine[], isFree: (routine: Routine, loop: Loop) => boolean): Cost => {
+  const [own, ...called] = routines.map((routine): Cost => {
+    const loops = loopsOf(routine).filter((loop) => !isFree(routine, loop))
     if (innerLoops(loops).length > 0) return 'unbounded'
-    const scans = loops.some(({ source }) => source !== undefined) || program.some(({ opcode }) => opcode === 'Count')
+    const scans = loops.some(({ source }) => source !== undefined) || routine.some(({ opcode }) => opcode === 'Count')
     return scans ? 'pass' : 'lookups'
   })
   return own !== undefined && called.every((cost) => cost === 'lookups') ? own : 'unbounded'

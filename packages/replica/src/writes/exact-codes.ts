@@ -112,14 +112,14 @@ const constraintsAtEach = async (
   steps: readonly Step[],
 ): Promise<readonly (Constraints | undefined)[]> => {
   const statements: ReadStatement[] = []
-  const places = steps.map(({ plan, hasRun, error }) => {
+  const positions = steps.map(({ plan, hasRun, error }) => {
     if (hasRun && isDefinition(plan)) statements.push(asDefinition(plan))
     if (error !== undefined && statements.at(-1) !== KEYS_AND_TRIGGERS) statements.push(KEYS_AND_TRIGGERS)
     return statements.length - 1
   })
   const outcomes = await copy(statements)
   const found = statements.map((one, at) => (one === KEYS_AND_TRIGGERS ? constraintsOf(outcomes[at]) : undefined))
-  return places.map((at) => found[at])
+  return positions.map((at) => found[at])
 }
 
 const codeOf = (message: string, { byMessage, raisedParts }: Constraints): ErrorCode | undefined => {

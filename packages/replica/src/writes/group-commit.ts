@@ -17,7 +17,7 @@ const QUEUE_MAX_STATEMENTS = 4_096
 /** How long a group waits at most for the callers of the previous group to write again. */
 const RETURN_LIMIT_MS = 10
 /** Limits the backoff: after this many useless waits in a row, the next 64 groups do not wait. */
-const MISSES_MAX = 6
+const USELESS_WAITS_MAX = 6
 
 /** Sends statements as one entry of the Raft log. */
 export type Commit = (
@@ -50,9 +50,9 @@ export class GroupCommit {
   /** Ends the wait for returning writers when the queue has this length. */
   #awaited: { readonly length: number; readonly end: () => void } | undefined
   /** The number of consecutive waits in which most callers did not write again. */
-  #misses = 0
+  #uselessWaits = 0
   /** How many of the next groups are sent without a wait. */
-  #hurried = 0
+  #waitsToSkip = 0
 
   /** @param proves whether entries get a proof now */
   constructor(commit: Commit, proves = (): boolean => false) {
@@ -94,8 +94,8 @@ export class GroupCommit {
       if (this.#queue.length > 0) await this.#awaitReturn(group.length, performance.now() - sentAtMs)
     }
     this.#isSending = false
-    this.#misses = 0
-    this.#hurried = 0
+    this.#uselessWaits = 0
+    this.#waitsToSkip = 0
   }
 
   /** Takes the writes whose callers still wait, up to the limits of a group. */
@@ -164,8 +164,8 @@ export class GroupCommit {
    * @param tookMs how long its commit took. A longer wait would not pay
    */
   async #awaitReturn(answered: number, tookMs: number): Promise<void> {
-    if (this.#hurried > 0) {
-      this.#hurried -= 1
+    if (this.#waitsToSkip > 0) {
+      this.#waitsToSkip -= 1
       return
     }
     const before = this.#queue.length
@@ -177,8 +177,8 @@ export class GroupCommit {
     clearTimeout(timer)
     this.#awaited = undefined
     const returned = this.#queue.length - before
-    this.#misses = 2 * returned < answered ? Math.min(this.#misses + 1, MISSES_MAX) : 0
-    if (this.#misses > 0) this.#hurried = 2 ** this.#misses
+    this.#uselessWaits = 2 * returned < answered ? Math.min(this.#uselessWaits + 1, USELESS_WAITS_MAX) : 0
+    if (this.#uselessWaits > 0) this.#waitsToSkip = 2 ** this.#uselessWaits
   }
 }
 

@@ -5,7 +5,7 @@ import type { CheckedStatement } from '../check-statements.js'
 import { CLEAR_NOTES, countNoter, FORGET_ID, NOTES, TEMPORARY } from '../entries/counts.js'
 import { DIFFERS_MARKER, newVersion, READ_VERSION, raiseVersion } from '../entries/data-version.js'
 import { storeKeys } from '../entries/key-table.js'
-import type { Place, SentWrites } from '../entries/sent-writes.js'
+import type { SentWrites, StatementPosition } from '../entries/sent-writes.js'
 import { checkSize } from '../entries/size-limit.js'
 import { writeError } from '../entries/write-units.js'
 import type { Execution } from '../execution.js'
@@ -77,7 +77,7 @@ export const runWithoutForeignKeys = async (
   // Reset the last rowid, which is stored with the key. A value from an earlier request would differ on a replica that has restarted since.
   if (keys.length > 0) text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
   const note = countNoter(statements)
-  const places = statements.map((statement, at): Place => {
+  const positions = statements.map((statement, at): StatementPosition => {
     const { plan, args, changed, after = [], ceilingBytes } = statement
     const sql = withLiterals(plan, args)
     text += `;${setClock(clocks[at] ?? nowMs)};`
@@ -96,7 +96,7 @@ export const runWithoutForeignKeys = async (
   const writes: SentWrites = {
     callers: execution.caller,
     isAtomic: true,
-    places: () => places,
+    positions: () => positions,
     outcomes: (all) => outcomesOf(statements, clocks, all.slice(BEFORE.length)),
   }
   const proof = execution.database.proves ? { misses: `(${READ_VERSION})!=${version}` } : undefined

@@ -19,8 +19,8 @@ import {
   atOneHolder,
   type CopyTarget,
   checkFreeSpace,
-  hasHistory,
-  historyOf,
+  hasLineage,
+  lineageOf,
   type RequestContext,
   sizeOf,
 } from '@dbcluster/replica'
@@ -87,7 +87,7 @@ const copyPresent =
   (node: PresentComponents, source: DatabaseRecord): Source =>
   async (to, { directory, signal, report }) => {
     const { name } = source
-    const isSame = (): boolean => hasHistory(node.coordinator.database(name), historyOf(source))
+    const isSame = (): boolean => hasLineage(node.coordinator.database(name), lineageOf(source))
     report({ phase: 'copying', bytes: await sizeOf(node.replicas.file(name)) })
     const running = node.jobs.all().filter(({ state }) => state === 'running')
     await checkFreeSpace(directory, COPIES * running.reduce((sum, { status }) => sum + (status.bytes ?? 0), 0))
@@ -96,7 +96,7 @@ const copyPresent =
       if (index !== undefined && isSame()) {
         const { generation, foreignKeys } = source.decree
         const reached = {
-          position: formatPosition({ generation, ...historyOf(source), index }),
+          position: formatPosition({ generation, ...lineageOf(source), index }),
           time: new Date(node.nowMs()).toISOString(),
         }
         const settings = settingValuesOf(node.coordinator.database(name) ?? source)

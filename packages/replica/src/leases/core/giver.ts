@@ -1,4 +1,4 @@
-import { type Emit, isOfHistory, type LeaseConfig, type MessageOf, type Sender } from './types.js'
+import { type Emit, isOfLineage, type LeaseConfig, type MessageOf, type Sender } from './types.js'
 
 /** The holder relies on only this fraction of the support's duration, because its clock may run slower than the giver's. */
 const CLOCK_SHARE = 0.98
@@ -77,8 +77,8 @@ export class Giver {
   }
 
   /** Recalls the promises on other lineages of the database. */
-  keepOnly(name: string, history: string, nowMs: number): void {
-    this.#recall(name, nowMs, ({ writer }) => !isOfHistory(writer, history))
+  keepOnly(name: string, lineage: string, nowMs: number): void {
+    this.#recall(name, nowMs, ({ writer }) => !isOfLineage(writer, lineage))
   }
 
   /** Recalls the promises not to write. */

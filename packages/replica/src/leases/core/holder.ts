@@ -3,7 +3,7 @@ import {
   type Basis,
   type Emit,
   type Ended,
-  isOfHistory,
+  isOfLineage,
   type LeaseConfig,
   type MessageOf,
   majorityOf,
@@ -126,8 +126,8 @@ export class Holder {
   }
 
   /** Ends the lease if it belongs to another lineage of the database. */
-  keepOnly(name: string, history: string): void {
-    if (!isOfHistory(this.#leases.get(name)?.writer ?? '', history)) this.end(name)
+  keepOnly(name: string, lineage: string): void {
+    if (!isOfLineage(this.#leases.get(name)?.writer ?? '', lineage)) this.end(name)
   }
 
   onReadsEnded({ name, id, givers }: Ended): void {

@@ -10,7 +10,7 @@ export type LeaseEvent =
   /** This node gives up its lease, for example because rqlited is about to open or close the file. */
   | { readonly type: 'released'; readonly name: string }
   /** The database may have been deleted, replaced or recovered. */
-  | { readonly type: 'recordChanged'; readonly name: string; readonly history: string }
+  | { readonly type: 'recordChanged'; readonly name: string; readonly lineage: string }
   | { readonly type: 'writeBegan'; readonly name: string }
   | { readonly type: 'readsEnded'; readonly lease: Ended }
   | {
@@ -68,8 +68,8 @@ export class LeaseCore {
       case 'released':
         return this.#holder.end(event.name)
       case 'recordChanged':
-        this.#holder.keepOnly(event.name, event.history)
-        return this.#giver.keepOnly(event.name, event.history, nowMs)
+        this.#holder.keepOnly(event.name, event.lineage)
+        return this.#giver.keepOnly(event.name, event.lineage, nowMs)
       case 'writeBegan':
         return this.#giver.recallGrants(event.name, nowMs)
       case 'readsEnded':

@@ -53,9 +53,9 @@ export type Effect =
 export type Emit = (effect: Effect) => void
 
 /** The name of a writer in promises. @param lineage changes when the database is replaced or recovered */
-export const writerOf = (history: string, who: string): string => `${history}/${who}`
+export const writerOf = (lineage: string, who: string): string => `${lineage}/${who}`
 
-export const isOfHistory = (writer: string, history: string): boolean => writer.startsWith(writerOf(history, ''))
+export const isOfLineage = (writer: string, lineage: string): boolean => writer.startsWith(writerOf(lineage, ''))
 
 export const majorityOf = (voters: readonly string[]): number => Math.floor(voters.length / 2) + 1
 

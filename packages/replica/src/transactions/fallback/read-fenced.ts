@@ -43,11 +43,11 @@ export const readFenced = async (
 
 const readWithVersion = async (
   execution: Execution,
-  level: 'weak' | 'strong',
+  consistency: 'weak' | 'strong',
   statements: readonly CheckedStatement[],
 ): Promise<FencedOutcome> => {
   const [version, ...outcomes] =
-    (await readChecked((reads) => readAtLeader(execution, level, reads), [VERSION, ...statements], {
+    (await readChecked((reads) => readAtLeader(execution, consistency, reads), [VERSION, ...statements], {
       stopsAtFailure: true,
     })) ?? []
   if (version === undefined) throw new DbClusterError('INTERNAL', 'the version of the data is missing')

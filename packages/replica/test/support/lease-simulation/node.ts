@@ -93,7 +93,7 @@ export class SimulatedNode {
   /** The replica hears who leads and who votes. */
   learn(): void {
     this.disk.raft = this.#truth.raft
-    this.leases.dispatch({ type: 'recordChanged', name: NAME, history: this.disk.raft.history })
+    this.leases.dispatch({ type: 'recordChanged', name: NAME, lineage: this.disk.raft.lineage })
   }
 
   async read(): Promise<void> {
@@ -126,7 +126,7 @@ export class SimulatedNode {
   /** Adds a voter, or removes it. */
   async changeVoter(other: Disk): Promise<void> {
     const { voters } = await this.#ask(() => this.#checkRaft())
-    await this.lease.endEverywhere({ history: this.disk.raft.history, voters })
+    await this.lease.endEverywhere({ lineage: this.disk.raft.lineage, voters })
     await this.#ask(() => {
       if (this.#checkRaft().voters !== voters) return
       const without = voters.filter((voter) => voter !== other.peerId)

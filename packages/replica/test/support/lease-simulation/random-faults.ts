@@ -15,7 +15,7 @@ const FAULTS: Readonly<Record<string, (world: World, replicas: number) => unknow
     for (const voter of world.raft.voters) world.on(voter, (node) => node.learn())
   },
   unnoticedElection: (world) => world.elect(anyVoter(world)),
-  recovery: (world) => Object.assign(world, { raft: { ...world.raft, history: `${world.raft.history}+` } }),
+  recovery: (world) => Object.assign(world, { raft: { ...world.raft, lineage: `${world.raft.lineage}+` } }),
   partition: (world) =>
     world.partition(
       world.peerIds.filter(() => world.time.happens(0.4)),

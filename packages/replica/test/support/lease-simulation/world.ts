@@ -27,7 +27,7 @@ export class World implements Truth {
   constructor(seed: number, replicas: number) {
     this.time = new Time(seed)
     this.peerIds = [...'abcdefg'].slice(0, replicas + 2)
-    this.raft = { history: 'h', voters: this.peerIds.slice(0, replicas), leader: 'a' }
+    this.raft = { lineage: 'h', voters: this.peerIds.slice(0, replicas), leader: 'a' }
     for (const peerId of this.peerIds) {
       const disk = { peerId, rate: this.time.pick([0.991, 1.009]), file: 0, raft: this.raft }
       this.#nodes.set(peerId, new SimulatedNode(this, disk))

@@ -16,7 +16,7 @@ const READ_MARK = "(SELECT journal_size_limit FROM temp.pragma_journal_size_limi
 const NO_CHANGES = `DELETE FROM ${NOTES} WHERE 0`
 
 /** Notes which writes of one request have failed. */
-export class Misses {
+export class WriteFailures {
   /** The first statement of the request. */
   readonly start: RqliteStatement = { sql: [...CLEAR_NOTES.map(({ sql }) => sql), NO_CHANGES].join(';') }
   /** The marks of this request start at a random number, so that a mark left by an earlier request does not match. */

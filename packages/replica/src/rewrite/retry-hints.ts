@@ -10,7 +10,7 @@ const GUESS_MAX_BYTES = 2 * 1024 * 1024
  * What failed attempts have revealed about a statement. The rewriter must guess how many rows need random values, and how earlier statements
  * have changed a trigger or table. A wrong guess fails equally on all replicas, and its error message contains the right value.
  */
-export class Lessons {
+export class RetryHints {
   /** How many rows need random values, for each set of rows that the rewrite numbers. */
   readonly randomNeeds = new Map<number, number>()
   /** The random bytes for sets of rows that are not in `randomNeeds`. The guess never shrinks, so a statement that succeeded once succeeds again. */

@@ -5,9 +5,9 @@ import { DbClusterError, type InteractResult, type Operation, type OutcomeResult
 export type InteractOperation = Extract<Operation, { readonly op: 'interact' }>
 
 /** `inDoubt`: rqlited got the commit, and has not answered. */
-type State = 'open' | 'committed' | 'rolledBack' | 'inDoubt'
+type Phase = 'open' | 'committed' | 'rolledBack' | 'inDoubt'
 
-const OUTCOMES: Readonly<Record<State, OutcomeResult['outcome']>> = {
+const OUTCOMES: Readonly<Record<Phase, OutcomeResult['outcome']>> = {
   open: 'open',
   committed: 'committed',
   rolledBack: 'rolled_back',
@@ -32,9 +32,9 @@ const FATES = {
 } as const
 
 /** The state of one transaction, which the node keeps after the transaction ends. A client may repeat a request whose response was lost. */
-export class Course {
+export class TransactionState {
   readonly clusterId: string
-  #state: State = 'open'
+  #phase: Phase = 'open'
   /** The names used by the transaction's final requests. There are two if the last statements and the commit came separately. */
   #lastNames: readonly string[] = []
   /** Set from the first request of a commit until its result. */
@@ -59,9 +59,9 @@ export class Course {
   }
 
   /** Notes the result of a request, or the end of an idle transaction. @param idleName the name that the idle transaction had */
-  settle(state: State, idleName?: string): void {
-    this.#state = state
-    if (state === 'open') this.#lastNames = []
+  settle(phase: Phase, idleName?: string): void {
+    this.#phase = phase
+    if (phase === 'open') this.#lastNames = []
     else if (idleName !== undefined) this.#lastNames = [...this.#lastNames, idleName]
     this.#isCommitting = false
     this.#commit?.resolve()
@@ -76,7 +76,7 @@ export class Course {
   /** Waits for a commit that runs. @throws DbClusterError `TIMEOUT`, `CANCELLED` */
   async outcome(deadline: Deadline): Promise<OutcomeResult> {
     if (this.#isCommitting && this.#commit !== undefined) await deadline.wait(this.#commit.done)
-    return { outcome: OUTCOMES[this.#state] }
+    return { outcome: OUTCOMES[this.#phase] }
   }
 
   /**
@@ -87,12 +87,12 @@ export class Course {
     // A rollback does not wait for the running commit. Clients send it after an error, and need a quick response.
     if (this.#commit !== undefined && this.#lastNames.includes(name) && operation.end !== 'rollback')
       await deadline.wait(this.#commit.done).catch(() => undefined)
-    const state = this.#state
+    const phase = this.#phase
     if (!this.#lastNames.includes(name)) throw notFound('renamed')
-    if (state === 'inDoubt' || this.#commit !== undefined) throw inDoubt()
-    if (state === 'open') throw notFound('renamed')
-    if (onlyEnds(operation) && operation.end === (state === 'committed' ? 'commit' : 'rollback')) return { results: [] }
-    throw notFound(state)
+    if (phase === 'inDoubt' || this.#commit !== undefined) throw inDoubt()
+    if (phase === 'open') throw notFound('renamed')
+    if (onlyEnds(operation) && operation.end === (phase === 'committed' ? 'commit' : 'rollback')) return { results: [] }
+    throw notFound(phase)
   }
 }
 

@@ -14,19 +14,19 @@ import type { Job } from './job.js'
 import { IDLE_MS, type JobRunner, STATUS_WAIT_MS } from './runner.js'
 
 /** Operations on a job that exists. The API calls it a transfer. */
-type TransferOperation = Extract<Operation, { readonly transfer: string }>
-type TransferResult = OperationResults[TransferOperation['op']]
+type OperationOnJob = Extract<Operation, { readonly transfer: string }>
+type ResultOnJob = OperationResults[OperationOnJob['op']]
 type Components = Pick<AdminComponents, 'coordinator' | 'network'> & { readonly jobs: JobRunner }
 
 /**
  * Serves an operation on a job, here or on the job's node.
  * @throws DbClusterError `TRANSFER_NOT_FOUND`; why the job failed
  */
-export const serveTransfer = async (
+export const serveJob = async (
   node: Components,
   context: RequestContext,
-  operation: TransferOperation,
-): Promise<TransferResult | { readonly part: FilePart }> => {
+  operation: OperationOnJob,
+): Promise<ResultOnJob | { readonly part: FilePart }> => {
   const { coordinator, network, jobs } = node
   const peerId = nodeOfTransfer(operation.transfer)
   const isMember = coordinator.roster?.members.some((member) => member.peerId === peerId) !== false
@@ -53,11 +53,11 @@ const findJob = (jobs: JobRunner, { principal }: RequestContext, transfer: strin
   const job = jobs.get({ app: principal.app, job: jobOfTransfer(transfer) })
   const hasLostFile = job?.info.kind === 'export' && job.info.state === 'done' && !job.isActive
   if (job !== undefined && isJobOf(principal, job.info) && !job.isDismissed && !hasLostFile) return job
-  throw noTransfer(transfer)
+  throw jobNotFound(transfer)
 }
 
 /** The error for a job that has ended, or whose file is deleted. */
-export const noTransfer = (transfer: string): DbClusterError =>
+export const jobNotFound = (transfer: string): DbClusterError =>
   new DbClusterError('TRANSFER_NOT_FOUND', `there is no transfer ${transfer}`, {
     hint: `it was ended, or nothing was asked of it for ${IDLE_MS / 1_000} s. \`dbcluster jobs\` shows its outcome`,
   })
@@ -65,13 +65,13 @@ export const noTransfer = (transfer: string): DbClusterError =>
 const atItsNode = async (
   { coordinator, network, jobs }: Components,
   context: RequestContext,
-  { op, transfer }: TransferOperation,
-): Promise<TransferResult> => {
+  { op, transfer }: OperationOnJob,
+): Promise<ResultOnJob> => {
   try {
     const { result } = await forward(network, nodeOfTransfer(transfer), context, { readOnly: true })
     // Throttle after the request has succeeded, so that requests for unknown jobs cannot slow down real ones.
     if (op === 'readPart' || op === 'writePart') await jobs.forwardThrottle.wait({ overLibp2p: true })
-    return result as TransferResult
+    return result as ResultOnJob
   } catch (error) {
     if (!isDbClusterError(error) || error.code !== 'NODE_UNREACHABLE') throw error
     const { app } = context.principal
