@@ -15,6 +15,7 @@ export const nodeLeases =
   (databases) => {
     const { periodMs = 1_000, startsAtMs = 0 } = memory ?? {}
     const Leases = memory === undefined ? UnconnectedLeases : StandingLeases
+    let isStored = false
     return new Leases(
       { peerId: network.peerId, run: randomBytes(8).toString('hex'), periodMs, startsAtMs },
       {
@@ -26,7 +27,11 @@ export const nodeLeases =
         },
         random: Math.random,
         reaches: (peerId) => memory !== undefined && network.connectedPeers().includes(peerId),
-        send: (peerId, packet) => network.notify?.(peerId, STANDING_LEASE_PROTOCOL, encodeMessage(packet)),
+        send: (peerId, packet) => {
+          if (!isStored) memory?.storeConfirmed([])
+          isStored = true
+          network.notify?.(peerId, STANDING_LEASE_PROTOCOL, encodeMessage(packet))
+        },
       },
     )
   }

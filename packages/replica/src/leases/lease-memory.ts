@@ -8,7 +8,7 @@ import type { LeaseConfig } from './core/types.js'
 export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs'> {
   /** @deprecated Not used: all nodes take leases. */
   readonly confirmed: readonly string[]
-  /** @deprecated Never called. */
+  /** Stores the memory. The node calls it before its first lease message, with an empty list. */
   storeConfirmed(confirmed: readonly string[]): void
 }
 
@@ -19,12 +19,17 @@ export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs'
 export const openLeaseMemory = async (file: string, periodMs: number, logger: Logger): Promise<LeaseMemory> => {
   const storedMs = await readLongestPeriodMs(file)
   // Keep the field `confirmed` for a downgrade: release 0.4.0 treats a file without it as damaged.
-  if (storedMs < periodMs)
-    await writeJsonFile(file, { longestPeriodMs: periodMs, confirmed: [] }).catch((error: unknown) =>
+  const store = (): Promise<void> =>
+    writeJsonFile(file, { longestPeriodMs: periodMs, confirmed: [] }).catch((error: unknown) =>
       logger.warn('Could not store the period of the leases', { file, error: toDbClusterError(error).message }),
     )
+  if (storedMs > 0 && storedMs < periodMs) await store()
+  // A missing file is written only when leases are used, because a dormant node must not change its directory.
+  const storeConfirmed = (): void => {
+    if (storedMs === 0) void store()
+  }
   const startsAtMs = monotonicMs() + Math.max(periodMs, storedMs)
-  return { periodMs, startsAtMs, confirmed: [], storeConfirmed: () => undefined }
+  return { periodMs, startsAtMs, confirmed: [], storeConfirmed }
 }
 
 const readLongestPeriodMs = async (file: string): Promise<number> => {

@@ -205,6 +205,7 @@ export const testStoppedUpgrade = ({ old, level }: Omit<Upgrade, 'tooNew'>): voi
     await expectRows(1, more)
     await eventually('the writes are in a pack', () => readdirSync(store).includes('packs'))
     await cluster.client().backups.restore('awake', { as: 'replayed', at: new Date() })
+    expect(readdirSync(node(0).dataDir)).toContain('leases.json')
     expect(await rowsOf(oldSdk, 'replayed')).toEqual(more)
     if (level >= 3) await manage(oldSdk, 'old-sdk')
     expect((await command(0, ['node', 'list'], old.command)).stdout.match(/ healthy /g)).toHaveLength(NODES.length)
