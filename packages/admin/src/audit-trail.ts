@@ -99,10 +99,12 @@ const DATABASE_MAX_CHARS = 80
 
 /** The log truncates a change to this length, because its labels are not validated yet and may be many. */
 const CHANGE_MAX_CHARS = 1_500
+/** In this order, the limit cuts only labels. */
+const LABELS_LAST = [...SETTING_NAMES.filter((name) => name !== 'labels'), 'labels']
 
 /** The texts of labels may be tenants' data, so only their keys are logged. */
 const describeChange = ({ labels, ...others }: SettingsChange): string =>
-  JSON.stringify({ labels: labels && Object.keys(labels), ...others }, [...SETTING_NAMES]).slice(0, CHANGE_MAX_CHARS)
+  JSON.stringify({ labels: labels && Object.keys(labels), ...others }, LABELS_LAST).slice(0, CHANGE_MAX_CHARS)
 
 /** The id part of a key is no secret. It shows which key has leaked or was mistyped. */
 const claimedKey = (credential: string | undefined): string | undefined => {

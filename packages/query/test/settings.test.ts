@@ -272,10 +272,20 @@ describe('integer_arguments', () => {
 describe('a change', () => {
   test('takes an admin key, and the audit log has it without the texts of labels', async () => {
     const writer = createWorld({ records: [recordOf('app_users')], principal: { scope: 'write' } })
-    const change = { op: 'changeSettings', database, max_size: 0, labels: { owner: 'Alice' } } as const
+    const change = {
+      op: 'changeSettings',
+      database,
+      max_size: 0,
+      integer_arguments: true,
+      labels: { owner: 'Alice' },
+    } as const
     await expect(writer.result(change)).rejects.toMatchObject({ code: 'FORBIDDEN' })
     expect(writer.audited).toMatchObject([
-      { action: 'changeSettings', outcome: 'refused', settings: '{"max_size":0,"labels":["owner"]}' },
+      {
+        action: 'changeSettings',
+        outcome: 'refused',
+        settings: '{"max_size":0,"integer_arguments":true,"labels":["owner"]}',
+      },
     ])
   })
 
