@@ -24,7 +24,7 @@ const LAYERS = {
   copies: { imports: ['protocol', 'reader', 'sql'] },
   monitor: { imports: ['protocol', 'metadata', 'sql'] },
   // These three are private, and bundled into query.
-  replica: { imports: ['protocol', 'sql', 'metadata', 'reader', 'rqlite'], types: ['coordinator', 'copies'] },
+  replica: { imports: ['protocol', 'sql', 'metadata', 'coordinator', 'reader', 'rqlite'], types: ['copies'] },
   admin: { imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'monitor', 'rqlite', 'replica'] },
   jobs: { imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'rqlite', 'replica', 'admin'] },
   query: {

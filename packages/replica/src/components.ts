@@ -1,6 +1,6 @@
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Copies } from '@dbcluster/copies'
-import type { FileReader, ReadOutcome } from '@dbcluster/reader'
+import type { Caller, FileReader, ReadOutcome, ReadsJob } from '@dbcluster/reader'
 import type { ReplicaHost } from '@dbcluster/rqlite'
 import type { SqlPlanner } from '@dbcluster/sql'
 import type { QueryGates } from './gates.js'
@@ -58,7 +58,7 @@ export interface DatabaseComponents {
   /** Reads the files of replicas. */
   readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'> & {
     /** @returns undefined if rqlited has to run the reads */
-    readTogether(...task: Parameters<FileReader['readTogether']>): Promise<readonly ReadOutcome[] | undefined>
+    readTogether(job: ReadsJob, caller: Caller, times?: number[]): Promise<readonly ReadOutcome[] | undefined>
     /** Without private views, writes get no trial, and rqlited runs open transactions. */
     readonly views: FileReader['views'] | undefined
   }

@@ -18,14 +18,20 @@ type Added =
   | 'sqliteVersion'
   | 'usage'
 
+interface GivenCoordinator
+  extends WithOptional<
+    Omit<NodeComponents['coordinator'], 'upgradeWait'>,
+    'level' | 'requireLevel' | 'countDatabases' | 'records'
+  > {}
+
+interface GivenReader
+  extends WithOptional<NodeComponents['reader'], 'readTogether' | 'applicationId' | 'hiddenRows' | 'views'> {}
+
 /** Everything that the query path works with. README.md says what a node lacks without each optional component. */
 export interface QueryComponents
   extends WithOptional<Omit<NodeComponents, 'coordinator' | 'reader' | 'createLeases'>, Added | 'backups'> {
-  readonly coordinator: WithOptional<
-    NodeComponents['coordinator'],
-    'level' | 'requireLevel' | 'countDatabases' | 'records' | 'upgradeWait'
-  >
-  readonly reader: WithOptional<NodeComponents['reader'], 'readTogether' | 'applicationId' | 'hiddenRows' | 'views'>
+  readonly coordinator: GivenCoordinator
+  readonly reader: GivenReader
   /** From `openLeaseMemory`. Give it to all nodes of a network, or to none. */
   readonly leaseMemory?: LeaseMemory
 }
