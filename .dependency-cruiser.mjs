@@ -16,14 +16,14 @@ const LAYERS = {
   reader: { imports: ['protocol'] },
   rqlite: { imports: ['protocol'] },
   sql: { imports: ['protocol'] },
-  // L2: decisions across databases, the way of a query, the user's handle, databases as files
+  // L2: decisions across databases, the user's handle, databases as files
   client: { imports: ['protocol', 'network'] },
   libsql: { imports: ['protocol', 'sql'] },
   backup: { imports: ['protocol', 'metadata'] },
   coordinator: { imports: ['protocol', 'metadata'], types: ['network', 'rqlite'] },
   copies: { imports: ['protocol', 'reader', 'sql'] },
   monitor: { imports: ['protocol', 'metadata', 'sql'] },
-  // These three are private, and bundled into query.
+  // L3: the way of a request. The first three are private, and bundled into query.
   replica: { imports: ['protocol', 'sql', 'metadata', 'coordinator', 'reader', 'rqlite'], types: ['copies'] },
   admin: { imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'monitor', 'rqlite', 'replica'] },
   jobs: { imports: ['protocol', 'auth', 'backup', 'sql', 'metadata', 'coordinator', 'rqlite', 'replica', 'admin'] },
@@ -31,7 +31,7 @@ const LAYERS = {
     imports: ['protocol', 'auth', 'sql', 'metadata', 'monitor', 'reader', 'replica', 'admin', 'jobs'],
     types: ['rqlite'],
   },
-  // L3
+  // L4
   gateway: { imports: ['protocol', 'client', 'libsql', 'sql'] },
   serving: { imports: ['protocol', 'sql', 'reader', 'client', 'monitor', 'query', 'gateway'] },
   runtime: { imports: ['protocol', 'auth', 'config', 'metadata', 'network', 'ports', 'rqlite', 'sql'] },
