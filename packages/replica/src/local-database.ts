@@ -22,15 +22,15 @@ import { GroupCommit } from './writes/group-commit.js'
 /** How a request with writes is sent. */
 export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'returnsRows' | 'proof'> {
   readonly deadline: Deadline
-  /** Describes the writes for the history. Absent for a trial. */
+  /** Describes the writes for the database's history. Absent for writes that are only tried and then rolled back. */
   readonly writes?: SentWrites | undefined
   /** Whether the results show that no data has changed. @default only a rollback counts as unchanged */
   readonly changesNothing?: (results: readonly RqliteResult[]) => boolean
 }
 
 /**
- * One database of which this node holds a replica, awake or asleep. Every read of its file takes a lease here, and every write goes
- * through {@link commit}.
+ * One database of which this node holds a replica, awake or asleep. Clients' statements take a lease here to read the file, and write
+ * through {@link commit}. Backups and the proof of writes also access the replica in other ways.
  */
 export class LocalDatabase {
   /** The internal name, with the app in front. */
@@ -38,7 +38,7 @@ export class LocalDatabase {
   /** The path of the replica's SQLite file. */
   readonly path: string
   readonly leases: ReplicaLeases
-  /** Lets an open transaction write alone. */
+  /** An open transaction holds this lock to keep other writers out. */
   readonly writeLock = new WriteLock()
   /** Collects single writes into one {@link commit}. */
   readonly group = new GroupCommit(
@@ -54,7 +54,7 @@ export class LocalDatabase {
   readonly #components: DatabaseComponents
   readonly #notebook: Notebook
   readonly #processes: LeaseHolders
-  /** Work on the sleeping file in other processes, which {@link release} waits for. */
+  /** The tasks of other processes that use the file while the database sleeps. {@link release} waits for them. */
   readonly #tasks = new Set<Promise<unknown>>()
   #running: RunningReplica | undefined
   #release = new AbortController()
@@ -80,7 +80,7 @@ export class LocalDatabase {
     known?.checkTerm()
     if (known !== undefined && hosted !== undefined && known.hosted.incarnation === hosted.incarnation) return known
     this.#running = hosted && new RunningReplica(this.name, hosted)
-    // rqlited has stopped or restarted, so the lease's check of the file is outdated.
+    // End the lease, because rqlited has stopped or restarted since the file was checked for that lease.
     if (known !== undefined) this.leases.standing.end()
     return this.#running
   }
@@ -90,7 +90,7 @@ export class LocalDatabase {
     return sealOf(this.#components.coordinator, this.name, this.requireRunning().hosted)
   }
 
-  /** Whether writes get a proof, with which each replica checks that it has applied them. */
+  /** Whether writes are recorded in the proof of writes, a checksum with which each replica verifies that it has applied them. */
   get proves(): boolean {
     return this.#components.coordinator.level >= PROOF_LEVEL && this.running?.hosted.proof !== undefined
   }
@@ -110,7 +110,7 @@ export class LocalDatabase {
   }
 
   /**
-   * Permission to answer a client's read from the file: as the leader, as a follower, or asleep.
+   * Gets permission to answer a client's read from the file. The replica may be the leader, a follower, or asleep.
    * @returns undefined if the leader's node has to answer, or if the database has to wake
    * @throws DbClusterError `NOT_REPLICA`, `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
    */
@@ -126,7 +126,7 @@ export class LocalDatabase {
   }
 
   /**
-   * Permission for a read that belongs to a write or to an open transaction. The replica must run, and lead.
+   * Gets permission for a read that belongs to a write or to an open transaction. The replica must be running and be the leader.
    * @throws DbClusterError as {@link lease} does
    */
   async leaseForWrite(consistency: 'weak' | 'strong', deadline: Deadline): Promise<HeldLease> {
@@ -137,9 +137,9 @@ export class LocalDatabase {
   }
 
   /**
-   * Sends statements that write, as one entry of the Raft log. No other code sends writes. If a result of a transaction has an
-   * error, nothing was applied.
-   * @throws DbClusterError `OUTCOME_UNKNOWN` if they may have been applied; `RESULT_TOO_LARGE` if they were; `DATABASE_READ_ONLY`
+   * Sends statements that write, as one entry of the Raft log. All write statements of clients go through this method. If the statements are
+   * a transaction and one of the results has an error, nothing was applied.
+   * @throws DbClusterError `OUTCOME_UNKNOWN` if the writes may have been applied; `RESULT_TOO_LARGE` after they were applied; `DATABASE_READ_ONLY`
    */
   commit(statements: readonly RqliteStatement[], options: CommitOptions): Promise<readonly RqliteResult[]> {
     return this.leases.standing.write(async () => {
@@ -149,7 +149,7 @@ export class LocalDatabase {
       deadline.check()
       checkWritable(this.#components.coordinator.database(this.name))
       const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
-        // This error says that the write was applied.
+        // `RESULT_TOO_LARGE` shows the client that the write was applied, so it needs the same lease check as a success.
         if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, deadline)
         throw error
       })
@@ -160,7 +160,7 @@ export class LocalDatabase {
 
   /**
    * A {@link lease} for another process of this node.
-   * @param holder lets the node revoke the lease. Without a holder, the lease is short, and a follower gives none
+   * @param holder lets the node revoke the lease. Without a holder, the lease cannot be extended, and a follower gives no lease at all
    */
   async lend(consistency: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
     const revocations = this.#revocations
@@ -173,7 +173,7 @@ export class LocalDatabase {
     return epochs === undefined ? lent : { epochs, ...lent }
   }
 
-  /** Ends the leases of serving processes. @returns a promise if one may still be in use */
+  /** Ends the leases of serving processes. @returns a promise to wait for, if a lease may still be in use */
   revoke(): Promise<unknown> | undefined {
     this.#revocations += 1
     this.changes.announce()
@@ -181,7 +181,7 @@ export class LocalDatabase {
   }
 
   /**
-   * Lets a task in another process use the file while the database sleeps. A wake aborts the task through its signal.
+   * Lets a task in another process use the file while the database sleeps. If the database wakes, the task's signal is aborted.
    * @returns undefined if there is no lease, or if the database began to wake. The task's result or error is dropped then
    */
   async whileAsleep<T>(
@@ -198,7 +198,7 @@ export class LocalDatabase {
     return lease.released.aborted || stopped !== lease.stopped ? undefined : running
   }
 
-  /** rqlited is about to open, close or replace the file. Ends its leases, and resolves when no task uses the file. */
+  /** Ends the leases on the file, and resolves when no task uses it. Call it before rqlited opens, closes or replaces the file. */
   async release(): Promise<void> {
     this.#release.abort()
     this.#release = new AbortController()

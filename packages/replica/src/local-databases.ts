@@ -8,13 +8,13 @@ import type { StandingLeases } from './leases/standing-leases.js'
 import { LocalDatabase } from './local-database.js'
 import { holdersOf, lineageKeyOf } from './placement.js'
 
-/** The object of a database without a running replica is dropped after this time. No request lasts so long. */
+/** A {@link LocalDatabase} without a running replica is dropped after being unused for this long. That is safe, because no request lasts so long. */
 const UNUSED_MS = 10 * 60_000
 
 interface Entry {
   readonly database: LocalDatabase
   usedAtMs: number
-  /** The database's record at the time when its leases were given. */
+  /** The last known record of the database. Its current leases were given with the settings in this record. */
   record: DatabaseRecord | undefined
 }
 
@@ -58,14 +58,14 @@ export class LocalDatabases {
 
   /**
    * Prepares entries of a database's log for its history: leaves out trials, and adds the outcomes that this node remembers. It waits up
-   * to 1 s for responses that are still on their way. A second call gives the same outcomes.
-   * @param _name unused, because the ids of notes are unique across all databases, including deleted ones
+   * to 1 s for pending responses of rqlited. A second call gives the same outcomes.
+   * @param _name unused, because outcomes are found by ids that are unique across all databases, including deleted ones
    */
   annotate(_name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
     return this.#notebook.annotate(entries)
   }
 
-  /** Ends the leases on a database that was deleted, replaced or recovered, and those that carry an old setting. */
+  /** Ends the leases on a database that was deleted, replaced or recovered. If `integerArguments` changed, revokes those of serving processes. */
   onRecordChanged({ name }: DatabaseRecord): void {
     const [entry, record] = [this.#entries.get(name), this.#components.coordinator.database(name)]
     this.leases.dispatch({ type: 'recordChanged', name, lineage: lineageKeyOf(record) })
@@ -75,13 +75,13 @@ export class LocalDatabases {
     entry.database.changes.announce()
   }
 
-  /** Makes live queries check their leases on the databases that have a replica on this other node. */
+  /** Makes live queries check their leases again, on each database that has a replica on the lost node `peerId`. */
   announceLossOf(peerId: string): void {
     for (const { database, record } of this.#entries.values())
       if (record !== undefined && holdersOf(record).includes(peerId)) database.changes.announce()
   }
 
-  /** Returns all promises, so that no write of another node waits for this one. */
+  /** Gives up all leases of this node, so that writes on other nodes need not wait for them to expire. */
   endLeases(): void {
     for (const { database } of this.#entries.values()) database.leases.standing.end()
   }

@@ -45,7 +45,7 @@ export class Operations {
   /**
    * Answers a read from the file of a follower or of a sleeping replica.
    * @returns undefined if the leader's rqlited is needed
-   * @throws DbClusterError SQLite's error, and why the replica cannot be used
+   * @throws DbClusterError if SQLite reports an error, or if the replica cannot be used
    */
   async readFile(request: DataRequest): Promise<unknown> {
     const { operation } = request
@@ -54,7 +54,7 @@ export class Operations {
 
   /**
    * Runs an operation on a replica whose rqlited runs.
-   * @throws DbClusterError what SQLite and rqlited answer
+   * @throws DbClusterError if SQLite or rqlited reports an error
    */
   async run(request: DataRequest): Promise<unknown> {
     const { operation, readOnly, principal } = request

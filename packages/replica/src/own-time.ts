@@ -1,6 +1,6 @@
 /**
- * How long SQLite has worked on one statement of a client, without any wait. All rewritten forms of the statement share this object.
- * A statement can run more than once, such as in a trial. Then its last run counts.
+ * How long SQLite has worked on one statement of a client, not counting waits. All rewritten forms of the statement share this object.
+ * If a statement is executed more than once, for example first in a trial, only the last execution counts.
  */
 export interface OwnTime {
   ms: number
@@ -11,12 +11,12 @@ export interface Timed {
   readonly ownTime?: OwnTime | undefined
 }
 
-/** Notes the time of a run. */
+/** Records how long SQLite worked on a statement. */
 export const noteOwnTime = (statement: Timed | undefined, ms: number | undefined): void => {
   if (statement?.ownTime !== undefined && ms !== undefined) statement.ownTime.ms = ms
 }
 
-/** Notes the times of statements that ran together, by their index. */
+/** Records how long SQLite worked on each statement. `times` has the same order as `statements`. */
 export const noteOwnTimes = (statements: readonly Timed[] | undefined, times: readonly number[]): void => {
   for (const [at, ms] of times.entries()) noteOwnTime(statements?.[at], ms)
 }

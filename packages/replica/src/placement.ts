@@ -2,7 +2,7 @@ import { peerOfRaftId } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
-/** A database's cluster between two recoveries. `recovery` counts how often an operator has recovered the cluster from a single replica. */
+/** Identifies a database's Raft cluster between two recoveries. `recovery` counts how often an operator has recovered it from a single replica. */
 export interface Lineage {
   readonly clusterId: string
   readonly recovery: number
@@ -13,15 +13,15 @@ export const lineageOf = ({ decree, placement }: DatabaseRecord): Lineage => ({
   recovery: placement?.recovery ?? 0,
 })
 
-/** The lineage as text; empty without a database. */
+/** The cluster id and the recovery count as one string; empty if there is no record. */
 export const lineageKeyOf = (record: DatabaseRecord | undefined): string =>
   record === undefined ? '' : `${record.decree.clusterId}.${record.placement?.recovery ?? 0}`
 
-/** The node of each voter of a Raft configuration, sorted. */
+/** The peer ids of the voters in a Raft configuration, sorted. */
 export const nodesOfVoters = (voters: readonly { readonly id: string }[]): readonly string[] =>
   voters.map(({ id }) => peerOfRaftId(id)).sort()
 
-/** Whether a database still has this lineage. */
+/** Whether a database still has this lineage, which means that it was not deleted, replaced or recovered. */
 export const hasLineage = (record: DatabaseRecord | undefined, { clusterId, recovery }: Lineage): boolean =>
   record?.decree.clusterId === clusterId && lineageOf(record).recovery === recovery
 

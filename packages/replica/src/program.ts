@@ -3,7 +3,7 @@ import type { CheckedStatement } from './check-statements.js'
 import { keyOf, type RequestKey } from './entries/request-key.js'
 
 /**
- * What happens when one statement fails. A `batch` continues, so the node can never send a batch again. A `transaction` is rolled back as a whole.
+ * What happens when one statement fails. A `transaction` is rolled back as a whole. A `batch` applies its other statements, so it is never resent.
  * A `single` statement may share its commit with statements of other callers.
  */
 export type Atomicity = 'single' | 'batch' | 'transaction'
@@ -17,8 +17,8 @@ export interface Program {
   /** The idempotency key. The entry stores it, and fails if the key is in use. */
   readonly key?: RequestKey
   /**
-   * The version of the data on which an open transaction has tried and rewritten these statements. The entry fails if the data has
-   * another version.
+   * Set for the commit of an open transaction: the data version on which the transaction has rewritten and tried these statements.
+   * The commit fails if the version has changed since.
    */
   readonly version?: number
 }
@@ -31,6 +31,6 @@ export const programOf = (operation: DataOperation, statements: readonly Checked
   const foreignKeys = operation.op !== 'transaction' || operation.foreignKeys !== false
   if (!isKeyed(operation)) return { statements, atomicity, foreignKeys }
   const key = keyOf(operation)
-  // Each statement carries the key, because a group mixes the statements of several programs.
+  // Each statement carries the idempotency key, because a group commit mixes the statements of several programs.
   return { statements: statements.map((one) => ({ key, ...one })), atomicity, foreignKeys, key }
 }

@@ -31,7 +31,7 @@ export const firstFailure = (
   return outcome !== undefined && 'error' in outcome ? { at, error: outcome.error } : undefined
 }
 
-/** The result of an operation with writes. @throws DbClusterError the failure of a statement, unless the result reports it */
+/** Builds the result of an operation with writes. @throws DbClusterError if a statement failed and the result does not report the failure */
 export const writeResult = (
   operation: DataOperation,
   outcomes: readonly StatementOutcome[],
@@ -48,7 +48,7 @@ export const writeResult = (
   return onlyResult(outcomes, check)
 }
 
-/** Leaves out the node's drops of temporary tables. If a drop fails, the failure counts for the caller's last statement. */
+/** Omits the outcomes of the DROP statements that the node added for temporary tables. A failed DROP is reported for the caller's last statement. */
 const ofCaller = (outcomes: readonly StatementOutcome[], count: number): readonly StatementOutcome[] => {
   const failure = firstFailure(outcomes.slice(count))
   return failure === undefined ? outcomes.slice(0, count) : [...outcomes.slice(0, count - 1), { error: failure.error }]
@@ -73,7 +73,7 @@ export const batchResult = (outcomes: readonly StatementOutcome[], check: Result
   return { results }
 }
 
-/** The result of a transaction. @throws DbClusterError the error of the failed statement, unless the result reports it */
+/** Builds the result of a transaction. @throws DbClusterError if a statement failed and the result does not report the failure */
 export const transactionResult = (
   outcomes: readonly StatementOutcome[],
   { limits, isApplied }: ResultCheck,
@@ -91,8 +91,8 @@ export const transactionResult = (
 }
 
 /**
- * Checks results before they are encoded, so that no larger response is ever built.
- * @throws DbClusterError `RESULT_TOO_LARGE` beyond the limits of rows or bytes
+ * Checks the size of results before they are encoded, so that the node never builds a response above the limits.
+ * @throws DbClusterError `RESULT_TOO_LARGE` if the results have too many rows or bytes
  */
 export const checkResultSize = (results: readonly StatementResult[], { limits, isApplied }: ResultCheck): void => {
   const { resultRowsMax, resultBytesMax } = limits

@@ -3,11 +3,11 @@ import type { Held } from './core/holder.js'
 import { areSameVoters, type Basis, writerOf } from './core/types.js'
 import { noLease, type StandingLeases } from './standing-leases.js'
 
-/** The time limit for getting the writer's lease, in periods. A recall takes at most one period. After the limit, the router retries. */
+/** The time limit for getting the writer's lease, in lease periods. Recalling other leases takes at most one. After a timeout, the router retries. */
 const CLAIM_PERIODS = 3
 /** The longest wait for a lease after a commit. The limit is generous, because a timeout leaves the client with an unknown outcome. */
 const FENCE_LIMIT_MS = 10_000
-/** Pauses between a follower's requests while the leader's node grants nothing. */
+/** The backoff between a follower's lease requests, while the leader's node grants no lease. */
 const FOLLOWER_PAUSES = { firstMs: 50, maxMs: 1_000 } as const
 
 /** The role in which a replica holds its lease. Each role has its own proof that the file has every acknowledged write. */
@@ -17,21 +17,21 @@ export type Role = 'leader' | 'follower' | 'asleep'
 export interface Members {
   /** Changes when the database is replaced or recovered. */
   readonly lineage: string
-  /** The node of each voter, sorted. */
+  /** The peer ids of the voters, sorted. */
   readonly voters: readonly string[]
 }
 
-/** A replica that is believed to lead. Both methods throw if it does not. */
+/** The local replica, which this node believes to be the leader. Both methods throw if it is not the leader. */
 export interface Leader {
   /** The members that the replica reported a moment ago. */
   members(): Promise<Members>
-  /** Reads through Raft, so that the file has every committed write. @returns the voters after that */
+  /** Reads through Raft, so that the file has every committed write. @returns the voters as they are after that read */
   prove(): Promise<readonly string[]>
 }
 
 /**
- * The standing lease of this node on one database. Promises keep other writers out. After they are gathered, one check shows that the
- * file has all earlier writes. From then on, the node reads the file without asking anybody.
+ * The standing lease of this node on one database. The node first collects lease promises from the voters, which keep other writers out.
+ * Then it checks once that its file has all earlier writes. After that, it reads the file without asking other nodes.
  */
 export class DatabaseLease {
   readonly #leases: StandingLeases
@@ -40,7 +40,7 @@ export class DatabaseLease {
   readonly #mutex = new Mutex()
   #mutexUsers = 0
   #claim: Promise<void> | undefined
-  /** The lease under which the file was checked. */
+  /** The lease that this node held when it last verified that its file has every acknowledged write. */
   #checked: { readonly id: string; readonly role: Role } | undefined
   #writes = 0
   #refusals = 0
@@ -51,27 +51,27 @@ export class DatabaseLease {
     this.#name = name
   }
 
-  /** Whether this node is the writer, and has checked its file. */
+  /** Whether this node holds the writer's lease, and has verified that its file is up to date. */
   get leads(): boolean {
     return this.#held('leader') !== undefined
   }
 
-  /** Whether {@link beforeCommit} has nothing to do. */
+  /** Whether this node may send a write without waiting for {@link beforeCommit}. */
   get mayCommit(): boolean {
     return this.leads && !this.#leases.hasGrants(this.#name)
   }
 
-  /** Whether a follower may get the version of the file here. */
+  /** Whether this node may grant a lease to a follower: it holds the writer's lease, and no write is running. */
   get mayGrant(): boolean {
     return this.#writes === 0 && this.basis('leader') !== undefined
   }
 
-  /** The support of the lease in this role. Undefined unless the file is known to have every acknowledged write. */
+  /** Says how long the lease in this role is valid. Undefined unless the file is known to have every acknowledged write. */
   basis(role: Role): Basis | undefined {
     return this.#held(role) && this.#leases.basis(this.#name)
   }
 
-  /** Makes this node the writer, and checks the file. @throws DbClusterError `DATABASE_UNAVAILABLE`; what the replica throws */
+  /** Takes the writer's lease, and verifies that the file is up to date. @throws DbClusterError `DATABASE_UNAVAILABLE`, or an error of `leader` */
   async lead(leader: Leader): Promise<void> {
     if (this.leads) return
     this.#claim ??= this.#exclusively(() => this.#claimFor(leader)).finally(() => {
@@ -81,7 +81,7 @@ export class DatabaseLease {
   }
 
   /**
-   * Takes one step towards a follower's lease, and never waits.
+   * Requests a follower's lease, without waiting. A later call makes the lease usable if the local file has the version that the leader granted.
    * @param versionHere returns the version of the local file, or undefined
    */
   follow(grantor: string, members: Members, versionHere: () => number | undefined): void {
@@ -95,14 +95,14 @@ export class DatabaseLease {
     if (this.#mutexUsers > 0 || nowMs < this.#requestAtMs) return
     this.#requestAtMs = nowMs + backoffMs(this.#refusals, FOLLOWER_PAUSES)
     this.#refusals += 1
-    // Request a new grant. The file may never reach the granted version, because a write with an unknown outcome may have replaced that version.
+    // Drop the lease and request a new one, because the file may never show the granted version: a write with an unknown outcome may have replaced it.
     if (held !== undefined) this.end()
     this.#leases.dispatch({ type: 'wanted', name: this.#name, terms: { grantor, ...termsOf(members, grantor) } })
   }
 
   /**
-   * Takes one step towards a lease on a sleeping file. The first call requests the promises, and a later call checks the file under them.
-   * @param prove shows that the database sleeps, and that the file has every write; it returns undefined otherwise
+   * Gets a lease on the file of a sleeping database in two calls. The first requests the lease, and a later one checks the file while holding it.
+   * @param prove verifies that the database sleeps and that the file has every write. It returns undefined if it cannot verify both
    */
   async sleep<Proof extends Members>(prove: () => Promise<Proof | undefined>): Promise<Proof | undefined> {
     const held = this.#leases.held(this.#name)
@@ -125,15 +125,15 @@ export class DatabaseLease {
     }
   }
 
-  /** Resolves when this node may send a write: it holds the writer's lease, and has recalled all grants. @throws DbClusterError as {@link lead} does */
+  /** Prepares for a write: takes the writer's lease, and recalls the leases of all followers. @throws DbClusterError as {@link lead} does */
   async beforeCommit(leader: Leader): Promise<void> {
     await this.lead(leader)
     await this.#leases.recallGrants(this.#name)
   }
 
   /**
-   * Resolves when a committed write may be acknowledged. A node that has lost its lease meanwhile takes it again: that ends all leases
-   * whose files were checked before the commit.
+   * Resolves when a committed write may be acknowledged. If this node has lost the writer's lease during the commit, it takes the lease again.
+   * That ends the leases of other nodes that checked their files before the commit, and so may lack the write.
    * @param members returns the members that the local replica reports now
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
@@ -143,15 +143,15 @@ export class DatabaseLease {
   }
 
   /**
-   * Ends the leases of all nodes. Call it before each change of voters: the majorities of two configurations overlap only if they differ
-   * by one voter.
+   * Ends the leases of all nodes. Call it before each change of voters, so that no lease outlives two changes. Leases rely on overlapping
+   * majorities, and the majorities of two configurations are sure to overlap only if the configurations differ by one voter.
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
   async endEverywhere(members: Members): Promise<void> {
     await this.#fence(members, `${this.#leases.config.run} at ${this.#leases.nowMs()}`)
   }
 
-  /** Ends the lease of this node, and returns its promises. */
+  /** Ends the lease of this node, and gives the lease promises back to the voters. */
   end(): void {
     this.#leases.dispatch({ type: 'released', name: this.#name })
   }
@@ -170,7 +170,7 @@ export class DatabaseLease {
       const members = await leader.members()
       if (!this.#leases.reachesMajority(members.voters)) throw noLease(this.#name)
       const id = await this.#leases.acquire(this.#name, termsOf(members, peerId), untilMs)
-      // If the same lease was only suspended for lack of support, the file needs no new check.
+      // Check the file only for a new lease. An unchanged id means that the lease was only suspended while heartbeat responses were missing.
       if (id !== this.#checked?.id && areSameVoters(await leader.prove(), members.voters))
         this.#checked = { id, role: 'leader' }
     }

@@ -3,10 +3,10 @@ import type { Proof } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../components.js'
 import type { RunningReplica } from './running-replica.js'
 
-/** A version in a grant has 31 bits. */
+/** The number of possible versions. The version that the leader sends with a follower's lease has 31 bits. */
 const VERSIONS = 2 ** 31
 
-/** Reads what the file of a running replica says about its own state. */
+/** Reads the data version and the proof of writes from the file of a running replica. */
 export class FileVersions {
   readonly #reader: DatabaseComponents['reader']
   /** The last version for which {@link isPastState} was true. */
@@ -17,7 +17,7 @@ export class FileVersions {
   }
 
   /**
-   * The version for a grant: the data version (`entries/data-version.ts`) plus the proof's checksum over all writes.
+   * The version that leader and follower compare for a lease: the data version (`entries/data-version.ts`) plus the checksum over all writes.
    * @returns undefined if the file cannot be read now
    */
   of(replica: RunningReplica, file: DatabaseFile): number | undefined {
@@ -30,7 +30,7 @@ export class FileVersions {
   }
 
   /**
-   * Whether the file holds a state that the database really had at some time. False if the file's proof cannot be read.
+   * Whether the file holds a state that the database really had at some time. False if the file's proof of writes cannot be read.
    * True if the file cannot be opened at all, because the read that follows then fails and reports the cause.
    */
   isPastState(replica: RunningReplica, file: DatabaseFile): boolean {

@@ -1,15 +1,15 @@
 import { monotonicMs } from '@dbcluster/base'
 
-/** The shortest time between a write and a grant. Raft takes 50 to 100 ms to report a last commit to followers, so an earlier grant would be useless. */
+/** Followers get no lease for this long after a write. They could not use it, because Raft takes 50 to 100 ms to report the last commit to them. */
 export const QUIET_MS = 100
-/** A grant costs the next write a round trip. So the leader grants only after this many reads, or this much time, without a write. */
+/** Followers get leases only after this many reads, or this much time, without a write, because recalling the leases costs a write a round trip. */
 export const PAYS_AFTER = { reads: 24, ms: 1_000 } as const
 
 /** Decides when the leader's node grants leases to followers. */
 export class GrantPolicy {
   #lastWriteMs = Number.NEGATIVE_INFINITY
   #reads = 0
-  /** rqlited may still apply a failed write until a read through Raft has settled it. These two fields count failed and settled writes. */
+  /** These two fields count failed writes, and how many of them are settled. rqlited may still apply a failed write until a read through Raft ends. */
   #failedWrites = 0
   #settledWrites = 0
 
@@ -24,7 +24,7 @@ export class GrantPolicy {
     if (!isSettled) this.#failedWrites += 1
   }
 
-  /** Whether a follower may get a lease now. @param readBarrier is called after a failed write. Requests are refused until it has succeeded */
+  /** Whether a follower may get a lease now. @param readBarrier reads through Raft. After a failed write, no lease is granted until it succeeds */
   grants(readBarrier: () => Promise<void>): boolean {
     const quietMs = monotonicMs() - this.#lastWriteMs
     if (quietMs < (this.#reads < PAYS_AFTER.reads ? PAYS_AFTER.ms : QUIET_MS)) return false

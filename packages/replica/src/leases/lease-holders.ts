@@ -3,7 +3,7 @@ import { LEASE_MS } from './read-lease.js'
 
 /** Another process of this node that reads files under leases. */
 export interface LeaseHolder {
-  /** Resolves when the process will start no more reads of this file, under either its current or its requested leases. */
+  /** Resolves when the process will start no more reads of this file. That also covers leases that it has requested but not yet received. */
   revoke(path: string): Promise<unknown>
 }
 
@@ -22,7 +22,7 @@ export class LeaseHolders {
   }
 
   /**
-   * Revokes all leases. If a process does not respond, this waits until its lease expires. The process sees the revocation before any renewal.
+   * Revokes all leases. If a process does not respond, waits until its lease expires. That is safe: it sees the revocation before any renewal.
    * @returns a promise that resolves when no earlier lease is in use; undefined if there is nothing to wait for
    */
   revoke(): Promise<unknown> | undefined {
@@ -44,7 +44,7 @@ const returnedOrExpired = (revoked: Promise<unknown>): Promise<void> =>
       cancel()
       resolve()
     }
-    // After a failure the holder may still use its lease.
+    // If the revocation fails, keep waiting for the timer, because the holder may still use its lease.
     revoked.then(returned, () => undefined)
   })
 

@@ -4,17 +4,17 @@ import { type Logger, toDbClusterError } from '@dbcluster/protocol'
 import { TIMING_PROFILES, writeJsonFile } from '@dbcluster/rqlite'
 import type { LeaseConfig } from './core/types.js'
 
-/** What the standing leases of a node keep across its restarts. */
+/** The lease settings that a node remembers across restarts. */
 export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs'> {
   /** @deprecated Not used: all nodes take leases. */
   readonly confirmed: readonly string[]
-  /** Stores the memory. The node calls it before its first lease message, with an empty list. */
+  /** Writes the lease period to disk if no period is stored yet. The node calls it with an empty list, before its first lease message. */
   storeConfirmed(confirmed: readonly string[]): void
 }
 
 /**
- * Reads the stored lease period. Call it as soon as the node's previous process has certainly ended, whose promises expire one period later.
- * @param periodMs how long the support from one heartbeat lasts
+ * Reads the stored lease period. Call it as soon as the node's previous process has surely ended: the wait for its leases to expire starts here.
+ * @param periodMs how long the response to one heartbeat keeps lease promises valid
  */
 export const openLeaseMemory = async (file: string, periodMs: number, logger: Logger): Promise<LeaseMemory> => {
   const storedMs = await readLongestPeriodMs(file)
@@ -24,7 +24,7 @@ export const openLeaseMemory = async (file: string, periodMs: number, logger: Lo
       logger.warn('Could not store the period of the leases', { file, error: toDbClusterError(error).message }),
     )
   if (storedMs > 0 && storedMs < periodMs) await store()
-  // A missing file is written only when leases are used, because a dormant node must not change its directory.
+  // Create a missing file only when leases are first used, because a dormant node must not change its data directory.
   const storeConfirmed = (): void => {
     if (storedMs === 0) void store()
   }

@@ -17,7 +17,7 @@ export const IN_USE = { reads: 2, withinMs: 60_000 } as const
 
 type Components = Pick<DatabaseComponents, 'coordinator' | 'reader' | 'replicas'>
 
-/** Connects the standing lease on a database to its replica here: the rqlited, the file, and the record. */
+/** Connects the standing lease on a database to the local replica: to its rqlited, its file, and its metadata record. */
 export class ReplicaLeases {
   readonly standing: DatabaseLease
   readonly policy = new GrantPolicy()
@@ -25,7 +25,7 @@ export class ReplicaLeases {
   readonly #name: string
   readonly #versions: FileVersions
   readonly #reads = new BurstDetector(IN_USE.reads, IN_USE.withinMs)
-  /** The term in which the leader here last checked its file. */
+  /** The Raft term in which the local replica, as leader, last verified that its file is up to date. */
   #term = 0
   #endedFor: string | undefined
 
@@ -49,7 +49,7 @@ export class ReplicaLeases {
       try {
         await this.#lead(replica, deadline)
       } catch (error) {
-        // Without a lease, read through Raft. Raft may still have a majority, because rqlited keeps running when its node dies.
+        // Too few nodes responded for a lease, so read through Raft. Raft may still have a majority, because rqlited keeps running when its node dies.
         if (toDbClusterError(error).details?.lease === false) return replica.provenLease(deadline)
         throw error
       }
@@ -67,7 +67,7 @@ export class ReplicaLeases {
     const lease = await replica.staleLease(deadline)
     if (replica.hosted.proof?.isSettled === true && !replica.follows) return lease
     if (this.#versions.isPastState(replica, lease.file)) return lease
-    // The file may lack a write. A leader can find out by itself, because a read through Raft also settles the proof.
+    // The file may lack a write. A leader finds out by reading through Raft, which also checks the proof of writes. A follower must refuse the read.
     if (!replica.follows) return replica.provenLease(deadline)
     throw new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${this.#name} on this node may lack a write`, {
       hint: 'it waits for the leader to confirm that the write has failed everywhere; the other replicas are tried meanwhile',
@@ -76,7 +76,7 @@ export class ReplicaLeases {
 
   /**
    * Takes the writer's lease, for a read that belongs to a write.
-   * @returns whether the lease serves that read
+   * @returns whether the lease is still valid, so that the read can use it
    * @throws DbClusterError as {@link awake} does
    */
   async forWrite(replica: RunningReplica, deadline: Deadline): Promise<boolean> {
@@ -105,7 +105,7 @@ export class ReplicaLeases {
     return lease && { ...lease, ...(standing.basis('asleep') ?? proven) }
   }
 
-  /** The version of the leader's data, if a follower is to get a lease now. */
+  /** The data version that the leader sends with a follower's lease; undefined if no follower may get a lease now. */
   versionToGrant(replica: RunningReplica): number | undefined {
     if (!this.standing.mayGrant || !this.policy.grants(() => replica.readBarrier())) return undefined
     const { proof } = replica.hosted
@@ -116,7 +116,7 @@ export class ReplicaLeases {
 
   /** Resolves when a write may be sent. @throws DbClusterError as {@link awake} does */
   async beforeCommit(replica: RunningReplica, deadline: Deadline): Promise<void> {
-    // The replica may have been elected since it was last seen following.
+    // Drop a cached status that says "not the leader", because the replica may have been elected since.
     if (replica.lastView?.raft.isLeader === false) replica.forget()
     this.#checkTerm(replica)
     if (!this.standing.mayCommit) await deadline.wait(this.standing.beforeCommit(this.#leaderOf(replica)))
@@ -136,7 +136,7 @@ export class ReplicaLeases {
     })
   }
 
-  /** Ends the leases of all nodes, once for each configuration. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  /** Ends the leases of all nodes, unless that was already done for this Raft configuration. @throws DbClusterError `DATABASE_UNAVAILABLE` */
   async beforeVotersChange(committed: Pick<RaftView, 'term' | 'voters'>): Promise<void> {
     const members = this.#membersOf(committed)
     const configuration = [members.lineage, committed.term, ...committed.voters.map(({ id }) => id)].join()
@@ -159,7 +159,7 @@ export class ReplicaLeases {
   }
 
   #follow(replica: RunningReplica): void {
-    // An empty file has the version 0, like a database that was never written to. So the version alone is not enough.
+    // Let the replica apply its log first. Until then its file may be empty, and would match a leader whose data still has the initial version 0.
     if (!replica.hasCaughtUp) return void replica.catchUp()
     const record = this.#components.coordinator.database(this.#name)
     const leader = record && nodeOf(record, replica.lastView?.raft.leaderId)
@@ -184,7 +184,7 @@ export class ReplicaLeases {
     }
   }
 
-  /** Ends the lease if the term has changed. The replica may have been a follower meanwhile, and replaced its file with a snapshot. */
+  /** Ends the writer's lease if the Raft term has changed, because the replica may have followed meanwhile and replaced its file with a snapshot. */
   #checkTerm({ lastView }: RunningReplica): void {
     if (lastView !== undefined && lastView.raft.term !== this.#term && this.standing.leads) this.standing.end()
   }

@@ -4,13 +4,13 @@ import type { DatabaseFile } from '@dbcluster/reader'
 import type { HostedReplica, RaftView, RqliteClient } from '@dbcluster/rqlite'
 import type { ReadLease } from './read-lease.js'
 
-/** A process that does not report its status within this time counts as unavailable. */
+/** An rqlited that does not report its status within this time counts as unavailable. */
 const POLL_LIMIT_MS = 2_000
 /** If the replica takes longer than this to apply its log, another replica serves the read. The next read checks again. */
 const CATCH_UP_LIMIT_MS = 2_000
-/** A read through Raft that takes longer fails. The next caller starts another one. */
+/** The time limit of a read through Raft. After a timeout, the next caller starts a new read. */
 const BARRIER_LIMIT_MS = 10_000
-/** How long a report of rqlited counts as recent. */
+/** How long a status report of rqlited counts as recent. */
 const RECENT_MS = 100
 
 /** What rqlited reported about Raft. Times are by `monotonicMs`. */
@@ -20,7 +20,7 @@ export interface View {
   readonly requestedAtMs: number
 }
 
-/** What this node knows about one run of a replica's rqlited: who leads, and whether its file is up to date. */
+/** What this node knows about one rqlited process of a replica: which replica leads, and whether the local file is up to date. */
 export class RunningReplica {
   readonly hosted: HostedReplica
   readonly #name: string
@@ -28,7 +28,7 @@ export class RunningReplica {
   #fileRenewedMs = 0
   #view: View | undefined
   #polling: Promise<View> | undefined
-  /** The barrier in progress, and the next one: a barrier must start after all callers that share it. */
+  /** The read through Raft that is running, and the next one. New callers share the next one, because their read must start after their call. */
   #barrier: Promise<unknown> | undefined
   #nextBarrier: Promise<void> | undefined
   #hasCaughtUp = false
@@ -49,17 +49,17 @@ export class RunningReplica {
     return this.#file
   }
 
-  /** The last view, however old. */
+  /** The last Raft status that rqlited reported, however old it is. */
   get lastView(): View | undefined {
     return this.#view
   }
 
-  /** Whether another replica led when this one last reported. */
+  /** Whether the last Raft status named another replica as the leader. */
   get follows(): boolean {
     return this.#view?.raft.isLeader === false && this.#view.raft.leaderId !== undefined
   }
 
-  /** Whether {@link catchUp} has succeeded. */
+  /** Whether rqlited is known to have applied everything that was committed when it started. See {@link catchUp}. */
   get hasCaughtUp(): boolean {
     this.#hasCaughtUp ||= this.hosted.leadership?.isReady === true
     return this.#hasCaughtUp
@@ -70,22 +70,22 @@ export class RunningReplica {
     return this.#view?.raft.leaderId ?? (await this.viewNow(deadline))?.raft.leaderId
   }
 
-  /** A view that is at most {@link RECENT_MS} old; undefined while the process starts or stops. */
+  /** A Raft status that is at most {@link RECENT_MS} old; undefined while rqlited starts or stops. */
   viewNow(deadline: Deadline): Promise<View | undefined> {
     return deadline.wait(this.#recentView()).catch(() => undefined)
   }
 
-  /** Drops the cached view after it has proved wrong. */
+  /** Drops the cached Raft status. Call it when the status may be wrong. */
   forget(): void {
     this.#view = undefined
   }
 
-  /** Forgets a view from before the last election. */
+  /** Drops the cached Raft status if it is older than the last election. */
   checkTerm(): void {
     if ((this.#view?.raft.term ?? 0) < (this.hosted.leadership?.term ?? 0)) this.forget()
   }
 
-  /** The file for a write under a standing lease. The object is renewed regularly, because a write with an unknown outcome may change the file later. */
+  /** The file for the reads that a write needs. Calls {@link renewFile} regularly, because a write with an unknown outcome may be applied late. */
   writerFile(): DatabaseFile {
     const nowMs = monotonicMs()
     if (nowMs - this.#fileRenewedMs < RECENT_MS) return this.#file
@@ -93,17 +93,17 @@ export class RunningReplica {
     return this.renewFile()
   }
 
-  /** What rqlited reported at most {@link RECENT_MS} ago. The voters may be older. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  /** A Raft status that is at most {@link RECENT_MS} old. Its list of voters may be older. @throws DbClusterError `DATABASE_UNAVAILABLE` */
   async recentRaft(): Promise<RaftView> {
     return (await this.#recentView()).raft
   }
 
-  /** What rqlited reports after this call. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  /** Requests the current Raft status from rqlited, without using the cache. @throws DbClusterError `DATABASE_UNAVAILABLE` */
   async presentRaft(): Promise<RaftView> {
     return (await this.#requestView()).raft
   }
 
-  /** Sends a {@link readBarrier}. @returns what rqlited reports after it */
+  /** Proves that this replica leads, as {@link readBarrier} does. @returns the Raft status after the barrier */
   async proveLeadership(): Promise<RaftView> {
     await this.#barrierOnly()
     const raft = await this.presentRaft()
@@ -128,15 +128,15 @@ export class RunningReplica {
     })
   }
 
-  /** Creates a new file object, which makes the reader check the file again. A commit or a follower's snapshot may have changed the file. */
+  /** Creates a new file object, which makes the reader check the file again. Call it when a commit or a Raft snapshot may have changed the file. */
   renewFile(): DatabaseFile {
     this.#file = { ...this.#file }
     return this.#file
   }
 
   /**
-   * Whether the process has applied everything that was committed when it started. Until then its file holds the last snapshot or
-   * nothing, so a read would go back in time. Never rejects.
+   * Waits briefly for rqlited to apply everything that was committed when it started, and returns whether it has. Until then its file holds
+   * the last snapshot or nothing, so a read would go back in time. Never rejects.
    */
   catchUp(): Promise<boolean> {
     if (this.hasCaughtUp) return Promise.resolve(true)
@@ -146,8 +146,8 @@ export class RunningReplica {
 
   /**
    * Sends a read through Raft that starts after this call. It proves that this replica leads and has applied every acknowledged
-   * write. Callers that wait at the same time share one.
-   * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, and why it failed
+   * write. Callers that wait at the same time share one read.
+   * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, or any other error of the read
    */
   async readBarrier(): Promise<void> {
     await this.#barrierOnly()
@@ -168,7 +168,7 @@ export class RunningReplica {
     return view
   }
 
-  /** All callers share one poll, so no caller's deadline cancels it. */
+  /** Requests the Raft status. Concurrent callers share one request, so no caller's deadline may cancel it. */
   #poll(): Promise<View> {
     this.#polling ??= this.#requestView().finally(() => {
       this.#polling = undefined
@@ -199,7 +199,7 @@ export class RunningReplica {
     return this.#nextBarrier
   }
 
-  /** Checks the proof of the applied entries, because their writes may have failed on this machine alone. */
+  /** Uses the proof of writes to check that the file lacks no write, because a committed write may have failed on this machine alone. */
   async #settle(view?: RaftView): Promise<void> {
     await this.hosted.proof?.settle(view).catch((thrown: unknown) => Promise.reject(this.#unavailable(thrown)))
   }
@@ -216,10 +216,10 @@ export class RunningReplica {
     }
   }
 
-  /** Reports a timeout of this class as `DATABASE_UNAVAILABLE`, because the caller still has time to try another replica. */
+  /** Turns the timeout of a request to rqlited into `DATABASE_UNAVAILABLE`, because the caller still has time to try another replica. */
   #unavailable(thrown: unknown): DbClusterError {
     const error = toDbClusterError(thrown)
-    // `INTERNAL` counts too: an rqlited that has just started responds before it has any state to report.
+    // Treat `INTERNAL` like a timeout, because an rqlited that has just started responds before it has any state to report.
     if (error.code !== 'TIMEOUT' && error.code !== 'INTERNAL') return error
     return new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${this.#name} on this node does not answer`, {
       hint: 'it may be starting or overloaded; the other replicas are tried meanwhile',

@@ -3,12 +3,12 @@ import { type Held, isSame } from './core/holder.js'
 import { LeaseCore, type LeaseEvent } from './core/lease-core.js'
 import { type Basis, type Effect, type LeaseConfig, type Message, majorityOf, type Terms } from './core/types.js'
 
-/** Heartbeats stop when no lease was used for this long. The leases then wait for the next heartbeat; they do not end. */
+/** Heartbeats stop when no lease was used for this long. The leases do not end, but are suspended until the heartbeats resume. */
 const IDLE_MS = 10_000
 const TICKS_PER_PERIOD = 8
-/** Requests for promises are repeated this often in a period. */
+/** How many times per lease period a waiting node repeats its request for a lease. */
 const REQUESTS_PER_PERIOD = 4
-/** Two nodes that recall each other's promises pause for a random time below this share of a period. It doubles at each attempt. */
+/** Nodes that compete for a lease back off for a random time. This is the longest first pause, as a share of a period. Each attempt doubles it. */
 const FIRST_PAUSE_SHARE = 1 / 200
 
 /** What the leases need from their node. */
@@ -16,18 +16,18 @@ export interface StandingLeasesComponents {
   nowMs(): number
   /** @returns a function that cancels the call */
   callAfter(delayMs: number, call: () => void): () => void
-  /** At least 0, and less than 1. */
+  /** Returns a random number that is at least 0 and less than 1. */
   random(): number
   reaches(peerId: string): boolean
-  /** The packet may be lost, late or repeated. */
+  /** Sends a packet to another node. The packet may be lost, delayed or duplicated. */
   send(peerId: string, packet: LeasePacket): void
-  /** Revokes the leases of serving processes. @returns a promise if one may still be in use. It never rejects */
+  /** Revokes the leases of serving processes. @returns a promise to wait for, if a lease may still be in use. The promise never rejects */
   endReads(name: string): Promise<unknown> | undefined
-  /** The version of the data here, if a follower is to get a lease now. */
+  /** The local data version, to send with a follower's lease; undefined if no follower may get a lease now. */
   versionToGrant(name: string): number | undefined
 }
 
-/** The shell of {@link LeaseCore}: it performs the effects, and lets callers wait for a lease. */
+/** Drives the state machine {@link LeaseCore}: performs its effects, and lets callers wait for a lease. */
 export class StandingLeases {
   readonly config: LeaseConfig
   readonly #components: StandingLeasesComponents
@@ -48,17 +48,17 @@ export class StandingLeases {
     return this.#components.nowMs()
   }
 
-  /** The lease on a database, if it has enough support now. */
+  /** This node's lease on a database; undefined if there is none, or if it is suspended because heartbeat responses are missing. */
   held(name: string): Held | undefined {
     return this.#core.holder.held(name, this.#use())
   }
 
-  /** The support that a held lease rests on; undefined if the lease may serve no read. */
+  /** Says how long the held lease on a database is valid; undefined if the lease may serve no read. */
   basis(name: string): Basis | undefined {
     return this.#core.holder.basis(name)
   }
 
-  /** When the support of each epoch expires. */
+  /** The expiry time of each epoch. An epoch is a series of heartbeat responses from one node, which keeps that node's lease promises valid. */
   supports(): Readonly<Record<string, number>> {
     this.#use()
     return this.#core.holder.supports()
@@ -72,7 +72,7 @@ export class StandingLeases {
 
   /**
    * Waits until this node holds a lease. The lease may have ended again when the caller continues.
-   * @returns its id
+   * @returns the id of the lease
    * @throws DbClusterError `DATABASE_UNAVAILABLE` after `untilMs`
    */
   async acquire(name: string, terms: Terms, untilMs: number): Promise<string> {
@@ -95,12 +95,12 @@ export class StandingLeases {
     throw noLease(name)
   }
 
-  /** Whether a follower may rely on this node's promise not to write. */
+  /** Whether a follower may still hold a lease that this node granted. If so, this node must not write. */
   hasGrants(name: string): boolean {
     return this.#core.giver.hasGrants(name, this.#use())
   }
 
-  /** Recalls all grants, and resolves when no follower relies on one. That takes at most one period. */
+  /** Recalls the leases that this node granted to followers, and resolves when none is in use. That takes at most one lease period. */
   async recallGrants(name: string): Promise<void> {
     const areReturned = (): boolean => !this.hasGrants(name)
     while (!areReturned()) {
@@ -136,7 +136,7 @@ export class StandingLeases {
     }
   }
 
-  /** The messages that one event causes share a packet. */
+  /** Queues a message until the next microtask, so that the messages of one event to the same node share a packet. */
   #enqueue(to: string, message: Message): void {
     if (this.#outbox.size === 0) void Promise.resolve().then(() => this.#flush())
     const messages = this.#outbox.get(to) ?? []
@@ -166,7 +166,7 @@ export class StandingLeases {
     })
   }
 
-  /** Keeps the heartbeats going. @returns the time */
+  /** Records that leases are in use, which keeps the heartbeats going. @returns the current time */
   #use(): number {
     this.#usedAtMs = this.nowMs()
     if (!this.#isTicking) this.#components.callAfter(0, () => this.#tick())
@@ -181,7 +181,7 @@ export class StandingLeases {
   }
 }
 
-/** The error of a node that got no majority of promises. */
+/** The error for a node that could not get lease promises from a majority of the voters. */
 export const noLease = (name: string): DbClusterError =>
   new DbClusterError('DATABASE_UNAVAILABLE', `too few of the nodes that hold ${name} respond to this node`, {
     hint: 'more than half of them must run and reach each other. Start the others; if they stay down, end their rqlited processes before a recovery',

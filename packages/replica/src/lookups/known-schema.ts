@@ -6,12 +6,12 @@ import type { Execution } from '../execution.js'
 import { DEFINITIONS, schemaOfRows } from '../reads/definitions.js'
 import { readForWrite } from './read-for-write.js'
 
-/** Time limit of one lookup. */
+/** The time limit for reading the schema. */
 const READ_LIMIT_MS = 5_000
 
 const QUERY: ReadStatement = { sql: DEFINITIONS, params: [] }
 
-/** The schema, as the leader has it. @throws DbClusterError `NOT_LEADER`, and why the schema cannot be read */
+/** Returns the leader's schema, from the cache if possible. @throws DbClusterError `NOT_LEADER`, or the error from reading the schema */
 export const knownSchema = async (execution: Execution): Promise<KnownSchema> => {
   const { database, deadline, reader } = execution
   const { file } = await database.leaseForWrite('weak', deadline)

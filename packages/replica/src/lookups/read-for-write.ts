@@ -18,7 +18,7 @@ export const readAtLeader = async (
   return own ?? readThroughRqlited(execution, reads)
 }
 
-/** Rows that a write needs, such as those of the schema. @throws DbClusterError as {@link readAtLeader} does; SQLite's error */
+/** Reads rows that a write needs, such as the schema. @throws DbClusterError as {@link readAtLeader} does, or if SQLite reports an error */
 export const readForWrite = async (execution: Execution, statement: ReadStatement): Promise<RowsResult> => {
   const [outcome] = await readAtLeader(execution, 'weak', { statements: [statement], stopsAtFailure: true })
   if (outcome === undefined) throw new DbClusterError('INTERNAL', 'a read has no result')

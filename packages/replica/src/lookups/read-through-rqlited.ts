@@ -10,8 +10,8 @@ import { describe, needsColumns, onSchemaCopy, SCHEMA_TEXTS } from '../reads/des
 import type { Reads, RowsOutcome } from '../reads/read.js'
 
 /**
- * The fallback for reads that the file here cannot answer: the reader lacks a feature, or the file is damaged. Nothing ends such a
- * read inside rqlited, or limits its memory.
+ * Sends reads to rqlited when the node cannot answer them from the file, because the reader lacks a feature or the file is damaged.
+ * This is only a fallback, because nothing can cancel a read inside rqlited or limit its memory.
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
 export const readThroughRqlited = (
@@ -20,7 +20,7 @@ export const readThroughRqlited = (
 ): Promise<readonly RowsOutcome[]> =>
   checked === undefined ? readPlain(execution, statements) : readExact(execution, checked)
 
-/** The node's own reads need no rewrite for exact values: they return only names and texts, which rqlite does not convert. */
+/** Runs the node's own reads unchanged. They need no rewrite for exact values, because they return only texts, which rqlite does not convert. */
 const readPlain = async (execution: Execution, statements: readonly ReadStatement[]): Promise<RowsOutcome[]> => {
   return (await query(execution, statements)).map(({ error, columns, rows }) =>
     error === undefined ? { columns, rows } : { error: withoutIndex(error) },
@@ -28,7 +28,7 @@ const readPlain = async (execution: Execution, statements: readonly ReadStatemen
 }
 
 /**
- * rqlited runs each statement separately. So this function reads the data version before and after them, to check that they saw one state.
+ * Runs a client's reads. rqlited runs each one separately, so this function compares the data version before and after to check they saw one state.
  * It also reads the schema again at the end, to check that the predicted columns were right.
  */
 const readExact = async (execution: Execution, checked: readonly CheckedStatement[]): Promise<RowsOutcome[]> => {
@@ -59,7 +59,7 @@ const readExact = async (execution: Execution, checked: readonly CheckedStatemen
   })
 }
 
-/** A statement that only the file can answer gets a retryable error, because the file may be readable again soon. */
+/** Rewrites a statement for rqlited. If rqlited cannot run it, throws a retryable error, because the node may soon read the file itself again. */
 const forRqlited = ({ dialect }: Execution, statement: CheckedStatement): CheckedStatement => {
   try {
     return dialect.rewrite(statement)

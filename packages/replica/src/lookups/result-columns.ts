@@ -25,7 +25,7 @@ const KEPT_MAX_CHARS = 512 * 1024
 const COLUMN_CHARS = 128
 
 /**
- * The schema as the leader has it: the replica's file where that is possible, and otherwise an empty copy.
+ * Runs statements against the leader's schema: on the replica's file if possible, and otherwise on an empty copy of the database.
  * @param isChanged whether DDL statements will run, which requires the copy
  */
 export const schemaAtLeader =
@@ -53,9 +53,9 @@ export const keptWithSchema = async <T>(execution: Execution, key: string, load:
 
 /**
  * Predicts the result columns of a request's statements, taking earlier DDL statements of the request into account.
- * @param statements both as the caller gave them and as they are sent
+ * @param statements the statements in two forms: as the caller gave them, and as they are sent to rqlited
  * @param from statements before this index need no columns
- * @returns a description by statement index. A DDL statement has one if later columns depend on it
+ * @returns the descriptions by statement index. A DDL statement has a description only if the columns of later statements may depend on it
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
 export const resultColumns = async (

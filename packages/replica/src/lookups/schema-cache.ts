@@ -1,14 +1,14 @@
 import type { DatabaseFile } from '@dbcluster/reader'
 import { WriteLock } from '../write-lock.js'
 
-/** The most cached answers for one database. At the limit, the cache is emptied. */
+/** The maximum number of cached lookups for one database. At the limit, the cache is emptied. */
 const ANSWERS_MAX = 1_000
-/** As long as the longest time limit of a request, so the request's deadline always ends the wait first. */
+/** The time limit for getting the schema lock. It equals the longest time limit of a request, so the request's deadline always comes first. */
 const LOCK_WAIT_MS = 600_000
 
-/** What writes have looked up in the schema of one database. SQLite numbers the versions of a schema, and a new number empties the cache. */
+/** Caches what writes have looked up in the schema of one database. The cache is emptied when SQLite's `schema_version` changes. */
 export class SchemaCache {
-  /** A write that returns rows holds this lock shared, from the lookup of its columns to its commit. A write that can change columns holds it exclusively. */
+  /** Keeps looked-up columns valid until the commit. A write that returns rows takes a shared lock; a write that can change columns, an exclusive one. */
   readonly lock = new WriteLock(LOCK_WAIT_MS)
   readonly #answers = new Map<string, Promise<unknown>>()
   /** The file object of the last check. Each commit creates a new object, so the schema version is read only once between two commits. */
@@ -17,7 +17,7 @@ export class SchemaCache {
 
   /**
    * Empties the cache if the schema has changed.
-   * @param readVersion SQLite's `schema_version` of the file
+   * @param readVersion returns SQLite's `schema_version` of the file
    */
   check(file: DatabaseFile, readVersion: () => unknown): void {
     if (file === this.#checkedFile) return
@@ -27,12 +27,12 @@ export class SchemaCache {
       this.#version = version
       this.#checkedFile = file
     } catch {
-      // The lookup that follows reports why the file cannot be read.
+      // Ignore the error, because the lookup that follows reports why the file cannot be read.
       this.clear()
     }
   }
 
-  /** The answer for a key. Callers share one `load`, and a failure is not kept. */
+  /** Returns the cached value for a key, or loads it. Concurrent callers share one `load`, and a failure is not cached. */
   get<T>(key: string, load: () => Promise<T>): Promise<T> {
     const known = this.#answers.get(key)
     if (known !== undefined) return known as Promise<T>

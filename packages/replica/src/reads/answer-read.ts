@@ -41,9 +41,9 @@ export interface ReadRequest {
 }
 
 /**
- * The result of an operation that only reads.
+ * Runs an operation that only reads, and returns its result.
  * @returns undefined if the source cannot give the rows
- * @throws DbClusterError SQLite's error, unless the result reports it; what the source throws
+ * @throws DbClusterError if the source throws, or if a statement fails and the result does not report the failure
  */
 export const answerRead = async (source: ReadSource, request: ReadRequest): Promise<unknown> => {
   const { operation, statements, limits, withObjects = false } = request
@@ -60,7 +60,7 @@ export const answerRead = async (source: ReadSource, request: ReadRequest): Prom
   return operation.json === undefined ? valuesOf(rows) : rows
 }
 
-/** Runs a client's reads. @returns the outcome of each, up to the read that stopped them; undefined if the source cannot give the rows */
+/** Runs a client's reads. @returns their outcomes, up to the first failure if `stopsAtFailure` is set; undefined if the source cannot answer */
 export const readChecked: typeof readStored = (source, checked, options) =>
   (checked.some(({ plan }) => readsCatalog(plan)) ? readCatalog : readStored)(source, checked, options)
 
@@ -101,7 +101,7 @@ const readStored = async (
   return outcomes
 }
 
-/** The outcomes of reads in the form that writes have. */
+/** Converts the outcomes of reads to the result format of writes. */
 export const asResults = (
   statements: readonly CheckedStatement[],
   outcomes: readonly RowsOutcome[],

@@ -12,12 +12,12 @@ import {
 import type { CheckedStatement } from '../check-statements.js'
 import { type ReadSource, readOne } from './read.js'
 
-/** Rows of the catalog, with definitions and defaults as their owner wrote them, not in their stored form. */
+/** Undoes the node's rewrites in rows of the catalog, so that DDL statements and column defaults appear as the user wrote them. */
 export const asWritten = (rows: RowsResult['rows']): RowsResult['rows'] =>
   rows.map((row) => row.map((value) => (typeof value === 'string' ? decodeDefault(originalDefinition(value)) : value)))
 
 /**
- * Rewrites reads of the catalog to hide the node's own tables, and so that expressions such as `length(sql)` see the user's original definitions.
+ * Rewrites reads of the catalog so that they omit the node's own tables, and expressions such as `length(sql)` see the user's original DDL.
  * @returns undefined if the source cannot give the schema
  */
 export const withCatalogAsWritten = async (

@@ -1,7 +1,7 @@
 import type { RowsResult } from '@dbcluster/protocol'
 import { type KnownSchema, knownSchemaOf } from '@dbcluster/sql'
 
-/** Gives the rows that {@link schemaOfRows} takes. */
+/** The query for all objects of the schema. Pass its rows to {@link schemaOfRows}. */
 export const DEFINITIONS = 'SELECT type, name, tbl_name, sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY rowid'
 
 export const schemaOfRows = ({ rows }: RowsResult): KnownSchema => {

@@ -14,25 +14,25 @@ import { type RowsOutcome, read } from './read.js'
 /** The names and declared types of a statement's columns, or why SQLite cannot compile it. */
 export type Description = Columns | { readonly error: DbClusterError }
 
-/** The columns of a statement. */
+/** The result columns of a statement. */
 export interface Columns extends ReturnedColumns {
   /** For an insert: whether a default or a generated column may put a large value into the returned columns. */
   readonly mayBeLarge?: boolean
 }
 
-/** Runs statements that are only about the schema. @returns the outcome of each */
+/** Runs statements that need only the schema, not the data. @returns the outcome of each statement */
 export type SchemaSource = (statements: readonly ReadStatement[]) => Promise<readonly RowsOutcome[]>
 
-/** Gives the texts that {@link onSchemaCopy} takes. */
+/** The query for the CREATE statements of the schema. Pass its rows to {@link onSchemaCopy}. */
 export const SCHEMA_TEXTS: ReadStatement = {
   sql: 'SELECT sql FROM sqlite_schema WHERE sql IS NOT NULL ORDER BY rowid',
   params: [],
 }
 
-/** The limits for results of applications do not apply to what the node reads about a schema. */
+/** The result limits for the node's own reads of a schema. The limits configured for clients do not apply to these reads. */
 export const SCHEMA_LIMITS = { resultRowsMax: 100_000, resultBytesMax: 32 * 1024 * 1024 }
 
-/** Whether rqlite could convert the rows of a statement. PRAGMA and EXPLAIN give only integers and texts, without declared types. */
+/** Whether a statement's columns must be known, because rqlite may convert its values. PRAGMA and EXPLAIN are safe: only untyped integers and texts. */
 export const needsColumns = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (plan.kind === 'read' && !plan.explain && assert !== true)
 
@@ -51,7 +51,7 @@ export const onSchemaCopy =
     const schema = texts.map(([sql]) => String(sql))
     const together = await run(statements, schema)
     if (together !== undefined) return together
-    // A reader without `readTogether` makes a copy for each statement.
+    // The reader has no `readTogether`, so run each statement on its own copy of the schema.
     const outcomes: RowsOutcome[] = []
     for (const statement of statements) {
       const [outcome] = (await run([statement], schema)) ?? []

@@ -3,7 +3,7 @@ import type { ReadStatement } from '@dbcluster/reader'
 import { firstCallOf, type StatementPlan, typedArguments } from '@dbcluster/sql'
 
 /**
- * Binds a checked read for a connection that has seen no writes.
+ * Binds the arguments of a read that will run on a connection without earlier writes.
  * @throws DbClusterError as {@link boundRead} does; `NONDETERMINISTIC_SQL` for functions that report on earlier writes
  */
 export const readStatement = (...read: Parameters<typeof boundRead>): ReadStatement => {
@@ -12,7 +12,7 @@ export const readStatement = (...read: Parameters<typeof boundRead>): ReadStatem
 }
 
 /**
- * A checked read with its arguments, as SQLite takes them: named parameters by name, all others in their order.
+ * Arranges the arguments of a read as SQLite takes them: named parameters by name, all others by position.
  * @throws DbClusterError `INVALID_VALUE` for arguments that do not fit
  */
 const boundRead = (
@@ -21,7 +21,7 @@ const boundRead = (
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
 ): ReadStatement => {
   const { sql, values: typed } = withWholeTexts(plan, typedArguments(plan, args))
-  // The reader also accepts whole REALs. Adding them to its public type would break existing applications, hence the cast.
+  // The reader also accepts whole numbers marked as REAL. The cast is needed because adding them to its public type would break applications.
   const values = typed as readonly SqlValue[]
   const written = sql === plan.sql ? undefined : { writtenSql: plan.sql }
   const { names } = plan.parameters
@@ -34,7 +34,7 @@ const boundRead = (
 
 const hasNul = (value: SqlArgument | undefined): value is string => typeof value === 'string' && value.includes('\0')
 
-/** The reader's SQLite binding truncates a text at U+0000. So a text with that character is bound as bytes, and converted back in SQL. */
+/** Binds each text that contains U+0000 as bytes, and converts it back in SQL, because the reader's SQLite binding would truncate the text there. */
 const withWholeTexts = (
   plan: StatementPlan,
   values: readonly SqlArgument[],
@@ -44,7 +44,7 @@ const withWholeTexts = (
   let from = 0
   for (const { start, end, parameter } of plan.parameters.uses) {
     if (!hasNul(values[parameter - 1])) continue
-    // `||` makes a text without the affinity that CAST would bring along.
+    // Convert the bytes to text with `||`, because CAST would also give the expression TEXT affinity.
     sql += `${plan.sql.slice(from, start)}(${plan.sql.slice(start, end)}||'')`
     from = end
   }
@@ -56,7 +56,7 @@ const withWholeTexts = (
 
 const PAST = ['last_insert_rowid', 'changes', 'total_changes']
 
-/** Refuses functions that report on earlier writes. A read runs on another connection than writes, where these functions would return 0. */
+/** Refuses functions that report on earlier writes, such as changes(). They would return 0, because reads and writes use different connections. */
 export const refuseLastCounts = (sql: string): void => {
   const name = firstCallOf(sql, PAST, { withoutArguments: true })
   if (name === undefined) return

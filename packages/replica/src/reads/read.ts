@@ -16,10 +16,10 @@ export interface Reads extends Pick<ReadsJob, 'statements' | 'stopsAtFailure' | 
 /** The rows of one statement, or SQLite's error. */
 export type RowsOutcome = JsonRows | RowsResult | { readonly error: DbClusterError }
 
-/** Runs reads. @returns the outcome of each, up to the read that stopped them; undefined if this source cannot give the rows */
+/** Runs reads. @returns their outcomes, up to the first failure if `stopsAtFailure` is set; undefined if this source cannot answer */
 export type ReadSource = (reads: Reads) => Promise<readonly RowsOutcome[] | undefined>
 
-/** What reads a file, for whom, and within which limits. */
+/** The reader, the result limits and the deadline for a read. */
 export interface ReadContext {
   /** Each method may decline a read by returning undefined. */
   readonly reader: {
@@ -31,7 +31,7 @@ export interface ReadContext {
 }
 
 /**
- * Reads the file of a replica. All reads use this function, in the node and in serving processes, whether the replica leads, follows or sleeps.
+ * Runs reads on the file of a replica. The node and its serving processes all use this function, whether the replica leads, follows or sleeps.
  * Reads never enter the Raft log, because nothing could cancel them there, and each replica would repeat them at each start.
  * @returns undefined for the few results that only rqlited can give
  * @throws DbClusterError `RESULT_TOO_LARGE`; `DATABASE_UNAVAILABLE` or `OVERLOADED` if a retry may help
@@ -65,7 +65,7 @@ export const read = async (
   }
 }
 
-/** The rows of one statement. @returns undefined if the source cannot give them. @throws DbClusterError SQLite's error */
+/** Runs one read. @returns its rows; undefined if the source cannot answer. @throws DbClusterError if SQLite reports an error */
 export const readOne = async (
   source: ReadSource,
   statement: ReadStatement,
@@ -108,7 +108,7 @@ const failedRead = (
   }
 }
 
-/** The error for a read that has met the start or stop of rqlited. The router retries it. */
+/** The error for a read that failed because rqlited was starting or stopping. The router retries the read. */
 export const fileInUse = (why: string): DbClusterError =>
   new DbClusterError('DATABASE_UNAVAILABLE', `the replica on this node is starting or stopping: ${why}`, {
     hint: 'send it again',

@@ -7,11 +7,11 @@ const TABLES = `SELECT name, type, sql, coalesce(rootpage, 0) = 0 FROM sqlite_sc
   AND sql IS NOT NULL ORDER BY rowid`
 const COLUMNS = `SELECT m.name, p.name FROM sqlite_schema AS m, pragma_table_xinfo(m.name) AS p
   WHERE p.hidden <> 1 AND m.type = 'table' AND m.rootpage > 0 AND m.name NOT LIKE 'sqlite\\_%' ESCAPE '\\' ORDER BY m.rowid, p.cid`
-/** Each view and virtual table is queried separately. A broken one, such as a view of a dropped table, would make a combined query fail. */
+/** Lists the columns of one view or virtual table. A query for all at once would fail if one is broken, such as a view of a dropped table. */
 const COLUMNS_OF_ONE = 'SELECT ?1, name FROM pragma_table_xinfo(?1) WHERE hidden <> 1 ORDER BY cid'
 
 /**
- * Tables and views with their columns, in the order of their creation. A broken one has no columns.
+ * Lists tables and views with their columns, in the order of their creation. A broken view or virtual table is listed without columns.
  * @returns undefined if the source cannot give the rows
  */
 export const readSchema = async (source: ReadSource): Promise<OperationResults['schema'] | undefined> => {

@@ -9,7 +9,7 @@ import { firstFailure, type StatementOutcome } from '../results.js'
 import { isForOtherSchema } from './did-not-compile.js'
 import { ATTEMPTS_MAX, isGuess, type Rewriter } from './rewriter.js'
 
-/** One run of rewritten statements. */
+/** The rewritten statements that were sent in one attempt, and their outcomes. */
 export interface Attempt {
   readonly sent: readonly CheckedStatement[]
   readonly outcomes: readonly StatementOutcome[]
@@ -39,7 +39,7 @@ const isSame = (one: CheckedStatement, other: CheckedStatement | undefined): boo
 
 const isStale = (error: DbClusterError): boolean => isForOtherSchema({ error }) || markerIn(error.message) === 'default'
 
-/** Removes the traces of the node's rewrites from errors and rows. */
+/** Makes errors and rows look as if the node had not rewritten the caller's statements. */
 export const forCaller = (
   { execution, statements }: Rewriter,
   outcomes: readonly StatementOutcome[],

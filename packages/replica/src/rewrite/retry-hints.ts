@@ -1,9 +1,9 @@
 import type { DbClusterError } from '@dbcluster/protocol'
 import { otherDefinitionsIn, otherTriggersIn, type SchemaRow, shortageIn } from '@dbcluster/sql'
 
-/** The first guess of the random bytes that a statement needs. It is small, because most statements change few rows. */
+/** How many random bytes a statement gets in its first attempt. The number is small, because most statements change few rows. */
 const FIRST_BYTES = 1024
-/** The limit for the guessed random bytes of all statements of a request together. */
+/** The limit for the random bytes that all statements of a request together get while their real need is unknown. */
 const GUESS_MAX_BYTES = 2 * 1024 * 1024
 
 /**
@@ -11,15 +11,15 @@ const GUESS_MAX_BYTES = 2 * 1024 * 1024
  * have changed a trigger or table. A wrong guess fails equally on all replicas, and its error message contains the right value.
  */
 export class RetryHints {
-  /** How many rows need random values, for each set of rows that the rewrite numbers. */
+  /** How many rows need random values. A statement can have several sets of such rows, and the key is the number of the set. */
   readonly randomNeeds = new Map<number, number>()
-  /** The random bytes for sets of rows that are not in `randomNeeds`. The guess never shrinks, so a statement that succeeded once succeeds again. */
+  /** The estimate of random bytes for sets of rows that are not in `randomNeeds`. It never shrinks, so a statement that succeeded once succeeds again. */
   randomGuessBytes = 0
   triggers: readonly SchemaRow[] | undefined
-  /** The table whose column the statement alters, with its indexes and triggers. */
+  /** The schema rows of the table whose column the statement alters, and of that table's indexes and triggers. */
   definitions: readonly SchemaRow[] | undefined
 
-  /** @returns whether the error shows something new */
+  /** Stores the hint that an error message contains. @returns whether there was a new hint */
   learn({ message }: DbClusterError): boolean {
     const shortage = shortageIn(message)
     if (shortage !== undefined && shortage.rows > (this.randomNeeds.get(shortage.numbering) ?? 0)) {
@@ -38,7 +38,7 @@ export class RetryHints {
   }
 
   /**
-   * Raises the guess with each failure of the request, so that the request does not need one attempt per statement.
+   * Raises this statement's estimate of random bytes with each failure in the request, so that the request does not need one attempt per statement.
    * @param statements the number of statements in the request that need random values
    */
   guess(failures: number, statements: number): void {

@@ -48,10 +48,10 @@ const limits = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
 /** The limit for all random values of a request, which become part of its entry in the Raft log. */
 const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
 
-/** The codes for SQL that rqlited's SQLite cannot compile or compute. They fail only one statement of a batch, like SQLite's own errors. */
+/** The error codes for SQL that rqlited's SQLite cannot compile or compute. In a batch, only that statement fails, as with SQLite's own errors. */
 const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
 
-/** Definitions that change what `*` stands for, and that can fail although they work on an empty copy. */
+/** DDL statements that can change the columns of `SELECT *`, and that can fail on the real rows although they succeed on an empty copy. */
 const MAY_FAIL_ON_ROWS = /^(?:ALTER|DROP) TABLE$/
 
 /** How statements are sent. */
@@ -67,28 +67,28 @@ interface WriteOptions {
   }
 }
 
-/** What the statements of a transaction leave for the rewrite of later ones. */
+/** What the rewriter must remember about a transaction's earlier statements to rewrite the later ones. */
 export interface RewriteState {
-  /** Undefined until a statement has needed it. */
+  /** The schema after the earlier statements; undefined until a statement needs the schema. */
   readonly schema: KnownSchema | undefined
   readonly past: ConnectionPast
   readonly hasWrites: boolean
-  /** Whether the database has a table of the node, which reads must not show. */
+  /** Whether the database has one of the node's internal tables, which reads must hide. */
   readonly hides: boolean
-  /** Bytes of random values. */
+  /** How many bytes of random values the statements have got so far. */
   readonly drawn: number
 }
 
 export const FIRST_STATE: RewriteState = { schema: undefined, past: NO_PAST, hasWrites: false, hides: false, drawn: 0 }
 
-/** The most attempts for one request. Each attempt corrects a guess. Thousands of random values usually take a few attempts. */
+/** The limit of attempts per request. Each retry corrects a wrong assumption of the rewrite. A few usually suffice for thousands of random values. */
 export const ATTEMPTS_MAX = 100
 
-/** Whether this rewritten statement or a later one fails if the node has guessed wrong. */
+/** Whether the rewrite of this statement assumes something, such as a row count. If the assumption is wrong, this or a later statement fails. */
 export const isGuess = (statement: CheckedStatement | undefined): boolean =>
   (statement?.drawnBytes ?? 0) > 0 || (statement?.after?.length ?? 0) > 0 || statement?.isReliedOn === true
 
-/** Gives the statements of one request the form that has the same effect on every replica and at every replay. */
+/** Rewrites the statements of one request so that they have the same effect on every replica and at every replay of the log. */
 export class Rewriter {
   readonly execution: Execution
   readonly statements: readonly CheckedStatement[]
@@ -115,14 +115,14 @@ export class Rewriter {
     return isNew
   }
 
-  /** Makes later rewrites assume that this DDL statement fails. @returns false if they assumed that already */
+  /** Makes later rewrites assume that the DDL statement at `index` fails. @returns false if that failure was already expected */
   expectFailure(index: number): boolean {
     const isNew = !this.#failing.has(index)
     this.#failing.add(index)
     return isNew
   }
 
-  /** Makes later rewrites use the largest allowed guess for the number of random values. */
+  /** Makes later rewrites supply as many random values as allowed, wherever the needed number is unknown. */
   guessHigh(): void {
     this.#failures = Number.POSITIVE_INFINITY
   }
@@ -137,7 +137,7 @@ export class Rewriter {
 
   /**
    * Returns the rewritten form of each statement of the request.
-   * @param way `withoutView` gives the reads of an open transaction the form that they would have in a single request
+   * @param way with `withoutView`, the reads of an open transaction are rewritten for rqlited, as in a single request, not for the private view
    * @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex`
    */
   async rewrite(way?: 'withoutView'): Promise<readonly CheckedStatement[]> {
@@ -215,7 +215,7 @@ export class Rewriter {
         ? alterColumn(plan, { schema, dialect, limits, definitions, triggers, usedChars })
         : undefined
       if (altered !== undefined) {
-        // The statements that alter the column overwrite changes().
+        // changes() no longer refers to the caller's last write, because the statements that alter the column overwrite its value.
         past = { ...past, changes: false }
         usedChars = altered.usedChars
       }
@@ -272,14 +272,14 @@ export class Rewriter {
   }
 }
 
-/** rqlited has no uuid(), so the node must supply the values even for a read. */
+/** Whether a statement calls uuid(). rqlited lacks that function, so the node must supply the values even for a read. */
 const callsUuid = ({ sql }: StatementPlan): boolean => MAY_BE_RANDOM.test(sql) && calledFunctions(sql).includes('uuid')
 
-/** Whether a statement may need a guess. Most writes do not. An `INSERT … SELECT` does, because it may omit a column with a random default. */
+/** Whether a statement may need retry hints. Most writes need none. `INSERT … SELECT` may, because it can omit a column with a random default. */
 const mayDraw = ({ kind, isInsert, computed, sql }: StatementPlan): boolean =>
   kind === 'ddl' || (isInsert && computed.length > 0) || MAY_BE_RANDOM.test(sql)
 
-/** Whether a definition changes or takes away the defaults that the node writes into the inserts of a table. */
+/** Whether a DDL statement changes or removes column defaults whose values the node adds to INSERT statements. */
 const movesDefaults = ({ verb }: StatementPlan, before: KnownSchema, after = before): boolean => {
   const listOf = (schema: KnownSchema): string =>
     JSON.stringify([...schema].flatMap(([name, { defaults }]) => (defaults.length === 0 ? [] : [name, defaults])))

@@ -4,7 +4,7 @@ import type { DatabaseComponents } from '../components.js'
 
 /** The SQL for the seal of one replica. A seal stops writes to an empty database while an import replaces it. */
 export interface Seal {
-  /** The query that must come before each statement that creates a table. */
+  /** A query that fails if the database is sealed. It must run before each statement that creates a table. */
   readonly guard: string
   /**
    * The statements that seal the replica's cluster.
@@ -13,7 +13,7 @@ export interface Seal {
   store(generation: number): readonly [string, string]
 }
 
-/** Builds the seal from the metadata. If the running replica belongs to a replaced cluster, all its seals stay in force. */
+/** Builds the seal's SQL from the metadata. If the running replica belongs to a cluster that was replaced, every seal in its file stays valid. */
 export const sealOf = (
   coordinator: Pick<DatabaseComponents['coordinator'], 'database' | 'record'>,
   name: string,

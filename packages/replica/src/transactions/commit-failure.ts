@@ -10,13 +10,13 @@ const DISTRUST_MS = 60_000
 /** The caller's error for a statement that has succeeded in an open transaction, and then failed in its commit. */
 export const commitFailure = (execution: Execution, error: DbClusterError): DbClusterError => {
   const { database, sizeLimit } = execution
-  // The commit is in the Raft log, although the replica here could not apply it.
+  // Keep `OUTCOME_UNKNOWN`, because the commit is in the Raft log, although the local replica could not apply it.
   if (error.code === 'OUTCOME_UNKNOWN') return error
   if (error.message.includes(CHANGED_MARKER)) return changed()
   return (sizeLimit && explainFull(error, database.name, sizeLimit)) ?? differs(execution, error)
 }
 
-/** Notes that rqlited and the view do not agree on a write, as two versions of SQLite may. @returns the caller's error */
+/** Records that a write behaved differently in rqlited and on the private view, whose SQLite versions may differ. @returns the caller's error */
 export const differs = ({ database }: Execution, cause: DbClusterError): DbClusterError => {
   database.distrustsViewsUntilMs = monotonicMs() + DISTRUST_MS
   const why = cause.message.includes(DIFFERS_MARKER) ? 'it changes another number of rows' : cause.message

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import type { CheckedStatement } from '../check-statements.js'
 import { RetryHints } from '../rewrite/retry-hints.js'
 
-/** Fixes the time and the random bytes of a statement that runs several times. */
+/** Gives a statement the same current time and the same random bytes each time it runs. */
 export const fixedMoment = (): NonNullable<CheckedStatement['moment']> => {
   const nowMs = Date.now()
   const given: Buffer[] = []
@@ -14,7 +14,7 @@ export const fixedMoment = (): NonNullable<CheckedStatement['moment']> => {
       hints,
       randomBytes: (count) => {
         const known = given[calls] ?? Buffer.alloc(0)
-        // A later attempt may need more random bytes than the first.
+        // Keep the earlier random bytes, and append new ones if this attempt needs more.
         const bytes = known.length >= count ? known : Buffer.concat([known, randomBytes(count - known.length)])
         given[calls] = bytes
         calls += 1

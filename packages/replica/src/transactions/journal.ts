@@ -2,7 +2,7 @@ import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { bytesOfStatements, type CheckedStatement } from '../check-statements.js'
 import { FIRST_STATE, type RewriteState } from '../rewrite/rewriter.js'
 
-/** The size limit for all writes of one transaction. The commit sends them as one request. */
+/** The size limit for all writes of one transaction. It equals the limit of a request, because the commit sends the writes as one request. */
 const BYTES_MAX = LIMITS.requestMaxBytes
 /** The estimated memory of a statement or savepoint, without its texts. */
 const ENTRY_BYTES = 256
@@ -11,16 +11,16 @@ const TABLE_BYTES = 64
 
 /** The limits of a {@link Journal}. */
 export interface JournalLimits {
-  /** The most writes of a transaction, and also the most savepoints. */
+  /** The maximum number of writes in a transaction. The same limit applies to its savepoints. */
   readonly statementsMax: number
-  /** Takes memory from the share of the app, until the journal is closed. @throws DbClusterError `OVERLOADED` */
+  /** Reserves memory from the app's quota, and returns a function that frees it. @throws DbClusterError `OVERLOADED` */
   readonly hold: (bytes: number) => () => void
 }
 
 /** The running totals of the writes so far. */
 interface Totals {
   readonly state: RewriteState
-  /** One example write for each SQL verb. The verbs decide which size limit applies. */
+  /** One write for each SQL verb used so far. They are kept because the verbs decide which size limit applies to the database. */
   readonly kinds: readonly CheckedStatement[]
   /** The size of the writes as the caller gave them. `heldBytes` is their size after the rewrite. */
   readonly givenBytes: number
@@ -36,7 +36,7 @@ interface Savepoint {
   readonly bytes: number
 }
 
-/** The writes that an open transaction has made so far, in the form that its commit sends, and its savepoints among them. */
+/** Records the writes and savepoints of an open transaction. The writes are kept in the rewritten form that the commit sends. */
 export class Journal {
   readonly #limits: JournalLimits
   readonly #writes: CheckedStatement[] = []
@@ -98,7 +98,7 @@ export class Journal {
     return depth
   }
 
-  /** ROLLBACK TO keeps the savepoint, and RELEASE keeps the writes. @returns the writes that are undone */
+  /** Applies ROLLBACK TO, which undoes later writes but keeps the savepoint, or RELEASE, which keeps the writes. @returns the undone writes */
   leave(depth: number, kind: 'rollbackTo' | 'release'): readonly CheckedStatement[] {
     const { writes, totals } = this.#savepoints[depth] as Savepoint
     this.#savepoints.length = kind === 'rollbackTo' ? depth + 1 : depth
@@ -107,7 +107,7 @@ export class Journal {
     return this.#writes.splice(writes)
   }
 
-  /** Gives the memory back. */
+  /** Returns the journal's memory to the app's quota. */
   close(): void {
     this.#isClosed = true
     this.#free?.()

@@ -41,16 +41,16 @@ import { UnchangedData } from './unchanged-data.js'
 export interface Progress {
   readonly results: readonly WriteResult[]
   readonly failure?: DbClusterError
-  /** The failure has ended the transaction. */
+  /** Whether the failure has ended the transaction. */
   readonly isOver?: boolean
 }
 
 /** What the open transactions of a node share. */
 export interface OpenTransactionComponents {
   readonly gates: Pick<QueryGates, 'enterAsleep' | 'wantedMs'>
-  /** Gives reads the form that the SQLite of views needs. */
+  /** Rewrites reads for the version of SQLite that runs private views. */
   readonly viewDialect: Dialect
-  /** Takes memory from the share of the app. @throws DbClusterError `OVERLOADED` */
+  /** Reserves memory from the app's quota, and returns a function that frees it. @throws DbClusterError `OVERLOADED` */
   readonly hold: (bytes: number) => () => void
 }
 
@@ -60,8 +60,8 @@ interface OpenAttempt extends Attempt {
 }
 
 /**
- * A transaction that stays open between requests. Its statements run once, on a private view of the leader's replica. The commit
- * sends its writes to rqlited. So a client that disappears leaves nothing behind.
+ * A transaction that stays open between requests. Its statements run once, on a private view of the leader's replica. Only the commit
+ * applies the writes in rqlited, so a client that disappears leaves nothing behind.
  */
 export class OpenTransaction {
   readonly database: LocalDatabase
@@ -71,14 +71,14 @@ export class OpenTransaction {
   readonly #journal: Journal
   readonly #view: TransactionView
   readonly #trust: ViewTrust
-  /** Leaves the gate, so that the database can sleep. */
+  /** Stops counting this transaction as a request at the database's gate, so that the database can sleep. */
   readonly #leave: () => void
   /** Releases the write lock. */
   #unlock: (() => void) | undefined
-  /** Undefined before the transaction's first statement. */
+  /** Detects changes by other writers. Undefined before the transaction's first statement. */
   #unchanged: UnchangedData | undefined
   #hasEnded = false
-  /** The run times of the current request's statements. The transaction plans each statement again, and must carry these objects over. */
+  /** The objects that record how long the current request's statements run. They are kept here because planning a statement again would lose them. */
   #ownTimes = new WeakMap<Statement, OwnTime | undefined>()
 
   /** @param foreignKeys false suspends the database's foreign keys for this transaction */
@@ -99,7 +99,7 @@ export class OpenTransaction {
     return this.#unlock !== undefined
   }
 
-  /** Keeps others from writing from now on. @throws DbClusterError `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, `TIMEOUT`, `CANCELLED` */
+  /** Blocks other writers until the transaction ends. @throws DbClusterError `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, `TIMEOUT`, `CANCELLED` */
   async takeWriteLock(execution: Execution): Promise<void> {
     if (this.hasWriteLock) return
     this.#unlock = await this.database.writeLock.acquire('exclusive', execution.deadline)
@@ -124,7 +124,7 @@ export class OpenTransaction {
   /**
    * Runs statements up to the first failure.
    * @param commits whether to commit if all statements succeed
-   * @throws DbClusterError what ends the transaction: `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, and why the replica did not answer
+   * @throws DbClusterError `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, or the error of a failed request to the replica. Each ends the transaction
    */
   async run(given: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
     const execution = this.#suspendsForeignKeys ? withoutForeignKeys(given) : given
@@ -149,7 +149,7 @@ export class OpenTransaction {
   async #commit(execution: Execution): Promise<void> {
     const [{ writes }, { version }] = [this.#journal, this.#view]
     if (writes.length === 0) {
-      // The reads have relied on a lease. A read through Raft proves, without any clock, that this replica was the leader.
+      // Confirm through Raft that this replica was the leader, because the transaction's reads relied only on a lease, which depends on clocks.
       if (this.#unchanged !== undefined) await this.database.leaseForWrite('strong', execution.deadline)
       return
     }
@@ -203,7 +203,7 @@ export class OpenTransaction {
     return failure === undefined ? { results } : { results, failure, isOver: last.isOver }
   }
 
-  /** Checks statements, takes the lock for the first write, and opens the view for the first statement. */
+  /** Checks statements before they run. Takes the write lock before the first write, and opens the private view before the first statement. */
   async #prepareFor(execution: Execution, statements: readonly CheckedStatement[]): Promise<void> {
     const writes = statements.filter(({ plan }) => !isRead(plan))
     const refuse = writes.length + this.#journal.writes.length === 0 ? refuseLastCounts : refusePartialFailure
@@ -218,7 +218,7 @@ export class OpenTransaction {
     this.#unchanged.onLease()
   }
 
-  /** The statements always run on the view first, even if rqlited must supply the results. That proves that they finish in time. */
+  /** Runs the statements on the private view first, even if rqlited must supply the results, because that proves that they finish in time. */
   async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<OpenAttempt> {
     const view = this.#view
     const viewed = await view.run(execution, sent)
@@ -229,7 +229,7 @@ export class OpenTransaction {
     return attempt
   }
 
-  /** Runs the statements through the fallback. Here reads also need a guessed number of random values, so a wrong guess for a read is retried. */
+  /** Runs the statements without the private view. The node must then supply random values for reads too, so it retries a read that got too few. */
   async #attemptWithoutView(execution: Execution, rewriter: Rewriter): Promise<OpenAttempt> {
     const [view, { writes: earlier }, { hasWriteLock }] = [this.#view, this.#journal, this]
     for (let attempts = 1; ; attempts += 1) {
@@ -265,7 +265,7 @@ const isGuessingRead = (one?: CheckedStatement): boolean => one !== undefined &&
 const defersForeignKeys = ({ plan }: CheckedStatement): boolean =>
   plan.verb === 'PRAGMA' && /defer_foreign_keys/i.test(plan.sql)
 
-/** Returns an error that refuses only one statement. @throws DbClusterError any other error */
+/** Returns the error if it refuses only one statement, so that the transaction can continue. @throws DbClusterError any other error */
 const refusalOf = (thrown: unknown): DbClusterError => {
   const error = toDbClusterError(thrown)
   if (!isStatementRefusal(error)) throw error

@@ -4,7 +4,7 @@ import { DbClusterError, type InteractResult, type Operation, type OutcomeResult
 /** A request of an open transaction. */
 export type InteractOperation = Extract<Operation, { readonly op: 'interact' }>
 
-/** `inDoubt`: rqlited got the commit, and has not answered. */
+/** The phase of a transaction. `inDoubt` means that the commit was sent to rqlited, and its outcome is unknown. */
 type Phase = 'open' | 'committed' | 'rolledBack' | 'inDoubt'
 
 const OUTCOMES: Readonly<Record<Phase, OutcomeResult['outcome']>> = {
@@ -14,7 +14,7 @@ const OUTCOMES: Readonly<Record<Phase, OutcomeResult['outcome']>> = {
   inDoubt: 'unknown',
 }
 
-/** The reasons why a name matches no open transaction. An error reports the reason in `details.fate`. */
+/** The reasons why a request's transaction name matches no open transaction. An error reports the reason in `details.fate`. */
 const FATES = {
   renamed: [
     'this name of the transaction was used already',
@@ -31,13 +31,13 @@ const FATES = {
   ],
 } as const
 
-/** The state of one transaction, which the node keeps after the transaction ends. A client may repeat a request whose response was lost. */
+/** The state of one transaction. The node keeps it after the transaction ends, because a client may repeat a request whose response was lost. */
 export class TransactionState {
   readonly clusterId: string
   #phase: Phase = 'open'
   /** The names used by the transaction's final requests. There are two if the last statements and the commit came separately. */
   #lastNames: readonly string[] = []
-  /** Set from the first request of a commit until its result. */
+  /** Lets callers wait for the commit. It is set from the first request of the commit until the result is known. */
   #commit: { readonly done: Promise<void>; readonly resolve: () => void } | undefined
   #isCommitting = false
 
@@ -45,7 +45,7 @@ export class TransactionState {
     this.clusterId = clusterId
   }
 
-  /** Notes a request that runs. @param name the name that the transaction had until now */
+  /** Records that a request has started. @param name the name that the transaction had until now */
   onRequest(name: string, operation: InteractOperation): void {
     this.#isCommitting = operation.end === 'commit'
     const announced = onlyEnds(operation) ? this.#lastNames : []
@@ -58,7 +58,7 @@ export class TransactionState {
     this.#commit = { done, resolve }
   }
 
-  /** Notes the result of a request, or the end of an idle transaction. @param idleName the name that the idle transaction had */
+  /** Records the phase after a request, or after an idle transaction has expired. @param idleName the name that the idle transaction had */
   settle(phase: Phase, idleName?: string): void {
     this.#phase = phase
     if (phase === 'open') this.#lastNames = []
@@ -68,23 +68,23 @@ export class TransactionState {
     this.#commit = undefined
   }
 
-  /** Whether the request with this name has announced a commit that has not arrived. */
+  /** Whether the request with this transaction name was the first step of a two-step commit, and the second step has not arrived. */
   awaitsCommit(name: string): boolean {
     return this.#commit !== undefined && !this.#isCommitting && this.#lastNames.includes(name)
   }
 
-  /** Waits for a commit that runs. @throws DbClusterError `TIMEOUT`, `CANCELLED` */
+  /** Returns the transaction's outcome. If its commit is running, waits for the commit first. @throws DbClusterError `TIMEOUT`, `CANCELLED` */
   async outcome(deadline: Deadline): Promise<OutcomeResult> {
     if (this.#isCommitting && this.#commit !== undefined) await deadline.wait(this.#commit.done)
     return { outcome: OUTCOMES[this.#phase] }
   }
 
   /**
-   * Answers a request with a name that was used already. A repeated commit or rollback gets the same response again.
+   * Answers a request whose transaction name was already used. A repeated commit or rollback gets the same response again.
    * @throws DbClusterError `TRANSACTION_NOT_FOUND`; `OUTCOME_UNKNOWN` while a commit may be applied
    */
   async answerAgain(name: string, operation: InteractOperation, deadline: Deadline): Promise<InteractResult> {
-    // A rollback does not wait for the running commit. Clients send it after an error, and need a quick response.
+    // Wait for the running commit, unless this request is a rollback: clients send a rollback after an error, and need a quick response.
     if (this.#commit !== undefined && this.#lastNames.includes(name) && operation.end !== 'rollback')
       await deadline.wait(this.#commit.done).catch(() => undefined)
     const phase = this.#phase
@@ -100,7 +100,7 @@ export class TransactionState {
 export const onlyEnds = ({ statements, end }: InteractOperation): boolean =>
   end !== undefined && statements.length === 0
 
-/** Whether a request has the last statements of its transaction, as `commitInSteps` sends them. */
+/** Whether a request is the first step of a two-step commit (`commitInSteps`). That step carries the transaction's last statements. */
 export const announcesCommit = ({ transaction, immediate, end }: InteractOperation): boolean =>
   transaction !== undefined && immediate === false && end === undefined
 
@@ -110,7 +110,7 @@ export const notFound = (fate: keyof typeof FATES): DbClusterError => {
   return new DbClusterError('TRANSACTION_NOT_FOUND', message, { hint, details: { fate } })
 }
 
-/** The error for a transaction that another error has ended. */
+/** The error for a transaction that was rolled back because of `cause`. */
 export const endedBy = (cause: DbClusterError): DbClusterError =>
   new DbClusterError('TRANSACTION_NOT_FOUND', `${FATES.rolledBack[0]}: ${cause.message}`, {
     hint: 'begin it again',
@@ -118,7 +118,7 @@ export const endedBy = (cause: DbClusterError): DbClusterError =>
     cause,
   })
 
-/** The error for a commit without a result. */
+/** The error for a commit whose outcome is unknown. */
 export const inDoubt = (): DbClusterError =>
   new DbClusterError('OUTCOME_UNKNOWN', 'the commit of the transaction has begun, and may have been applied', {
     hint: 'before you run it again, ask POST /v1/database/outcome or wasCommitted() of the SDK, or read the data',

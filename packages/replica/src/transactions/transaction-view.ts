@@ -10,7 +10,7 @@ import { runOnView } from '../trials/run-on-view.js'
 import { BEGIN, outcomeOnView, stepOf } from '../trials/view-steps.js'
 import type { Journal } from './journal.js'
 
-/** The results of statements on the view. */
+/** The results of statements that ran on a private view. */
 export interface Viewed extends Pick<ViewResult, 'isEstimate' | 'isInTransaction'> {
   readonly outcomes: readonly StatementOutcome[]
 }
@@ -19,14 +19,14 @@ const CONTROLS = { savepoint: 'SAVEPOINT', release: 'RELEASE', rollbackTo: 'ROLL
 
 /** Keeps a private view that shows the database with the journal's writes applied. If the reader has no views, the methods return undefined. */
 export class TransactionView {
-  /** The version of the data at the first statement. */
+  /** The data version that the transaction relies on. It is read at the first statement. */
   version: number | undefined
   readonly #journal: Journal
   #view: PrivateView | undefined
   #isClosed = false
   /** Whether the view has writes that are not in the journal. */
   #isAhead = false
-  /** Whether `changes()` and `last_insert_rowid()` on the view refer to an undone write. The commit omits that write, and would see other values. */
+  /** Whether `changes()` and `last_insert_rowid()` on the view refer to an undone write. They would then differ at the commit, which omits that write. */
   #hasUndone = false
 
   constructor(journal: Journal) {
@@ -39,7 +39,7 @@ export class TransactionView {
     if (this.#isClosed) this.close()
   }
 
-  /** Runs rewritten statements, up to the first failure. Their writes stay only after {@link accept}. */
+  /** Runs rewritten statements, up to the first failure. Their writes are discarded unless the caller then calls {@link accept}. */
   async run(execution: Execution, statements: readonly CheckedStatement[]): Promise<Viewed | undefined> {
     if (this.#hasUndone && statements.some(({ plan }) => readsLastCounts(plan.sql))) this.reset()
     const result = await this.#run(execution, { steps: statements.map((one) => stepOf(one, true)), timed: statements })
@@ -63,25 +63,25 @@ export class TransactionView {
     }
   }
 
-  /** Call it when the writes of the last run have been added to the journal. */
+  /** Keeps the latest changes on the view. Call it after adding them to the journal. */
   accept(): void {
     this.#isAhead = false
   }
 
-  /** Sets, releases or returns to a savepoint. The journal must do the same afterwards. @param depth the savepoint's index in the stack */
+  /** Runs SAVEPOINT, RELEASE or ROLLBACK TO on the view. The caller must then update the journal. @param depth the savepoint's index in the stack */
   async control(execution: Execution, kind: keyof typeof CONTROLS, depth: number): Promise<void> {
     await this.#run(execution, { steps: [controlStep(kind, depth)] })
     this.#isAhead = true
     this.#hasUndone ||= kind === 'rollbackTo'
   }
 
-  /** The schema that the view shows. The database's schema may have changed since. */
+  /** The schema that the private view shows. The database's schema may have changed since the view was opened. */
   async schema(execution: Execution): Promise<KnownSchema | undefined> {
     const [found] = (await this.#run(execution, { steps: [{ sql: DEFINITIONS }], limits: OWN_LIMITS }))?.outcomes ?? []
     return found === undefined || 'failure' in found ? undefined : schemaOfRows(found)
   }
 
-  /** Discards the view's state. The next run rebuilds it from the journal. */
+  /** Discards the view's state. The view is rebuilt from the journal before the next statement runs. */
   reset(): void {
     this.#view?.reset()
     this.#isAhead = false

@@ -29,17 +29,17 @@ const BYTES_MAX = 256 * 1024 * 1024
 const IDLE_MS = 10_000
 /** The shorter idle limit that applies while other writers wait for the transaction. */
 const IDLE_WANTED_MS = 2_000
-/** The time that a transaction has left when another app needs the place of its database (I10). */
+/** How long a transaction may keep its database awake while another app waits for a place to wake a database (I10 in docs/architecture.md). */
 const PLACE_WANTED_MS = 3_000
 /** The longest time that a transaction may stay open. */
 const OPEN_MAX_MS = 60_000
-/** How long a commit goes on after the time limit of its request. */
+/** How long a commit may continue after its request has timed out. */
 const COMMIT_GRACE_MS = 10_000
 
-/** How many former names of transactions the node remembers. */
+/** How many former transaction names the node remembers, to answer repeated requests. Each response gives a transaction a new name. */
 const NAMES_MAX = 10_000
 
-/** An open transaction, and what it holds on this node. */
+/** An open transaction, and the resources that it holds on this node. */
 interface Held {
   readonly open: OpenTransaction
   readonly state: TransactionState
@@ -52,7 +52,7 @@ interface Held {
 }
 
 /**
- * The open transactions of the databases that this node leads. Each response gives a transaction a new name and ends the old one,
+ * The open transactions of the databases that this node leads. Each response gives a transaction a new name and invalidates the old name,
  * so a request that arrives twice runs once.
  */
 export class Transactions {
@@ -68,13 +68,13 @@ export class Transactions {
   }
 
   /**
-   * Begins a transaction or goes on with one.
-   * @throws DbClusterError `TRANSACTION_NOT_FOUND`, `OVERLOADED`, and what ended the transaction
+   * Runs a request that begins or continues a transaction.
+   * @throws DbClusterError `TRANSACTION_NOT_FOUND`, `OVERLOADED`, or the error that ended the transaction
    */
   async answer(execution: Execution, operation: InteractOperation, principal: Principal): Promise<InteractResult> {
     const { transaction, foreignKeys = true } = operation
     const state = transaction === undefined ? undefined : this.#stateOf(transaction, execution.clusterId)
-    // Check that this replica leads. A follower that has just started knows no leader, so the router may send it the request.
+    // Check that this replica leads, because the router may send the request to a follower that has just started and knows no leader yet.
     if (state === undefined) await execution.database.leaseForWrite('weak', execution.deadline)
     if (transaction === undefined)
       return this.#run(this.#begin(execution, holderOf(principal), foreignKeys), execution, operation, principal)
@@ -83,7 +83,7 @@ export class Transactions {
     if (held === undefined && this.#idle.has(transaction)) throw notFound('unknown')
     if (held === undefined) return state.answerAgain(transaction, operation, execution.deadline)
     if (operation.end !== 'commit' || !held.open.hasWriteLock) return this.#run(held, execution, operation, principal)
-    // The commit outlives its request, so that the caller can learn its outcome.
+    // Give the commit a later deadline than its request, so that the caller can still ask for the outcome after a timeout.
     const deadline = new Deadline(execution.deadline.leftMs() + COMMIT_GRACE_MS)
     const committing = this.#run(held, { ...execution, deadline }, operation, principal).finally(() => deadline.end())
     return execution.deadline.wait(committing).catch((error: unknown) => {
@@ -91,7 +91,7 @@ export class Transactions {
     })
   }
 
-  /** What has become of a transaction. @returns undefined if this node does not know the name */
+  /** Looks up the outcome of a transaction. @returns undefined if this node does not know the transaction's name */
   outcomeOf(name: string, clusterId: string, deadline: Deadline): Promise<OutcomeResult> | undefined {
     return this.#stateOf(name, clusterId)?.outcome(deadline)
   }
@@ -111,7 +111,7 @@ export class Transactions {
     const { open, state } = held
     const isCommit = end === 'commit'
     try {
-      // A credential that cannot write has no reason to keep writers waiting.
+      // Ignore `immediate` for a read-only credential, because it has no reason to block writers.
       if (immediate === true && scope !== 'read') await open.takeWriteLock(execution)
       const { results, failure, isOver } = await open.run(execution, statements as Statement[], isCommit)
       const answer = { results, ...(failure && { failure: toErrorBody(failure) }) }
@@ -128,9 +128,9 @@ export class Transactions {
       const isUnknown = error.code === 'OUTCOME_UNKNOWN'
       if (isCommit && isUnknown) state.settle('inDoubt')
       else state.settle(isCommit && error.details?.applied === true ? 'committed' : 'rolledBack')
-      // Without a commit, rqlited rolls everything back. So report a plain timeout instead of an unknown outcome.
+      // Report a plain timeout instead of an unknown outcome if the request was no commit, because rqlited then rolls everything back.
       if (!isCommit && isUnknown) execution.deadline.check()
-      // Prevent a retry by the router. A retry would only find that the transaction has ended, and the cause would be lost.
+      // Replace a retryable error, because the router's retry would only find that the transaction has ended, and the cause would be lost.
       throw transaction !== undefined && mayRetry(error, !isCommit) ? endedBy(error) : error
     } finally {
       if (held.idle === undefined) held.end()
@@ -168,7 +168,7 @@ export class Transactions {
     return held
   }
 
-  /** Takes an idle transaction for a request. In a two-step commit the client knows only the first step's name, so that name can also end it. */
+  /** Resumes the idle transaction that a request names. The first name of a two-step commit can also end it, because the client knows no later name. */
   #take({ database }: Execution, state: TransactionState, operation: InteractOperation): Held | undefined {
     const { transaction = '' } = operation
     const held =

@@ -4,12 +4,12 @@ import type { Execution } from '../execution.js'
 import type { LocalDatabase } from '../local-database.js'
 import { readForWrite } from '../lookups/read-for-write.js'
 
-/** How long a write with an unknown outcome may still reach the log. No request to rqlited lasts this long. */
+/** After this time, a write with an unknown outcome can no longer reach the Raft log, because no request to rqlited lasts so long. */
 const LATE_WRITE_MS = 10 * 60_000
 
 /**
- * Checks that no data has really changed since a transaction began to read. The data version cannot show that, because failed writes
- * change the version too. SQLite would not abort a transaction because of a failed write.
+ * Checks that no data has really changed since a transaction began to read. The data version is not enough, because failed writes change
+ * the version too. As in SQLite, another client's failed write should not abort the transaction.
  */
 export class UnchangedData {
   readonly #database: LocalDatabase
@@ -28,11 +28,11 @@ export class UnchangedData {
     this.#leader = replica && { incarnation: replica.hosted.incarnation, term: replica.lastView?.raft.term }
   }
 
-  /** Whether the data is unchanged. Call it under the write lock, after reading the current version. @throws DbClusterError why the replica did not answer */
+  /** Whether the data is unchanged. Call it under the write lock, after reading the data version. @throws DbClusterError if the replica does not answer */
   async holds(execution: Execution): Promise<boolean> {
     const { effects, openWrites, unknownAtMs } = this.#database.changes
     if (effects !== this.#effects || openWrites > 0 || monotonicMs() - unknownAtMs < LATE_WRITE_MS) return false
-    // Within one term, all writes pass this node.
+    // Check that the rqlited process and the Raft term are unchanged, because only then has this node counted every write.
     const replica = this.#database.requireRunning()
     const { term } = await execution.deadline.wait(replica.presentRaft())
     if (replica.hosted.incarnation !== this.#leader?.incarnation || term !== this.#leader.term) return false

@@ -2,14 +2,14 @@ import { Giver } from './giver.js'
 import { Holder, isSame } from './holder.js'
 import type { Effect, Ended, LeaseConfig, Message, MessageOf, Sender, Terms } from './types.js'
 
-/** What happens to the leases of a node. */
+/** An input to the lease state machine of a node. */
 export type LeaseEvent =
   | { readonly type: 'received'; readonly from: Sender; readonly messages: readonly Message[] }
   | { readonly type: 'ticked' }
   | { readonly type: 'wanted'; readonly name: string; readonly terms: Terms }
   /** This node gives up its lease, for example because rqlited is about to open or close the file. */
   | { readonly type: 'released'; readonly name: string }
-  /** The database may have been deleted, replaced or recovered. */
+  /** The database's record has changed. If the database was deleted, replaced or recovered, its old leases end. */
   | { readonly type: 'recordChanged'; readonly name: string; readonly lineage: string }
   | { readonly type: 'writeBegan'; readonly name: string }
   | { readonly type: 'readsEnded'; readonly lease: Ended }
@@ -25,7 +25,7 @@ export class LeaseCore {
   readonly #config: LeaseConfig
   readonly #holder: Holder
   readonly #giver: Giver
-  /** Messages between this node's holder and its giver. */
+  /** Queued messages from this node to itself. A node both holds leases and gives lease promises. */
   readonly #local: Message[] = []
   readonly #effects: Effect[] = []
 

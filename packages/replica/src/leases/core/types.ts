@@ -3,56 +3,56 @@ import type { LeasePacket } from '@dbcluster/protocol'
 export type Message = LeasePacket['messages'][number]
 export type MessageOf<Type extends Message['type']> = Extract<Message, { readonly type: Type }>
 
-/** One run of a node. */
+/** Identifies the node process that sent a lease message. */
 export interface Sender {
   readonly peerId: string
-  /** Random, and new at each start. */
+  /** A random id that changes each time the node starts. */
   readonly run: string
 }
 
 /** The settings of a node's leases. */
 export interface LeaseConfig extends Sender {
-  /** How long the support from one heartbeat lasts. */
+  /** How long the response to one heartbeat keeps lease promises valid. */
   readonly periodMs: number
-  /** When all support from earlier runs of this node has expired. */
+  /** The time after which this node may give lease promises. By then, all that it gave before its restart have expired. */
   readonly startsAtMs: number
 }
 
-/** The terms of a lease: while a majority of `voters` keeps its promises, only `writer` can acknowledge writes. */
+/** The terms of a lease: while a majority of `voters` keeps its lease promises, only `writer` can acknowledge writes. */
 export interface Terms {
-  /** From {@link writerOf}. Promises exclude each other if their writers differ. */
+  /** The writer's name, from {@link writerOf}. A voter never has valid lease promises for two writers of one database. */
   readonly writer: string
-  /** The node of each voter of Raft's configuration, sorted. */
+  /** The peer ids of the voters in Raft's configuration, sorted. */
   readonly voters: readonly string[]
   /** The writer's node, which must also promise not to write. Only a follower's lease has a grantor. */
   readonly grantor?: string
 }
 
-/** The support that a lease rests on. It holds as long as each of these epochs has time left. */
+/** Says how long a lease is valid: until one of its `epochs` expires. An epoch is a series of heartbeat responses from one voter. */
 export interface Basis {
   readonly epochs: readonly string[]
-  /** When the support of the first epoch expires, unless a heartbeat extends it. */
+  /** The earliest time at which one of the epochs expires, unless a heartbeat extends that epoch. */
   readonly untilMs: number
 }
 
-/** A lease that this node no longer uses, and the nodes that get their promises back. */
+/** A lease that this node no longer uses. The node returns the lease promises to the nodes in `givers`. */
 export interface Ended {
   readonly name: string
   readonly id: string
   readonly givers: readonly string[]
 }
 
-/** What the core needs of its shell. */
+/** An action that the lease state machine asks its caller to perform. */
 export type Effect =
   | { readonly type: 'send'; readonly to: string; readonly message: Message }
   /** Revoke the leases of this node's serving processes, then report `readsEnded`. */
   | { readonly type: 'endReads'; readonly lease: Ended }
-  /** Report `versionRead` at once, if the follower is to get a lease. */
+  /** If the follower may get a lease, read the data version and report `versionRead` at once. Otherwise do nothing. */
   | { readonly type: 'readVersion'; readonly from: Sender; readonly request: MessageOf<'request'> }
 
 export type Emit = (effect: Effect) => void
 
-/** The name of a writer in promises. @param lineage changes when the database is replaced or recovered */
+/** Builds the name that identifies a writer in lease promises. @param lineage changes when the database is replaced or recovered */
 export const writerOf = (lineage: string, who: string): string => `${lineage}/${who}`
 
 export const isOfLineage = (writer: string, lineage: string): boolean => writer.startsWith(writerOf(lineage, ''))

@@ -7,7 +7,7 @@ import { readAtLeader } from '../../lookups/read-for-write.js'
 import { asResults, readChecked } from '../../reads/answer-read.js'
 import type { StatementOutcome } from '../../results.js'
 
-/** What a transaction relies on. */
+/** The state of a transaction that is needed to detect writes by other clients. */
 export interface Fence {
   /** The data version at the start of the transaction; undefined before its first statement. */
   readonly version: number | undefined
@@ -26,7 +26,7 @@ const VERSION: CheckedStatement = { plan: planStatement(READ_VERSION) }
 
 /**
  * Runs the reads of a transaction that has not written, on the replica's file.
- * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` if others have written since it began; as {@link readAtLeader} does
+ * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` if other clients have written since the transaction began; any error of {@link readAtLeader}
  */
 export const readFenced = async (
   execution: Execution,
@@ -35,7 +35,7 @@ export const readFenced = async (
 ): Promise<FencedOutcome> => {
   if (version === undefined) return readWithVersion(execution, 'strong', reads)
   const read = await readWithVersion(execution, 'weak', reads)
-  // A batch changes its rows first and the version last. After a read through Raft, any batch that was running has ended.
+  // Read the version again through Raft, which waits for a running batch. A batch changes the version last, so the first read may have missed it.
   const latest = hasWriteLock ? read : await readWithVersion(execution, 'strong', [])
   if (read.version !== version || latest.version !== version) throw changed()
   return read

@@ -7,20 +7,20 @@ import { knownSchema } from '../../lookups/known-schema.js'
 import type { Rewriter } from '../../rewrite/rewriter.js'
 import type { Viewed } from '../transaction-view.js'
 
-/** Decides for one transaction whether the results of its view are those that rqlited would give. */
+/** Decides for one transaction whether its private view gives the same results as rqlited would. */
 export class ViewTrust {
-  /** Whether the view's rows may differ from those of rqlited after the writes. */
+  /** Whether the private view is no longer trusted once the transaction has written, because its rows may differ from those of rqlited. */
   #isLost: boolean
   /** Whether the last digits of floating-point numbers may differ between the view and rqlited. */
   #doubtsDigits = false
-  /** Whether a write may have chosen different rows among ties than rqlited would. Another version of SQLite can use another query plan. */
+  /** Whether a write may have picked other rows among ties on the view than in rqlited, because their SQLite versions can use different query plans. */
   #doubtsRows = false
 
   constructor({ database }: Execution) {
     this.#isLost = monotonicMs() < database.distrustsViewsUntilMs
   }
 
-  /** @param sent the rewriter's statements, as the view ran them */
+  /** Whether the client may get the results of the private view. @param sent the rewriter's statements, as the view ran them */
   async accepts(rewriter: Rewriter, sent: readonly CheckedStatement[], viewed: Viewed): Promise<boolean> {
     const { execution } = rewriter
     const { dialect } = execution
@@ -39,7 +39,7 @@ export class ViewTrust {
     if (plans.length > 0 && dialect.mayNotCompile(plans, schema ?? (await knownSchema(execution)))) return false
     const showsRows = sent.some(({ plan }) => plan.returning || isRead(plan))
     if (!(this.#doubtsRows && showsRows) && !(this.#doubtsDigits && showsFraction(viewed))) return true
-    // Only the view can answer a read with a function that rqlited lacks.
+    // Accept the doubtful results only if rqlited cannot run the statements, for example because a read calls a function that rqlited lacks.
     return rewriter.rewrite('withoutView').then(
       () => false,
       () => true,
@@ -47,7 +47,7 @@ export class ViewTrust {
   }
 }
 
-/** Whether a write takes its rows or values from a query. Definitions of views and triggers run none. */
+/** Whether a write takes its rows or values from a query. CREATE VIEW and CREATE TRIGGER do not count, because they only store their queries. */
 const hasQuery = ({ kind, verb, sql }: StatementPlan): boolean =>
   (kind === 'write' || verb === 'CREATE TABLE') &&
   (hasPhrase(sql, 'SELECT') || hasPhrase(sql, 'LIMIT') || (verb === 'UPDATE' && hasPhrase(sql, 'FROM')))

@@ -23,8 +23,8 @@ interface Next extends Fence {
 /**
  * Runs statements of an open transaction that a private view cannot answer. Before the first write, they read the replica's file.
  * Later, rqlited repeats all earlier writes, runs these statements, and rolls back. That costs an entry of the Raft log.
- * @returns their outcomes, and whether a failure among them ends the transaction
- * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`, and why the replica did not answer
+ * @returns the outcomes of the new statements, and whether a failure among them ends the transaction
+ * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`, or the error of a failed request to the replica
  */
 export const runWithoutView = async (
   execution: Execution,
