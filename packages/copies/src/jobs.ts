@@ -22,27 +22,27 @@ export interface LoadedCopy extends ImportReport {
   readonly rows: number
   /** Indexes that rqlited must rebuild, because its SQLite may compute their entries differently. Absent if there are none. */
   readonly computedIndexes?: readonly string[]
-  /** The size of dbcluster's own tables, such as that of the idempotency keys. Set only with `withHidden`. */
+  /** The size of dbcluster's own tables, such as the table of idempotency keys. Set only with `withHidden`. */
   readonly hiddenBytes?: number
 }
 
-/** Statements that are tried on a copy. */
+/** The input of a rehearsal, which tries statements on a copy of a database. */
 export interface RehearsalInit {
   readonly copy: string
   readonly statements: readonly string[]
   /** Whether foreign keys are enforced. @default false */
   readonly foreignKeys?: boolean
-  /** Whether the statements after a failed one run too. @default false */
+  /** Whether to continue with the next statement after a statement fails. @default false */
   readonly goesOn?: boolean
   /** Limits on the results of all statements together. @default no limits */
   readonly limits?: { readonly rowsMax: number; readonly bytesMax: number }
 }
 
-/** The outcome of a rehearsal. */
+/** The outcome of trying statements on a copy of a database. */
 export interface Rehearsal {
-  /** The first statement that failed, and what SQLite said. Absent: none did. */
+  /** The first statement that failed, with SQLite's error message. Absent if no statement failed. */
   readonly failed?: { readonly at: number; readonly message: string }
-  /** The rehearsal stopped, because the results exceeded the limits. */
+  /** Set if the rehearsal stopped because the results exceeded the limits. */
   readonly isTooLarge?: true
 }
 
@@ -92,21 +92,21 @@ export type Job = { [Type in JobType]: { readonly type: Type } & Jobs[Type] }[Jo
 export interface JobContext {
   /** A private folder for the job, empty at first. */
   readonly folder: string
-  /** Path of the file to make, if any, in that folder. */
+  /** The path inside `folder` at which the job writes its output file, if it has one. */
   readonly result: string
   readonly onProgress: (progress: LoadProgress) => void
 }
 
-/** A job as its process gets it. */
+/** The request that the parent sends to the child process that runs a job. */
 export interface JobRequest {
   readonly job: Job
   readonly folder: string
   readonly result: string
-  /** The process exits when its memory has grown by more than this. Undefined: no limit. */
+  /** The job's process exits when its memory has grown by more than this many bytes. Undefined means no limit. */
   readonly growthMaxBytes: number | undefined
 }
 
-/** The methods of a job's process. */
+/** The methods that the parent can call on a job's process. */
 export interface JobMethods {
   /** The result is wrapped in an object, so that the caller can distinguish `undefined` from a process that exited without a result. */
   run(request: JobRequest): { readonly value: JobResults[JobType] }

@@ -30,7 +30,7 @@ type JobOperation = Operation & { readonly op: JobKind }
 
 /**
  * Begins the job of a request. If any node already has a job with this id, returns the status of that job.
- * @throws DbClusterError why the request is refused; why the job failed, if it did so within a second
+ * @throws DbClusterError if the request is refused, or if the job fails within its first second
  */
 export const beginJob = async (
   node: Components,
@@ -47,7 +47,8 @@ export const beginJob = async (
   const subject = { digest, ...about }
   const lookUp = (): Promise<JobList> => listJobs(node, context, { op: 'jobs', app: subject.app, job })
   const list = await lookUp()
-  // An earlier attempt may be running on an unreachable node. A forwarding node has checked that, and keeps `repeated` only if it is unsure.
+  // A retry is in doubt if an earlier attempt may be running on an unreachable node.
+  // For a forwarded request, the forwarding node has checked this already, and has kept `repeated` only if the retry is in doubt.
   const isInDoubt = repeated && (kind === 'import' || mayChange(kind)) && (hops > 0 || list.unreachable.length > 0)
   const marked = { ...operation, digest, ...(isInDoubt && { repeated }) }
   const known = earlierAttempt(node, subject, list)
@@ -56,7 +57,7 @@ export const beginJob = async (
     return await begin(node, context, { operation: marked, subject })
   } catch (error) {
     if (isJobFailure(toDbClusterError(error))) throw error
-    // An earlier attempt may have begun meanwhile, and be the reason for this refusal.
+    // The request may have been refused because an earlier attempt began the job meanwhile. So look for that job before throwing.
     const earlier = earlierAttempt(node, subject, await lookUp())
     if (earlier === undefined) throw isInDoubt && hops === 0 ? inDoubt(subject, error) : error
     return earlier
@@ -69,7 +70,7 @@ const begin = (
   { operation, subject }: { readonly operation: JobOperation; readonly subject: JobSubject },
 ): Promise<TransferStatus> => {
   const start: StartJob = (work) => {
-    // Do not start after the deadline. The caller may already have looked the job up, and learned that it does not exist.
+    // Do not start after the deadline, because the caller may already have looked the job up and concluded that it never began.
     context.deadline.check()
     const doubtful: typeof work = (job) => work(job).catch((error: unknown) => Promise.reject(inDoubt(subject, error)))
     const about = withGeneration(node, subject)
@@ -81,14 +82,14 @@ const begin = (
   return kind.begin(node, { ...context, request: { ...context.request, operation } }, { ...operation, start })
 }
 
-/** Adds the generation that the job's database has, or gets next. */
+/** Adds the generation of the job's database to `subject`. For a deleted database, adds the generation that the name gets next. */
 export const withGeneration = ({ coordinator }: Pick<Components, 'coordinator'>, subject: JobSubject): JobSubject => {
   const record = coordinator.record(internalName(subject.app, subject.database))
   const generation = record === undefined ? 1 : record.decree.generation + Number(record.deleted)
   return generation > 1 ? { generation, ...subject } : subject
 }
 
-/** A hash that identifies a repeated request. It omits the expiry, which callers recompute for each call, and the optional file size. */
+/** Hashes a request, so that a retry can be recognised. Omits the expiry, which callers recompute for each call, and the optional file size. */
 const digestOf = (operation: JobOperation): string => {
   const counts = ([field, value]: [string, unknown]): boolean =>
     field !== 'expiresAtMs' && field !== 'bytes' && value !== undefined && !(field === 'replace' && value === false)
@@ -106,7 +107,7 @@ const inDoubt = ({ job }: JobSubject, cause: unknown): DbClusterError => {
   })
 }
 
-/** The status of the job with this id, if there is one. @throws DbClusterError `CONFLICT`, `TRANSFER_NOT_FOUND`; why it failed */
+/** The status of an existing job with this id. @throws DbClusterError `CONFLICT`, `TRANSFER_NOT_FOUND`, or the job's error if it has failed */
 const earlierAttempt = (node: Components, subject: JobSubject, { jobs }: JobList): TransferStatus | undefined => {
   const { app, job, database } = subject
   const known = decisiveJob(jobs)

@@ -4,20 +4,20 @@ import { type Holder, KeyedMutex, replaceDurably, syncPath } from '@dbcluster/ba
 import { type AuditEntry, type JobInfo, type Logger, toDbClusterError } from '@dbcluster/protocol'
 import type { Intent } from './work.js'
 
-/** What a node remembers of a job. Fields may be added; a reader ignores those that it does not know. */
+/** The stored state of a job. New fields are safe to add, because a reader ignores unknown fields. */
 export interface JobRecord {
   readonly info: JobInfo
-  /** The entry for the audit log, which gets its outcome in the end. */
+  /** The job's entry for the audit log. The runner adds the outcome when the job ends. */
   readonly audit: Omit<AuditEntry, 'outcome' | 'code'>
   readonly intent?: Intent
-  /** The part of the app whose share of job slots this job uses, while it runs or offers its file. */
+  /** The part of the app (a database, or the admins) whose job slot is in use while this job runs or its file awaits download. */
   readonly part?: Holder['part']
 }
 
 /** The key of a job on its node. It includes the app, because callers choose the ids, and two apps may choose the same. */
 export const keyOf = ({ app, job }: Pick<JobInfo, 'app' | 'job'>): string => `${app}-${job}`
 
-/** One JSON file for each job. A fault of the disk is only logged: a full disk must not stop an export or a purge. */
+/** Stores one JSON file for each job. Disk errors are only logged, because a full disk must not stop an export or a purge. */
 export class JobStore {
   readonly #directory: string
   readonly #logger: Logger
@@ -28,7 +28,7 @@ export class JobStore {
     this.#logger = logger
   }
 
-  /** The records of an earlier run, the oldest first. Unreadable ones are deleted. */
+  /** Loads the records from before the node's restart, oldest first. Deletes unreadable files. */
   async load(): Promise<readonly JobRecord[]> {
     const records: JobRecord[] = []
     for (const name of await readdir(this.#directory).catch(() => [])) {

@@ -41,7 +41,7 @@ export class Job {
     this.record = record
     this.#directory = directory
     this.#throttle = new Throttle(quietMs)
-    // A restore reads many objects of the store at once, and each read adds a listener to the signal.
+    // Allow any number of listeners, because a restore reads many backup objects at once, and each read listens to the signal.
     setMaxListeners(0, this.#cancellation.signal)
   }
 
@@ -56,12 +56,12 @@ export class Job {
     return this.record.info.state === 'running' || this.#download !== undefined
   }
 
-  /** Time since the last request of the caller. Each request is served within seconds. */
+  /** The time since the caller's last request arrived. A request ends within seconds, so a long time means that the caller is gone. */
   get idleMs(): number {
     return performance.now() - this.#touchedAtMs
   }
 
-  /** Does the work, and deletes its files unless one is for the caller. */
+  /** Runs the job's work. Afterwards deletes the job's files, unless the work has produced a file for the caller to download. */
   async run(work: Work, fromRunner: Pick<JobContext, 'intend' | 'stopping'>): Promise<Stage> {
     const directory = this.#directory
     const { signal } = this.#cancellation
@@ -86,7 +86,7 @@ export class Job {
       report({ phase: 'ready', bytes })
       return { phase: 'done', bytes }
     } catch (error) {
-      // Node.js reports an abort with an error of its own.
+      // After a cancellation, throw its reason instead of the generic abort error of Node.js.
       throw signal.aborted && !isDbClusterError(error) ? signal.reason : error
     } finally {
       expectFile()
@@ -96,8 +96,8 @@ export class Job {
   }
 
   /**
-   * The progress, as soon as the job has ended or after `waitMs`.
-   * @throws DbClusterError why it failed
+   * Returns the job's status as soon as the job has ended, or after `waitMs` at the latest.
+   * @throws DbClusterError the job's error, if the job has failed
    */
   async status(waitMs: number): Promise<TransferStatus> {
     this.#touchedAtMs = performance.now()
@@ -112,7 +112,7 @@ export class Job {
   /**
    * The part of the job's file that begins at offset `at`.
    * @param overLibp2p whether the part is sent over libp2p
-   * @throws DbClusterError `CONFLICT` while there is no file; why the job failed
+   * @throws DbClusterError `CONFLICT` if the file is not ready, or the job's error if the job has failed
    */
   async part(at: number, overLibp2p: boolean): Promise<FilePart> {
     this.#touchedAtMs = performance.now()
@@ -128,13 +128,13 @@ export class Job {
   }
 
   /**
-   * Takes a part of the caller's file.
+   * Writes one part of the file that the caller uploads.
    * @param overLibp2p whether the part arrived over libp2p
-   * @throws DbClusterError `CONFLICT` when none is expected, `DISK_FULL`; why the job failed
+   * @throws DbClusterError `CONFLICT` if the job expects no file, `DISK_FULL`, or the job's error if the job has failed
    */
   async writePart(at: number, bytes: Uint8Array, overLibp2p: boolean): Promise<void> {
     this.#touchedAtMs = performance.now()
-    // A part may arrive before the job has finished its first checks, so wait for the upload.
+    // Wait until the job is ready for the upload, because a part may arrive before the job has finished its first checks.
     const [upload] = await Promise.all([this.#upload, this.#throttle.wait({ overLibp2p })])
     if (upload === undefined || this.#cancellation.signal.aborted) await this.ended
     this.#throwFailure()
@@ -142,12 +142,12 @@ export class Job {
     throw new DbClusterError('CONFLICT', 'this transfer takes no file', { hint: 'begin an import first' })
   }
 
-  /** Fails the job for its waiting callers, without storing the error as the job's outcome. */
+  /** Marks the job as failed in memory only. Waiting callers get the error, but the record on disk stays unchanged. */
   refuse(error: DbClusterError): void {
     this.record = { ...this.record, info: { ...this.info, state: 'failed', error: toErrorBody(error) } }
   }
 
-  /** Stops its work and deletes its files. Work that is past its point of no return still ends as done. Idempotent. */
+  /** Stops the job and deletes its files. A job that is too far along to be stopped still ends as `done`. Safe to call more than once. */
   async cancel(reason: DbClusterError): Promise<void> {
     this.#cancellation.abort(reason)
     await this.ended

@@ -12,7 +12,7 @@ import { branch, importFile, promote, restore } from './kinds/installs.js'
 import { purgeHistory } from './kinds/purge-history.js'
 import type { JobOrder } from './work.js'
 
-/** What all kinds together need of a node. */
+/** The node components that the jobs of all kinds need. */
 export type JobComponents = InstallComponents & UploadComponents & PastComponents & PresentComponents & EraseComponents
 
 /** How many jobs may run at once on a node, and for one app. `hasShare` divides an app's slots among its databases. */
@@ -32,12 +32,12 @@ export interface Kind<K extends JobKind> {
 }
 
 const FILES: Slots = { perNode: 16, perApp: 4, what: 'exports and imports' }
-/** A test suite makes a branch for each of its workers, and most are small. */
+/** Branches get more slots, because a test suite creates a branch for each of its workers, and most branches are small. */
 const BRANCHES: Slots = { perNode: 64, perApp: 32, what: 'branches and sign-ups' }
-/** An erasure mostly waits for other nodes. */
+/** Erasures get more slots, because they mostly wait for other nodes. */
 const ERASURES: Slots = { perNode: 64, perApp: 32, what: 'erasures' }
 
-/** Every kind of job. A new kind is a row here, and a name in `JOB_KINDS`. `sign-up.ts` begins `create`. */
+/** Every kind of job. To add a kind, add a row here and a name to `JOB_KINDS`. `create` has no `begin`, because `sign-up.ts` starts it. */
 // biome-ignore format: a table
 export const KINDS: { readonly [K in JobKind]: Kind<K> } & { readonly create: Omit<Kind<never>, 'begin'> } = {
   create:       { slots: BRANCHES, audit: 'createDatabase',  firstPhase: 'copying' },

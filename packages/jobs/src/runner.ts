@@ -25,13 +25,13 @@ import type { Intent, Stage, Work } from './work.js'
 
 /** How long a status request waits for the end of the job before it reports the progress. */
 export const STATUS_WAIT_MS = 1_000
-/** A job without a request for this long is cancelled, and its files are deleted. */
+/** If a job's caller sends no request for this long, the runner cancels the job and deletes its files. */
 export const IDLE_MS = 60_000
 /** How many times per idle period the runner checks for idle jobs. */
 const IDLE_POLLS = 12
-/** Ended jobs are kept for a day. Beyond these numbers, the oldest go earlier. */
+/** The records of ended jobs are kept for a day. If an app or the node exceeds its count, the oldest records are deleted earlier. */
 const KEPT = { ms: 24 * 3_600_000, perApp: 256, perNode: 10_000 } as const
-/** Nodes and clients retry these errors. If a job fails with one before its first response, the runner forgets the job, so the retry can reuse the id. */
+/** The errors that nodes and clients retry. If a job's first response is such an error, the runner forgets the job, so the retry can reuse its id. */
 const RETRIED_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NOT_LEADER', 'NO_LEADER', 'DATABASE_UNAVAILABLE'])
 
 /** Settings and collaborators of a {@link JobRunner}. */
@@ -51,15 +51,15 @@ export interface JobRunnerInit {
   readonly idleMs?: number
 }
 
-/** Which job a request wants. */
+/** The fields that identify the job of a request. */
 export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest' | 'generation'>
 
-/** Who began a job: the fields for the audit log, and the part of the app whose share of slots the job uses. */
+/** Describes the caller of a job: the fields for the audit log, and the part of the app (a database, or the admins) whose slot the job uses. */
 type JobCaller = Omit<JobRecord['audit'], 'action'> & Pick<Holder, 'part'>
 
-/** The jobs of a node. It admits, runs and cancels them, and stores and audits each outcome once. */
+/** Admits, runs and cancels the jobs of a node. Each job's outcome is stored and written to the audit log once. */
 export class JobRunner {
-  /** Limits the parts that this node only forwards: the file is on another node. */
+  /** Throttles the file parts that this node forwards for jobs on other nodes. */
   readonly forwardThrottle: Throttle
   readonly #init: JobRunnerInit
   readonly #store: JobStore | undefined
@@ -92,8 +92,8 @@ export class JobRunner {
   }
 
   /**
-   * Starts a job, unless this node has one with its id.
-   * @throws DbClusterError `CONCURRENCY_LIMITED`, `SHUTTING_DOWN`, `CONFLICT`; why it failed, if it did so before its first status
+   * Starts a job, unless this node already has a job with the same id. Returns the job's status in both cases.
+   * @throws DbClusterError `CONCURRENCY_LIMITED`, `SHUTTING_DOWN`, `CONFLICT`, or the job's error if the job fails before this call returns
    */
   async start(subject: JobSubject, { part, ...caller }: JobCaller, work: Work): Promise<TransferStatus> {
     const { audit: action, firstPhase: phase } = KINDS[subject.kind]
@@ -108,7 +108,7 @@ export class JobRunner {
       await stored
     }
     checkSameJob(job.info, subject)
-    // A job that waits for its file makes no progress before the caller has this response.
+    // Respond at once if the job expects an upload, because the caller sends the file only after this response.
     return job.status(phase === 'receiving' ? 0 : STATUS_WAIT_MS)
   }
 
@@ -120,7 +120,7 @@ export class JobRunner {
     return [...this.#jobs.values()].map(({ info }) => info)
   }
 
-  /** Cancels the jobs of a database up to a generation, and deletes their files. Their records go too, because notes and errors may quote rows. */
+  /** Cancels a database's jobs up to a generation, and deletes their files. Also deletes their records, because messages in them may quote rows. */
   async erase({
     app,
     database,
@@ -188,7 +188,7 @@ export class JobRunner {
 
   async #fail(job: Job, cause: DbClusterError): Promise<void> {
     const { info } = job
-    // The other nodes may still complete the install. The stored job stays open, and the next run of this node concludes it.
+    // Store no outcome while the node stops, because other nodes may still complete the work. This node determines the outcome after its restart.
     if (this.#stopping.signal.aborted && job.record.intent !== undefined)
       return job.refuse(info.kind === 'erase' ? cause : undecided(info))
     if (!job.isKnown && RETRIED_CODES.has(cause.code)) {
@@ -199,11 +199,11 @@ export class JobRunner {
     return this.#end(job, { state: 'failed', error: { ...error, details: { ...error.details, job: info.job } } })
   }
 
-  /** The text of an internal error goes to the log only. It may hold paths, and does not help the client. */
+  /** Logs an internal error, and returns a general error for the client. The original text may contain paths, and does not help the client. */
   #unexpected({ info, record }: Job, { message, stack, cause }: DbClusterError): ErrorBody {
     const about = { job: info.job, request_id: record.audit.requestId, error: message, stack }
     this.#init.logger.error('A job failed unexpectedly', about)
-    // A job with an intent may have changed something, so it must not invite a retry.
+    // A shortage error invites a retry, so do not return one if the job has stored its intent and may already have changed something.
     const shortage = record.intent === undefined ? shortageOf(cause) : undefined
     if (shortage !== undefined) return shortage
     const hint = 'report it with the id of the job; the log of the node has the cause'
@@ -239,7 +239,7 @@ export class JobRunner {
       const count = (counts.get(app) ?? 0) + 1
       counts.set(app, count)
       const isOld = Date.parse(ended_at ?? '') < keptSinceMs || count > KEPT.perApp
-      // The caller of a job that has just ended may still retry.
+      // Keep an old record until the job is idle, because the caller may still retry. Only the limit per node overrides this rule.
       if (newer >= KEPT.perNode || (isOld && job.idleMs > idleMs)) void this.#forget(job)
     }
   }
@@ -249,7 +249,7 @@ export class JobRunner {
   }
 }
 
-/** @throws DbClusterError `CONFLICT` if the id was used for other work */
+/** @throws DbClusterError `CONFLICT` if the job id was already used for a different request */
 export const checkSameJob = (known: JobInfo, wanted: JobSubject): void => {
   const hasSameNames = known.database === wanted.database && known.source === wanted.source
   if (known.kind === wanted.kind && hasSameNames && (known.digest ?? wanted.digest) === wanted.digest) return
@@ -258,7 +258,6 @@ export const checkSameJob = (known: JobInfo, wanted: JobSubject): void => {
   })
 }
 
-/** The failure of a job whose node has stopped. */
 const interrupted = (): DbClusterError =>
   new DbClusterError('SHUTTING_DOWN', 'the node stopped before the job was done', { hint: 'begin a new job' })
 

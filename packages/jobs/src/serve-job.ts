@@ -13,14 +13,14 @@ import { INSTALLED, isInstalled, seedOf } from './install/outcome.js'
 import type { Job } from './job.js'
 import { IDLE_MS, type JobRunner, STATUS_WAIT_MS } from './runner.js'
 
-/** Operations on a job that exists. The API calls it a transfer. */
+/** The operations on an existing job. The API calls a job a transfer. */
 type OperationOnJob = Extract<Operation, { readonly transfer: string }>
 type ResultOnJob = OperationResults[OperationOnJob['op']]
 type Components = Pick<AdminComponents, 'coordinator' | 'network'> & { readonly jobs: JobRunner }
 
 /**
  * Serves an operation on a job, here or on the job's node.
- * @throws DbClusterError `TRANSFER_NOT_FOUND`; why the job failed
+ * @throws DbClusterError `TRANSFER_NOT_FOUND`, or the job's error if the job has failed
  */
 export const serveJob = async (
   node: Components,
@@ -48,7 +48,7 @@ export const serveJob = async (
   }
 }
 
-/** @throws DbClusterError `TRANSFER_NOT_FOUND`, also for a job that the principal may not touch */
+/** @throws DbClusterError `TRANSFER_NOT_FOUND` if the job or its file is gone, or if the principal may not access the job */
 const findJob = (jobs: JobRunner, { principal }: RequestContext, transfer: string): Job => {
   const job = jobs.get({ app: principal.app, job: jobOfTransfer(transfer) })
   const hasLostFile = job?.info.kind === 'export' && job.info.state === 'done' && !job.isActive
@@ -79,7 +79,7 @@ const atItsNode = async (
     const seed = seedOf({ app, job })
     if (op === 'transfer' && coordinator.databases(`${app}_`).some((record) => isInstalled(record, seed)))
       return { transfer, job, ...INSTALLED }
-    // A job ends with its node. The advice to repeat the request would not help.
+    // Replace the usual hint to retry the request, because a job does not survive the loss of its node.
     throw new DbClusterError(error.code, `the node that works on the file cannot be reached: ${error.message}`, {
       hint: 'begin again; after an import, see first whether the database is there',
       cause: error,

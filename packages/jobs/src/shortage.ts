@@ -20,7 +20,7 @@ const SHORTAGES: ReadonlyMap<string | undefined, ErrorBody> = new Map([
   ['EDQUOT', DISK_FULL],
 ])
 
-/** The error for a client if a system call has failed for lack of a resource. Unlike the system's error, it names no path. */
+/** Converts a system error about a lack of resources into a client error that reveals no path. Returns undefined for other errors. */
 export const shortageOf = (error: unknown): ErrorBody | undefined =>
   typeof error === 'object' && error !== null
     ? (SHORTAGES.get((error as NodeJS.ErrnoException).code) ?? shortageOf((error as Error).cause))

@@ -27,9 +27,10 @@ export const checkKey = (node: KeyComponents, { app }: Principal, key: NonNullab
 }
 
 /**
- * Creates the key that a sign-up requests. A repeated sign-up gets a key only if it has an `owner`. Otherwise the caller could be another customer
- * who chose the same name. Do not await between checking the database and this call: the key binds to whichever database has the name.
- * @throws DbClusterError `OUTCOME_UNKNOWN` if this call has made the database; otherwise why the key was refused
+ * Creates the API key that a sign-up requests. A repeated sign-up gets a key only if it names an `owner`, because the caller could
+ * otherwise be another customer who chose the same name.
+ * Do not await between checking the database and this call, because the key binds to whichever database has the name at that moment.
+ * @throws DbClusterError `OUTCOME_UNKNOWN` if the key fails after this request has created the database; otherwise the key's own error
  */
 export const keyOfSignUp = async (
   node: SignUpKeyComponents,
@@ -43,7 +44,7 @@ export const keyOfSignUp = async (
     return key
   } catch (cause) {
     if (!created) throw cause
-    // Any other code would say that nothing has changed.
+    // Throw `OUTCOME_UNKNOWN`, because the database now exists, and any other error code would mean that nothing has changed.
     const message = `${database} is created, but perhaps not its key: ${toDbClusterError(cause).message}`
     throw new DbClusterError('OUTCOME_UNKNOWN', message, {
       hint: 'repeat the request, or make the key with POST /v1/keys',

@@ -27,13 +27,13 @@ import { checkKey, keyOfSignUp, type SignUpKeyComponents } from './sign-up-key.j
 
 type Components = JobComponents & SignUpKeyComponents & { readonly jobs: JobRunner }
 
-/** How often a sign-up checks whether another node's install of its name has ended. */
+/** How often a sign-up checks whether another node has finished creating a database of the same name. */
 const POLL_MS = 100
 
 /**
- * Creates a database with an install job, and waits for the job. The decree stores a hash of the sign-up.
+ * Creates a database with an install job, and waits for the job. The database's metadata stores a hash of the sign-up request.
  * So every node recognises a repeated sign-up while the database exists, even if the job's node is gone.
- * @throws DbClusterError `CONFLICT`, `DATABASE_NOT_FOUND` for the template, `OUTCOME_UNKNOWN`; what an install throws
+ * @throws DbClusterError `CONFLICT`, `OUTCOME_UNKNOWN`, `DATABASE_NOT_FOUND` if the template is missing, or any error of the install job
  */
 export const signUp = async (
   node: Components,
@@ -53,7 +53,7 @@ export const signUp = async (
   }
 }
 
-/** One request, on the node that the client reached or on the node that has the template. */
+/** Serves one sign-up request, on the node that the client reached or on a node that has the template database. */
 class SignUpRequest {
   readonly #node: Components
   readonly #context: RequestContext
@@ -104,7 +104,7 @@ class SignUpRequest {
     })
   }
 
-  /** The database that has the name. @throws DbClusterError `CONFLICT`: a late retry must not bring a deleted database back */
+  /** The current database of this name, if any. @throws DbClusterError `CONFLICT` if a late retry would recreate a deleted database */
   #record(): DatabaseRecord | undefined {
     const record = this.#node.coordinator.record(this.#name)
     if (record?.established !== true) return undefined
@@ -123,7 +123,7 @@ class SignUpRequest {
       await this.#runJob(source).catch((error: unknown) => {
         failure = error
       })
-    // Another attempt of this sign-up may have been faster, and be the reason for the failure.
+    // The job may have failed because another attempt created the database first. So look for the database's record before throwing.
     const record = this.#record()
     if (record === undefined) throw failure ?? nameTaken(this.#operation.database)
     return this.#resultOf(record)

@@ -5,7 +5,7 @@ export type Stage = Omit<TransferStatus, 'transfer' | 'job'>
 
 /** What an install stores before the network votes on it. After a restart, the metadata shows whether the install succeeded. */
 export interface Intent {
-  /** The generation that the name had; 0 if it had none. */
+  /** The generation of the target name before the install; 0 if the name was never used. */
   readonly generation: number
   readonly result: Stage
 }
@@ -19,19 +19,19 @@ export interface JobContext {
   readonly signal: AbortSignal
   /** Aborts only when the node stops. */
   readonly stopping: AbortSignal
-  /** Sets the progress that the caller sees. A function is called for each status request. */
+  /** Sets the progress that the caller sees. If `stage` is a function, it is called for each status request. */
   report(stage: Stage | (() => Stage)): void
   /** Receives a file of at most `maxBytes` from the caller. @returns its path, once it is complete */
   receive(maxBytes: number): Promise<string>
-  /** Resolves when the intent is stored. */
+  /** Stores on disk what the job is about to do, so that the node can determine the outcome after a restart. */
   intend(intent: Intent): Promise<void>
 }
 
 /** The work of a job. @returns its result, or the path of a file for the caller */
 export type Work = (job: JobContext) => Promise<Stage | string>
 
-/** Runs the job of a request on this node. @throws DbClusterError `CONCURRENCY_LIMITED`; why it failed, if it did so at once */
+/** Runs a job on this node. @throws DbClusterError `CONCURRENCY_LIMITED`, or the job's error if the job fails before the first response */
 export type StartJob = (work: Work) => Promise<TransferStatus>
 
-/** The operation that begins a job, and the way to start it. */
+/** The operation that requests a job, together with the function that starts the job. */
 export type JobOrder<K extends JobKind> = Extract<Operation, { readonly op: K }> & { readonly start: StartJob }

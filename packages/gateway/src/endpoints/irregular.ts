@@ -45,7 +45,7 @@ export const ErrorOutput = Type.Object({
 /** The failure of one statement, in a response with the status 200. */
 const StatementError = Type.Omit(ErrorOutput.properties.error, ['request_id'])
 
-/** The response is JSON, so the nodes may send the rows as JSON text that the gateway copies without parsing. */
+/** The form of the rows for each response format. Nodes may send the rows as JSON text, which the gateway copies without parsing. */
 const JSON_ROWS_BY_FORMAT = { plain: 'arraysAndObjects', tagged: 'arrays' } as const
 
 /** A response that is a file or a part of a file. */
@@ -56,7 +56,7 @@ const definition = {
   respond: ({ rowsAffected }: WriteResult): Fields => ({ rows_affected: rowsAffected }),
 }
 
-/** The responses that are not the plain result of their operation. Most have SQL values, which depend on the format. */
+/** The endpoints whose response differs from the operation's plain result. Most return SQL values, whose encoding depends on the format. */
 export const IRREGULAR: { readonly [O in OperationsWith<'http'>]?: EndpointInit<O> } = {
   execute: {
     output: Type.Object({ ...WriteOutput.properties, replayed }),

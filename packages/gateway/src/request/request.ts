@@ -23,7 +23,7 @@ export interface HttpRequest {
   readonly onDisconnect: OnDisconnect
   /** Calls the listener once, when the response has been sent or the client has disconnected. */
   onClose(listener: () => void): void
-  /** Calls the listener when the server begins to stop. An endless response has to end then. Only `serveGateway` provides this function. */
+  /** Calls the listener when the server begins to stop, so that an endless response can be ended. Only `serveGateway` provides this function. */
   readonly onStop?: ((listener: () => void) => void) | undefined
 }
 
@@ -31,7 +31,7 @@ export interface HttpRequest {
 export interface HttpResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>
-  /** A stream is sent while it is produced. */
+  /** If the body is a stream, each chunk is sent as soon as it is produced. */
   readonly body: string | Uint8Array | ReadableStream<Uint8Array>
   /** Whether the client may retry the request if this response is dropped. @default the setting of the route */
   readonly isRepeatable?: boolean

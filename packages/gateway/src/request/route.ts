@@ -7,7 +7,7 @@ export interface Admission extends BodyOptions {
   readonly credential: string
 }
 
-/** Runs before a handler, and calls `next` if it admits the request. @throws DbClusterError if it refuses */
+/** Runs before a handler, and calls `next` to admit the request. @throws DbClusterError if the guard refuses the request */
 export type Guard = (
   request: HttpRequest,
   next: (admission: Admission) => Promise<HttpResponse>,
@@ -15,7 +15,7 @@ export type Guard = (
 
 interface RouteBase {
   readonly method: string
-  /** May have placeholders: `/v1/keys/{id}` or `/db/:database/v2`. It is the route's name in metrics and logs. */
+  /** The path, which also names the route in metrics and logs. It may have placeholders: `/v1/keys/{id}` or `/db/:database/v2`. */
   readonly path: string
   /** Serializes an error. @default the error format of the API */
   writeError?(error: ErrorBody): string

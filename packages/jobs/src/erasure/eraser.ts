@@ -19,7 +19,7 @@ import type { JobRunner } from '../runner.js'
 export interface EraserComponents {
   readonly coordinator: Pick<Coordinator, 'ask' | 'record' | 'records' | 'onChanged'> &
     Partial<Pick<Coordinator, 'nodes'>>
-  /** Without the network, a drained node does not delete its quarantine. */
+  /** If `network` is absent, a drained node does not delete its quarantined replicas. */
   readonly network?: QueryNetwork | undefined
   readonly remains: Remains
   readonly backups: Pick<Backups, 'purge'> | undefined
@@ -29,19 +29,19 @@ export interface EraserComponents {
 }
 
 const RETRY = { firstMs: 100, maxMs: 30_000 } as const
-/** A replica needs a moment to stop, so the first attempts fail without a warning. */
+/** This many attempts may fail without a warning, because a replica needs a moment to stop before it can be erased. */
 const QUIET_ATTEMPTS = 8
-/** How often a drained node checks whether the rest of its quarantine can go. */
+/** How often a drained node checks whether it may delete its remaining quarantined replicas. */
 const DRAINED_MS = 2_000
 
 /**
- * Does this node's part of each erasure in the metadata, and then takes the node out of the erasure's `pending`. It has no state of its own,
- * so a node that was away or has crashed does the same when it returns. It also empties the quarantine at the end of a drain.
+ * Deletes this node's data for each erasure in the metadata, and then removes the node from the erasure's `pending` list. The eraser stores
+ * no state, so a node that was offline or has crashed catches up when it returns. The eraser also empties the quarantine after a drain.
  */
 export class Eraser {
   readonly #components: EraserComponents
   readonly #stopping = new AbortController()
-  /** At most one entry for each name in the metadata. */
+  /** The names that this node has yet to erase, with the time of the next attempt. The number of names in the metadata bounds the size. */
   readonly #due = new Map<string, { readonly attempts: number; readonly atMs: number }>()
   #wakeUp = new AbortController()
   #unsubscribe = (): void => undefined
@@ -51,7 +51,7 @@ export class Eraser {
     this.#components = components
   }
 
-  /** Call it after the coordinator and the backups have started. */
+  /** Starts erasing. The coordinator and the backups must have started first. */
   start(): void {
     const { coordinator, peerId } = this.#components
     for (const record of coordinator.records('')) this.#onRecord(record)
@@ -77,10 +77,10 @@ export class Eraser {
     this.#wakeUp.abort()
   }
 
-  /** Erases one name at a time, because each purge reads the packs in the backup store. */
+  /** The main loop. It erases one name at a time, because each purge must read the history files (packs) that all databases share. */
   async #run(): Promise<void> {
     const { signal } = this.#stopping
-    // A disk that was restored from an older copy may contain data that this node has already erased.
+    // Apply past erasures to the quarantine again, because a disk that was restored from an older copy may contain erased data.
     await this.#eraseQuarantine(() => true).catch((error: unknown) => this.#warn(undefined, error))
     while (!signal.aborted) {
       this.#wakeUp = new AbortController()
@@ -98,7 +98,7 @@ export class Eraser {
     try {
       await this.#erase(name)
       this.#due.delete(name)
-      // A later generation may have been erased meanwhile.
+      // Check the record again, because the erasure of a later generation may have been requested meanwhile.
       const record = this.#components.coordinator.record(name)
       if (record !== undefined) this.#onRecord(record)
     } catch (error) {
@@ -116,16 +116,16 @@ export class Eraser {
       if (present !== undefined && this.#isErased(present)) throw new Error(`the directory ${one} is still in use`)
     }
     await this.#eraseQuarantine((other) => other === name)
-    // Each node purges, because each may have stored a last copy, or have writes in a pack that is still open.
+    // Every node purges the backups, because any node may have stored a final copy, or have writes in an unfinished history file (pack).
     await backups?.purge(name, { signal: this.#stopping.signal, through: generation }).catch((error: unknown) => {
-      // Ignore old object versions that the bucket retains. The job reports them, and the cleaner deletes them later.
+      // Do not fail if the bucket retains old object versions. The erase job reports them, and the backup cleaner deletes them later.
       if (toDbClusterError(error).details?.kept_versions === undefined) throw error
     })
     await coordinator.ask({ kind: 'putErasure', name, generation, pending: pending.filter((one) => one !== peerId) })
     logger.info('A database was erased on this node', { database: name })
   }
 
-  /** @returns whether this node is drained */
+  /** If this node is drained, deletes the quarantined replicas that are no longer needed. @returns whether this node is drained */
   async #eraseDrained(): Promise<boolean> {
     const { coordinator, network, remains, peerId, logger } = this.#components
     const isDue = (): boolean => coordinator.nodes?.().some((one) => one.peerId === peerId && isDrained(one)) === true
@@ -167,7 +167,6 @@ export class Eraser {
   }
 }
 
-/** What a node knows of a name. */
 interface Knowledge {
   readonly record: DatabaseRecord | undefined
   readonly successor: DatabaseRecord | undefined
@@ -183,9 +182,10 @@ export const isErased = (
   const { generation: erased, pending } = record.erasure
   if (record.decree.clusterId === clusterId && record.decree.generation > erased) return false
   if (successor?.decree.clusterId === clusterId && (successor?.decree.replaces ?? 0) > erased) return false
-  // Ignore the generation of a failed successor: it is higher than that of the erased database, although the directory holds the erased rows.
+  // The directory belongs to a failed replacement (a successor). It holds the erased rows despite its higher generation, so ignore the generation.
   if (name !== record.name) return pending.includes(peerId)
   if (generation !== undefined) return generation <= erased
-  // A moved or replaced replica has no recorded generation. If it appears after this node has finished the erasure, it belongs to the name's next owner.
+  // A moved or replaced replica has no recorded generation. Keep its directory only if the name has been reused and this node has
+  // finished the erasure, because the directory then belongs to the name's next owner.
   return pending.includes(peerId) || record.decree.generation === erased
 }

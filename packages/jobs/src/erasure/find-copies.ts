@@ -2,8 +2,8 @@ import { earlierSourcesOf, sourcesOf } from '@dbcluster/metadata'
 import { compareText, type DatabaseRecord, type ErasureReport, finalName, splitInternalName } from '@dbcluster/protocol'
 
 /**
- * Finds the direct and indirect copies of a database. A deleted copy counts until it is erased, because its backups remain,
- * even if a new database has taken its name.
+ * Finds the direct and indirect copies of a database. A deleted copy is listed until it is erased, because its backups still exist.
+ * It is listed even if a new database has taken its name.
  * @param records the records of all databases of the app
  */
 export const findCopies = (records: readonly DatabaseRecord[], database: string): ErasureReport['copies'] => {
@@ -14,7 +14,7 @@ export const findCopies = (records: readonly DatabaseRecord[], database: string)
       bySource.get(source)?.push(record)
     }
   const found = new Map<string, DatabaseRecord | undefined>([[database, undefined]])
-  // The loop also visits the names that it adds.
+  // The loop also visits the names that it adds to `found`, so it finds copies of copies.
   for (const source of found.keys())
     for (const record of bySource.get(source) ?? []) {
       const copy = splitInternalName(record.name).database

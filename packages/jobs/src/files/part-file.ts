@@ -1,7 +1,7 @@
 import { open } from 'node:fs/promises'
 import { DbClusterError } from '@dbcluster/protocol'
 
-/** Where a part of a file is: any process of this node can read it. */
+/** The location of a byte range in a local file. Any process of this node can read the range. */
 export interface FilePart {
   readonly path: string
   /** The offset of the part's first byte. */
@@ -10,8 +10,8 @@ export interface FilePart {
 }
 
 /**
- * Replaces the location of a file part in a result with its bytes. The process that serves the caller does this, so that the bytes do
- * not pass through the node's memory. Other results stay as they are.
+ * If a result holds a `FilePart`, reads the part and returns its bytes instead. Other results are returned unchanged. The process that
+ * serves the caller calls this function, so that the bytes do not pass through the memory of the node's main process.
  * @throws DbClusterError `TRANSFER_NOT_FOUND` when the transfer has ended meanwhile
  */
 export const withBytes = async (result: unknown): Promise<unknown> => {

@@ -1,13 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises'
 
-/** Time between two parts while requests use databases of this node. Parts of 1 MiB then make 20 MB/s. */
+/** The interval between two file parts while this node's databases are in use. With parts of 1 MiB, the rate is 20 MB/s. */
 const PART_INTERVAL_MS = 50
-/** Parts that pass over libp2p wait this many times longer, because both processes copy them several times in memory. */
+/** The interval is this many times longer for parts sent over libp2p, because sender and receiver copy each part several times in memory. */
 const LIBP2P_FACTOR = 5
 /** Databases count as in use for this long after their last operation. */
 const USED_MS = 500
 
-/** Slows down the parts of a file while databases are in use, so that their requests are not delayed. */
+/** Slows down a file transfer while databases are in use, so that the transfer does not delay queries. */
 export class Throttle {
   readonly #quietMs: () => number
   #nextAtMs = 0
@@ -17,7 +17,7 @@ export class Throttle {
     this.#quietMs = quietMs
   }
 
-  /** Resolves when the next part may pass. @param overLibp2p whether it passes over libp2p. @default false */
+  /** Resolves when the next file part may be transferred. @param overLibp2p whether the part travels over libp2p. @default false */
   async wait({ overLibp2p = false } = {}): Promise<void> {
     const nowMs = performance.now()
     const atMs = this.#quietMs() > USED_MS ? nowMs : Math.max(nowMs, this.#nextAtMs)

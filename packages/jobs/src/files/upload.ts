@@ -4,7 +4,7 @@ import { dirname } from 'node:path'
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { checkFreeSpace, checkImportSize } from '@dbcluster/replica'
 
-/** A file that arrives in parts, in any order, some of them maybe twice. */
+/** A file that is uploaded in parts. The parts may arrive in any order, and more than once. */
 export class Upload {
   readonly #path: string
   readonly #maxBytes: number
@@ -12,9 +12,8 @@ export class Upload {
   /** The hash of each part, by offset. The hashes detect a caller that sends two different files under one job id. */
   readonly #hashes = new Map<number, string>()
   readonly #received = new Set<number>()
-  /** The number of bytes received. */
   #bytes = 0
-  /** Size of the file, once its last part is there. */
+  /** The size of the file. Undefined until the last part has arrived. */
   #size: number | undefined
   #onComplete: (path: string) => void = () => undefined
 
@@ -25,7 +24,7 @@ export class Upload {
     this.#handle.catch(() => undefined) // each write reports the error
   }
 
-  /** Resolves with the path when the whole file is there. @throws the signal's reason */
+  /** Resolves with the path when the whole file has arrived. @throws the signal's reason if the signal aborts */
   complete(signal: AbortSignal): Promise<string> {
     return new Promise((resolve, reject) => {
       signal.throwIfAborted()

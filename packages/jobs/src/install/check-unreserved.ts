@@ -7,8 +7,8 @@ import { hasTables, type TargetComponents } from './empty-target.js'
 export type UnreservedComponents = TargetComponents & { readonly reserved: ReservedNames }
 
 /**
- * Refuses a request for a name that waits for its restore, and moves that restore to the front. A database that has tables already
- * stays in service: no restore would replace it.
+ * Refuses a request if the database name is reserved for a pending restore, and moves that restore to the front of the queue.
+ * If the database already has tables, releases the name and allows the request, because the restore would not replace that database.
  * @throws DbClusterError `DATABASE_UNAVAILABLE`
  */
 export const checkUnreserved = async (

@@ -19,7 +19,7 @@ import { ASSERT_EMPTY, SEAL_STATEMENTS } from '@dbcluster/rqlite'
 import { SEAL_PRAGMA } from '@dbcluster/sql'
 import { notEmpty } from './plan.js'
 
-/** The parts of a node that run its own statements. */
+/** What a node needs to run statements on its own behalf. */
 export interface TargetComponents extends Pick<DatabaseComponents, 'coordinator' | 'planner' | 'limits'> {
   readonly router: Pick<Routing, 'route'>
   readonly operations: LocalWork
@@ -43,10 +43,10 @@ export const hasTables = async (
 }
 
 /**
- * Creates a database from a file, if the name is free or its database has no tables. Applications create an empty database just by opening a name.
- * The new database starts beside the empty one. A seal then stops writes to the empty one, so no committed table is ever lost.
+ * Creates a database from a file, if the name is free or its database has no tables (opening a name creates such an empty database).
+ * The new database starts beside the empty one. The empty one is then sealed against new tables, so that no committed table is lost.
  * `replacesUpTo` is ignored, because a request may create the empty database at any moment.
- * @throws DbClusterError `CONFLICT` if there is a table; the errors of the request `seed`
+ * @throws DbClusterError `CONFLICT` if the existing database has a table, or any error of the coordinator's `seed` request
  */
 export const seedIfEmpty = async (
   node: TargetComponents,
@@ -61,7 +61,7 @@ export const seedIfEmpty = async (
   const { replacesUpTo: _, ...wanted } = request
   const unsealed = new AbortController()
   const seeded = seedDatabase(node, { ...wanted, ifEmpty: true }, AbortSignal.any([signal, unsealed.signal]))
-  // Seal in the background. A seal that arrives after the install has ended has no effect.
+  // Seal the empty database in the background. There is no need to wait, because a seal has no effect once the install has ended.
   void sealWhenDue(node, context, { database, request }).catch((error: unknown) => unsealed.abort(error))
   try {
     await seeded
@@ -72,7 +72,7 @@ export const seedIfEmpty = async (
 
 /**
  * Asks the coordinator to create a database from a file. The signal cancels the request.
- * @throws DbClusterError `CANCELLED`, and the errors of the request `seed`
+ * @throws DbClusterError `CANCELLED`, or any error of the coordinator's `seed` request
  */
 export const seedDatabase = async (
   { coordinator }: Pick<TargetComponents, 'coordinator'>,
@@ -81,7 +81,7 @@ export const seedDatabase = async (
 ): Promise<void> => {
   signal.throwIfAborted()
   const { name, seed } = request
-  // The cancellation fails only while the node stops. The request below then fails too.
+  // Ignore a failed cancellation. It fails only while the node stops, and then the `seed` request fails too.
   const cancel = (): void => void coordinator.ask({ kind: 'cancelSeed', name, seed }).catch(() => undefined)
   signal.addEventListener('abort', cancel)
   try {
@@ -91,7 +91,7 @@ export const seedDatabase = async (
   }
 }
 
-/** Seals the existing database whenever the coordinator requests it for a new generation. @throws DbClusterError `CONFLICT` if the database has a table */
+/** Seals the existing database against new tables each time the coordinator asks. @throws DbClusterError `CONFLICT` if it has a table */
 const sealWhenDue = async (
   node: TargetComponents,
   context: RequestContext,
@@ -117,7 +117,7 @@ const sealWhenDue = async (
   }
 }
 
-/** Runs an operation with its own time limit: the request that began the job may be over. */
+/** Runs an operation with a new deadline, because the deadline of the request that began the job may have passed. */
 export const runOwn = async (
   node: TargetComponents,
   context: RequestContext,

@@ -4,7 +4,7 @@ import { DbClusterError, OPERATIONS, type SettingValues, type SignUp } from '@db
 import type { RequestContext } from '@dbcluster/replica'
 
 /**
- * Reads the labels and settings that a request gives to a new database, in their stored form. They require the same scope as `changeSettings`.
+ * Converts the labels and settings for a new database to their stored form. To give any, the caller needs the scope of `changeSettings`.
  * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`, `UPGRADE_REQUIRED`
  */
 export const readFirstSettings = (
@@ -12,7 +12,7 @@ export const readFirstSettings = (
   { labels = {}, settings = {} }: Pick<SignUp, 'labels' | 'settings'>,
   node: Pick<AdminComponents, 'coordinator' | 'nowMs'>,
 ): SettingValues => {
-  // A sign-up may be forwarded, and an older node refuses even the name of a newer setting.
+  // Check that all nodes know these settings, because a sign-up may be forwarded to an older node, which refuses unknown setting names.
   requireSettings(node.coordinator, Object.keys(settings))
   const change = Object.entries(readChange({ ...settings, labels }, {}, node.nowMs()))
   const values = Object.fromEntries(change.flatMap(([key, value]) => (value === null ? [] : [[key, value]])))

@@ -33,7 +33,7 @@ export type InstallComponents = UnreservedComponents &
   JobListComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
 
-/** With this much free quota, the node need not count the jobs of other nodes. Even the largest network cannot run so many jobs for one app. */
+/** If an app may create this many more databases, the quota check skips other nodes' jobs. No network can run so many jobs for one app. */
 const AMPLE_QUOTA = 2_500
 
 /**
@@ -56,7 +56,7 @@ export class Install {
     this.#seenGeneration = node.coordinator.database(this.#name)?.decree.generation ?? 0
   }
 
-  /** Refuses what cannot succeed, before any file is sent or copied. @throws DbClusterError what `planInstall` throws */
+  /** Refuses an impossible install early, before any file is sent or copied. @throws DbClusterError any error of `planInstall` */
   async check(): Promise<void> {
     await this.#checkUnreserved()
     const record = this.#node.coordinator.database(this.#name)
@@ -101,9 +101,9 @@ export class Install {
   }
 
   /**
-   * Plans again with the facts of the file, and asks the network to create the database.
-   * @param intend stores the notes that apply if this node stops after the vote
-   * @returns notes for the user
+   * Plans the install again, now that the file's size and settings are known, and asks the network to create the database.
+   * @param intend stores the messages that the user gets if this node stops after the network has voted for the new database
+   * @returns messages for the user about steps that failed after the creation
    */
   async #install(
     fetched: Fetched & { readonly seed: string; readonly file: string },
@@ -141,7 +141,7 @@ export class Install {
       onBegun?.()
       return [...(await this.#reindex(computedIndexes)), ...(await this.#set(later))]
     }
-    // If the node keeps a history, the seed file becomes the database's first backup image.
+    // If the node archives writes in the backup store, the installed file also becomes the database's first backup image.
     return backups?.withFirstImage({ database: this.#name, seed, file }, make) ?? make()
   }
 
@@ -152,7 +152,7 @@ export class Install {
     return isCopy ? { [COPY_OF]: source } : {}
   }
 
-  /** A reserved name can only be restored from its own backup. */
+  /** Refuses a target name that is reserved for a pending restore, unless this install restores the target from its own backup. */
   async #checkUnreserved(): Promise<void> {
     const { source, target } = this.#request
     if (source !== target) await checkUnreserved(this.#node, this.#context, target)
@@ -175,7 +175,7 @@ export class Install {
     })
   }
 
-  /** Idempotency keys do not count for a size limit. They are measured only if the file is too large with them. */
+  /** Plans the install of the fetched file. If the file is too large, plans again without its idempotency keys, which the size limit excludes. */
   async #planFile(
     source: Fetched & { readonly file: string; readonly usedBytes: number },
     jobs: readonly JobInfo[],
@@ -204,7 +204,7 @@ export class Install {
 
   /**
    * Rebuilds indexes on computed values in rqlited. If another SQLite computed an index entry differently, rqlited could not change that row.
-   * @returns a note for each index that failed. The import is complete without it
+   * @returns a message for the user for each index that could not be rebuilt. Such a failure does not fail the import
    */
   async #reindex(indexes: readonly string[]): Promise<readonly string[]> {
     const record = this.#node.coordinator.database(this.#name)
@@ -221,7 +221,7 @@ export class Install {
     return notes
   }
 
-  /** Applies settings after the creation. @returns a note for the user if that fails. The rows are restored in any case */
+  /** Applies settings to the newly created database. A failure does not fail the job. @returns a message for the user if the change fails */
   async #set(change: SettingValues): Promise<readonly string[]> {
     const [name, keys] = [this.#name, Object.keys(change).join(', ')]
     try {
@@ -239,7 +239,7 @@ const reindexOf = (index: string): string => `REINDEX main.${quoteIdentifier(ind
 const withNotes = (result: Stage, more: readonly string[]): Stage =>
   more.length === 0 ? result : { ...result, notes: [...(result.notes ?? []), ...more] }
 
-/** Notes that describe the work after the vote. A job never resumes, so the user must do this work if the job is interrupted. */
+/** Messages that list the steps that follow the database's creation. An interrupted job never resumes, so the user must then do these steps. */
 const leftUndone = (name: string, indexes: readonly string[], later: SettingValues): readonly string[] => [
   ...indexes.map(
     (index) => `The job was interrupted. Run ${reindexOf(index)}, because rqlited's SQLite may compute other entries`,
@@ -250,7 +250,7 @@ const leftUndone = (name: string, indexes: readonly string[], later: SettingValu
   ),
 ]
 
-/** Most settings go into the decree. A `hibernation_timeout` of 0 is set later, because the nodes may have no place to keep the database awake. */
+/** Splits off the setting that must wait until after the creation: a `hibernation_timeout` of 0, for which nodes may lack a place to stay awake. */
 const splitSettings = (settings: SettingValues): Record<'first' | 'later', SettingValues> => {
   const { hibernation_timeout, ...first } = settings
   return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }

@@ -6,18 +6,18 @@ import { type DatabaseRecord, DbClusterError, internalName, type JobInfo, succes
 import type { Intent, Stage } from '../work.js'
 
 /*
- * The decree of a database names its seed, and the seed's id derives from the job's. So the metadata shows on every node whether an
- * install has happened, also when the job's node has died.
+ * Every node can see in the metadata whether an install has succeeded, even if the job's node has died. This works because a database's
+ * decree (the decision to create it) holds the id of its initial file (the seed), and that id is derived from the job's id.
  */
 
 type Records = Pick<Coordinator, 'record'>
 type Install = Pick<JobInfo, 'app' | 'job' | 'database'>
 
-/** How long a node waits for the vote on a seed that it does not propose itself. */
+/** How long a node waits for the network's vote on an install that the node is not proposing itself. */
 const DECISION_WITHIN_MS = 2 * 60_000
 const POLL_MS = 100
 
-/** The result for a finished install whose job record is unavailable, so that only the decree shows its success. */
+/** The result to report if the metadata shows that an install has succeeded, but the job's record is unavailable. */
 export const INSTALLED: Stage = {
   phase: 'done',
   bytes: null,
@@ -30,13 +30,13 @@ export const INSTALLED: Stage = {
 export const seedOf = ({ app, job }: Pick<Install, 'app' | 'job'>): string =>
   createHash('sha256').update(`${app}/${job}`).digest('hex').slice(0, 32)
 
-/** Whether a database began from this seed. It may have been deleted since. */
+/** Whether the database was created from this seed file. Also true if the database has been deleted since. */
 export const isInstalled = (record: DatabaseRecord | undefined, seed: string): boolean =>
   record?.established === true && hasSeed(record, seed)
 
 /**
- * Waits until the network has decided on the seed of a job. An earlier run of this node, or a retry on another node, may have proposed it.
- * @returns whether it is installed
+ * Waits for the end of any vote on the job's database. This node may have begun a vote before a restart, or another node during a retry.
+ * @returns whether the database was created from the job's file
  * @throws DbClusterError `OUTCOME_UNKNOWN`
  */
 export const awaitDecision = async (records: Records, install: Install, stopping: AbortSignal): Promise<boolean> => {
@@ -51,7 +51,7 @@ export const awaitDecision = async (records: Records, install: Install, stopping
 
 /**
  * The result of a job that was interrupted when its node stopped.
- * @returns undefined if it has installed nothing
+ * @returns undefined if the job has not created a database
  * @throws DbClusterError `OUTCOME_UNKNOWN`
  */
 export const resultAfterRestart = async (

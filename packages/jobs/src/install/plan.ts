@@ -16,15 +16,15 @@ import {
 import { type Heir, SETTING_ROWS, SETTINGS } from '@dbcluster/protocol/internal'
 import { checkUnprotected, checkWritable, databaseFull } from '@dbcluster/replica'
 
-/** A request to make a database from a file. Names are as the app knows them. */
+/** A request to create a database from a file. The database names have no app prefix. */
 export interface InstallRequest {
   readonly kind: 'import' | 'restore' | 'branch' | 'promote' | 'create'
   readonly target: string
-  /** The database that the file comes from. An import has none, and a sign-up may have none. */
+  /** The database that the file comes from. Absent for an import, and for a sign-up without a template. */
   readonly source?: string
-  /** Whether it may replace a database that has tables. */
+  /** Whether the install may replace a database that has tables. */
   readonly replace: boolean
-  /** When a branch expires. */
+  /** The time at which a new branch expires. */
   readonly expiresAtMs?: number | undefined
   /** The settings that the caller gives to a branch or a sign-up. They override inherited settings. */
   readonly settings?: SettingValues
@@ -34,7 +34,7 @@ export interface InstallRequest {
   readonly isFromNetwork?: boolean
 }
 
-/** What a source knows about the database in its file. */
+/** What is known about the database in the file to install. */
 export interface SourceFacts {
   readonly settings?: SettingValues | undefined
   readonly foreignKeys?: boolean | undefined
@@ -46,11 +46,11 @@ export interface SourceFacts {
 export interface Situation {
   readonly request: InstallRequest
   readonly caller: Principal
-  /** Empty until the file is there. */
+  /** The facts about the file to install. Empty until the file has been fetched. */
   readonly source: SourceFacts
-  /** The database that has the name now. */
+  /** The database that currently has the target name, if any. */
   readonly target: DatabaseRecord | undefined
-  /** Whether the target has tables; absent if unknown. The final check happens when the target is sealed. */
+  /** Whether the target has tables; absent if unknown. The install checks again when it seals the target against new tables. */
   readonly hasTables?: boolean
   /** The target's generation when the request arrived; 0 if the target did not exist. */
   readonly seenGeneration: number
@@ -64,13 +64,13 @@ export interface Situation {
 export interface InstallPlan {
   /** What the new database may replace: any database without tables, or the generations up to this number. */
   readonly replaces: 'empty' | number
-  /** If undefined, the node's configuration decides. */
+  /** Whether the new database enforces foreign keys. If undefined, the node's configuration decides. */
   readonly foreignKeys: boolean | undefined
   /** The initial settings of the new database, in addition to those that it keeps from the target. */
   readonly settings: SettingValues
 }
 
-/** Whether the new database gets a setting of its source. A value of the target always wins. */
+/** Decides whether the new database inherits a setting from its source. A value already set on the target always takes precedence. */
 type Rule = (situation: Situation) => boolean
 
 const isCopy = ({ kind }: InstallRequest): boolean => kind === 'branch' || kind === 'create'
@@ -103,7 +103,7 @@ const inherits = (situation: Situation, key: string): boolean => {
 }
 
 /**
- * Decides whether and how a file becomes a database. It reads nothing but its argument.
+ * Decides whether and how a file becomes a database. This is a pure function.
  * @throws DbClusterError `FORBIDDEN`, `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED`, `CONFLICT`, `DATABASE_PROTECTED`, `DATABASE_READ_ONLY`,
  * `DATABASE_FULL`
  */
@@ -134,7 +134,7 @@ const planCreation = (situation: Situation): InstallPlan['replaces'] => {
     throw notFound(request.target, 'a promotion replaces a database; a branch makes a new one')
   checkMayCreate({ principal: caller }, request.target)
   checkQuota(caller.app, quota)
-  // Any request may create an empty database of this name while the job runs.
+  // If permitted, plan to replace an empty database, because any request may create one under this name while the job runs.
   return mayFill(situation) ? 'empty' : 0
 }
 
@@ -143,7 +143,7 @@ const planReplacement = ({ request, caller, seenGeneration }: Situation, target:
   authorize(caller, OPERATIONS.delete.scope, request.target)
   checkUnprotected(target)
   checkWritable(target)
-  // An application's request may recreate a deleted database while its restore runs. The restore may replace that database.
+  // An application's request may recreate a deleted database during its restore. That is no conflict, so let the restore replace the new database.
   const isCreatedByRequest = seenGeneration === 0 && seed === undefined
   if (generation !== seenGeneration && !isCreatedByRequest) throw changedMeanwhile(request)
   return generation
@@ -163,8 +163,8 @@ const planFilling = (situation: Situation, target: DatabaseRecord): 'empty' => {
 }
 
 /**
- * Whether the request may replace an empty database, which applications create just by opening a name. That needs the scope `write`, or `admin`
- * if an expiry will delete the database. A sign-up never replaces one, because it may belong to another customer.
+ * Whether the request may replace an empty database, which applications create just by opening a name. The caller needs the scope `write`,
+ * or `admin` if the new database expires. A sign-up never replaces an empty database, which may belong to another customer.
  */
 const mayFill = ({ caller, request }: Situation): boolean =>
   request.kind !== 'create' && scopeCovers(caller.scope, request.expiresAtMs === undefined ? 'write' : 'admin')
@@ -178,7 +178,7 @@ const firstSettings = (situation: Situation): SettingValues => {
   if (request.kind === 'branch' && request.source !== undefined) settings[BRANCH_OF] = request.source
   if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
     settings[RESTORED_FROM] = request.source
-  // An expiry applies to one cluster only. To keep the target's expiry, the new decree must repeat it.
+  // An expiry does not carry over to a new Raft cluster. So copy the expiry into the new settings, unless `replace` overwrites the target.
   const inherited = request.replace && target !== undefined ? undefined : (kept.expires_at ?? expires_at)
   const expiry = request.expiresAtMs ?? (Number(inherited) > nowMs ? inherited : undefined)
   return expiry === undefined ? settings : { ...settings, expires_at: expiry }
@@ -200,7 +200,7 @@ const checkLabelCount = ({ request, target }: Situation, settings: SettingValues
 
 const checkSize = (situation: Situation, settings: SettingValues): void => {
   const { request, caller, source, target, maxSizeBytes } = situation
-  // A backup is restored even if it exceeds its size limit. The database then refuses to grow.
+  // Restore a backup even if it exceeds its size limit. The restored database then refuses writes that make it grow.
   if (request.kind === 'restore' && (target === undefined || settings.max_size !== undefined)) return
   const limitBytes = Number(settings.max_size ?? (target && settingValuesOf(target))?.max_size ?? maxSizeBytes)
   const { usedBytes = 0 } = source
@@ -209,7 +209,7 @@ const checkSize = (situation: Situation, settings: SettingValues): void => {
   throw databaseFull(internalName(caller.app, request.target), limitBytes, cause, howToMakeRoom(situation))
 }
 
-/** The hint for a file that is too large. It names the origin of the limit, because the target may not exist yet. */
+/** The hint for a file that is too large. It says where the limit is set, because the target database may not exist yet. */
 const howToMakeRoom = ({ request, caller, source, target }: Situation): string => {
   const raise = (database: string): string => howToChange(internalName(caller.app, database), 'max_size=SIZE')
   if (request.settings?.max_size !== undefined) return 'Ask for a larger max_size'
@@ -224,7 +224,7 @@ const changedMeanwhile = ({ kind, target }: InstallRequest): DbClusterError =>
     hint: 'this job has changed nothing. `dbcluster jobs` shows the others; repeat it if you still want it',
   })
 
-/** The refusal of a sign-up whose name belongs to another database. */
+/** The error for a sign-up whose name belongs to another database. */
 export const nameTaken = (database: string): DbClusterError =>
   new DbClusterError(
     'CONFLICT',
@@ -234,7 +234,7 @@ export const nameTaken = (database: string): DbClusterError =>
     },
   )
 
-/** The refusal to fill a database that has tables. */
+/** The error for an install that needs an empty target, but finds tables in it. */
 export const notEmpty = (database: string): DbClusterError =>
   new DbClusterError('CONFLICT', `there is a database ${JSON.stringify(database)} already, and it is not empty`, {
     hint: 'choose a new name, or delete this database. An import or a restore can replace it: replace=true, --replace. `.import` of the shell adds CSV to a database that has tables',

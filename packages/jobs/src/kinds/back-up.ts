@@ -6,7 +6,7 @@ import type { JobOrder } from '../work.js'
 
 /**
  * Starts a backup on a node whose replica has every write: the leader's node, or any replica's node if the database sleeps. It wakes no database.
- * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`; why it failed, if it did so within a second
+ * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`, or the job's error if the job fails within its first second
  */
 export const backUp = (
   node: StoreComponents,

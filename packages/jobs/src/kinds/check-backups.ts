@@ -21,9 +21,9 @@ type Components = StoreComponents & RebuildComponents
 const DAMAGE: ReadonlySet<string> = new Set(['BACKUP_DAMAGED', 'BACKUP_NOT_FOUND', 'FILE_INVALID'])
 
 /**
- * Begins to read all backups of a database, to replay its history, and to ask the nodes of its replicas whether they can make the next
- * backup.
- * @throws DbClusterError `BACKUPS_OFF`; `BACKUP_STORE_FAILED` if it failed within a second
+ * Starts a job that checks the backups of a database. The job reads every backup, replays the archived writes, and asks the replicas'
+ * nodes whether they can make the next backup.
+ * @throws DbClusterError `BACKUPS_OFF`, or `BACKUP_STORE_FAILED` if the store fails within the job's first second
  */
 export const checkBackups = async (
   node: Components,
@@ -83,7 +83,7 @@ const checkHistory = async (
     const subject = { network: backups.catalog().network, database: name, backups: checked, only }
     return { damaged, replayed, gaps: await backups.historyReader.gaps(subject, work.signal) }
   } catch (thrown) {
-    // Listing the stretches can find damage too, because it reads the first segment of each timeline.
+    // Listing the history can find damage too, because it reads the first segment of each timeline. Add that damage to the report.
     const { code, message } = toDbClusterError(thrown)
     const last = checked.at(-1)
     if (code !== 'BACKUP_DAMAGED' || last === undefined) throw thrown
@@ -91,7 +91,7 @@ const checkHistory = async (
   }
 }
 
-/** Replays a stretch, and compares the result with the next image. @returns what is wrong, if anything */
+/** Replays one range of the history, and compares the result with the next backup image. @returns a description of the fault, if any */
 const faultOf = async (node: Components, stretch: Stretch, work: JobContext): Promise<string | undefined> => {
   const { directory, signal, report } = work
   const [to, image] = [join(directory, 'replayed.sqlite'), join(directory, 'image.sqlite')]

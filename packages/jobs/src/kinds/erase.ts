@@ -31,7 +31,7 @@ export type EraseComponents = StoreComponents & KeyListComponents & JobListCompo
 interface Subject {
   readonly app: string
   readonly database: string
-  /** The internal name. */
+  /** The database's internal name, which includes the app prefix. */
   readonly name: string
 }
 
@@ -40,8 +40,8 @@ const NODES_WITHIN_MS = 45_000
 const POLL_MS = 100
 
 /**
- * Begins to erase a name: its database, if it has one, and all that is left of earlier ones. The job puts that order into the metadata, and
- * each node's `Eraser` carries it out.
+ * Starts a job that erases the database of this name, if any, and all data left from earlier databases of the name. The job records the
+ * erasure in the metadata, and each node's `Eraser` then deletes that node's data.
  * @throws DbClusterError `FORBIDDEN`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `INSUFFICIENT_NODES`, `CONFLICT`
  */
 export const eraseDatabase = async (
@@ -66,7 +66,7 @@ export const eraseDatabase = async (
   })
 }
 
-/** The error of an erasure that has begun, and may have done any part of its work. */
+/** The error for an erasure that failed after it began, so that an unknown part of the data is already deleted. */
 export const incomplete = (database: string, cause: unknown): DbClusterError => {
   const { code, message, hint, details } = toDbClusterError(cause)
   const why = code === 'INTERNAL' ? 'it failed inside the node' : message
@@ -95,7 +95,7 @@ const checkErasable = ({ coordinator, network }: EraseComponents, { name, databa
   )
 }
 
-/** Refuses a retry if the name was reused. An unreachable node may have run the first attempt, and the name may now belong to another customer. */
+/** Refuses a retry if the name has been reused. The first attempt may have succeeded unseen, and another customer may now own the name. */
 const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: Subject): void => {
   const record = coordinator.database(name)
   if (record === undefined || lifeOf(record) === 1) return
@@ -105,7 +105,7 @@ const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: S
   )
 }
 
-/** Refuses the erasure while a job copies from or to the database. The report would miss that copy, and a restore would bring the rows back. */
+/** Refuses the erasure while a job copies from or to the database. Otherwise the report would miss the copy, or a restore would bring rows back. */
 const checkUnused = async (node: EraseComponents, context: RequestContext, database: string): Promise<void> => {
   const other = (await runningJobsOfApp(node, context)).find(
     (job) => isJobActive(job) && (job.source === database || (job.source !== undefined && job.database === database)),
@@ -122,7 +122,7 @@ const erase = async (node: EraseComponents, subject: Subject, job: JobContext): 
   const keys = keysNaming(node, app, database)
   const takeOut = (some: readonly KeyNaming[]) =>
     Promise.all(some.map(({ recordId: id }) => coordinator.ask({ kind: 'putKey', id, without: database })))
-  // First remove the name from the keys that outlast the database. Otherwise a request with such a key would create the database again.
+  // First remove the name from the API keys that stay valid after the deletion. Otherwise a request with such a key would recreate the database.
   await takeOut(keys.filter(({ outlasts }) => outlasts))
   const generation = await endGeneration(node, name)
   const pending = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId)
@@ -148,7 +148,7 @@ const erase = async (node: EraseComponents, subject: Subject, job: JobContext): 
   return { phase: 'done', bytes: null, erased, ...(notes.length > 0 && { notes }) }
 }
 
-/** Deletes the database unless that is done. @returns the generation that has ended */
+/** Deletes the database, unless it is already deleted. @returns the generation of the deleted database */
 const endGeneration = async ({ coordinator }: EraseComponents, name: string): Promise<number> => {
   const known = coordinator.record(name)
   return (known?.deleted === true ? known : (await coordinator.ask({ kind: 'delete', name })).record).decree.generation

@@ -25,7 +25,7 @@ import type { JobOrder } from '../work.js'
 /** If a follower needs longer than this to catch up, the leader's node does the export. */
 const CATCH_UP_MAX_MS = 1_000
 const POLL_MS = 20
-/** Errors that the leader's node would return too. */
+/** After these errors on a follower, the export is not retried on the leader's node, because it would fail there too. */
 const CERTAIN: ReadonlySet<string> = new Set(['CANCELLED', 'CONCURRENCY_LIMITED', 'TABLE_NOT_FOUND'])
 
 interface Components extends CopyComponents, Pick<AdminComponents, 'limits' | 'network' | 'planner'> {
@@ -33,8 +33,8 @@ interface Components extends CopyComponents, Pick<AdminComponents, 'limits' | 'n
 }
 
 /**
- * Begins to write a database into a file, on a node whose replica has everything.
- * @throws DbClusterError `DATABASE_NOT_FOUND`, `INVALID_REQUEST`; why it failed, if it did so within a second
+ * Starts a job that exports a database to a file. The job runs on a node whose replica has every acknowledged write.
+ * @throws DbClusterError `DATABASE_NOT_FOUND`, `INVALID_REQUEST`, or the job's error if the job fails within its first second
  */
 export const exportDatabase = async (
   node: Components,
@@ -87,7 +87,7 @@ const exportWork = (node: Components, context: RequestContext, operation: JobOrd
 
 /**
  * Begins an export from the local replica, which must have every write acknowledged before the request. A sleeping replica stays asleep.
- * @throws DbClusterError `CONCURRENCY_LIMITED`; why it failed, if it did so within a second
+ * @throws DbClusterError `CONCURRENCY_LIMITED`, or the job's error if the job fails within its first second
  */
 const beginExport = (
   node: Components,
@@ -97,7 +97,7 @@ const beginExport = (
   const { copies, gates } = node
   return start(async ({ directory, signal, report }) => {
     const [copy, to] = [join(directory, 'copy.sqlite'), join(directory, `export.${format}`)]
-    // The database does not fall asleep before it is copied.
+    // Keep the database from falling asleep until the copy is complete.
     const leave = gates.enterAsleep(name, 'export')
     const copied = await copyWhole(node, name, { to: copy, signal, files: 2, isComplete: true }).finally(leave)
     if (copied === undefined) throw changedMeanwhile(name)
@@ -115,8 +115,8 @@ const changedMeanwhile = (name: string): DbClusterError =>
   })
 
 /**
- * Begins an export from a replica on this node that does not lead, so that the file need not pass from node to node.
- * @returns undefined if the leader's node has to do it: there is no such replica here, or it is behind, or it cannot be copied
+ * Begins an export from a follower on this node, so that the file need not be sent from node to node.
+ * @returns undefined if the leader's node must export instead, because the local follower is missing, lags behind or cannot be copied
  * @throws DbClusterError `CONCURRENCY_LIMITED`, `TABLE_NOT_FOUND`
  */
 const exportAtFollower = async (
@@ -136,7 +136,7 @@ const exportAtFollower = async (
   }
 }
 
-/** Whether our replica follows, and has applied everything that was acknowledged before this call. */
+/** Whether the local replica is a follower and has applied every write acknowledged before this call. Waits briefly for it to catch up. */
 const hasCaughtUp = async (
   { network, databases }: Components,
   context: RequestContext,
@@ -153,7 +153,7 @@ const hasCaughtUp = async (
     timeoutMs: CATCH_UP_MAX_MS,
   })
   const { applied } = result as OperationResults['locate']
-  // The leader's node may already have a newer database of this name.
+  // Compare log indexes only within one Raft cluster. The leader's node may already have a newer database of this name.
   if (applied === undefined || !hasLineage(record, applied)) return false
   while (performance.now() < untilMs) {
     context.deadline.check()

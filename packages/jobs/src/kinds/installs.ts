@@ -11,7 +11,7 @@ import type { Source } from '../install/sources/source.js'
 import { fromUpload, type UploadComponents } from '../install/sources/upload.js'
 import type { JobOrder } from '../work.js'
 
-/** Makes a database from a file that the caller sends next. */
+/** Creates a database from a file that the caller uploads after this request. */
 export const importFile = async (
   node: InstallComponents & UploadComponents,
   context: RequestContext,
@@ -39,7 +39,7 @@ export const restore = (
   })
 }
 
-/** Makes a new database from what another one holds now, or held at a moment. */
+/** Creates a database as a copy of the current or a past state of another database. */
 export const branch = async (
   node: InstallComponents & PastComponents & PresentComponents,
   context: RequestContext,
@@ -47,7 +47,7 @@ export const branch = async (
 ): Promise<TransferStatus> => {
   const { database, as: target, expiresAtMs } = operation
   const isPast = operation.atMs !== undefined || operation.before !== undefined
-  // A past state may contain rows that were deleted since, so it needs the scope of a restore.
+  // Require the same scope as for a restore, because a past state may contain rows that have been deleted since.
   if (isPast) authorize(context.principal, OPERATIONS.restore.scope, database)
   if (context.hops === 0) {
     checkOtherName(operation, `a branch of ${database} cannot have the name of its source`)
@@ -67,7 +67,7 @@ export const branch = async (
   return fromPast(node, context, operation, (source) => install.start(withPresentSettings(source), start))
 }
 
-/** Replaces a database with what another one holds now. */
+/** Replaces a database with a copy of the current state of another database. */
 export const promote = async (
   node: InstallComponents & PresentComponents,
   context: RequestContext,

@@ -11,7 +11,7 @@ import { atOneHolder, checkUnprotected, type RequestContext } from '@dbcluster/r
 import type { JobOrder } from '../work.js'
 
 /**
- * Begins to delete the backups and the history of a database. An existing database gets a new image first.
+ * Starts a job that deletes the backups and the archived writes of a database. If the database still exists, the job first takes a new backup.
  * @throws DbClusterError `BACKUPS_OFF`, `FORBIDDEN`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `DATABASE_UNAVAILABLE`
  */
 export const purgeHistory = async (

@@ -13,14 +13,14 @@ export interface GaugeSources extends Pick<Watched, 'backups' | 'version' | 'rql
     Partial<Pick<Watched['coordinator'], 'nodes'>>
   readonly census: Census
   readonly network: Pick<Watched['network'], 'peerId' | 'connectedPeers' | 'health' | 'stats'>
-  /** Bytes of a replica's directory. */
+  /** Returns the size of a replica's directory in bytes. */
   readonly diskBytes: (name: string) => Promise<number>
   readonly dataDir: string
   /** The replication factor of new databases. @default 3 */
   readonly replicationFactor?: number
 }
 
-/** Gauges of one node. They ask no other node, so a scrape is quick, and works when the others are down. */
+/** The gauges of one node. They read only local state, so a scrape is quick, and works while other nodes are down. */
 export const nodeGauges = ({
   coordinator,
   census,
@@ -32,7 +32,7 @@ export const nodeGauges = ({
   backups,
   replicationFactor = 3,
 }: GaugeSources): NodeGauges => {
-  /** The replicas whose size is reported: all local ones, or only awake and recently used ones if they exceed the limit of labels. */
+  /** Selects the local replicas whose size is reported. Above `DATABASE_LABELS_MAX` replicas, selects only those awake or recently used. */
   const measured = (used: readonly string[]): readonly string[] => {
     const groups = census.groupsOn(network.peerId)
     if (groups.reduce((sum, { names }) => sum + names.size, 0) <= DATABASE_LABELS_MAX) return namesOf(groups)
@@ -80,7 +80,7 @@ const healthOf = ({
   census,
   network,
 }: Pick<GaugeSources, 'coordinator' | 'census' | 'network'>): DatabasesHealth => {
-  // A node that is not a member yet may reach no other node, so it cannot judge the health of databases.
+  // Report no problems until this node is a member. Before that it may reach no other node, so it cannot judge the health of databases.
   if (!coordinator.admitted) return { unavailable: 0, replicasMissing: 0 }
   const answering = new Set(network.connectedPeers().filter((peerId) => network.health(peerId).state !== 'unhealthy'))
   answering.add(network.peerId)

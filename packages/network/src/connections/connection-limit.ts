@@ -16,7 +16,7 @@ export interface ConnectionLimitParts {
 }
 
 /**
- * Refuses connections beyond `maxConnections`. Wanted peers, which on a node are the members of its network, do not count. So
+ * Refuses connections beyond `maxConnections`. The peers that this host redials (on a node, the network's members) do not count. So
  * applications cannot lock members out, and members cannot lock applications out.
  */
 export class ConnectionLimit {
@@ -63,8 +63,8 @@ export class ConnectionLimit {
   }
 
   /**
-   * Tracks a new handshake, and aborts the oldest one at the limit. A real handshake takes milliseconds, so it completes even
-   * during a flood of silent connections. Refusing the newest one would let such a flood lock peers out.
+   * Tracks a new handshake. If too many are pending, aborts the oldest, because refusing the newest would let a flood of silent
+   * connections lock peers out. A real handshake takes only milliseconds, so it completes even during such a flood.
    */
   #begin(connection: MultiaddrConnection): false {
     this.#handshakes.add(connection)

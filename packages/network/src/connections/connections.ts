@@ -10,7 +10,7 @@ import { bareAddress } from '../peers/address-book.js'
 
 type Patience = 'shared' | 'each'
 
-/** A part that learns of each change before the application's listeners do. */
+/** A component that is notified when a peer connects or disconnects, before the application's listeners are. */
 interface PeerObserver {
   connected(peerId: string): void
   disconnected(peerId: string): void
@@ -33,7 +33,7 @@ export class Connections {
   /** Undefined while the host is stopped. */
   libp2p: Libp2p | undefined
   readonly #parts: ConnectionsParts
-  /** A sorted cache of the peer ids. Every request reads them, and libp2p would encode each id again. */
+  /** The sorted ids of the connected peers. They are cached, because every request reads them, and libp2p would encode each id again. */
   #peers: readonly string[] = []
 
   constructor(parts: ConnectionsParts) {
@@ -58,8 +58,8 @@ export class Connections {
   }
 
   /**
-   * @param patience whether all known addresses share the time of one dial, or each of them gets that time
-   * @throws when the peer can't be reached at any known address within that time
+   * @param patience `shared` allows one dial timeout in total; `each` multiplies the timeout by the number of known addresses
+   * @throws if the peer cannot be reached at any known address before the timeout
    */
   async connect(peerId: string, patience: Patience = 'shared'): Promise<Connection> {
     const open = this.of(peerId).filter(({ status }) => status === 'open')

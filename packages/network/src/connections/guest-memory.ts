@@ -3,7 +3,7 @@ import type { NetworkConfig } from '../config.js'
 import type { NetworkCounts } from '../network.js'
 import type { Connections } from './connections.js'
 
-/** Memory is counted again after traffic of this fraction of the limit. Counting more often is costly, because it visits every stream. */
+/** Memory is recounted each time traffic reaches this fraction of `guestMaxBytes`. A count visits every stream, so it must not be frequent. */
 const COUNT_EVERY = 1 / 16
 
 /** The memory that one incoming stream takes. */
@@ -24,7 +24,7 @@ export interface GuestMemoryParts {
 
 /**
  * Limits the total memory held for guests (peers that are not members). A limit per peer would not help, because anyone with the
- * network key can connect as many peers. At the limit, the guests with the most memory are disconnected.
+ * network key can connect under many peer ids. Above the limit, the guests that use the most memory are disconnected.
  */
 export class GuestMemory {
   readonly #parts: GuestMemoryParts

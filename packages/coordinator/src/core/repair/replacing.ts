@@ -16,22 +16,22 @@ import type { Repair } from '../replica/watch.js'
  */
 
 /**
- * The time limit of each phase. The limits are generous, because no caller waits for a replacement. If shortening the log takes
- * longer than its limit, sending the whole log is just as fast.
+ * The time limit of each phase. The limits are generous, because no caller waits for a replacement. The limit of `shortening` is
+ * the time after which truncating the Raft log is no faster than sending the whole log to the newcomer.
  */
 const PHASE_MS = { asking: 4_000, starting: 25_000, shortening: 5_000, joining: 30_000 } as const
 /** How often the leader's node repeats its request to the newcomer's node, in case a message is lost. */
 const AGAIN_MS = 1_000
-/** The shortest pause between two attempts to reach a newcomer. It grows to an eighth of the time so far. */
+/** The shortest pause between two attempts to reach a newcomer. The pause grows to an eighth of the repair's duration, up to `AGAIN_MS`. */
 const DIAL_MS = 25
-/** A busy node has room again in a moment. The leader's node waits for it if no other offer spreads the replicas as well. */
+/** The pause before offers are requested again, if a busy node would spread the replicas better than any offer. Nodes are busy only briefly. */
 const BUSY_PAUSE_MS = 200
 const BUSY_TRIES = 25
 const RETRY_MS = { firstMs: 2_000, maxMs: 60_000 } as const
-/** The warning for an unchanged reason is repeated after this many attempts, which is every ten minutes. */
+/** While attempts keep failing for the same reason, the node warns once in this many attempts, which is every ten minutes. */
 const LOG_EVERY = 10
 
-/** Asks other nodes for room. */
+/** Begins a replacement: asks other nodes whether they can host a new replica. */
 export const seekNewcomer = (pass: ReconcileContext, { voters, wanted }: RepairFacts): void => {
   const { context, record, saved, nowMs } = pass
   const asked = candidates(context, voters, wanted)
@@ -50,7 +50,7 @@ export const seekNewcomer = (pass: ReconcileContext, { voters, wanted }: RepairF
       asked: asked.map((peerId) => context.labelOf(peerId)),
     })
   const { name, clusterId } = saved
-  // `emit` sends after the placement is published, so the newcomer cannot get an address that the placement uses.
+  // Use `emit`, which sends only after the placement is published. Otherwise a node could offer an address that the placement already uses.
   for (const to of asked)
     pass.emit({ type: 'send', to, message: { type: 'NODE_REPLACEMENT_NEEDED', name, clusterId, repairId, record } })
 }
@@ -77,7 +77,7 @@ export const onDialled = (pass: ReconcileContext, { question, answer: isReached 
   pass.emit({ type: 'shortenLog', ...keyOf(pass.replica) })
 }
 
-/** Continues with the join even if shortening the log has failed. The newcomer then only needs longer to catch up. */
+/** Moves on to the phase `joining`, even if the Raft log could not be truncated. A longer log only makes the newcomer catch up more slowly. */
 export const onLogShortened = (pass: ReconcileContext): void => {
   const { repair } = pass.replica.watch
   if (repair?.phase !== 'shortening') return
@@ -108,7 +108,7 @@ export const instruct = (pass: ReconcileContext, joins: boolean): void => {
   pass.emit({ type: 'send', to: assignment.peerId, message })
 }
 
-/** @returns whether the newcomer is a voter now, and the attempt is over */
+/** Ends the replacement if the newcomer has become a voter. @returns whether the replacement has ended */
 export const hasJoined = (pass: ReconcileContext, voters: readonly VoterStanding[]): boolean => {
   const { repair } = pass.replica.watch
   const newcomer = voters.find(({ raftId }) => raftId === repair?.newcomer?.raftId)
@@ -121,7 +121,7 @@ export const hasJoined = (pass: ReconcileContext, voters: readonly VoterStanding
   return true
 }
 
-/** Handles the timeout of a phase. In the phase `starting`, it also requests the newcomer's start and tries to reach it. */
+/** Handles the timeout of a phase. In the phase `starting`, also asks the chosen node to start the newcomer, and dials its Raft port. */
 export const continueRepair = (pass: ReconcileContext): boolean => {
   const { repair } = pass.replica.watch
   if (repair === undefined) return false
@@ -142,11 +142,11 @@ export const continueRepair = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Ends the replacement. If the newcomer may be joining, the next poll of the voters finds it. */
+/** Abandons the replacement. A newcomer that may already be joining is not cancelled, because the next poll of Raft's voters finds it. */
 export const abandonRepair = (pass: ReconcileContext, reason: string): void => {
   const { repair } = pass.replica.watch
   if (repair === undefined) return
-  // Cancel a newcomer that was not asked to join yet. Otherwise it would hold a place until the database wakes again.
+  // Cancel a newcomer that was not asked to join yet. Otherwise it would occupy a place to stay awake until the database wakes again.
   if (repair.newcomer !== undefined && repair.phase !== 'joining') cancel(pass, repair.newcomer)
   pass.log('info', 'A replacement was cancelled', { reason })
   pass.watch({ repair: undefined })
@@ -159,13 +159,13 @@ const enter = (
 ): void =>
   pass.watch({ repair: { ...repair, phase, deadlineMs: pass.nowMs + PHASE_MS[phase], againMs: 0, dialAtMs: 0 } })
 
-/** Chooses the best offer, after all nodes have answered or the time is over. */
+/** Chooses the best offer to host the newcomer, after all nodes have responded or the phase has timed out. */
 const choose = (pass: ReconcileContext): void => {
   const { repair, failedOn, busyTries = 0 } = pass.replica.watch
   if (repair === undefined) return
   const { context, nowMs } = pass
   const { offers, declined } = repair.answers
-  // A node that a newcomer failed on is chosen last.
+  // Prefer the nodes on which no newcomer has failed yet.
   const untried = offers.filter(({ peerId }) => !failedOn.has(peerId))
   const usable = (untried.length > 0 ? untried : offers).map((offer) => ({
     offer,

@@ -1,4 +1,4 @@
-/** Names by their urgency, the lowest number first, and then in the order of their arrival. There are few different urgencies. */
+/** A priority queue of names: the lowest urgency number comes first, then the earliest arrival. It assumes few distinct urgencies. */
 export class UrgencyQueue {
   readonly #urgencies = new Map<string, number>()
   readonly #names = new Map<number, Set<string>>()

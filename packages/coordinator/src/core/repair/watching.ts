@@ -23,24 +23,24 @@ import { abandonRepair, cancel, hasJoined, instruct, seekNewcomer } from './repl
  * one change, and polls again. It stores nothing: the node of the next leader continues from Raft's configuration.
  */
 
-/** Interval between polls of Raft during a change. */
+/** The interval between polls of Raft while the members of the cluster change. */
 const BUSY_POLL_MS = 150
-/** The poll interval for an rqlited that is starting and does not answer yet. It may be trying old addresses of the other replicas. */
+/** The poll interval while a starting rqlited does not respond yet, for example because it tries old addresses of the other replicas. */
 const START_POLL_MS = 500
-/** Time limit of a poll or a removal. */
+/** The timeout for a poll of Raft, and for the removal of a voter. */
 const ANSWER_MS = 15_000
-/** A database is unavailable after this time without a leader: every election is over by then. */
+/** A database counts as unavailable after this time without a leader, because any election would have ended by then. */
 const UNAVAILABLE_MS = 10_000
-/** A member that changes its address leaves the configuration for about a round trip, even if its node reports it as active. */
+/** How long an active member may be missing from Raft's configuration. A change of address removes a member for about one round trip. */
 const ABSENT_MS = 1_000
-/** A replica that reports `starting` may still be joining. rqlited tries for this long, see `joinLimitMs`. */
+/** How long a starting member may be missing from Raft's configuration. rqlited tries to join for this long (see `joinLimitMs`). */
 const STARTING_MS = 12_000
-/** Pause before a leader tries again to find a moment without queries, in which it removes its own replica. */
+/** The pause before the leader's node tries again to remove its own replica, after running queries have prevented the removal. */
 const HANDOVER_PAUSE_MS = 1_000
-/** After this time, a drain removes the leader's replica even while queries run. No transaction stays open for longer. */
+/** After this time, a drain removes the leader's replica even while queries run. By then, any earlier transaction has ended. */
 const HANDOVER_MS = 60_000
 
-/** Looks at Raft from time to time, while the replica is awake. */
+/** Polls the Raft state of the local rqlited periodically, while the replica is awake. */
 export const pollRaft = (pass: ReconcileContext): boolean => {
   const { phase, saved, process, watch, closing } = pass.replica
   const isAwake = (phase === 'up' || phase === 'stopping') && saved.role !== 'warm'
@@ -53,34 +53,34 @@ export const pollRaft = (pass: ReconcileContext): boolean => {
   // Do not poll while the database falls asleep. A read through Raft adds a log entry, which replicas that already sleep would lack.
   const fallsAsleep = phase === 'stopping' || closing !== undefined
   if (process === 'down' || fallsAsleep || !pass.isDue(watch.pollAtMs)) return false
-  // A read through Raft fails without a leader. The next poll is then a plain one, which shows that the leader is missing.
+  // Read through Raft only if the last poll showed this replica as leader. Without a leader that read fails, and only a plain poll shows why.
   poll(pass, watch.repair?.phase === 'joining' && watch.leads === true)
   return true
 }
 
-/** Handles the local rqlited's view of its cluster. With `prove` it was read through Raft, so it is committed. */
+/** Handles the result of a poll of the local rqlited. If `question.prove` is set, the poll read through Raft, so the result is committed. */
 export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: HostAnswer<'lookAtRaft'>): void => {
   const { record, context, saved, nowMs } = pass
   const isBusy = pass.replica.watch.repair !== undefined
   const isComingUp = view === undefined && pass.replica.process === 'starting'
-  // With a surplus voter, the leader may remove itself. Poll more often, because the next leader must publish the new placement.
+  // Poll more often while there is a surplus voter. The leader may remove itself, and the next leader must then publish the new placement.
   const mayLeadSoon = record !== undefined && pass.placed.length > wantedReplicas(record)
   const pauseMs = Math.min(
     context.config.repairLookMs,
     isComingUp || mayLeadSoon ? START_POLL_MS : Number.POSITIVE_INFINITY,
   )
-  // Polling an idle replica costs less than a timer does. So round the time, and let all idle replicas share one timer.
+  // Round the time of the next poll, so that all idle replicas share one timer. A timer for each would cost more than the poll itself.
   const nextMs = view?.rests === true ? (Math.round(nowMs / pauseMs) + 1) * pauseMs : nowMs + pauseMs
   pass.watch({ pollAtMs: isBusy ? nowMs + BUSY_POLL_MS : nextMs, leads: view?.isLeader === true })
   pass.watch({ isPolling: false, awaitsSlot: false, ...(view && { dataBytes: view.dataBytes }) })
   if (record === undefined || view === undefined) return
-  // rqlited answers, so the directory has been renamed. Do not wait until the replica serves: without a majority, it never will.
+  // A response from rqlited proves that its directory has the final name. Do not wait until the replica serves, which needs a majority.
   pass.become({ takesName: false })
-  // An operator recovered this database from another replica. Ours is obsolete, so its voters are ignored.
+  // Ignore the voters of the local replica if it is obsolete, because an operator has recovered the database from another replica.
   if ((saved.recovery ?? 0) < (record.placement?.recovery ?? 0)) return
   noteLeader(pass, view)
-  // This node learns the replica's recovery number only when rqlited is ready. A placement without that number would mark the
-  // replica as obsolete.
+  // Wait until rqlited is ready, because only then does this node learn the replica's recovery number. A placement published
+  // without that number would mark the replica as obsolete.
   if (pass.replica.process !== 'ready') return
   confirmPlacement(pass, view)
   if (isFleetingAbsence(pass, view)) return pass.watch({ pollAtMs: nowMs + BUSY_POLL_MS })
@@ -94,7 +94,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const placement = newPlacement(pass, view, wanted)
   const action = nextAction(pass, facts)
   const leftovers = leftoversOf(pass, voters)
-  // A read through Raft adds a log entry, so this node requests one only when there is something to do.
+  // Confirm the view with a read through Raft only if there is something to do, because that read adds a log entry.
   if (action === undefined && placement === undefined && leftovers.length === 0) return
   if (!question.prove) return poll(pass, true, question.wanted)
   pass.placement = placement
@@ -103,7 +103,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   action?.()
 }
 
-/** Replicas left over from earlier attempts. Their nodes report them, but they are neither voters nor the current newcomer. */
+/** The replicas left over from earlier replacements. Their nodes report them, but they are neither voters nor the current newcomer. */
 const leftoversOf = ({ context, known, saved, replica }: ReconcileContext, voters: readonly VoterStanding[]) =>
   Object.entries(known?.replicas ?? {}).flatMap(([peerId, { value }]) => {
     const { clusterId, status, address } = value
@@ -114,7 +114,6 @@ const leftoversOf = ({ context, known, saved, replica }: ReconcileContext, voter
     return isWanted ? [] : [{ peerId, raftId }]
   })
 
-/** Handles the result of a request to remove a voter. */
 export const onVoterRemoved = (pass: ReconcileContext, { question, error }: HostAnswer<'removeVoter'>): void => {
   const { raftId, whenQuiet } = question
   if (whenQuiet === true && error?.code === 'CONFLICT') {
@@ -130,7 +129,7 @@ const poll = (pass: ReconcileContext, prove: boolean, wanted?: number): void => 
   pass.emit({ type: 'lookAtRaft', ...keyOf(pass.replica), prove, ...(wanted === undefined ? {} : { wanted }) })
 }
 
-/** An operator wants another number of replicas. The request repeats until the leader's node has written it to the placement. */
+/** Handles an operator's request to change the number of replicas. The sender repeats the request until the placement has the new number. */
 export const onResize = (pass: ReconcileContext, _from: string, message: NodeMessageOf<'DATABASE_RESIZE'>): void => {
   const { replicationFactor } = message
   if (pass.record === undefined || wantedReplicas(pass.record) === replicationFactor) return
@@ -139,7 +138,7 @@ export const onResize = (pass: ReconcileContext, _from: string, message: NodeMes
   if (phase === 'up' && process === 'ready') poll(pass, false, replicationFactor)
 }
 
-/** Logs once that a database lost its majority, with advice, and once that it has recovered. */
+/** Tracks whether the database has a leader. Logs once when the database becomes unavailable, and once when it is available again. */
 const noteLeader = (pass: ReconcileContext, view: RaftSeen): void => {
   const { nowMs, replica, context } = pass
   const { leaderlessSinceMs = nowMs, isUnavailable } = replica.watch
@@ -175,8 +174,8 @@ const isFleetingAbsence = (pass: ReconcileContext, view: RaftSeen): boolean => {
 }
 
 /**
- * Whether this node may change the members. Usually only the leader's node may. If that node is dead but its rqlited still leads,
- * the live node with the lowest peer id acts through that rqlited, and removes it first.
+ * Whether this node may change the cluster's members. Usually only the leader's node may. If the leader's node is dead but its rqlited
+ * still leads, the live node with the lowest peer id makes the changes through that rqlited. Its first change removes that leader.
  */
 const mayAct = ({ context }: ReconcileContext, view: RaftSeen, voters: readonly VoterStanding[]): boolean => {
   if (view.isLeader) return true
@@ -185,7 +184,7 @@ const mayAct = ({ context }: ReconcileContext, view: RaftSeen, voters: readonly 
 }
 
 /**
- * Builds a placement from Raft's voters. Its epoch is the last log index at the poll, which is at least the index of the configuration.
+ * Builds a placement from Raft's voters. The epoch is the last log index at the poll, so it is never below the index of Raft's configuration.
  * @returns undefined if the placement has not changed, or if this node does not know the address of a voter
  */
 const newPlacement = (
@@ -229,7 +228,7 @@ const nextAction = (pass: ReconcileContext, facts: RepairFacts): (() => void) | 
 }
 
 /**
- * Removes a voter. If that is the leader itself, new queries wait meanwhile. Otherwise open transactions would break, and writes
+ * Removes a voter. While the leader removes itself, the node holds new queries back. Otherwise open transactions would break, and writes
  * would have an unknown outcome.
  */
 const remove = (

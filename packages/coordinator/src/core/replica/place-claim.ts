@@ -7,47 +7,47 @@ import { isRecovering, runOf } from './replica.js'
 
 /** The wake cost of a database grows by 1 for every 25 MiB, because rqlite 8 rewrites the whole file at each start. */
 const WAKE_COST_BYTES = 25 * 1024 * 1024
-/** With this bound, even the largest database gives its place up when nobody uses it. */
+/** Caps the wake cost, so that even the largest database is evicted when nobody uses it. */
 const WAKE_COST_MAX = 8
 
-/** What the policy needs to know of a replica that has a place, or waits for one. */
+/** What the eviction policy knows about a replica that has, or waits for, a place (the node's permission to run an rqlited). */
 export interface Claim {
   readonly app: string
   /**
-   * - `waiting`: it has no place
-   * - `incomplete`: its database has too few places on other nodes to serve
-   * - `stalled`: its database has enough places, and no leader
-   * - `starting`: its database has enough places, and does not serve yet
-   * - `serving`
-   * - `leaving`: its process ends
+   * - `waiting`: the replica has no place to stay awake
+   * - `incomplete`: the database cannot serve, because too few of its other replicas have places
+   * - `stalled`: the database has enough places, but no leader
+   * - `starting`: the database has enough places, but does not serve yet
+   * - `serving`: a majority of the replicas is ready
+   * - `leaving`: the replica's process is stopping
    */
   readonly state: 'waiting' | 'incomplete' | 'stalled' | 'starting' | 'serving' | 'leaving'
-  /** A newcomer, or a replica that an operator recovers. It comes first in the queue. */
+  /** Whether the replica goes to the front of the queue. True for a newcomer to a cluster, and for a replica that an operator recovers. */
   readonly isUrgent: boolean
-  /** Whether the replica may use the place that is reserved for repairs. */
+  /** Whether the replica may use the place to stay awake that the node reserves for repairs. */
   readonly isForRepair: boolean
   /** Whether the replica is exempt from eviction. */
   readonly isPinned: boolean
   /**
-   * Whether this replica can take a place without the risk of a deadlock. That holds if the database then has enough places to
+   * Whether this replica can take a place to stay awake without risking a deadlock. True if the database then has enough places to
    * serve, or if its replicas on all nodes with a lower peer id have places.
    */
   readonly isInOrder: boolean
-  /** How many replicas on other nodes have places: none (`new`), too few to serve (`needed`), or enough (`spare`). */
+  /** How many replicas on other nodes have a place to stay awake: none (`new`), too few to serve (`needed`), or enough (`spare`). */
   readonly demand: 'needed' | 'spare' | 'new'
-  /** Set if a replica of the database is still starting, or else if one is waiting for a place. */
+  /** `starting` if any replica of the database is still starting. Otherwise `waiting` if another replica waits for a place to stay awake. */
   readonly laggard: 'waiting' | 'starting' | undefined
-  /** The cost of its next wake: 1 for a small database, at most `WAKE_COST_MAX`. */
+  /** The relative cost of waking the replica again: 1 for a small database, at most `WAKE_COST_MAX`. */
   readonly wakeCost: number
 }
 
-/** Undefined if the replica neither has a place nor waits for one. */
+/** Describes a replica for the eviction policy. Returns undefined if the replica neither has a place to stay awake nor waits for one. */
 export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   const { replica, saved, record, hosting } = pass
   if (!replica.hasPlace && !wantsPlace(pass)) return undefined
   const isUrgent = saved.role !== undefined || isRecovering(replica)
   const run = replica.wish?.run ?? saved.run
-  // All replicas of a newly established cluster are running, even if their first reports have not arrived yet.
+  // In a newly established cluster, treat a replica without a report as `starting`, because all replicas are known to be running.
   const unreported =
     record !== undefined && run === 1 ? { clusterId: saved.clusterId, status: 'starting' as const } : undefined
   const peers = peersOf(pass).map(({ peerId }) => ({ peerId, state: pass.stateOf(peerId) ?? unreported }))
@@ -73,7 +73,7 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   }
 }
 
-/** Whether a replica without a place would start now if it had one. */
+/** Whether the replica would start now if the node gave it a place to stay awake. */
 export const wantsPlace = (pass: ReconcileContext): boolean => {
   const { replica, context, nowMs } = pass
   return replica.phase === 'asleep'
@@ -82,9 +82,9 @@ export const wantsPlace = (pass: ReconcileContext): boolean => {
 }
 
 /**
- * Whether a successor must wait until the empty database that it replaces is sealed. That database must be awake for the seal, so
- * the successor takes no place before then. The first replica is on the node that seals; the other replicas wait for its first
- * report.
+ * Whether a new database (a successor) must wait until the empty database that it replaces is sealed against new tables. Sealing
+ * needs the empty database awake, so the successor must not take a place to stay awake before then. The node of the successor's
+ * first replica does the sealing. The other nodes wait for the first status report of that replica.
  */
 export const awaitsSeal = (pass: ReconcileContext): boolean => {
   const { known, context, hosting } = pass
@@ -97,13 +97,13 @@ export const awaitsSeal = (pass: ReconcileContext): boolean => {
 export const pinnedBy = (pass: ReconcileContext): string | undefined =>
   settingsOf(pass.record).hibernationTimeoutMs === 0 ? 'its hibernation_timeout is 0' : keepsPlaceFor(pass)
 
-/** The other replicas of its database, on nodes that answer. */
+/** The other replicas of the database, except those on nodes that do not respond. */
 export const peersOf = ({ known, record, others, context, hosting }: ReconcileContext): readonly ReplicaAssignment[] =>
   (record === undefined ? (known?.decree.replicas ?? []) : others).filter(
     ({ peerId }) => peerId !== context.self.peerId && context.isLive(peerId) && !hosting.health.misses(peerId),
   )
 
-/** A node reports `starting` for a run only when the replica has a place. */
+/** Whether a replica's reported state shows that it has a place to stay awake, in the awake period `run` or a later one. */
 export const hasPlace = (state: ReplicaState | undefined, run: number): boolean =>
   (state?.status === 'active' || state?.status === 'starting') && state.waits !== true && runOf(state) >= run
 

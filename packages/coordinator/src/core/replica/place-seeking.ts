@@ -4,12 +4,12 @@ import type { ReconcileContext } from './reconcile-context.js'
 import { wake, wakeFor } from './waking.js'
 
 /*
- * How a replica gets a place. A sleeping replica stays asleep while it waits. So its file remains readable, and the wake can be
- * dropped when no query needs it any more. A replica waits in the phase `up` if it is new, or if its database is awake on other
- * nodes.
+ * How a replica gets a place, which is the node's permission to run an rqlited. A sleeping replica stays asleep while it waits, so its
+ * file remains readable, and the wake can be cancelled when no query needs it any more. A replica waits in the phase `up` instead if it
+ * is new, or if its database is awake on other nodes.
  */
 
-/** Takes a place at once where there are plenty. Otherwise the replica is in the queue after this pass. */
+/** Drops an outdated wake request, or takes a place to stay awake if plenty are free. A replica that still needs a place is queued later. */
 export const seekPlace = (pass: ReconcileContext): boolean => {
   const { wish } = pass.replica
   if (wish !== undefined && (wish.run <= pass.saved.run || pass.isDue(wish.untilMs))) {
@@ -21,18 +21,18 @@ export const seekPlace = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** The replica has a place from now on. */
+/** Gives the replica a place to stay awake, and wakes the replica if a wake request is pending. */
 export const occupy = (pass: ReconcileContext): void => {
   const { phase, wish, failures } = pass.replica
   pass.become({ hasPlace: true })
   if (phase === 'asleep' && wish !== undefined) wakeFor(pass, wish.run)
-  // The report of a failure stays until the replica serves.
+  // Do not report `starting` after a failure, because the failure must stay visible until the replica serves.
   else if (pass.record !== undefined && failures === 0) pass.report({ status: 'starting' })
 }
 
 /**
- * Reports whether a replica of a new database has a place. The bootstrapping replica always reports, because the other replicas
- * wait for it. The others report only if some replica has to wait, so that the proposer allows more time.
+ * Reports whether a replica of a new database has a place to stay awake. The bootstrapping replica always reports, because the others
+ * wait for it. The others report only if some replica lacks a place, so that the node that proposed the creation allows more time.
  */
 export const reportWait = (pass: ReconcileContext): boolean => {
   const { replica, known, context } = pass
@@ -46,7 +46,7 @@ export const reportWait = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Whether this replica of a new database has nothing to join yet. Its rqlited would try in vain, and give up. */
+/** Whether this replica of a new database must wait for the bootstrapping replica. Started earlier, rqlited would fail to join and give up. */
 export const awaitsBootstrap = (pass: ReconcileContext): boolean => {
   const first = bootstrapperOf(pass)
   if (first === undefined || first === pass.context.self.peerId) return false
@@ -57,7 +57,7 @@ export const awaitsBootstrap = (pass: ReconcileContext): boolean => {
 const bootstrapperOf = ({ known }: ReconcileContext): string | undefined =>
   known?.established === false ? known.decree.replicas[0]?.peerId : undefined
 
-/** Wakes a database whose own `hibernation_timeout` is 0, and a successor that slept before its directory got its final name. */
+/** Wakes a database if its own `hibernation_timeout` is 0, or if it replaces another database and its directory is not renamed yet. */
 export const keepAwake = (pass: ReconcileContext): boolean => {
   const { phase, wish, takesName } = pass.replica
   if (phase !== 'asleep' || wish !== undefined || !pass.hosting.sync.synced) return false

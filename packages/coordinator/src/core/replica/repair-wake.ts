@@ -4,17 +4,17 @@ import type { ReconcileContext } from './reconcile-context.js'
 import type { Replica } from './replica.js'
 
 /*
- * A database that wakes while it needs a repair is repaired at once, and then sleeps again. The request to wake does not say why: each node
- * sees the need in the metadata.
+ * A database that wakes while it needs a repair is repaired at once, and then sleeps again. The wake request does not mention the
+ * repair, because each node can see in the metadata that a repair is needed.
  */
 
-/** How long a database stays awake for a repair that does not begin. */
+/** The longest time that a database stays awake to wait for its repair to begin. */
 export const KEPT_AWAKE_MS = 20_000
-/** How long a database keeps its places while it waits for a newcomer. Each node scales this by a factor from 1 to 2. */
+/** How long a database is safe from eviction while it waits for a new replica. Each node multiplies the time by a factor from 1 to 2. */
 const KEEPS_PLACE_MS = 3_000
-/** A wake counts as one for a repair if the node learns of the repair within this time after the replica is ready. */
+/** If the node learns of a needed repair within this time after the replica is ready, it assumes that the database woke for the repair. */
 const NEWS_MS = 1_000
-/** How often the leader's node tries to end the run after the repair, and the pause before each attempt. Followers commit the last entry meanwhile. */
+/** The number of attempts to put a repaired database to sleep, and the pause before each. The pause lets followers commit the last entry. */
 const SLEEP_TRIES = 10
 const SLEEP_AGAIN_MS = 200
 
@@ -28,7 +28,7 @@ export const staysAwakeFor = (view: NetworkView, { saved, watch }: Replica): str
 
 /**
  * Why a repair protects a database from eviction; undefined if it does not. A repair that makes no progress loses this
- * protection. Otherwise two repairs could each wait for a place that the other one holds.
+ * protection. Otherwise two repairs could deadlock, each waiting for a place to stay awake that the other holds.
  */
 export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   const { repair, woken } = pass.replica.watch
@@ -38,7 +38,7 @@ export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   return pass.isDue(sinceMs + KEEPS_PLACE_MS * (1 + pass.context.stagger)) ? undefined : reason
 }
 
-/** Polls Raft now. A poll in progress is enough, because its answer is evaluated with the newest metadata. */
+/** Polls Raft now, unless a poll is in progress. That poll is enough, because its response is evaluated with the newest metadata. */
 export const pollSoon = (pass: ReconcileContext): void => {
   const { process, watch } = pass.replica
   if (process === 'ready' && watch.isPolling !== true) pass.watch({ pollAtMs: 0 })
@@ -59,15 +59,15 @@ export const noteWake = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** This run began for a repair. */
+/** Records that the database woke for a repair, so that the leader's node puts it back to sleep afterwards. */
 export const noteRepairWake = (pass: ReconcileContext): void => {
   const { atMs = pass.nowMs, sleep = { triesLeft: SLEEP_TRIES } } = pass.replica.watch.woken ?? {}
   pass.watch({ woken: { atMs, sleep } })
 }
 
 /**
- * Whether the leader's node should try now to end a run that began for a repair. It counts the attempt.
- * @returns how long the database must have had no query; undefined if it stays awake
+ * Decides whether the leader's node should now try to put a database back to sleep after its repair, and counts the attempt.
+ * @returns how long the database must have been idle to fall asleep; undefined if no attempt is due
  */
 export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
   const { replica, record, nowMs } = pass
@@ -80,6 +80,6 @@ export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
   const isDue = pass.isDue(atMs)
   pass.watch({ woken: { ...woken, sleep: isDue ? { triesLeft: triesLeft - 1 } : { triesLeft, atMs } } })
   if (!isDue) return undefined
-  // Require only half of the time since the replica became ready. The gate opened a little later, and counts idle time from then.
+  // Require only half the time since the replica became ready, because idle time counts from a little later, when the request gate opened.
   return (nowMs - replica.processSinceMs) / 2
 }

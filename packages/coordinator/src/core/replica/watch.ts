@@ -19,46 +19,46 @@ export interface Repair {
   readonly answers: Tally
   /** The voters that stay. The newcomer should not share a zone or a host with them. */
   readonly staying: readonly Site[]
-  /** The newcomer, from `starting` on. */
+  /** The chosen new replica. Set in every phase after `asking`. */
   readonly newcomer?: ReplicaAssignment
-  /** When the leader's node repeats its request to the newcomer's node. */
+  /** The time at which the leader's node repeats its request to the newcomer's node. */
   readonly againMs: number
-  /** When the leader's node next tries to reach the newcomer. */
+  /** The time at which the leader's node next tries to reach the newcomer. */
   readonly dialAtMs: number
 }
 
-/** What this node has observed of an awake replica's Raft cluster, and the state of any repair that it leads. */
+/** What this node has observed of an awake replica's Raft cluster, and the state of any repair that this node leads. */
 export interface Watch {
-  /** When this node polls Raft next. */
+  /** The time at which this node next polls Raft. */
   readonly pollAtMs: number
   readonly isPolling?: boolean
-  /** Deadline of the removal in progress. */
+  /** While a voter is being removed, this node makes no other change to the members before this time. */
   readonly removingUntilMs: number
-  /** The Raft id of the voter that this node removed last. Its absence is permanent. */
+  /** The Raft id of the voter that this node removed last. The node does not wait for that voter to reappear. */
   readonly removed?: string
-  /** Since when a member of the placement has been absent from the voters, although its node is live. */
+  /** The time since which a member of the placement has been missing from Raft's voters, although the member's node is live. */
   readonly absentSinceMs?: number | undefined
-  /** Since when rqlited has known no leader. */
+  /** The time since which the local rqlited has known no leader. */
   readonly leaderlessSinceMs?: number | undefined
   /** Whether the replica here was the leader when Raft was last polled. */
   readonly leads?: boolean
-  /** The size of its SQLite database when rqlited last answered a poll. */
+  /** The size of the replica's SQLite database when rqlited last responded to a poll. */
   readonly dataBytes?: number | undefined
-  /** This node has logged that the database is unavailable. */
+  /** Whether the database has had no leader for so long that this node has logged it as unavailable. */
   readonly isUnavailable: boolean
   readonly repair?: Repair | undefined
   /** Whether the repair must wait, because this node already leads `replacementsAtOnce` attempts. */
   readonly awaitsSlot?: boolean
-  /** Attempts in a row that ended because the best node was busy. */
+  /** The number of consecutive repair attempts that ended because the best node for the new replica was busy. */
   readonly busyTries?: number
-  /** Since when the leader here waits for a moment without queries, to remove its own replica. */
+  /** The time since which this node, as the leader, has waited for a moment without queries to remove its own replica. */
   readonly handoverSinceMs?: number | undefined
-  /** Set if this run began with a wake. `sleep` is set if the wake was for a repair; the leader's node then tries to end the run afterwards. */
+  /** Set if the replica has woken from sleep. If it woke for a repair, `sleep` tracks the attempts to put the database back to sleep. */
   readonly woken?: { readonly atMs: number; readonly sleep?: { readonly triesLeft: number; readonly atMs?: number } }
-  /** The next attempt begins no earlier than this. */
+  /** The earliest time for the next repair attempt. */
   readonly retryAtMs: number
   readonly failures: number
-  /** Why no newcomer was found last time. */
+  /** The reason why the last repair attempt failed. */
   readonly lastReason?: string
   /** The nodes on which a newcomer has failed since the last successful join. They are chosen last. */
   readonly failedOn: ReadonlySet<string>

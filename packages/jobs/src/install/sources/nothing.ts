@@ -15,7 +15,7 @@ export const fromNothing: Source = async (to) => {
   page.set([1, 1, 0, 64, 32, 32], 18)
   // The size in pages.
   page.writeUInt32BE(1, 28)
-  // The schema is a leaf page of a table, whose content area is empty.
+  // The schema table is a single leaf page with an empty content area.
   page.writeUInt8(0x0d, 100)
   page.writeUInt16BE(PAGE_BYTES, 105)
   await writeFile(to, page, { mode: 0o600 })

@@ -40,14 +40,14 @@ const UNCHANGED = 'this was the present state, so no write is undone: give a tim
 
 /** The plan for restoring a past state. */
 interface Past extends RestorePlan {
-  /** Whether the database has had no write since that state. */
+  /** Whether the state to restore is the current state, because no write has followed it. */
   readonly isPresent: boolean
 }
 
 /**
- * Finds a past state of a database, and begins the work that needs it. If it is in the quarantine of another node, that node gets the
- * operation instead.
- * @param begin also gets the network that made the backup
+ * Finds a past state of a database, and calls `begin` with that state as the source. If the state is in a quarantined replica on another
+ * node, forwards the operation to that node instead.
+ * @param begin starts the job. Its second argument is the id of the network that made the backup
  * @throws DbClusterError `BACKUP_NOT_FOUND`, `HISTORY_GAP`, `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
  */
 export const fromPast = async (
@@ -66,13 +66,14 @@ export const fromPast = async (
       plan.copy.stored?.network,
     )
   }
-  // The other node sees only its own quarantine, so select the copy by its exact time. One extra millisecond makes that node add the plan's note too.
+  // Select the copy by its exact time, because the other node sees only its own quarantine.
+  // If the plan has a message for the user, add one millisecond, so that the other node's plan gets that message too.
   const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
   return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
     .result as TransferStatus
 }
 
-/** Says which state a restore would give. @throws DbClusterError as {@link fromPast} does */
+/** Describes the state that a restore would produce. @throws DbClusterError the same errors as {@link fromPast} */
 export const previewRestore = async (
   node: PastComponents,
   context: RequestContext,
@@ -97,7 +98,7 @@ const findPast = async (
   const before = positionOf(node, operation)
   if (network !== undefined && firstGenerationOf(context.principal, database) !== undefined)
     throw notOwnPast(database, 'read the backups of a network')
-  // Store the last writes before listing the store, so that the history is complete up to an image that is taken right now.
+  // Upload the latest writes before listing the backups, so that the history has no gap before a backup image that is being taken right now.
   const shipped = network === undefined ? await shipLastWrites(node, context, database) : undefined
   const copies =
     network === undefined
@@ -127,7 +128,7 @@ const findPast = async (
 const reaches = ({ copy, replay, notes }: RestorePlan, end: HistoryPosition, { atMs, before }: Moment): boolean => {
   const { generation, position, image } = copy.info
   if (before !== undefined || generation !== end.generation || position?.recovery !== end.recovery) return false
-  // The log may be longer only because of reads. If the caller gave no time, a plan without notes means that no write follows the image.
+  // Reads add log entries too, so a longer log does not prove a later write. If no time was given, empty `notes` mean that no write follows.
   if (replay === undefined)
     return position.index >= end.index || (image === true && atMs === undefined && notes.length === 0)
   const { segments, lastIndex } = replay.chain
@@ -147,7 +148,7 @@ const positionOf = (node: PastComponents, { atMs, before }: Moment): HistoryPosi
   return position
 }
 
-/** The database's generation if it is awake; otherwise undefined. Only the metadata decides, so a slow response cannot change what is restored. */
+/** The database's generation if it is awake; otherwise undefined. No replica is asked, so a slow response cannot change what is restored. */
 const servingGeneration = ({ coordinator, network }: PastComponents, name: string): number | undefined => {
   const record = coordinator.database(name)
   if (record === undefined) return undefined
@@ -163,7 +164,7 @@ const createsTable = (record: HistoryRecord): boolean =>
     ({ outcome }) => outcome === 'applied' || outcome === 'unknown',
   )
 
-/** The backups of an earlier network. The flag `empty` is dropped, so that an empty database is restored empty, and not from a deleted predecessor. */
+/** Lists an earlier network's backups without the flag `empty`. With the flag, a restore would skip an empty database for a deleted predecessor. */
 const ofNetwork = async (
   { backups }: PastComponents,
   { deadline }: RequestContext,

@@ -30,20 +30,20 @@ import type { Source } from './source.js'
 /** What a node needs to copy the present state of a database. */
 export type PresentComponents = CopyComponents & JobListComponents & TargetComponents & Pick<AdminComponents, 'nowMs'>
 
-/** A database that falls asleep, wakes or elects a leader has no complete replica for a moment. A branch waits about 5 s for one. */
+/** A copy retries for about 5 s, because no replica is known to have every write while a database falls asleep, wakes or elects a leader. */
 const ATTEMPTS_MAX = 50
 const PAUSE_MS = 100
 /** After this many attempts, the node sends a read, which wakes the database if necessary. */
 const ATTEMPTS_BEFORE_READ = 10
-/** The node copies a sleeping file up to this size itself. That is faster than the start of a copy process, but a wake waits for it. */
+/** The node copies a sleeping database up to this size itself. That is faster than starting a copy process, but blocks a wake meanwhile. */
 const SMALL_BYTES = 16 * 1024 * 1024
-/** The disk must hold two copies: the seed, which also becomes rqlited's snapshot, and rqlited's database file. */
+/** The disk must hold two copies of the data: the file to install, which becomes rqlited's snapshot, and rqlited's database file. */
 const COPIES = 2
 
 /**
  * Uses the present state of a database as the source. The request goes to a node whose replica has every acknowledged write:
  * the leader's node, or any replica's node if the database sleeps. The database wakes only if a read would wake it too.
- * @param begin called on that node
+ * @param begin starts the job, and is called on the chosen node
  * @throws DbClusterError `DATABASE_NOT_FOUND`, `DATABASE_UNAVAILABLE`; the error of `begin`
  */
 export const fromPresent = async <T>(
@@ -66,7 +66,7 @@ export const fromPresent = async <T>(
       const hasNoReplica = toDbClusterError(error).details?.replicas !== undefined
       if (!hasNoReplica || context.hops > 0 || attempt === ATTEMPTS_MAX || context.deadline.leftMs() < 2 * PAUSE_MS)
         throw error
-      // A replica that was killed while it fell asleep has no stop record. With another node down, only a wake gives a complete replica.
+      // Wake the database with a read. If one replica was killed while falling asleep and another is down, none is known to be complete until a wake.
       if (attempt === ATTEMPTS_BEFORE_READ)
         await context.deadline.wait(hasTables(node, context, { database, record: first }).catch(() => undefined))
       await context.deadline.pause(PAUSE_MS)
@@ -74,7 +74,7 @@ export const fromPresent = async <T>(
   }
 }
 
-/** Whether the local replica seems to have every write. This only selects the node; the copy verifies it again. */
+/** Whether the local replica seems to have every write. An estimate is enough to select the node, because the copy step checks again. */
 const isComplete = async (node: PresentComponents, { deadline }: RequestContext, name: string): Promise<boolean> => {
   const running = node.databases.running(name)
   if (running !== undefined) return (await running.viewNow(deadline))?.raft.isLeader === true
@@ -82,7 +82,7 @@ const isComplete = async (node: PresentComponents, { deadline }: RequestContext,
   return (await node.databases.get(name).whileAsleep('strong', async () => true)) === true
 }
 
-/** Copies the replica on this node, exactly as it was after one entry of its log. */
+/** Copies the local replica. The copy is the exact state at one index of the Raft log. */
 const copyPresent =
   (node: PresentComponents, source: DatabaseRecord): Source =>
   async (to, { directory, signal, report }) => {
@@ -110,7 +110,7 @@ const copyPresent =
     })
   }
 
-/** @returns the last index in the copy; undefined if the replica starts, stops or no longer leads */
+/** @returns the last Raft log index that the copy includes; undefined if the replica is starting, is stopping or no longer leads */
 const copyOnce = async (node: PresentComponents, name: string, target: CopyTarget): Promise<number | undefined> => {
   const index = await copySmallSleeper(node, name, target.to)
   if (index !== undefined) return index
@@ -118,7 +118,7 @@ const copyOnce = async (node: PresentComponents, name: string, target: CopyTarge
   return (await copyWhole(node, name, { ...target, asImage: true }))?.position?.index
 }
 
-/** @returns the last index in the copy; undefined unless the database sleeps, is small, and has nothing in its write-ahead log */
+/** Copies the file directly if the database sleeps, is small and has an empty WAL. @returns the copy's last Raft log index, or else undefined */
 const copySmallSleeper = async (
   { coordinator, databases }: PresentComponents,
   name: string,

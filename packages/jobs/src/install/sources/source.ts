@@ -1,7 +1,7 @@
 import type { JobContext, Stage } from '../../work.js'
 import type { SourceFacts } from '../plan.js'
 
-/** What a source has written. */
+/** Describes the SQLite file that a `Source` has written. */
 export interface Fetched extends Pick<SourceFacts, 'settings' | 'foreignKeys'> {
   /** Fields for the result of the job. */
   readonly report: Omit<Stage, 'phase'>

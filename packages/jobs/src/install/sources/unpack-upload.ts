@@ -13,9 +13,9 @@ const BACKUP_HEADER = '1f8b08000000000004'
 const CHUNK_BYTES = 1024 * 1024
 
 /**
- * Replaces a file that is compressed with gzip, such as a backup, by its content. Other files stay as they are.
- * @param maxBytes the limit of an import applies to the content
- * @returns whether it was compressed as backups are
+ * Decompresses a gzip file, such as a backup, in place. Other files stay unchanged.
+ * @param maxBytes the size limit of an import, which applies to the decompressed content
+ * @returns whether the file had the same gzip header as a backup
  * @throws DbClusterError `FILE_INVALID`, `REQUEST_TOO_LARGE`, `DISK_FULL`
  */
 export const unpackUpload = async (path: string, maxBytes: number, signal: AbortSignal): Promise<boolean> => {

@@ -12,12 +12,12 @@ export interface UploadComponents
   readonly dialect: Dialect
 }
 
-/** The most copies of the data on disk at once: the loaded database, rqlited's file and rqlited's snapshot. The upload is deleted before that. */
+/** An import has up to three copies on disk: the loaded database, rqlited's file and rqlited's snapshot. The upload is deleted by then. */
 const COPIES_MAX = 3
 
 /**
- * A file that the caller sends next.
- * @throws DbClusterError `REQUEST_TOO_LARGE`, `DISK_FULL` before anything is sent, if the size is known
+ * Returns a source that receives the caller's upload and loads it into a SQLite file.
+ * @throws DbClusterError `REQUEST_TOO_LARGE` or `DISK_FULL` before the upload begins, if the caller has given the file's size
  */
 export const fromUpload = async (
   { admission, copies, coordinator, dialect, transfersDirectory }: UploadComponents,
