@@ -10,14 +10,14 @@ import type { ReadJob, ReadsJob } from './types.js'
 import { VIEWS } from './views/messages.js'
 import { serveViews } from './views/serve-views.js'
 
-/** A reader process exits when its memory has grown by more than this. The largest result needs about half as much. */
+/** A reader process exits when its memory has grown by more than this many bytes. The largest allowed result needs about half as much. */
 const GROWTH_MAX_BYTES = 200 * 1024 * 1024
 /** The limit of memory growth for a process that holds private views. */
 const VIEWS_GROWTH_MAX_BYTES = 512 * 1024 * 1024
 
 /**
- * The whole program of a reader process. It keeps files open and runs its parent's reads in order. With the
- * argument `views` it holds private views instead.
+ * The main function of a reader process. It keeps database files open, and runs the reads that the parent process sends, in order.
+ * With the command-line argument `views`, the process serves private views instead.
  */
 export const serveReader = (stream: Duplex): void => {
   const [serve, growthMaxBytes] = process.argv.includes(VIEWS)
@@ -54,7 +54,7 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
     const response = read(job)
     if (performance.now() - startedMs <= SLOW_READ_MS) return response
     isBehindSlowRead = true
-    // The channel handles a batch synchronously, so this runs when the batch has ended.
+    // Stop skipping reads after the current batch. The channel handles a batch synchronously, so the microtask runs only after the batch.
     queueMicrotask(() => {
       isBehindSlowRead = false
     })

@@ -1,12 +1,12 @@
-/** Announces that the data of a replica may have changed, or that a lease on it may have ended. Live queries wait for that. */
+/** Notifies live queries when the data of a replica may have changed, or when a read lease on the replica may have ended. */
 export class Changes {
-  /** A write has failed, and rqlited may still apply it. A reader clears this before it sends a read through Raft. */
+  /** True after a failed write, which rqlited may still apply. A live query clears the flag, and reads through Raft to wait for that write. */
   isUnsettled = false
   /** Counts the writes of this node that may have changed a row or the schema. */
   effects = 0
-  /** The number of writes that wait for rqlited's response. If a caller has given up, its write still counts here, but holds no lock. */
+  /** The number of writes that wait for rqlited's response. It includes writes whose callers have given up, although those hold no lock. */
   openWrites = 0
-  /** When a write last ended without an outcome, by `monotonicMs`. */
+  /** The last time (from `monotonicMs`) at which a write ended with an unknown outcome. */
   unknownAtMs = Number.NEGATIVE_INFINITY
   readonly #listeners = new Set<() => void>()
   #count = 0

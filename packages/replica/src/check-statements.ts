@@ -30,13 +30,13 @@ import { atStatement } from './failures.js'
 import type { Timed } from './own-time.js'
 import type { RetryHints } from './rewrite/retry-hints.js'
 
-/** A statement of a request that has passed the checks. */
+/** A statement that {@link checkStatements} has accepted. */
 export interface CheckedStatement extends Timed {
   readonly plan: StatementPlan
   readonly args?: SqlArgs | undefined
-  /** An assertion returns no rows. It fails its transaction unless the first value of its first row is true. */
+  /** Whether the statement is an assertion: a read that returns no rows, and fails the transaction unless its first value is true. */
   readonly assert?: boolean
-  /** Whether the types of the columns are wanted, too. */
+  /** Whether the result must include the column types. */
   readonly types?: boolean
   /** The temporary table or index that the statement creates or drops. `plan` treats it as an ordinary table or index. */
   readonly temporary?: TemporaryChange | undefined
@@ -46,31 +46,31 @@ export interface CheckedStatement extends Timed {
   readonly check?: string | undefined
   /** Statements that run after this one, in the same transaction, to recreate triggers or indexes. */
   readonly after?: readonly string[] | undefined
-  /** If SQLite lacks this kind of DDL statement, an empty copy of the schema runs these statements instead. */
+  /** The SQL to run instead on an empty copy of the schema. Set for DDL statements that SQLite itself does not support. */
   readonly onCopy?: readonly string[] | undefined
   /** The transaction fails if the statement leaves the database larger than this. */
   readonly ceilingBytes?: number | undefined
-  /** The text of a read before the rewrite. The names and types of the result's columns come from this text. @default the text of the plan */
+  /** The SQL of a read as the caller wrote it. The result's column names and types come from this SQL. @default the text of the plan */
   readonly writtenSql?: string
-  /** A write before its rewrite, for the history. @default this statement */
+  /** The write as the caller sent it, before the node rewrote it. The history shows this form. @default this statement */
   readonly given?: Pick<CheckedStatement, 'plan' | 'args'>
-  /** Why the statement cannot run in its batch, or on a private view. The other statements still run. */
+  /** The error to report if the statement cannot run in its batch or on a private view. The other statements still run. */
   readonly refusal?: DbClusterError
-  /** The size of the random values that the node has generated for the statement. The statement fails if it has more rows than values. */
+  /** The size of the random values that the node has generated for the statement's rows. The statement fails if it needs more values. */
   readonly drawnBytes?: number
-  /** The rewrite of later statements in the batch assumes that this statement succeeds. */
+  /** True if the node rewrote later statements of the batch on the assumption that this statement succeeds. */
   readonly isReliedOn?: boolean
-  /** True for a DDL statement of a batch that has failed in a trial. */
+  /** True if this DDL statement failed in a trial run of its batch. */
   readonly willFail?: boolean
   /** How many rows the statement changed when it first ran in its open transaction. */
   readonly changed?: number | undefined
-  /** The idempotency key of its request. */
+  /** The idempotency key of the request that contains the statement. */
   readonly key?: WriteKey | undefined
   /** Returns the statement's time, random bytes and retry hints, which are the same at each call. @default the current time and new random bytes */
   readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'> & { readonly hints?: RetryHints }
 }
 
-/** What is known of an operation's statements once they are checked. */
+/** The checked statements of an operation, and whether the operation can change data. */
 export interface CheckedOperation {
   readonly statements: readonly CheckedStatement[]
   /** Whether all statements are reads. */
@@ -82,10 +82,10 @@ export interface CheckedOperation {
 type Checks = { readonly planner: SqlPlanner; readonly limits: QueryLimits }
 
 /**
- * Checks all statements of an operation and their arguments, before anything is done. So a refused request creates no database, and
- * no batch is left half done.
+ * Checks all statements of an operation and their arguments before anything runs. An invalid request therefore creates no database,
+ * and leaves no batch half done.
  * @throws DbClusterError the errors of `planStatement` and `bind`, with `statementIndex` if there are several statements;
- * `REQUEST_TOO_LARGE` for too many
+ * `REQUEST_TOO_LARGE` if there are too many statements
  */
 export const checkStatements = (checks: Checks, operation: DataOperation): CheckedOperation => {
   const statements = statementsOf(checks, operation)
@@ -117,7 +117,7 @@ const statementsOf = ({ planner, limits }: Checks, operation: DataOperation): re
     case 'interact': {
       checkStatementCount(operation.statements.length, limits.statementsMax)
       const statements = operation.statements as readonly Statement[]
-      // The open transaction plans these statements again later, because only the transaction knows its temporary tables.
+      // These plans are provisional. The open transaction plans the statements again, because only the transaction knows its temporary tables.
       const unsure: Planning = { plan: (sql) => ({ plan: checkInTransaction(planner, sql) }) }
       return statements.flatMap((statement, index) =>
         transactionControl(statement.sql) === undefined ? [plannedAt(unsure, statement, index)] : [],
@@ -157,11 +157,11 @@ interface Planning {
 /** Plans statements that commit one by one. */
 const alone = (planner: SqlPlanner): Planning => ({ plan: (sql) => ({ plan: planner.plan(sql) }) })
 
-/** The statements of a batch or transaction. @throws DbClusterError with `statementIndex` */
+/** Plans the statements of a batch or transaction. @throws DbClusterError with the `statementIndex` of the first invalid statement */
 export const planStatements = (planner: Planning, statements: readonly Statement[]): readonly CheckedStatement[] =>
   statements.map((statement, index) => plannedAt(planner, statement, index))
 
-/** A syntax error fails only one statement of a batch, as SQLite's other errors do. `SELECT 1` serves as a placeholder for that statement. */
+/** Plans one statement of a batch. After a syntax error it plans the placeholder `SELECT 1`, so the other statements run, as after any SQL error. */
 const plannedInBatch = (planner: SqlPlanner, statement: Statement, index: number): CheckedStatement => {
   try {
     return plannedAt(alone(planner), statement, index)

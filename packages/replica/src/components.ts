@@ -9,7 +9,7 @@ import type { StandingLeases, StandingLeasesComponents } from './leases/standing
 /** The replicas that this node hosts. */
 export type LocalReplicas = Pick<ReplicaHost, 'get' | 'file' | 'stopRecord' | 'readFile' | 'seeds'>
 
-/** What the query path needs of the network. */
+/** The network functions that a node uses to serve queries. */
 export interface QueryNetwork {
   readonly peerId: string
   request(
@@ -23,7 +23,7 @@ export interface QueryNetwork {
       readonly requestsMax?: number
     },
   ): Promise<Uint8Array>
-  /** Sends a message that gets no response. Standing leases need this method. */
+  /** Sends a message that gets no response. {@link StandingLeases} needs this method. */
   notify?(peerId: string, protocol: string, payload: Uint8Array): void
   multiaddrs(): readonly string[]
   connectedPeers(): readonly string[]
@@ -35,19 +35,19 @@ export interface QueryNetwork {
 }
 
 /**
- * The limits of one request and its result: the section `sql` of a node's configuration. The planner limits the length and the
- * parameters of a statement.
+ * The limits of one request and its result, from the section `sql` of a node's configuration.
+ * The limits on a statement's length and parameters are not here, because the planner enforces them.
  */
 export interface QueryLimits {
-  /** Statements of one batch or transaction. */
+  /** The maximum number of statements in a batch or transaction. */
   readonly statementsMax: number
-  /** Rows of one result. The statements of a batch or transaction count together. */
+  /** The maximum number of rows in a result. For a batch or transaction, the rows of all statements are added up. */
   readonly resultRowsMax: number
-  /** Approximate size of one encoded result, in bytes. */
+  /** The approximate maximum size of an encoded result, in bytes. */
   readonly resultBytesMax: number
 }
 
-/** What the databases of a node work with. */
+/** The components and settings that all databases of a node share. */
 export interface DatabaseComponents {
   readonly coordinator: Pick<Coordinator, 'ask' | 'database' | 'record' | 'ownReplica' | 'level'>
   readonly network: QueryNetwork
@@ -59,16 +59,16 @@ export interface DatabaseComponents {
   readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'> & {
     /** @returns undefined if rqlited has to run the reads */
     readTogether(job: ReadsJob, caller: Caller, times?: number[]): Promise<readonly ReadOutcome[] | undefined>
-    /** Without private views, writes get no trial, and rqlited runs open transactions. */
+    /** Provides private views of databases. If undefined, writes get no trial run, and open transactions run in rqlited. */
     readonly views: FileReader['views'] | undefined
   }
   createLeases(databases: Pick<StandingLeasesComponents, 'endReads' | 'versionToGrant'>): StandingLeases
-  /** One gate in front of each replica here. */
+  /** The gates that count the requests to each local replica, and make requests wait while the replica sleeps. */
   readonly gates: QueryGates
   readonly planner: SqlPlanner
   readonly limits: QueryLimits
-  /** The limit of databases without a `max_size` of their own, in bytes. 0: no limit. */
+  /** The size limit in bytes for databases without their own `max_size`. 0 means no limit. */
   readonly maxSizeBytes: number
-  /** Whether writes get a note with their callers, and the node remembers their outcomes. */
+  /** Whether the node keeps a history of writes. If so, it names the callers in each Raft entry, and remembers the outcome of each write. */
   readonly keepsHistory: boolean
 }

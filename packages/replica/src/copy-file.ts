@@ -12,18 +12,18 @@ export interface CopySource {
   readonly betweenRequests?: boolean
 }
 
-/** Where a copy goes. */
+/** The destination and the options of a copy. */
 export interface CopyTarget {
   /** The new file. */
   readonly to: string
   readonly signal: AbortSignal
   /** How many files of the database's size must fit on the disk. @default 1 */
   readonly files?: number
-  /** Whether the copy must be exactly the state at an index, with its data version. @default false */
+  /** Whether the copy must be exactly the state at one index of the Raft log, including the data version. @default false */
   readonly asImage?: boolean | undefined
 }
 
-/** Copies a database as it is at one moment. @throws DbClusterError `DISK_FULL`, `DATABASE_UNAVAILABLE`, and why the copy failed */
+/** Makes a consistent copy of a database. @throws DbClusterError `DISK_FULL`, `DATABASE_UNAVAILABLE`, or the error of the copy itself */
 export const copyFile = async (
   copies: Pick<Copies, 'copyDatabase'>,
   { path, ending, betweenRequests = false }: CopySource,

@@ -16,7 +16,7 @@ export const checkFreeSpace = async (directory: string, neededBytes: number): Pr
   )
 }
 
-/** @throws DbClusterError `REQUEST_TOO_LARGE` when a file to import has more bytes than the node takes */
+/** @throws DbClusterError `REQUEST_TOO_LARGE` if a file is larger than the node's limit for imports */
 export const checkImportSize = (bytes: number, maxBytes: number): void => {
   if (bytes <= maxBytes) return
   throw new DbClusterError(
@@ -29,7 +29,7 @@ export const checkImportSize = (bytes: number, maxBytes: number): void => {
   )
 }
 
-/** Bytes of the pages in use, in a SQLite file without a write-ahead log (https://sqlite.org/fileformat2.html#the_database_header). */
+/** Returns the size of the used pages of a SQLite file that has no write-ahead log (https://sqlite.org/fileformat2.html#the_database_header). */
 export const usedBytesOf = async (file: string): Promise<number> => {
   const handle = await open(file)
   try {
@@ -41,7 +41,7 @@ export const usedBytesOf = async (file: string): Promise<number> => {
   }
 }
 
-/** Bytes of a database's file and its write-ahead log. */
+/** Returns the total size in bytes of a database's file and its write-ahead log. */
 export const sizeOf = async (file: string): Promise<number> => {
   const sizes = await Promise.all(
     [file, `${file}-wal`].map((path) =>

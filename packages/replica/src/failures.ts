@@ -12,8 +12,8 @@ import {
 } from '@dbcluster/sql'
 
 /**
- * The client's error for a failed write. After a timeout or a cancellation, rqlited or another node may still apply the write, so
- * its outcome is unknown. The network does not report whether a cancelled request had been sent.
+ * The client's error for a failed write. A timeout or cancellation becomes `OUTCOME_UNKNOWN` if rqlited or another node may still apply
+ * the write. That includes a cancelled request to another node, because the network does not report whether the request was sent.
  */
 export const writeFailure = (thrown: unknown, deadline: Deadline, isTransaction = false): DbClusterError => {
   const error = toDbClusterError(thrown)
@@ -28,7 +28,7 @@ export const writeFailure = (thrown: unknown, deadline: Deadline, isTransaction 
   })
 }
 
-/** The outcome is unknown, because the unread part of the response may contain an error that rolled the transaction back. */
+/** The error for a transaction whose response is too large. The outcome is unknown, because the unread part may report a rollback. */
 const unreadResult = (cause: DbClusterError): DbClusterError =>
   new DbClusterError(
     'OUTCOME_UNKNOWN',
@@ -96,7 +96,7 @@ const EXPLANATIONS: Readonly<Record<Marker, { readonly message: string; readonly
   },
 }
 
-/** Explains the failure of a check that the node added to keep replicas equal. Other errors stay as they are. */
+/** Turns the failure of a check that the node added, for example to keep replicas equal, into a clear error. Other errors stay unchanged. */
 export const explainMarker = (error: DbClusterError, plan?: StatementPlan): DbClusterError => {
   const lost = lostRowsIn(error.message)
   if (lost !== undefined) return losesRows(lost, error)
@@ -121,7 +121,7 @@ const losesRows = (lost: string, cause: DbClusterError): DbClusterError =>
     },
   )
 
-/** The error for a result that exceeds the limits. @param isApplied whether the rows come from an applied write. The error then says so */
+/** The error for a result that exceeds the limits. @param isApplied if true, the error says that the write was applied nevertheless */
 export const tooLarge = (what: string, isApplied: boolean): DbClusterError =>
   isApplied
     ? new DbClusterError('RESULT_TOO_LARGE', `the statements were carried out, but their rows have ${what}`, {
@@ -132,11 +132,11 @@ export const tooLarge = (what: string, isApplied: boolean): DbClusterError =>
         hint: 'page through it with LIMIT and a condition on the last key seen',
       })
 
-/** The error for a request that needs the leader. The router retries it. */
+/** The error for a request that needs the leader but reached another replica. The router retries the request. */
 export const notLeader = (name: string): DbClusterError =>
   new DbClusterError('NOT_LEADER', `the replica of ${name} on this node is not its leader`)
 
-/** Codes that mean that no replica served the request and nothing was applied. Another attempt may succeed. */
+/** After these errors, no replica has served the request and nothing was applied, so a retry is safe and may succeed. */
 const ROUTE_CODES: ReadonlySet<string> = new Set([
   'NO_LEADER',
   'NOT_LEADER',

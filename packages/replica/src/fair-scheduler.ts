@@ -1,8 +1,8 @@
 import type { Principal } from '@dbcluster/protocol'
 
-/** Requests that run at once while several callers are active. This keeps rqlited busy. */
+/** The number of slots for concurrent requests that the active callers share. It is large enough to keep rqlited busy. */
 export const SLOTS = 16
-/** A request gives up its slot after this time. It may be a slow read, or wait for a majority. */
+/** A running request loses its slot after this time, so that a slow read or a wait for a quorum does not block other requests. */
 const BUSY_MS = 500
 /** A caller counts as active for this long after its last request. */
 const PRESENT_MS = 1_000
@@ -16,15 +16,15 @@ interface Slot {
 /**
  * Shares this node's replicas among callers, round robin, so that a caller with hundreds of requests cannot starve the others.
  * A new caller waits only for the running requests, and for one request of each other caller.
- * A caller that is alone never waits. Admission limits the number of waiting requests.
+ * While only one caller is active, its requests never wait. The queues need no limit, because the node limits the requests that it admits.
  */
 export class FairScheduler {
   readonly #nowMs: () => number
   /** Slots that are younger than {@link BUSY_MS}, oldest first. */
   readonly #busy = new Set<Slot>()
-  /** The waiting requests of each caller. The first caller is next. */
+  /** The queue of waiting requests for each caller. The first caller in the map gets the next free slot. */
   readonly #waiting = new Map<string, Set<() => void>>()
-  /** The last two callers. */
+  /** The caller and time of the latest request. `#lastOther` has the same for the latest request of a different caller. */
   #last: Slot | undefined
   #lastOther: Slot | undefined
   #timer: NodeJS.Timeout | undefined
@@ -35,8 +35,8 @@ export class FairScheduler {
 
   /**
    * Waits for a slot.
-   * @returns a function that frees it
-   * @throws the reason of the signal. It is read only if the request must wait
+   * @returns a function that frees the slot
+   * @throws the signal's reason if the wait is aborted. `request.signal` is read only if the request must wait
    */
   async take(caller: string, request: { readonly signal: AbortSignal }): Promise<() => void> {
     const isAlone = this.#notice(caller)
@@ -59,7 +59,7 @@ export class FairScheduler {
   #mayStart(caller: string): boolean {
     if (this.#waiting.has(caller)) return false
     if (this.#busy.size < SLOTS && this.#waiting.size === 0) return true
-    // A caller below its share runs at once, even if others filled all slots while they were alone.
+    // Start at once if the caller uses less than its share of the slots, even if another caller took all slots while it was the only caller.
     const busy = Array.from(this.#busy, (slot) => slot.caller)
     const callers = new Set([...busy, ...this.#waiting.keys(), caller]).size
     return busy.filter((other) => other === caller).length < Math.floor(SLOTS / callers)
@@ -99,7 +99,7 @@ export class FairScheduler {
     }
   }
 
-  /** Gives free slots to waiting callers, one to each. */
+  /** Gives the free slots to the waiting callers, round robin. */
   #startNext(): void {
     for (const [caller, queue] of this.#waiting) {
       if (this.#busy.size >= SLOTS) break
@@ -113,7 +113,7 @@ export class FairScheduler {
     this.#watch()
   }
 
-  /** Frees the slots of slow requests, even if no request ends. */
+  /** Sets a timer that frees the slots of slow requests, so that waiting requests start even if no running request ends. */
   #watch(): void {
     const [oldest] = this.#busy
     if (this.#timer !== undefined || this.#waiting.size === 0) return
@@ -126,10 +126,10 @@ export class FairScheduler {
       },
       Math.max(1, inMs),
     )
-    // The connections of the requests keep the process alive.
+    // The timer need not keep the process alive, because the connections of the waiting requests do so.
     this.#timer.unref()
   }
 }
 
-/** What counts as one caller: a key, or the holders of tokens for one subject. */
+/** Identifies a caller for scheduling. Each API key is one caller, and all tokens with the same subject are one caller. */
 export const callerOf = ({ app, subject }: Principal): string => `${app}/${subject}`

@@ -2,28 +2,28 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, LIMITS, type OperationName } from '@dbcluster/protocol'
 import type { ReplicaHost } from '@dbcluster/rqlite'
 
-/** Operations that may wait for one database. Further ones are refused. */
+/** At most this many operations may wait for one database. Further operations are refused. */
 const MAX_HELD = 1_000
 /**
- * A wake that takes longer is reported as a fault. Most take half a second. When many databases wake at once on a busy machine,
- * the last ones can take ten.
+ * An operation fails if it has waited this long for its database to wake. A wake usually takes half a second, but it can take
+ * ten seconds when many databases wake at once on a busy machine.
  */
 const HELD_LIMIT_MS = 20_000
 /** Interval between wake requests to the coordinator. */
 const WAKE_REQUEST_INTERVAL_MS = 500
 
-/** Before a replica stops, its gate closes for at most a quarter of a second, so that operations in progress can finish. */
+/** Before a replica stops, its closed gate checks up to this many times (250 ms in total) whether the operations in progress have finished. */
 const LEAVE_POLLS = 50
 const LEAVE_POLL_MS = 5
 /** The pause between two attempts to stop a busy replica. */
 const LEAVE_PAUSE_MS = 1_000
-/** After this time, the replica stops even with operations in progress. Only a transaction can take longer. */
+/** After waiting this long, a replica stops even with operations in progress. This is the query timeout, so only a transaction can last longer. */
 const LEAVE_LIMIT_MS = LIMITS.queryTimeoutMs
 
 /** The activity of a database's replica on this node. */
 export interface DatabaseActivity {
   readonly inFlight: number
-  /** When the last operation began or ended; undefined if there was none since the node started. */
+  /** The time at which an operation last began or ended. Undefined if no operation has run since the node started. */
   readonly lastQueryAt: Date | undefined
   readonly lastOperation: OperationName | undefined
   /** @deprecated Use `activity()` of the gates. 0 while an operation runs. */
@@ -32,7 +32,7 @@ export interface DatabaseActivity {
 
 /** Why a gate has opened. */
 export interface Passed {
-  /** The database was woken meanwhile, rather than just kept awake. */
+  /** True if the database was woken while the gate was closed. False if the database stayed awake. */
   readonly woke: boolean
 }
 
@@ -47,17 +47,17 @@ interface Gate {
   queriedAtMs: number | undefined
   lastOperation: OperationName | undefined
   closed: boolean
-  /** The number of replica stops and handovers that keep the gate closed. */
+  /** The number of replica stops and leadership handovers that currently keep the gate closed. */
   holds: number
-  /** When the gate was closed because another app needs the replica's place. */
+  /** The time at which the gate was closed to put the replica to sleep, because another app needs its place to stay awake. */
   wantedSinceMs?: number | undefined
   readonly waiters: Set<Waiter>
   timer: NodeJS.Timeout | undefined
 }
 
 /**
- * The gates in front of this node's replicas. Every operation enters and leaves one, so a database falls asleep only when nothing is
- * in progress. At a closed gate an operation waits, and the coordinator is notified.
+ * Each replica on this node has a gate, which counts the operations in progress, so that a database falls asleep only when it is idle.
+ * While a gate is closed, new operations wait, and the gate asks the coordinator to wake the database.
  */
 export class QueryGates {
   readonly #replicas: Pick<ReplicaHost, 'get'>
@@ -67,7 +67,7 @@ export class QueryGates {
   #lastTouchMs = Number.NEGATIVE_INFINITY
   readonly #waitsBecause: (name: string) => string | undefined
 
-  /** @param waitsBecause explains a slow wake: it names the nodes that have no free place for the database */
+  /** @param waitsBecause returns the reason for a slow wake: a text that names the nodes with no room for another awake database */
   constructor(
     replicas: Pick<ReplicaHost, 'get'>,
     waitsBecause: (name: string) => string | undefined = () => undefined,
@@ -76,12 +76,12 @@ export class QueryGates {
     this.#replicas = replicas
   }
 
-  /** Enters the gate. @returns an idempotent function that leaves it; undefined if the gate is closed */
+  /** Counts an operation as in progress. @returns an idempotent function to call when the operation ends; undefined if the gate is closed */
   enter(name: string, operation?: OperationName): (() => void) | undefined {
     return this.isClosed(name) ? undefined : this.enterAsleep(name, operation)
   }
 
-  /** Enters the gate even if it is closed, and does not open it. This is for reads of a sleeping replica. */
+  /** Like {@link enter}, but also works at a closed gate, which stays closed. This is for reads of a sleeping replica. */
   enterAsleep(name: string, operation?: OperationName): () => void {
     const gate = this.#gate(name)
     gate.inFlight += 1
@@ -96,7 +96,7 @@ export class QueryGates {
     }
   }
 
-  /** Milliseconds since an operation on any database here began or ended. */
+  /** The milliseconds since an operation last began or ended on any database of this node. */
   quietMs(): number {
     return performance.now() - this.#lastTouchMs
   }
@@ -109,7 +109,7 @@ export class QueryGates {
 
   /**
    * Waits until the gate is open.
-   * @throws DbClusterError `DATABASE_WAKING` when too many wait, or for too long; the signal's reason
+   * @throws DbClusterError `DATABASE_WAKING` if too many operations wait, or if the wait takes too long; the signal's reason if it is aborted
    */
   pass(name: string, signal: AbortSignal): Promise<Passed> {
     const gate = this.#gate(name)
@@ -149,13 +149,13 @@ export class QueryGates {
     return { inFlight, lastQueryAt: new Date(Date.now() - sinceMs), lastOperation, idleMs: inFlight > 0 ? 0 : sinceMs }
   }
 
-  /** Operations in progress, and the time since the last one or since the wake. */
+  /** Returns the number of operations in progress, and how long the database has been idle since its last operation or wake. */
   activity(name: string): { readonly inFlight: number; readonly idleMs: number } {
     const { inFlight, busyAtMs } = this.#gate(name)
     return { inFlight, idleMs: inFlight > 0 ? 0 : performance.now() - busyAtMs }
   }
 
-  /** Closes the gate if the database has been idle for `idleForMs`. @returns whether it is closed */
+  /** Closes the gate if the database has been idle for `idleForMs`. @returns true if the gate is closed, and no operation runs or waits */
   hold(name: string, idleForMs: number): boolean {
     const gate = this.#gate(name)
     if (gate.inFlight > 0 || gate.waiters.size > 0) return false
@@ -165,20 +165,20 @@ export class QueryGates {
     return true
   }
 
-  /** Closes the gate, even with operations in progress. @param isWanted another app needs the replica's place */
+  /** Closes the gate, even with operations in progress. @param isWanted true if the replica must sleep to make room for another app's database */
   close(name: string, isWanted = false): void {
     const gate = this.#gate(name)
     gate.closed = true
     if (isWanted) gate.wantedSinceMs ??= performance.now()
   }
 
-  /** For how long the gate has been closed because another app needs the replica's place; 0 if it is not. */
+  /** How long the gate has been closed to make room for another app's database. 0 if the gate is open, or closed for another reason. */
   wantedMs(name: string): number {
     const sinceMs = this.#gates.get(name)?.wantedSinceMs
     return sinceMs === undefined ? 0 : performance.now() - sinceMs
   }
 
-  /** Opens the gate, and lets waiting operations pass. */
+  /** Opens the gate. The waiting operations continue, unless a replica stop or a leadership handover still keeps the gate closed. */
   open(name: string, passed: Passed): void {
     const gate = this.#gate(name)
     gate.closed = false
@@ -189,7 +189,7 @@ export class QueryGates {
   }
 
   /**
-   * Waits until no operation is in progress, and then calls `go`, which stops the replica.
+   * Waits until no operation is in progress, or until {@link LEAVE_LIMIT_MS} has passed. Then calls `go`, which stops the replica.
    * Each attempt closes the gate only briefly, so a slow operation does not block the database.
    */
   async leave(name: string, go: () => Promise<void>): Promise<void> {
@@ -197,12 +197,12 @@ export class QueryGates {
     while (!(await this.#holdFor(name, go, untilMs))) await pause(LEAVE_PAUSE_MS)
   }
 
-  /** One attempt of {@link leave}. @throws DbClusterError `CONFLICT` if operations stay in progress */
+  /** Closes the gate, and runs `work` once the operations in progress have ended. @throws DbClusterError `CONFLICT` if they do not end soon */
   async whenQuiet(name: string, work: () => PromiseLike<void>): Promise<void> {
     if (!(await this.#holdFor(name, work))) throw new DbClusterError('CONFLICT', `${name} has queries in progress`)
   }
 
-  /** Calls the listener when the first operation waits at a gate, and at intervals while any does. */
+  /** Calls the listener when the first operation begins to wait at a gate, and then at intervals until no operation waits there. */
   onHeld(listener: (name: string) => void): () => void {
     this.#listeners.add(listener)
     return () => void this.#listeners.delete(listener)
@@ -243,7 +243,7 @@ export class QueryGates {
     gate.timer = undefined
   }
 
-  /** Drops the unused gates of removed replicas. Many gates may remain, so the next sweep waits until their number has grown by 10 %. */
+  /** Drops the unused gates of removed replicas. A sweep visits all gates, so the next sweep waits until their number has grown by 10 %. */
   #sweep(): void {
     for (const [name, { inFlight, closed, waiters }] of this.#gates)
       if (inFlight === 0 && !closed && waiters.size === 0 && this.#replicas.get(name) === undefined)

@@ -5,7 +5,7 @@ import type { Connections } from './connections.js'
 
 /** After every third failed dial, the peer is looked up in the routing table. */
 const LOOKUP_EVERY = 3
-/** One warning is logged after this many failed dials. A node that started at the same time as this one is up by then. */
+/** The number of failed dials after which one warning is logged. Earlier failures are normal, because the peer may still be starting. */
 const TOLD_AFTER = 5
 
 interface Wanted {
@@ -21,7 +21,7 @@ export interface RedialerParts {
   readonly connections: Connections
 }
 
-/** Keeps a connection to each wanted peer: libp2p itself dials once and never again. */
+/** Keeps a connection to each peer that was passed to `want`. This is needed because libp2p itself never dials a peer a second time. */
 export class Redialer {
   readonly #parts: RedialerParts
   readonly #wanted = new Map<string, Wanted>()
@@ -85,9 +85,9 @@ export class Redialer {
     if (wanted === undefined || !this.#running || wanted.dialling || connections.isConnected(peerId)) return
     clearTimeout(wanted.timer)
     wanted.dialling = true
-    // libp2p tries the addresses in order, so an old address that drops packets can use up the whole timeout. So every second
-    // dial allows time for each address. The other dials stay short, to reconnect quickly when a peer returns to its first
-    // address.
+    // Every second dial gives each address its own timeout. libp2p tries the addresses in order, so an old address that drops packets
+    // could use up a shared timeout. The other dials share one timeout and so end sooner, which lets them reconnect quickly
+    // when a peer returns to its first address.
     connections
       .connect(peerId, wanted.failures % 2 === 1 ? 'each' : 'shared')
       .catch((error: unknown) => this.#failed(peerId, wanted, error))
@@ -112,7 +112,7 @@ export class Redialer {
 /**
  * The delay before the next dial. It doubles with each failure, up to a limit. Jitter reduces it by up to half, so that the
  * members of a restarted network do not all dial at once.
- * @param random 0 (included) to 1 (excluded)
+ * @param random a random number that is at least 0 and less than 1
  */
 export const redialDelayMs = (failures: number, random: number): number => {
   const full = backoffMs(failures, { firstMs: BOUNDS.redialMinMs, maxMs: BOUNDS.redialMaxMs })

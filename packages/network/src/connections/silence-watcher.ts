@@ -4,19 +4,19 @@ import { Listeners } from '../listeners.js'
 import type { Connections } from './connections.js'
 
 /**
- * `silenceMs` is divided into this many ticks. The watcher counts ticks instead of time, so a stall of this process counts as one
- * tick at most.
+ * A peer counts as silent after this many timer ticks, which together last `silenceMs`. The watcher counts ticks instead of time,
+ * so that a stall of this process counts as one tick at most.
  */
 const SILENT_TICKS = 6
-/** Probe only from the second tick on, because the first may come right after the request. */
+/** A peer is probed after this many ticks without data. One tick is not enough, because the first tick may come right after the request. */
 const PROBE_TICKS = 2
 
 interface Watched {
-  /** One for each unanswered request. */
+  /** The `onSilent` callback of each unanswered request. */
   readonly listeners: Listeners<[]>
   /** Ticks since the last bytes from the peer. */
   ticks: number
-  /** Nothing has arrived since the last request. The watch then goes on, even if that request has timed out. */
+  /** True if the peer has sent nothing since the last request. The peer then stays watched, even after that request has timed out. */
   owesResponse: boolean
   isProbing: boolean
 }
@@ -32,7 +32,7 @@ export interface SilenceWatcherParts {
 /** Probes peers whose responses are late, to distinguish a slow request from a peer that sends nothing at all. */
 export class SilenceWatcher {
   readonly #parts: SilenceWatcherParts
-  /** Connected peers, and peers with unanswered requests. */
+  /** The peers that have unanswered requests, or that have sent nothing since the last request. */
   readonly #peers = new Map<string, Watched>()
   #timer: NodeJS.Timeout | undefined
 
@@ -57,7 +57,7 @@ export class SilenceWatcher {
     return (this.#peers.get(peerId)?.ticks ?? 0) >= SILENT_TICKS
   }
 
-  /** Any bytes from a peer end its silence. */
+  /** Records that bytes have arrived from the peer, so it no longer counts as silent. */
   heard(peerId: string): void {
     const watched = this.#peers.get(peerId)
     if (watched === undefined) return
@@ -74,7 +74,7 @@ export class SilenceWatcher {
   #tick(): void {
     const connected = this.#parts.connections.peers()
     for (const [peerId, watched] of [...this.#peers]) {
-      // A disconnected peer does not count as silent. A dial has its own timeout, and a new connection shows that the peer responds.
+      // Do not count a disconnected peer as silent, because a dial has its own timeout, and a new connection proves that the peer responds.
       if (!connected.includes(peerId)) this.heard(peerId)
       if (watched.listeners.size === 0 && !watched.owesResponse) {
         this.#peers.delete(peerId)

@@ -1,21 +1,21 @@
 import { PeerMap } from './peer-map.js'
 import { ReplayWindow } from './replay-window.js'
 
-/** How many runs (process starts) of one author are tracked. Beyond that, the messages of the oldest run count as replays. */
+/** How many runs (process starts) are tracked for each author. With one more run, the messages of the oldest run are rejected as replays. */
 const RUNS_MAX = 4
 
 interface Author {
-  /** The author's current run, as its handshake has proven. Undefined while the author is not connected. */
+  /** The id of the author's current process run, taken from the handshake. Undefined while the author is not connected. */
   present: string | undefined
   readonly windows: Map<string, ReplayWindow>
-  /** The author's earlier runs. Their messages are rejected. */
+  /** The ids of the author's earlier process runs. Messages from those runs are rejected. */
   readonly ended: Set<string>
 }
 
 /**
- * Detects replayed gossip. Each start of an author's process is a new "run". While an author is connected, only messages of the
- * run from its handshake are accepted. Otherwise any run that has not ended is accepted. Each message is accepted once. This
- * needs no clock, and no stored state on the author's side.
+ * Detects replayed gossip, so that each message is accepted only once. Each start of an author's process begins a "run" with a new id.
+ * While an author is connected, its messages must come from the run that its handshake named. Otherwise they may come from any run
+ * that is not known to have ended. This method needs no clock, and the author stores no state.
  */
 export class Authors {
   readonly #authors = new PeerMap<Author>(
@@ -28,7 +28,7 @@ export class Authors {
     return this.#authors.size
   }
 
-  /** Records the run of an author that has connected, and ends all its other runs. */
+  /** Records the current process run of an author that has connected. From now on, messages from the author's other runs are rejected. */
   connected(peerId: string, run: Uint8Array): void {
     const author = this.#authors.of(peerId)
     const name = nameOf(run)
@@ -38,13 +38,13 @@ export class Authors {
     author.present = name
   }
 
-  /** Forgets which run is current, because the author may restart. */
+  /** Forgets the author's current process run, because the author may restart while it is disconnected. */
   disconnected(peerId: string): void {
     const author = this.#authors.get(peerId)
     if (author !== undefined) author.present = undefined
   }
 
-  /** Records a message, and returns whether it is new. Call this only for authenticated messages, because it uses memory. */
+  /** Records a message, and returns whether it is new. Pass only authenticated messages, because each recorded message uses memory. */
   take(peerId: string, run: Uint8Array, counter: bigint): boolean {
     const author = this.#authors.of(peerId)
     const name = nameOf(run)

@@ -1,12 +1,12 @@
-/** How many counters below the highest one are tracked. Older ones count as seen. */
+/** How many message counters are tracked, from the highest counter downwards. Lower counters are rejected as replays. */
 export const WINDOW = 1_024n
 
-/** Accepts each counter once, in any order within the window. Its memory is bounded for any input. */
+/** Accepts each message counter only once. Counters within the window may arrive in any order. Memory use is bounded for any input. */
 export class ReplayWindow {
   readonly #seen = new Set<bigint>()
   #highest = 0n
 
-  /** Whether the counter is new. False if it was seen before, or is too old to be sure. */
+  /** Records a counter, and returns whether it is new. Returns false for a counter that was seen before, or that is too old to check. */
   take(counter: bigint): boolean {
     if (counter <= 0n || counter + WINDOW <= this.#highest || this.#seen.has(counter)) return false
     this.#seen.add(counter)

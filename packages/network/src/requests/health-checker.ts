@@ -26,7 +26,7 @@ interface Checked {
   lastHeardMs: number
   isChecking: boolean
   readonly delay: RecentDelay
-  /** When the oldest unanswered check on the current connection began. */
+  /** The start time of the oldest unanswered health check on the current connection. */
   owesSinceMs: number | undefined
 }
 
@@ -47,7 +47,7 @@ export class HealthChecker {
   readonly #parts: HealthCheckerParts
   readonly #peers: PeerMap<Checked>
   readonly #madeAtMs = performance.now()
-  /** How late the timer of this process is. */
+  /** How late this process's own timer has fired recently. Health checks get a longer timeout after such delays. */
   readonly #ownDelay = new RecentDelay()
   #timer: NodeJS.Timeout | undefined
 
@@ -94,7 +94,7 @@ export class HealthChecker {
     return this.#parts.requests.request(peerId, HEALTH_PROTOCOL, NOTHING, { timeoutMs })
   }
 
-  /** Begins to check this peer, at once if it is connected. */
+  /** Adds a peer to the periodic health checks. A connected peer gets its first check at once. */
   track(peerId: string): void {
     this.#peers.of(peerId)
     if (this.#timer !== undefined && this.#parts.connections.isConnected(peerId)) void this.#check(peerId)
@@ -104,7 +104,7 @@ export class HealthChecker {
     this.#peers.delete(peerId)
   }
 
-  /** Records that a frame has arrived from the peer, which shows that it is up. */
+  /** Records that a frame has arrived from the peer. Any frame shows that the peer is up. */
   heard(peerId: string): void {
     const checked = this.#peers.get(peerId)
     if (checked === undefined) return
@@ -157,7 +157,7 @@ export class HealthChecker {
     }
     if (checked.health.state === state) return
     healthChanged.emit(peerId, checked.health)
-    // A dead connection would stand in the way of a new one.
+    // Close the connection to an unhealthy peer, because a dead connection would prevent a new dial.
     if (checked.health.state === 'unhealthy') connections.abort(peerId, new Error('health checks were not answered'))
   }
 }

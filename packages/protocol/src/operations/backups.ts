@@ -11,69 +11,69 @@ export interface BackupOperations {
   backups: {
     traits: { scope: 'admin'; repeatable: true; http: 'GET /v1/backups' }
     input: BackupListRequest & {
-      /** For operators, who otherwise get all apps. @unlisted */
+      /** Lets an operator list only this app. By default, an operator gets all apps. @unlisted */
       app?: AppName
     }
     output: Paged & {
       readonly databases: readonly BackupSummary[]
-      /** Only between nodes, in place of the databases: why the responding node cannot back up some of them. @unlisted */
+      /** The databases that the responding node cannot back up, with the reasons. Sent only between nodes, instead of `databases`. @unlisted */
       readonly failing?: readonly { readonly database: string; readonly reason: string }[]
     }
   }
 
-  /** Lists all backups of a database, also of a deleted one; the oldest state first. */
+  /** Lists all backups of a database, even if it was deleted. The oldest state comes first. */
   backupsOf: {
     traits: { scope: 'admin'; repeatable: true; http: 'GET /v1/backups/{database}' }
     input: OnDatabase
     output: { readonly backups: readonly BackupInfo[] }
   }
 
-  /** Begins to copy a database into the backup store, unless its last backup holds the same. */
+  /** Starts a job that copies a database into the backup store, unless the last backup has the same data. */
   backup: {
     traits: { scope: 'admin'; repeatable: true; http: 'POST /v1/transfers/backup' }
     input: JobInput
     output: TransferStatus
   }
 
-  /** Begins to read all backups of a database, and to open the last one. */
+  /** Starts a job that reads all backups of a database, and opens the latest backup. */
   checkBackups: {
     traits: { scope: 'admin'; repeatable: true; http: 'POST /v1/transfers/check' }
     input: JobInput
     output: TransferStatus
   }
 
-  /** Shows the state that a restore would give. It changes nothing. */
+  /** Shows which state of the database a restore would produce, without changing anything. */
   previewRestore: {
     traits: { scope: 'admin'; repeatable: true; level: 4; http: 'GET /v1/backups/{database}/preview' }
     input: OnDatabase & Pick<Moment, 'atMs'> & { network?: EarlierNetwork }
     output: RestorePreview
   }
 
-  /** Begins to make a database from a backup and the history since then. */
+  /** Starts a job that creates a database from a backup and the history of later writes. */
   restore: {
     traits: { scope: 'admin'; http: 'POST /v1/transfers/restore' }
     input: JobInput &
       Moment & {
         /** The name of the new database. The SDK's default is the name that was backed up. @option as @guess target to into */
         as: DatabaseName
-        /** The backup takes the place of a database that has tables. @default false */
+        /** Whether the restore may replace a database that has tables. @default false */
         replace?: boolean
         network?: EarlierNetwork
       }
     output: TransferStatus
   }
 
-  /** Reserves the names of a network that is gone, takes over its API keys, and lists its databases. */
+  /** Prepares the restore of a lost network: reserves its database names, takes over its API keys, and lists its databases. */
   restoreNetwork: {
     traits: { scope: 'operator'; repeatable: true; long: true; audit: 'restoreNetwork' }
     input: {
-      /** Needed if the store has several networks. */
+      /** The id of the lost network. Required if the backup store has several networks. */
       network?: RandomId
     }
     output: RestoredNetwork
   }
 
-  /** Changes the names that are reserved for the restore of a network, on all nodes. */
+  /** Reserves or releases database names on all nodes, for the restore of a network. */
   reservations: {
     traits: { scope: 'operator'; repeatable: true; changes: true; level: 4 }
     input: ReservationsChange
@@ -93,9 +93,9 @@ export interface BackupListRequest extends ListRequest {
   readonly exists?: boolean
 }
 
-/** Full names, such as `myapp_users`. */
+/** The database names to reserve or release. They are full names, such as `myapp_users`. */
 export interface ReservationsChange {
-  /** Each stays reserved until it has a database of a later generation than this. @maxItems LIMITS.reservedNames */
+  /** The names to reserve. A name stays reserved until its database has a generation above `generation`. @maxItems LIMITS.reservedNames */
   readonly reserve?: { readonly name: ShortText; readonly generation: Count }[]
   readonly release?: 'all' | ReservedNames
 }
@@ -105,22 +105,22 @@ type ReservedNames = ShortText[]
 
 /** The reserved names after a change. */
 export interface Reservations {
-  /** Those that a caller has tried to use. */
+  /** The reserved names that a caller has tried to use. */
   readonly requested: readonly string[]
-  /** Those that the change has given up. */
+  /** The names that this change has released. */
   readonly released: readonly string[]
 }
 
-/** The state that a restore would give. */
+/** The state of a database that a restore would produce. */
 export interface RestorePreview {
-  /** RFC 3339: when the database held it. */
+  /** The time at which the database had this state (RFC 3339). */
   readonly time: string
   readonly generation: number
-  /** That generation was deleted or replaced, or its network is gone. */
+  /** True if this generation of the database was deleted or replaced, or if its network is gone. */
   readonly has_ended: boolean
-  /** The database has had no write since then. False also where that is not known. */
+  /** True only if the database is known to have had no write since `time`. */
   readonly is_present: boolean
-  /** How the state differs from the requested moment. */
+  /** Explains how this state differs from the state at the requested time. */
   readonly notes: readonly string[]
 }
 
@@ -128,19 +128,19 @@ export interface RestorePreview {
 export interface RestoredNetwork {
   /** Id of the network that is gone. */
   readonly network: string
-  /** RFC 3339: when its record was written. */
+  /** The time at which the network's record was backed up (RFC 3339). */
   readonly taken_at: string
-  /** API keys that it had, revoked ones included. They are valid, or revoked, as they were. */
+  /** The number of the lost network's API keys, including revoked keys. Valid keys stay valid, and revoked keys stay revoked. */
   readonly keys: number
-  /** Whether all nodes have reserved the names. That needs level 4. */
+  /** Whether all nodes have reserved the database names. Reservations need network level 4. */
   readonly reserved?: boolean
-  /** Its databases. This operation restores none of them. */
+  /** The databases of the lost network. This operation does not restore them. */
   readonly databases: readonly {
     /** The full name: `myapp_users`. */
     readonly database: string
     readonly replication_factor: number
     readonly foreign_keys: boolean
-    /** Present if this network has restored it already. */
+    /** Present if the current network has already restored the database. */
     readonly restored?: { readonly replication_factor: number }
   }[]
 }

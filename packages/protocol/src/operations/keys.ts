@@ -9,7 +9,7 @@ export interface KeyOperations {
     output: WhoamiResult
   }
 
-  /** Makes an API key known, by the hash of its secret. The secret stays with the caller. */
+  /** Registers an API key by the hash of its secret. The secret stays with the caller. */
   createKey: {
     traits: { scope: 'admin'; audit: 'createKey'; http: 'POST /v1/keys' }
     input: {
@@ -18,12 +18,12 @@ export interface KeyOperations {
       scope: Scope
       /** @level 4 */
       name?: KeyName
-      /** The key opens only this database, which must exist, and ends when it is deleted. @default all databases of the app */
+      /** Limits the key to this database, which must exist. Deleting the database revokes the key. @default all databases of the app */
       endsWith?: KeyDatabase
-      /** Another app than the credential's own; for operators. */
+      /** Lets an operator create the key for an app other than the credential's own. */
       app?: AppName
       /**
-       * In place of `database`: the key opens every database that has one of these names, now or later.
+       * An alternative to `database`: the key gives access to every database that has one of these names, now or later.
        * @schema KeyDatabasesSchema @form names @guess dbs
        */
       databases?: string[]
@@ -37,14 +37,14 @@ export interface KeyOperations {
     output: { readonly key: KeyInfo }
   }
 
-  /** Makes a short-lived token for one database. The token ends with the database, and with the key that makes it. */
+  /** Creates a short-lived token for one database. The token is valid only while the database exists and the key that created it is valid. */
   createToken: {
     traits: { scope: 'read'; repeatable: true; level: 4; http: 'POST /v1/tokens' }
     input: OnDatabase & {
       /** @default 'read' */
       scope?: 'read' | 'write'
       /**
-       * From a second to a day. The token does not outlast the credential that makes it.
+       * The token's lifetime, from a second to a day. The token expires no later than the credential that creates it.
        * @default 15 minutes @form tokenLife @http expires_in @option expiresInSeconds
        * @guess expires expiresAt expiresIn expiry expiration ttl
        */
@@ -53,7 +53,7 @@ export interface KeyOperations {
     output: TokenInfo
   }
 
-  /** Lists the API keys of this app, also revoked ones, without their hashes. */
+  /** Lists the API keys of this app, including revoked keys, without their hashes. */
   listKeys: {
     traits: { scope: 'admin'; repeatable: true; http: 'GET /v1/keys' }
     input: OfApp & {
@@ -63,7 +63,7 @@ export interface KeyOperations {
     output: { readonly keys: readonly KeyInfo[] }
   }
 
-  /** Ends an API key for good, on every node and gateway. */
+  /** Revokes an API key permanently, on every node and gateway. */
   revokeKey: {
     traits: { scope: 'admin'; audit: 'revokeKey'; http: 'DELETE /v1/keys/{id}' }
     input: { id: KeyId }
@@ -86,48 +86,48 @@ type KeyDatabase = DatabaseName
 /** What a credential may do; each scope includes those before it. */
 export type Scope = 'read' | 'write' | 'admin'
 
-/** An API key as its administrators see it: neither secret nor hash. */
+/** An API key as its administrators see it, without the secret and the hash. */
 export interface KeyInfo {
   /** The part between `dbc_` and the secret. */
   readonly id: string
-  /** Absent: it has none. */
+  /** The key's label, if it has a label. */
   readonly name?: string
-  /** The database with which it ends. Absent: it outlasts its databases. */
+  /** Deleting this database revokes the key. Absent if the key stays valid after its databases are deleted. */
   readonly database?: string
-  /** Empty for a key that only configurations know. */
+  /** The key's app. Empty for a key that is defined only in configuration files. */
   readonly app: string
   readonly scope: Scope | null
-  /** Null: all of the app's. */
+  /** The databases that the key may access. Null means all databases of the app. */
   readonly databases: readonly string[] | null
   readonly may_create: boolean
-  /** RFC 3339; null: never. */
+  /** The expiry time (RFC 3339). Null if the key never expires. */
   readonly expires_at: Timestamp | null
-  /** RFC 3339; null for a key that only configurations know. */
+  /** The creation time (RFC 3339). Null for a key that is defined only in configuration files. */
   readonly created_at: Timestamp | null
   readonly created_by: string
-  /** Also true if it has ended with its database. */
+  /** True if the key was revoked, either directly or by the deletion of its database. */
   readonly revoked: boolean
 }
 
 /** A short-lived token for one database. */
 export interface TokenInfo {
-  /** A secret. Send it as you would send an API key. */
+  /** The token, which is a secret. Send it as you would send an API key. */
   readonly token: string
   readonly database: string
   readonly scope: 'read' | 'write'
-  /** RFC 3339. */
+  /** The expiry time (RFC 3339). */
   readonly expires_at: Timestamp
 }
 
-/** What the credential of a request stands for. */
+/** The identity and the permissions of a request's credential. */
 export interface WhoamiResult {
   readonly app: string
   readonly scope: Scope
   /** `key:` and the id of the API key, or the subject of the token. */
   readonly subject: string
-  /** Null: all of the app's. */
+  /** The databases that the credential may access. Null means all databases of the app. */
   readonly databases: readonly string[] | null
   readonly may_create: boolean
-  /** It proves possession of the cluster key. */
+  /** Whether the credential proves that the caller has the cluster key. */
   readonly operator: boolean
 }

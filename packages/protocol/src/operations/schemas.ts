@@ -10,11 +10,11 @@ export interface SchemaOperations {
     output: { readonly tables: readonly TableSchema[] }
   }
 
-  /** Shows how the schema of a database differs from that of another one. It wakes neither. */
+  /** Shows how the schemas of two databases differ, without waking either database. */
   diff: {
     traits: { scope: 'read'; repeatable: true; level: 4; http: 'GET /v1/database/diff' }
     input: OnDatabase & {
-      /** The database to compare it with, such as its source. */
+      /** The database to compare with, such as the source of a copy. */
       from: DatabaseName
     }
     output: SchemaDiff
@@ -52,18 +52,18 @@ export interface TableSchema {
   readonly type: 'table' | 'view'
 }
 
-/** How one schema differs from another. Comments, spaces, and the case and quotes of names do not count. */
+/** The differences between two schemas. The comparison ignores comments, whitespace, and the case and quoting of names. */
 export interface SchemaDiff {
-  /** Tables first, and then by name. Empty: the schemas are the same. */
+  /** The differences, with tables first, and then sorted by name. Empty if the schemas are the same. */
   readonly changes: readonly SchemaChange[]
 }
 
-/** A table, index, view or trigger whose definition differs. */
+/** A table, index, view or trigger that differs between two schemas. */
 export interface SchemaChange {
   readonly type: 'table' | 'index' | 'view' | 'trigger'
   readonly name: string
-  /** `added`: only `database` has it. `removed`: only `from` has it. */
+  /** `added` means that the object exists only in `database`, and `removed` that it exists only in `from`. */
   readonly change: 'added' | 'removed' | 'changed'
-  /** The definition, with a line for each column. Each begins with `+` (only in `database`), `-` (only in `from`), or a space. */
+  /** The CREATE statement, with a line for each column. Each line begins with `+` (only in `database`), `-` (only in `from`), or a space. */
   readonly lines: readonly string[]
 }

@@ -3,7 +3,7 @@ import { firstCallOf, type StatementPlan } from '@dbcluster/sql'
 
 /*
  * These statements record `changes()` and `last_insert_rowid()` in temporary tables of rqlited's connection.
- * Temporary tables are in no snapshot and no database file, and tenants can neither create nor write them.
+ * Temporary tables are safe for this: they are not part of snapshots or database files, and tenants can neither create nor write them.
  */
 
 /** Creates the table into which {@link FORGET_ID} inserts. */
@@ -17,7 +17,7 @@ export const TEMPORARY: RqliteStatement = {
  */
 export const FORGET_ID: RqliteStatement = { sql: 'REPLACE INTO temp._dbcluster_insert VALUES (0)' }
 
-/** The table that records the counts of each statement of a request. It has no rowids, so an insert into it keeps `last_insert_rowid()`. */
+/** The table that records `changes()` and `last_insert_rowid()` for each statement. It has no rowids, so recording does not alter the last rowid. */
 export const NOTES = 'temp._dbcluster_notes'
 
 /** Creates and empties {@link NOTES}. These statements are writes, so they also prevent rqlite from treating the request as a read. */
@@ -26,7 +26,7 @@ export const CLEAR_NOTES: readonly RqliteStatement[] = [
   { sql: `DELETE FROM ${NOTES}` },
 ]
 
-/** Returns the SQL that records the counts of the statement at index `at`. That SQL must run directly after the statement. */
+/** Returns the SQL that records the row count and last rowid of the statement at index `at`. That SQL must run directly after the statement. */
 export interface CountNoter {
   (at: number, changes?: string, id?: string): readonly string[]
   /** The index of the last statement that calls `changes()`; -1 if there is none. */
@@ -43,6 +43,6 @@ export const countNoter = (statements: readonly { readonly plan: StatementPlan }
   return Object.assign(note, { lastUse })
 }
 
-/** Recording the counts sets `changes()` to 1. This SQL restores the earlier count n, by replacing a spare row n times. */
+/** Returns SQL that sets `changes()` back to the recorded count n, by replacing a spare row n times. Recording the count had set it to 1. */
 const restoreChanges = (at: number, spare: number): string =>
   `REPLACE INTO ${NOTES} WITH n(i) AS (SELECT changes FROM ${NOTES} WHERE at = ${at} UNION ALL SELECT i - 1 FROM n WHERE i > 1) SELECT ${spare}, 0, 0 FROM n WHERE i > 0`

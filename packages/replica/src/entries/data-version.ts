@@ -6,15 +6,15 @@ import type { CheckedStatement } from '../check-statements.js'
 import type { StatementOutcome } from '../results.js'
 
 /**
- * Each request with writes gives its database a new random version. An open transaction commits only if the version that it began
- * with is still there. A follower answers reads only if its file has the version that the leader's lease names.
+ * The upper bound of a data version: a random number that each write request replaces. An open transaction commits only if the version
+ * has not changed since the transaction began. A follower answers reads only if its file has the version named in its lease from the leader.
  *
- * The version is in the file's header, in the field for applications (https://sqlite.org/pragma.html#pragma_application_id). It is
- * part of the transaction, and needs no table.
+ * The version is stored in the file header as `application_id` (https://sqlite.org/pragma.html#pragma_application_id).
+ * So the version changes as part of the transaction, and needs no table.
  */
 const VERSION_MAX = 2 ** 31
 
-/** A random version that is neither a small number nor four letters. The import of an image would mistake those for the user's own `application_id`. */
+/** Returns a random data version. It avoids small numbers and four-letter codes, which an import would mistake for the user's `application_id`. */
 export const newVersion = (): number => {
   const version = randomInt(2 ** 24, VERSION_MAX)
   const text = String.fromCharCode(version >> 24, (version >> 16) & 0xff, (version >> 8) & 0xff, version & 0xff)
@@ -25,8 +25,8 @@ export const newVersion = (): number => {
 export const raiseVersion = (version = newVersion()): RqliteStatement => ({ sql: `PRAGMA application_id=${version}` })
 
 /**
- * Whether a statement has left all rows as they were, unless the schema has {@link SIDE_EFFECTS}. An insert that adds no row may still
- * raise an AUTOINCREMENT counter.
+ * Whether a statement certainly changed no data. The answer is valid only if the query {@link SIDE_EFFECTS} returns no row.
+ * A successful insert always counts as a change, because it may raise an AUTOINCREMENT counter even if it adds no row.
  */
 export const isWithoutEffect = ({ plan }: CheckedStatement, outcome: StatementOutcome): boolean => {
   if (isRead(plan)) return true
@@ -39,7 +39,7 @@ const hasWord = (word: string): string => `lower(sql) GLOB '*[^a-z0-9_]${word}[^
 const HAS_FAIL = "lower(sql) GLOB '*[^a-z0-9_'']fail[^a-z0-9_]*'"
 
 /**
- * Returns a row if the schema has `FAIL`, or a trigger that may run before its statement.
+ * A query that returns a row if the schema contains the keyword `FAIL`, or a trigger that may run before the triggering statement.
  * In such a schema, a write can change data even though it fails or reports 0 changed rows.
  */
 export const SIDE_EFFECTS = `SELECT 1 FROM sqlite_schema WHERE ${HAS_FAIL} OR type = 'trigger' AND (${hasWord('instead')} OR ${hasWord('ignore')} OR ${hasWord('before')} OR NOT ${hasWord('after')}) LIMIT 1`
@@ -47,13 +47,13 @@ export const SIDE_EFFECTS = `SELECT 1 FROM sqlite_schema WHERE ${HAS_FAIL} OR ty
 /** SQLite's error message contains this text when {@link checkVersion} fails. */
 export const CHANGED_MARKER = 'dbcluster data has changed'
 
-/** SQLite's error message contains this text when a statement changes a different number of rows than in its trial. */
+/** SQLite's error message contains this text when a statement changes more or fewer rows than it did in its trial run. */
 export const DIFFERS_MARKER = 'dbcluster tried it with another result'
 
 /** Reads the data version. */
 export const READ_VERSION = 'SELECT application_id FROM pragma_application_id'
 
-/** Reads the data version. @param expected if the version differs from this one, the query fails with {@link CHANGED_MARKER} */
+/** A query that reads the data version. @param expected if given, the query fails with {@link CHANGED_MARKER} for any other version */
 export const checkVersion = (expected: number | undefined): RqliteStatement =>
   expected === undefined
     ? { sql: READ_VERSION }
@@ -61,7 +61,7 @@ export const checkVersion = (expected: number | undefined): RqliteStatement =>
         sql: `SELECT CASE (${READ_VERSION}) WHEN ${expected} THEN ${expected} ELSE json_extract('{}','${CHANGED_MARKER}') END`,
       }
 
-/** The error of a transaction whose data another request has changed. */
+/** The error for an open transaction if another request has changed the database since the transaction began to read. */
 export const changed = (): DbClusterError =>
   new DbClusterError('SQLITE_BUSY_SNAPSHOT', 'database is locked: it has changed since the transaction began to read', {
     hint: 'nothing of the transaction was applied: run it again from its first statement, with BEGIN IMMEDIATE if it writes',

@@ -14,16 +14,16 @@ import { type Description, needsColumns } from '../reads/describe.js'
 import type { StatementOutcome } from '../results.js'
 import type { PlannedStatement } from './write-units.js'
 
-/** Marks a failing query that replaces a statement which SQLite cannot compile. A transaction then still fails at the right statement. */
+/** The error text of `REFUSED`. The node sends that failing query instead of a statement that cannot run, so a transaction fails at that position. */
 const REFUSED_MARKER = 'dbcluster refused this statement'
 const REFUSED = { sql: `SELECT json_extract('{}','${REFUSED_MARKER}')` }
 
-/** SQLite's error if the rewrite for exact values assumed the wrong number of columns. */
+/** Matches the error that SQLite reports if {@link withExactRows} assumed the wrong number of columns. */
 const OTHER_COLUMNS = /^table _dbc\d* has \d+ values for/
 
 /**
  * Rewrites reads and RETURNING clauses so that rqlite returns their values exactly as SQLite stores them.
- * @param descriptions the columns of each statement. A statement without a description only goes through {@link plain}
+ * @param descriptions the result columns of each statement. A statement without a description is only bound, by {@link plain}
  */
 export const withExactRows = (
   statements: readonly CheckedStatement[],
@@ -40,7 +40,7 @@ export const withExactRows = (
 // The object literals below put the spread last, because V8 takes microseconds for each property after a spread.
 
 /**
- * Binds a statement whose rows are not needed from rqlite. A RETURNING clause becomes `RETURNING 1`, because rqlite cannot send all values.
+ * Binds a statement whose rows the node does not need. A RETURNING clause becomes `RETURNING 1`, because rqlite cannot send some values.
  * The clause itself must stay: without it, SQLite may visit the rows in another order, or assign other rowids.
  */
 const plain = (statement: CheckedStatement): PlannedStatement => {
@@ -74,7 +74,7 @@ const exactWrite = (statement: CheckedStatement, described: ReturnedColumns): Pl
   const hasExtra = rowidAt === described.columns.length
   const rows = (result: RqliteResult): RowsResult =>
     rowsOf(statement, described, hasExtra ? result.rows.map((row) => row.slice(0, -1)) : result.rows)
-  // If each returned row is an inserted row, the rows give the counts, and no extra query is needed.
+  // If each returned row is an inserted row, take the row count and the last rowid from those rows. This saves an extra query.
   const hasCounts = rowidAt !== undefined && statement.setsRowid === true && statement.changed === undefined
   const counts = (result: RqliteResult): Pick<RqliteResult, 'rowsAffected' | 'lastInsertId'> => {
     const [id] = decodeExactRows([[result.rows.at(-1)?.[rowidAt ?? 0] ?? '0']], 1).rows[0] as [number | bigint]
@@ -99,7 +99,7 @@ const otherColumns = (): DbClusterError =>
     hint: 'an earlier definition in the batch has failed, or another request has changed the table. Nothing of this statement was applied: send it again',
   })
 
-/** Whether a statement of a batch is known to fail. Later statements then see the schema without its change. */
+/** Whether the node knows in advance that a statement of a batch will fail. If so, later statements must not rely on its schema change. */
 export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean =>
   willFail === true || refusal !== undefined
 
@@ -107,8 +107,8 @@ export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean 
 export const STAR = /(?<!\()\*/
 
 /**
- * A batch continues after a failure. If a DDL statement worked on the empty schema copy but failed in rqlited, the node may have predicted
- * the wrong columns for later statements. This function replaces the outcomes of those statements with an error.
+ * Replaces a statement's outcome with an error if the node may have predicted the wrong columns for the statement. That happens if an earlier
+ * DDL statement of the batch succeeded on the empty schema copy but failed in rqlited, because a batch continues after a failure.
  */
 export const afterFailedDefinition = async (
   outcomes: readonly StatementOutcome[],
@@ -142,7 +142,7 @@ const doubtfulNames = (
   { definitions = [] }: KnownSchema,
 ): readonly string[] => {
   const plans = statements.map(({ plan }) => plan).filter(({ verb }) => /TABLE|VIEW/.test(verb))
-  // A renamed table can have any name. The empty string matches all names.
+  // After a rename, any table name may be affected. So return the empty string, which matches all names.
   if (plans.some(({ verb, sql }) => verb === 'ALTER TABLE' && /rename/i.test(sql))) return ['']
   const views = definitions.filter(({ type }) => type === 'view').map(({ name }) => name)
   // Keep only the part before the first quote, because SQL may double the quotes within a name.

@@ -4,13 +4,13 @@ import { KEYS_TABLE, type StatementPlan } from '@dbcluster/sql'
 import { NOTES } from './counts.js'
 
 /*
- * The idempotency keys of a database are rows of a hidden table. A row is written in the transaction of its write, so every replica,
- * backup and replay has both or neither. The table is stored: later releases must read this form.
+ * The idempotency keys of a database are rows of a hidden table. A key is inserted in the same transaction as its write, so every replica,
+ * backup and replay has both or neither. The table is persistent, so later releases must be able to read this format.
  */
 
 /** The idempotency key of a request. */
 export interface WriteKey {
-  /** Hash of the caller's key, in hex. Every reader of the database can read the table, and a key may hold a customer's data. */
+  /** The hash of the caller's key, in hex. The key is hashed because it may contain customer data, and any reader can query the key table. */
   readonly id: string
   /** Hash of the statements and their arguments, in hex. */
   readonly request: string
@@ -18,13 +18,13 @@ export interface WriteKey {
   readonly nowMs: number
 }
 
-/** A statement, and the key of its request. */
+/** A statement, and the idempotency key of its request. */
 interface Keyed {
   readonly plan: StatementPlan
   readonly key?: WriteKey | undefined
 }
 
-/** The most expired keys that are deleted for each new key. The limit keeps the first write after a busy hour fast. */
+/** At most this many expired keys are deleted for each new key, so that the first write after a busy hour stays fast. */
 const REMOVED_PER_KEY = 32
 
 const CREATE = [
@@ -32,11 +32,11 @@ const CREATE = [
   `CREATE INDEX IF NOT EXISTS ${KEYS_TABLE}_expiry ON ${KEYS_TABLE}(expires_at)`,
 ]
 
-/** Whether the counts of a statement are stored with its idempotency key. Only statements that change rows have counts. */
+/** Whether a statement's row count and last rowid are stored with its idempotency key. This applies only to statements that change rows. */
 export const keepsCounts = ({ plan, key }: Keyed): boolean => key !== undefined && plan.kind === 'write'
 
 /**
- * The last statements of a transaction, which store its keys with the counts from {@link NOTES}. They fail if a key is in use.
+ * Returns the SQL that stores a transaction's idempotency keys, with the counts from {@link NOTES}. It runs last, and fails if a key is in use.
  * @param statements the statements of one request, or of a group of requests
  */
 export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
@@ -52,7 +52,7 @@ export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
   ]
 }
 
-/** The counts are `index:changes:id` for each write that changed rows, with spaces between them. */
+/** The SQL for one row of the key table. The column `counts` lists `index:changes:id` for each write that changed rows, separated by spaces. */
 const rowOf = (key: WriteKey, statements: readonly Keyed[]): string => {
   const first = statements.findIndex((one) => one.key === key)
   const positions = (isWanted: (one: Keyed) => boolean): string =>
@@ -62,13 +62,13 @@ const rowOf = (key: WriteKey, statements: readonly Keyed[]): string => {
   return `(x'${key.id}', x'${key.request}', ${key.nowMs + LIMITS.idempotencyKeyMs}, (${counts}))`
 }
 
-/** Gives one row if the key is in use: whether it belongs to the same request, and the text for {@link storedCounts}. */
+/** A query that returns a row if the key is in use. The row says whether the request is the same, and has the text for {@link storedCounts}. */
 export const findKey = ({ id, request, nowMs }: WriteKey): ReadStatement => ({
   sql: `SELECT request = x'${request}', coalesce(counts, '') FROM ${KEYS_TABLE} WHERE id = x'${id}' AND expires_at > ${nowMs}`,
   params: [],
 })
 
-/** Parses stored counts into the results of the request's first `count` statements. */
+/** Rebuilds the results of a request's first `count` statements from the column `counts` of the key table. */
 export const storedCounts = (text: string, count: number): readonly WriteResult[] => {
   const stored = new Map(text.split(' ').map((one) => [one.split(':', 1)[0], one.split(':')]))
   return Array.from({ length: count }, (_, at) => {

@@ -2,20 +2,20 @@ import type { RqliteStatement } from '@dbcluster/rqlite'
 
 /*
  * A note is an SQL comment in an entry of the Raft log. It names the callers, and says where their statements are in the entry.
- * Notes are stored, so later releases must read this format. A new format needs a new number after `dbcluster` in the comment.
+ * Notes are persistent, so later releases must be able to read this format. A new format must change the number in the prefix `dbcluster1`.
  */
 
-/** The most characters of a statement that a history shows. */
+/** The history shows at most this many characters of a statement. */
 export const SHOWN_SQL_MAX_CHARS = 4_000
-/** The most characters of original SQL in one note. The history shows further statements in their rewritten form. */
+/** One {@link Note} stores at most this many characters of original SQL. The history shows the remaining statements in their rewritten form. */
 const TEXTS_MAX_CHARS = 64 * 1024
 
-/** A note is attached to one of these PRAGMAs, with which the node ends each write request. SQLite never stores their text, and callers cannot send them. */
+/** Matches the PRAGMAs that end each write request. They can safely carry the note: SQLite never stores their text, and callers cannot send them. */
 const CARRIER = 'PRAGMA (?:application_id=\\d+|foreign_keys=(?:ON|OFF))'
 const WITHOUT_NOTE = new RegExp(`^${CARRIER}$`)
 const WITH_NOTE = new RegExp(`^${CARRIER} /\\*dbcluster1 ([\\w-]+)\\*/$`)
 
-/** One write of a caller in a request to rqlited. */
+/** The position and the origin of one write statement in a request to rqlited. */
 export interface NotedWrite {
   /** The index of the SQL text that contains the write. */
   readonly at: number
@@ -26,11 +26,11 @@ export interface NotedWrite {
   readonly caller: string
   /** The caller's original SQL, if the node has rewritten it. A text longer than {@link SHOWN_SQL_MAX_CHARS} was truncated. */
   readonly written: string | undefined
-  /** How many of the leading arguments came from the caller; -1 if the arguments fit only the rewritten SQL. */
+  /** How many arguments at the start of the list came from the caller. -1 if the arguments match only the rewritten SQL. */
   readonly argumentCount: number
 }
 
-/** What a node says about a request that it has sent. */
+/** Metadata for the history, which a node attaches to a write request as an SQL comment. */
 export interface Note {
   /** The node remembers the outcome of the request under this id. */
   readonly id: string
@@ -45,7 +45,7 @@ type Stored = [id: string, isGroup: 0 | 1, callers: string[], texts: string[], r
 
 /**
  * Appends a note to the last statement of a request. The note is in base64url, because a caller's name or SQL could otherwise close the comment.
- * @returns undefined if the last statement is a caller's. A comment could change what that statement stores or returns
+ * @returns undefined if the last statement comes from a caller, because a comment could change what that statement stores or returns
  */
 export const withNote = (
   statements: readonly RqliteStatement[],
@@ -57,11 +57,11 @@ export const withNote = (
   return [...statements.slice(0, -1), { sql: `${last} /*dbcluster1 ${text}*/` }]
 }
 
-/** The note of a request. Undefined if it has none, or if it is unreadable. */
+/** Parses the {@link Note} in a request's last statement. Returns undefined if the note is missing or unreadable. */
 export const noteIn = (statements: readonly { readonly sql: string }[]): Note | undefined =>
   readNote(statements.at(-1)?.sql, (stored) => unpack(stored, statements))
 
-/** The id of a request's note, read from the request's last statement. */
+/** Reads only the id of the {@link Note} in a request's last statement. */
 export const noteIdIn = (sql: string | undefined): string | undefined => readNote(sql, ([id]) => id)
 
 const readNote = <T>(sql: string | undefined, read: (stored: Stored) => T): T | undefined => {
@@ -105,7 +105,7 @@ const unpack = ([id, isGroup, callers, texts, runs]: Stored, statements: readonl
     for (let made = 0; made < count; made += 1) {
       at += step
       const caller = callers[callerAt]
-      // Two writes in the same SQL text cannot have the same offsets.
+      // A repeat with step 0 is invalid, because two writes in the same SQL text cannot have the same offsets.
       const isRepeated = step === 0 && made > 0
       if (caller === undefined || statements[at] === undefined || isRepeated) throw new RangeError('no such place')
       writes.push({ at, before, after, caller, written: texts[text], argumentCount })

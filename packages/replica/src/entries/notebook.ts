@@ -10,12 +10,12 @@ import { UNDO } from './write-units.js'
 /** The estimated memory of one outcome without its results, and of each result. */
 const OUTCOME_BYTES = 256
 const RESULT_BYTES = 8
-/** The longest time for which {@link Notebook.annotate} keeps other requests waiting, unless one entry takes longer. */
+/** {@link Notebook.annotate} yields to the event loop after this much work, so that other requests can run. It yields only between entries. */
 const BUSY_MAX_MS = 2
 
 /** The limits of a {@link Notebook}. */
 export interface NotebookInit {
-  /** Memory for outcomes. At the limit, the older half is forgotten. @default 8 MiB, about 30,000 requests */
+  /** The memory limit for write outcomes. At the limit, the older half of the outcomes is dropped. @default 8 MiB, about 30,000 requests */
   readonly memoryMaxBytes?: number
   /** How long one call of `annotate` waits for responses of rqlited. @default 1_000 */
   readonly waitMaxMs?: number
@@ -24,14 +24,14 @@ export interface NotebookInit {
 /** Sends a request to rqlited. */
 type Execute = (statements: readonly RqliteStatement[]) => Promise<readonly RqliteResult[]>
 
-/** Adds notes to the requests of all databases of a node, and remembers their outcomes until the history has stored them. */
+/** Adds a note (an SQL comment that names the callers) to a node's write requests, and remembers their outcomes until the history stores them. */
 export class Notebook {
   readonly #halfBytes: number
   readonly #waitMaxMs: number
   /** A random prefix, so that ids are unique across nodes and restarts. */
   readonly #idPrefix = randomBytes(9).toString('base64url')
   #count = 0
-  /** Requests without a response. Each has a caller that waits for it, so admission limits their number. */
+  /** The requests that wait for rqlited's response. The map is bounded, because each request has a waiting caller, and the node limits those. */
   readonly #pending = new Map<string, Promise<unknown>>()
   #newer = new Map<string, EntryOutcome>()
   #older = new Map<string, EntryOutcome>()
@@ -42,7 +42,7 @@ export class Notebook {
     this.#waitMaxMs = waitMaxMs
   }
 
-  /** Sends a request with its note. @returns what `execute` returns or throws */
+  /** Adds the note that names the callers to a request, and sends the request. @returns the promise that `execute` returns */
   send(statements: readonly RqliteStatement[], sent: SentWrites, execute: Execute): Promise<readonly RqliteResult[]> {
     this.#count += 1
     const id = `${this.#idPrefix}${this.#count.toString(36)}`
@@ -59,7 +59,7 @@ export class Notebook {
     return answer
   }
 
-  /** Leaves out trials, and adds the outcomes that this node remembers. An entry that cannot be decoded stays as it is. */
+  /** Turns Raft log entries into history records: drops trial runs, and adds the remembered outcomes. An undecodable entry stays unchanged. */
   async annotate(entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
     const kept: { readonly entry: LogEntry; readonly id: string | undefined }[] = []
     let busySinceMs = monotonicMs()
@@ -71,7 +71,7 @@ export class Notebook {
       await yieldToEventLoop()
       busySinceMs = monotonicMs()
     }
-    // rqlited applies an entry before it responds, so the log can be ahead of this process.
+    // Wait for outstanding responses, because an entry can appear in the log before rqlited has reported its outcome to this process.
     await this.#waitFor(kept.flatMap(({ id = '' }) => this.#pending.get(id) ?? []))
     return kept.map(({ entry, id = '' }) => {
       const outcome = this.#newer.get(id) ?? this.#older.get(id)
@@ -102,8 +102,8 @@ export class Notebook {
 }
 
 /**
- * Whether an entry is a trial: a transaction whose last statement always fails. A replay can skip a trial, because it changes only the triggers'
- * clock and the last rowid of the connection. Later entries set both before they read them, since a restart of rqlited resets them too.
+ * Whether an entry is a trial: a transaction whose last statement always fails. A replay can skip it, because it changes only the connection's
+ * last rowid and the clock that triggers read. Later entries never rely on those two values, because a restart of rqlited also resets them.
  */
 const isTrial = ({ isTransaction, statements }: DecodedCommand): boolean =>
   isTransaction && statements.at(-1)?.sql === UNDO.sql

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto'
 import type { KeyedOperation, Statement } from '@dbcluster/protocol'
 import type { WriteKey } from './key-table.js'
 
-/** Hex digits of a stored hash: 128 bits. */
+/** The length of a stored hash in hex digits (128 bits). */
 const HASH_CHARS = 32
 
-/** An idempotency key, with what the response to a repeated request needs. */
+/** An idempotency key, plus the data that the node needs to answer a retry of the request. */
 export interface RequestKey extends WriteKey {
   /** The key as the caller gave it. */
   readonly text: string
@@ -13,7 +13,7 @@ export interface RequestKey extends WriteKey {
   readonly count: number
 }
 
-/** The key of a write. Databases store its hashes, so later releases must compute the same ones. */
+/** Hashes the idempotency key and the content of a write. Databases store these hashes, so later releases must compute the same values. */
 export const keyOf = (operation: KeyedOperation): RequestKey => {
   const { op, idempotencyKey: text } = operation
   const statements = (op === 'execute' ? [operation.statement] : operation.statements) as readonly Statement[]

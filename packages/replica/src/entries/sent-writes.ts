@@ -8,10 +8,10 @@ import { CHANGED_MARKER, DIFFERS_MARKER } from './data-version.js'
 import { type NotedWrite, SHOWN_SQL_MAX_CHARS } from './note.js'
 import { isFull } from './size-limit.js'
 
-/** The code in a stored outcome if a statement failed because the rewriter guessed wrong. The node retries such a statement. */
+/** The error code that the history stores if a statement failed because its rewrite made a wrong assumption. The node retries the statement. */
 export const WRONG_GUESS = 'WRONG_GUESS'
 
-/** Where a statement of a caller is in a request to rqlited. */
+/** The position of a caller's statement in a request to rqlited. */
 export interface StatementPosition {
   readonly statement: CheckedStatement
   /** The index of the SQL text that contains the statement. */
@@ -22,19 +22,19 @@ export interface StatementPosition {
   readonly start?: number
 }
 
-/** The callers' statements in a request to rqlited. Only a node that keeps a history calls the functions. */
+/** Describes the callers' statements in a request to rqlited. The methods are called only if the node keeps a history. */
 export interface SentWrites {
   /** The subject of the caller's credential. For a group of requests, a list with the subject of each statement. */
   readonly callers: string | readonly string[]
-  /** All of the statements are applied, or none. */
+  /** Whether the statements are applied as one transaction. */
   readonly isAtomic: boolean
   /** The position of each statement, including reads. */
   positions(): readonly StatementPosition[]
-  /** What each statement did, up to the failure of a transaction. Rows may be missing. @throws DbClusterError `OUTCOME_UNKNOWN` */
+  /** The outcome of each statement, possibly without rows. A transaction's list ends at its failure. @throws DbClusterError `OUTCOME_UNKNOWN` */
   outcomes(results: readonly RqliteResult[]): readonly StatementOutcome[]
 }
 
-/** What a note says about these statements. It leaves out reads. */
+/** Lists the position, the caller and the original SQL of each write in a request, for the history. Reads are skipped. */
 export const notedWrites = (
   statements: readonly RqliteStatement[],
   positions: readonly StatementPosition[],
@@ -46,9 +46,9 @@ export const notedWrites = (
     const { sql: text, params = [] } = statements[at] as RqliteStatement
     const before = start ?? (text === sql ? 0 : text.indexOf(sql))
     const { plan, args = [] } = statement.given ?? statement
-    // A write that cannot run was replaced with a failing SELECT, which has no arguments.
+    // Count no arguments for a SELECT. Here it can only be the failing placeholder for a write that cannot run.
     const count = sql.startsWith('SELECT ') ? 0 : plan.parameters.count
-    // Parameters for random values shift the numbers of the caller's named parameters.
+    // If the node added parameters for random values, the caller's named parameters now have other numbers than in the original SQL.
     const isRenumbered = (statement.drawnBytes ?? 0) > 0 && !Array.isArray(args)
     writes.push({
       at,
@@ -62,7 +62,7 @@ export const notedWrites = (
   return writes
 }
 
-/** The counts and error codes of the writes of a request. Undefined if the replicas may differ in what they applied. */
+/** Returns the row count or error code of each write in a request. Returns undefined if other replicas may have had a different outcome. */
 export const entryOutcome = (
   sent: SentWrites,
   positions: readonly StatementPosition[],
@@ -72,10 +72,10 @@ export const entryOutcome = (
   try {
     outcomes = sent.outcomes(answer)
   } catch {
-    // The error is not lost: the sender of the request gets it when it reads the results.
+    // The error can be ignored here, because the sender of the request gets the same error when it reads the results.
     return undefined
   }
-  // The check of the version may have failed on this replica alone.
+  // If a fault of this replica failed the data version check, the outcome is unknown, because the check may have passed on other replicas.
   if (outcomes.length === 0 && answer.some(({ error }) => error && isReplicaFault(error.code))) return undefined
   const results: (number | string)[] = []
   let isRolledBack = sent.isAtomic && outcomes.length < positions.length

@@ -7,33 +7,33 @@ import { HIDDEN_TABLES, isRead, KEYS_TABLE, type StatementPlan, type TemporaryCh
  * if the database is larger. So no replica needs a setting, and a replay of the log gives the same result (DESIGN.md).
  */
 
-/** The bytes of the pages in use. The prefix `temp.` prevents an application's table from shadowing these functions. */
+/** Queries the size of all pages in use. The prefix `temp.` prevents an application's table from shadowing the pragma functions. */
 const ALL_BYTES =
   'SELECT (page_count - freelist_count) * page_size FROM temp.pragma_page_count, temp.pragma_freelist_count, temp.pragma_page_size'
 
 const HIDDEN_NAMES = [...HIDDEN_TABLES, `${KEYS_TABLE}_expiry`].map((name) => `'${name}'`).join()
 const PAGES = 'SELECT pgsize FROM temp.dbstat WHERE name'
-/** Up to two pages of the schema do not count, because the node may have added the table of idempotency keys to a full database. */
+/** Selects up to two schema pages that are exempt from the limit, because the node may add the table of idempotency keys to a full database. */
 const SCHEMA_PAGES = `${PAGES}='sqlite_schema' AND EXISTS(${PAGES}='${KEYS_TABLE}') LIMIT 2 OFFSET 1`
 
-/** Queries the bytes that count for the limit, which exclude the node's own tables. The query scans those tables, so many idempotency keys slow it down. */
+/** Queries the size that counts for the limit: all used pages except the node's own tables. It scans those, so many idempotency keys slow it down. */
 export const USED_BYTES = `SELECT (${ALL_BYTES}) - coalesce(sum(pgsize), 0) FROM (${PAGES} IN (${HIDDEN_NAMES}) UNION ALL SELECT * FROM (${SCHEMA_PAGES}))`
 
 /** SQLite's error message contains this text when {@link checkSize} fails. */
 const FULL_MARKER = 'dbcluster database is full'
 
-/** A deletion can take pages too: for the delete marks of a full-text index, or for rows that triggers add. */
+/** Extra space for deletions, because they can grow a database: a full-text index writes delete marks, and triggers may add rows. */
 const DELETION_SPARE_BYTES = 1024 * 1024
 
-/** The limit of a database for one request. */
+/** The size limit of a database, as it applies to one request. */
 export interface SizeLimit {
   /** The setting `max_size`. */
   readonly limitBytes: number
-  /** The limit, or the size of a database that was already larger when the limit was set. */
+  /** Equals `limitBytes`, unless the database was already larger when the limit was set. Then it is the size of the database. */
   readonly allowedBytes: number
 }
 
-/** A statement, and the size that the database may have after it. */
+/** A statement, and the maximum size of the database after the statement has run. */
 interface Limited {
   readonly plan: StatementPlan
   readonly temporary?: TemporaryChange | undefined
@@ -41,8 +41,8 @@ interface Limited {
 }
 
 /**
- * Tracks how far a database is above its limit. It reads the size after each change of settings, and before each write while the database is
- * too large. It does so even if the limit looks unchanged, because the limit may have been removed and set again.
+ * Tracks how far a database is above its size limit. While the database is too large, the size is read before each write. The size is also read
+ * after each change of settings, even if the limit is the same, because the limit may have been removed and set again.
  */
 export class SizeWatch {
   #known: { readonly limit: SizeLimit; readonly basis: unknown } | undefined
@@ -61,17 +61,17 @@ export class SizeWatch {
   }
 }
 
-/** A query that fails if the database is larger than this. */
+/** A query that fails if the database is larger than `ceilingBytes`. */
 export const checkSize = (ceilingBytes: number): string =>
   `SELECT json_extract('{}', CASE WHEN (${ALL_BYTES}) <= ${ceilingBytes} THEN '$' WHEN (${USED_BYTES}) <= ${ceilingBytes} THEN '$' ELSE '${FULL_MARKER}' END)`
 
-/** Gives each statement its own check, for statements that commit one by one. */
+/** Adds a size check to each write. Use this for statements that commit one by one. */
 export const limitEach = <T extends Limited>(statements: readonly T[], limit: SizeLimit | undefined): readonly T[] =>
   limit === undefined ? statements : statements.map((one) => withCeiling(one, ceilingOf([one], limit)))
 
 /**
- * Adds one size check to a transaction, after its last write. That check would miss temporary tables, which are dropped before it.
- * So from the first temporary table on, each write gets its own check.
+ * Adds one size check to a transaction, after the last write. From the first temporary table on, each write gets its own check,
+ * because temporary tables are dropped before the final check could count them.
  * @param eachFrom the writes from this index on also get their own checks, so that the error names the right statement
  */
 export const limitTogether = <T extends Limited>(
@@ -86,7 +86,7 @@ export const limitTogether = <T extends Limited>(
   return statements.map((one, at) => (at >= from && mayGrow(one) ? withCeiling(one, ceilingBytes) : one))
 }
 
-/** Replaces the checks of several callers' writes by the strictest one, at the end. */
+/** For a group of several callers' writes, keeps only the strictest size check, and moves that check to the last statement. */
 export const limitGroup = <T extends Limited>(statements: readonly T[]): readonly T[] => {
   const ceilings = statements.flatMap(({ ceilingBytes }) => ceilingBytes ?? [])
   if (ceilings.length === 0) return statements
@@ -94,21 +94,21 @@ export const limitGroup = <T extends Limited>(statements: readonly T[]): readonl
   return statements.map((one, at) => withCeiling(one, at === last ? Math.min(...ceilings) : undefined))
 }
 
-/** The same statement with another check, or without one. */
+/** Returns the statement with a size check for `ceilingBytes`, or with no size check if `ceilingBytes` is undefined. */
 export const withCeiling = <T extends Limited>(statement: T, ceilingBytes: number | undefined): T =>
   statement.ceilingBytes === ceilingBytes ? statement : Object.assign({}, statement, { ceilingBytes })
 
 /** Whether an error is the failure of {@link checkSize}. */
 export const isFull = ({ message }: DbClusterError): boolean => message.includes(FULL_MARKER)
 
-/** Turns the failure of {@link checkSize} into the caller's error. Other errors give undefined. */
+/** Turns a failure of {@link checkSize} into `DATABASE_FULL`. Returns undefined for other errors. */
 export const explainFull = (
   error: DbClusterError,
   name: string,
   { limitBytes }: SizeLimit,
 ): DbClusterError | undefined => (isFull(error) ? databaseFull(name, limitBytes, 'this write') : undefined)
 
-/** @param cause what would make the database too large */
+/** The `DATABASE_FULL` error. @param cause names the action that would exceed the limit, such as "this write" */
 export const databaseFull = (
   name: string,
   limitBytes: number,
@@ -128,7 +128,7 @@ const mayGrow = ({ plan }: Limited): boolean => !isRead(plan) && plan.verb !== '
 
 const deletes = ({ plan }: Limited): boolean => plan.verb === 'DELETE' || plan.verb.startsWith('DROP')
 
-/** A database above its limit refuses new rows, but it takes other writes that do not make it larger. */
+/** The maximum database size after these statements. A database above its limit refuses new rows, but accepts other writes that do not grow it. */
 const ceilingOf = (statements: readonly Limited[], { limitBytes, allowedBytes }: SizeLimit): number | undefined => {
   const writes = statements.filter(mayGrow)
   if (writes.length === 0) return undefined

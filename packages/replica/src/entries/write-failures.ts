@@ -4,22 +4,22 @@ import type { StatementPlan } from '@dbcluster/sql'
 import { CLEAR_NOTES, countNoter, NOTES, TEMPORARY } from './counts.js'
 
 /*
- * Outside a transaction, rqlite continues after a failed write, and later SQL cannot see the failure. So each write records in a temporary table
- * whether it succeeded. The entry's proof includes these records. A replica on which different writes failed therefore computes a different proof.
+ * Outside a transaction, each write records in a temporary table whether it succeeded, because rqlite continues after a failure that later SQL
+ * cannot see. The records go into the entry's proof, a checksum of its effects. So a replica on which other writes failed gets a different proof.
  */
 
-/** A successful write stores a mark in this otherwise unused connection setting. Unlike an insert, a PRAGMA does not alter `changes()`. */
+/** A write marks its success by storing a number in this otherwise unused setting. A PRAGMA is used because an insert would alter `changes()`. */
 const MARK = 'PRAGMA temp.journal_size_limit='
 const READ_MARK = "(SELECT journal_size_limit FROM temp.pragma_journal_size_limit('temp'))"
 
-/** Sets `changes()` to 0. A statement that does not compile leaves the count of the one before it. */
+/** Resets `changes()` to 0. Otherwise a statement that does not compile would appear to have the previous statement's row count. */
 const NO_CHANGES = `DELETE FROM ${NOTES} WHERE 0`
 
-/** Notes which writes of one request have failed. */
+/** Builds the SQL that records which writes of one request have failed. */
 export class WriteFailures {
   /** The first statement of the request. */
   readonly start: RqliteStatement = { sql: [...CLEAR_NOTES.map(({ sql }) => sql), NO_CHANGES].join(';') }
-  /** The marks of this request start at a random number, so that a mark left by an earlier request does not match. */
+  /** The success marks of this request are numbered from this random value, so that a mark left by an earlier request does not match. */
   readonly #firstMark = randomInt(1, 2 ** 40)
   readonly #note: ReturnType<typeof countNoter>
   readonly #count: number
@@ -39,13 +39,13 @@ export class WriteFailures {
 
   /**
    * Appends the PRAGMA that sets the success mark to a write. If the write fails, the PRAGMA does not run.
-   * @param returnsRows if true, the text must begin with a write. Otherwise rqlite would run only its last statement
+   * @param returnsRows whether the request returns rows. If so, a harmless write is put first, or rqlite would run only the text's last statement
    */
   marked(at: number, sql: string, returnsRows: boolean): string {
     return `${returnsRows ? `${TEMPORARY.sql};` : ''}${sql};${MARK}${this.#firstMark + at}`
   }
 
-  /** The SQL to run before a write that rqlite runs as a query. No mark can be appended to that write, so it counts as failed if it changes no row. */
+  /** The SQL that resets `changes()` before a write that runs as a query. Such a write cannot set a success mark, so 0 changed rows count as failure. */
   beforeQuery(at: number): readonly string[] {
     return at > this.#note.lastUse ? [NO_CHANGES] : []
   }

@@ -21,7 +21,7 @@ import { WriteFailures } from './write-failures.js'
 const CHECK = 'REPLACE INTO temp._dbcluster_insert'
 const COUNTS: RqliteStatement = { sql: 'SELECT changes(), last_insert_rowid()' }
 
-/** The last statement of a trial. It fails, and so rolls back everything before it. */
+/** The last statement of a trial run. It always fails, so that the whole transaction is rolled back. */
 export const UNDO: RqliteStatement = { sql: "SELECT json_extract('{}','dbcluster only tried this')" }
 
 /** Like {@link COUNTS}, but fails unless the previous statement changed exactly `changed` rows. */
@@ -31,21 +31,21 @@ const countsOfTried = (changed: number): RqliteStatement => ({
 
 /**
  * This prefix makes rqlite's /db/request run the statement after it as a query. That avoids two faults of rqlite (measured; DESIGN.md):
- * - It loses the rows of RETURNING if its own parser does not understand the statement.
- * - It commits a transaction even though a statement did not compile, or failed with RETURNING.
+ * - rqlite loses the rows of RETURNING if its own parser does not understand the statement.
+ * - rqlite commits a transaction even if a statement did not compile, or if a statement with RETURNING failed.
  */
 export const AS_QUERY = 'SELECT 1;'
 
-/** Whether the SQL calls a function that reports on the previous statement. The node must then insert no statement of its own before it. */
+/** Whether the SQL calls `changes()` or `last_insert_rowid()`. If so, the node must not add a statement before it, which could alter those values. */
 export const readsLastCounts = (sql: string): boolean =>
   firstCallOf(sql, ['last_insert_rowid', 'changes'], { withoutArguments: true }) !== undefined
 
-/** A statement in the form that rqlite gets, and the way to decode its rows. */
+/** A statement that is ready to be sent to rqlite, with the functions that decode its result. */
 export interface PlannedStatement extends CheckedStatement {
   readonly bound: RqliteStatement
   /** Decodes the statement's rows. @default the rows need no decoding */
   rows?(result: RqliteResult): RowsResult
-  /** Derives the counts from the returned rows. @default rqlite or an extra query reports the counts */
+  /** Derives the row count and the last rowid from the returned rows. @default rqlite or an extra query reports the counts */
   readonly counts?: ((result: RqliteResult) => Counts) | undefined
   /** Translates an error about the rewritten statement into an error for the caller. */
   explain?(error: DbClusterError): DbClusterError
@@ -58,9 +58,9 @@ export interface WriteUnits {
   readonly statements: readonly RqliteStatement[]
   /** Whether the request needs the endpoint of rqlite that returns rows. */
   readonly returnsRows: boolean
-  /** Undefined if the statements only read, or need no proof. */
+  /** Input for the proof, a checksum by which replicas detect a missed write. Undefined if the statements only read, or need no proof. */
   readonly proof: ExecuteOptions['proof']
-  /** Whether none of these outcomes has changed a row or the schema. Triggers are not considered. */
+  /** Whether the results show that the request changed neither rows nor the schema. The effects of triggers are not considered. */
   changesNothing(results: readonly RqliteResult[]): boolean
   /** The outcome of each statement. For a transaction, the list ends at the first failure. @throws DbClusterError `OUTCOME_UNKNOWN`, `SQLITE_BUSY_SNAPSHOT` */
   collect(results: readonly RqliteResult[]): readonly StatementOutcome[]
@@ -68,11 +68,11 @@ export interface WriteUnits {
   sentBy(callers: SentWrites['callers']): SentWrites
 }
 
-/** What a request needs beside its statements. */
+/** The options of {@link writeUnits}. */
 interface Layout {
   /** A query from `checkVersion`, which comes before all other statements. */
   readonly versionCheck?: RqliteStatement | undefined
-  /** The network has the level for proofs. @default false */
+  /** Whether to add a proof (a checksum of the writes' effects). The network's level must support proofs. @default false */
   readonly proves?: boolean
 }
 
@@ -88,7 +88,7 @@ interface Unit {
 
 /**
  * Builds one request to rqlite from the callers' statements and the node's helper statements.
- * @param transaction must be true if a statement has a key
+ * @param transaction must be true if a statement has an idempotency key
  */
 export const writeUnits = (
   planned: readonly PlannedStatement[],
@@ -104,9 +104,9 @@ export const writeUnits = (
   const needsTable =
     returnsRows || note !== undefined || planned.some((one) => mayKeepOldId(one) || one.check !== undefined)
   const statements: RqliteStatement[] = versionCheck === undefined ? [] : [versionCheck]
-  // This statement also keeps rqlite from taking the request for a read.
+  // Besides creating the temporary table, this statement prevents rqlite from treating the request as a read.
   if (needsTable) statements.push(TEMPORARY)
-  // Reset the last rowid, which is stored with the key. A value from an earlier request would differ on a replica that has restarted since.
+  // Reset the last rowid, because it is stored with the idempotency key. A leftover value would differ on a replica that has restarted.
   if (note !== undefined) statements.push(...CLEAR_NOTES, FORGET_ID)
   if (failures !== undefined) statements.push(failures.start)
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
@@ -138,14 +138,14 @@ export const writeUnits = (
     const at = push(
       noted === undefined || isQuery ? text : { ...text, sql: noted.marked(index, text.sql, returnsRows) },
     )
-    // ROLLBACK has an effect only if the text has failed.
+    // If the joined SQL text failed before its COMMIT, this ROLLBACK ends the open transaction. Otherwise the ROLLBACK has no effect.
     for (const sql of isOneText && after.length > 0 ? ['ROLLBACK'] : after) push(as({ sql }))
     const countsAt =
       asQuery && plan.kind === 'write' && one.counts === undefined
         ? push(one.changed === undefined ? COUNTS : countsOfTried(one.changed))
         : undefined
     if (note !== undefined && keepsCounts(one)) for (const sql of note(index)) push(as({ sql }))
-    // Record the success before the size check commits, so that a failed check rolls the record back too.
+    // Record the write's success before the size check and its COMMIT, so that a failed check also rolls back that record.
     for (const sql of noted?.after(index, !isQuery) ?? []) push({ sql })
     let commitAt: number | undefined
     if (lastCheck !== undefined && transaction) push(as({ sql: lastCheck }))
@@ -166,7 +166,7 @@ export const writeUnits = (
     callers,
     isAtomic: transaction,
     positions: () => units.map(({ planned: statement, at }) => ({ statement, at, sql: statement.bound.sql })),
-    // No statement has run if the check of the version has failed.
+    // If the data version check failed, no statement has run, so there are no outcomes.
     outcomes: (results) => (results.length > (versionCheck ? 1 : 0) ? collect(results, withoutRows) : []),
   })
   const proof = proves && writes ? { misses: failures?.expression } : undefined
@@ -177,15 +177,15 @@ export const writeUnits = (
   return { statements, returnsRows, proof, changesNothing, collect, sentBy }
 }
 
-/** Joins a statement with its guard and follow-up statements. Outside a transaction, a failure stops only the rest of the same SQL text. */
+/** Joins a statement, its guard and its follow-ups into one SQL text, because outside a transaction a failure stops only the rest of its own text. */
 const oneText = (check: string | undefined, sql: string, after: readonly string[]): string => {
   const first = check === undefined ? TEMPORARY.sql : `${CHECK} ${check}`
   return after.length === 0 ? `${first};${sql}` : `${first};BEGIN IMMEDIATE;${sql}\n;${after.join(';')};COMMIT`
 }
 
 /**
- * Decides which statements get {@link FORGET_ID} before them. The id from an earlier insert of this request is kept if a later statement
- * calls last_insert_rowid(). That matches SQLite, where an insert that adds no row keeps the id.
+ * Decides before which inserts {@link FORGET_ID} resets the last rowid. A rowid from an earlier insert of this request is not reset if a later
+ * statement calls last_insert_rowid(). That matches SQLite, where an insert that adds no row leaves the last rowid unchanged.
  */
 const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => boolean) => {
   const first = planned.findIndex(
@@ -198,7 +198,7 @@ const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => bo
   return (index) => mayKeepOldId(planned[index] as PlannedStatement) && (index <= first || index > lastUse)
 }
 
-/** Whether an insert could report the id of an earlier one. */
+/** Whether the statement is an insert that could wrongly report the rowid of an earlier insert. */
 export const mayKeepOldId = ({ plan, setsRowid }: CheckedStatement): boolean =>
   plan.isInsert && setsRowid !== true && !readsLastCounts(plan.sql)
 
@@ -218,7 +218,7 @@ const untilFailed = (
       },
     )
   }
-  // The statements that store keys and raise the version belong to no unit. If they fail, the last unit gets the error.
+  // If the node's final statements fail (they store idempotency keys and set the data version), report the error for the caller's last statement.
   const index = units.findIndex(({ end }, at) => failed < end || at === units.length - 1)
   return units
     .slice(0, index + 1)
@@ -263,11 +263,11 @@ const failure = ({ explain }: PlannedStatement, result: RqliteResult | undefined
   return { error: writeError(explain?.(error) ?? error) }
 }
 
-/** The error that the caller gets for a failed statement: `OUTCOME_UNKNOWN` if the replica itself was at fault. */
+/** The caller's error for a failed statement. A fault of the replica itself becomes `OUTCOME_UNKNOWN` if the write may have been applied. */
 export const writeError = (error: DbClusterError): DbClusterError =>
   isReplicaFault(error.code) && certaintyOf(error) === 'unknown' ? onOneReplica(error) : error
 
-/** The statement is in the Raft log. Other replicas with enough disk and memory have applied it. */
+/** The error for a write that this replica could not apply. The write is in the Raft log, so replicas with enough disk and memory apply it. */
 const onOneReplica = (cause: DbClusterError): DbClusterError =>
   new DbClusterError(
     'OUTCOME_UNKNOWN',

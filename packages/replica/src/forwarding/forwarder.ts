@@ -20,12 +20,12 @@ import { holdersOf } from '../placement.js'
 import { takeOwnTimes } from './own-times.js'
 import type { RequestContext } from './request-context.js'
 
-/** A forwarded request gets this much less time, so that the other node times out first. Only that node knows whether anything was applied. */
+/** Subtracted from a forwarded request's timeout. The receiving node should time out first, because only it knows whether anything was applied. */
 const ANSWER_MARGIN_MS = 20
-/** Time limit for other nodes to report on their replicas. A late status is of no use. */
+/** The default timeout for other nodes to report on their replicas. It is short, because a late status is useless. */
 const STATUS_WITHIN_MS = 1_000
 
-/** What another node answered. */
+/** The successful response to a forwarded request. */
 export interface Forwarded {
   readonly result: unknown
   readonly meta: ResultMeta
@@ -33,21 +33,21 @@ export interface Forwarded {
 
 /** How a request is forwarded. */
 export interface ForwardOptions {
-  /** Whether the request cannot change anything. */
+  /** Whether the request only reads. */
   readonly readOnly: boolean
-  /** @default the operation of the request */
+  /** The operation to send. @default the operation of the request */
   readonly operation?: Operation
-  /** @default what is left of the request's time */
+  /** The time limit for the response. @default what is left of the request's time */
   readonly timeoutMs?: number
-  /** The local follower's view of elections. With it, the request fails once the other node is silent and no longer leads. @default the request waits */
+  /** The local follower's view of elections. If set, the request fails once the other node is silent and no longer leads. @default the request waits */
   readonly leadership?: Leadership | undefined
-  /** The request fails as soon as the other node is silent. @default false */
+  /** Whether the request fails as soon as the other node is silent, which means that it does not even answer probes. @default false */
   readonly endsAtSilence?: boolean
 }
 
 /**
  * Forwards a request to another node, with the principal that this node has authenticated.
- * @throws DbClusterError the other node's error; `NODE_UNREACHABLE` or `OVERLOADED` if it certainly received nothing;
+ * @throws DbClusterError the other node's error; `NODE_UNREACHABLE` or `OVERLOADED` if that node certainly received nothing;
  * `OUTCOME_UNKNOWN` if a request that can change something got no response
  */
 export const forward = async (
@@ -112,7 +112,7 @@ export const peerAnswers = async <T>(
       answers.set(peerId, result as T)
       return false
     } catch (error) {
-      // The node is gone or slow, or has another record of the database.
+      // Leave this node out of the answers. It is unreachable or slow, or its metadata for the database differs.
       return toDbClusterError(error).code === 'TIMEOUT'
     }
   }
@@ -122,7 +122,7 @@ export const peerAnswers = async <T>(
   return answers
 }
 
-/** Keeps the nodes that are connected, and sorts the silent ones last. */
+/** Returns those of the given nodes that are connected. Nodes that have stopped responding come last. */
 export const reachedOf = (network: QueryNetwork, peerIds: readonly string[]): readonly string[] => {
   const connected = new Set(network.connectedPeers())
   const rank = (peerId: string): number => Number(network.health(peerId).silent === true)
@@ -133,8 +133,8 @@ export const reachedOf = (network: QueryNetwork, peerIds: readonly string[]): re
 const NEXT_NODE_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NODE_UNREACHABLE'])
 
 /**
- * Runs work that needs any working replica. It tries this node first, then the other nodes with a replica.
- * @throws DbClusterError `DATABASE_UNAVAILABLE` if no node can do it; a node's error
+ * Runs a request on one node that has a working replica. It tries this node first, then the other nodes with a replica.
+ * @throws DbClusterError `DATABASE_UNAVAILABLE` if no reachable node has a working replica; otherwise the error of the node that was tried
  */
 export const atOneHolder = async <T>(
   network: QueryNetwork,
@@ -154,9 +154,9 @@ export const atOneHolder = async <T>(
         .result as T
     } catch (thrown) {
       last = toDbClusterError(thrown)
-      // A node that has just joined may have no record of the database yet.
+      // If another node does not know the database, try the next node. A node that has just joined may not have the metadata yet.
       const isBehind = peerId !== network.peerId && last.code === 'DATABASE_NOT_FOUND'
-      // Only the node that the client reached tries another one.
+      // Do not try further nodes for a forwarded request. Only the node that the client contacted does that.
       if (context.hops > 0 || !(isBehind || NEXT_NODE_CODES.has(last.code))) throw last
     }
   }
@@ -171,7 +171,7 @@ export const atOneHolder = async <T>(
   )
 }
 
-/** The error if this node cannot reach a majority of the database's replicas; otherwise undefined. */
+/** Returns a `DATABASE_UNAVAILABLE` error if this node cannot reach a majority of the database's replicas, and undefined otherwise. */
 export const majorityGone = (
   network: QueryNetwork,
   record: DatabaseRecord,

@@ -5,7 +5,7 @@ import type { RequestContext } from './request-context.js'
 /** The response to a forwarded request. */
 type ForwardResponse = ClientResponse & { readonly ownMs?: readonly number[] }
 
-/** Adds each statement's run time to the response to a forwarded request, because the forwarding node keeps the usage statistics. */
+/** If the request was forwarded, adds each statement's run time to the response. The forwarding node needs the times for its usage statistics. */
 export const withOwnTimes = (
   { hops, checked }: Pick<RequestContext, 'hops' | 'checked'>,
   response: ClientResponse,
@@ -14,6 +14,6 @@ export const withOwnTimes = (
     ? response
     : { ownMs: checked.map(({ ownTime }) => ownTime?.ms ?? 0), ...response }
 
-/** Takes the times from the response to a forwarded request. */
+/** Records the run time of each statement, as the other node reported it in the response to a forwarded request. */
 export const takeOwnTimes = ({ checked }: RequestContext, { ownMs = [] }: ForwardResponse): void =>
   noteOwnTimes(checked, ownMs)

@@ -8,7 +8,7 @@ export interface RequestContext {
   readonly from: string
   readonly principal: Principal
   readonly request: ClientRequest
-  /** 0 on the node that the client reached, and one more after each node that forwarded it. */
+  /** How many times the request has been forwarded. It is 0 on the node that the client contacted. */
   readonly hops: number
   readonly deadline: Deadline
   /** The request's statements, once they are checked. */

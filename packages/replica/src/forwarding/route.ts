@@ -10,7 +10,7 @@ export interface Routed {
   readonly wokeMs: number
 }
 
-/** What this node does with a request if its own replica can serve it. */
+/** The functions that serve a request from this node's own replica. */
 export type LocalWork = Pick<Operations, 'readFile' | 'run'>
 
 /** A request for the rows or the schema of a database. */
@@ -19,10 +19,10 @@ export interface Route extends DataRequest {
   readonly local: LocalWork
 }
 
-/** Brings requests to a replica that may serve them. */
+/** Routes each request to a replica that may serve it. */
 export interface Routing {
-  /** @throws DbClusterError the replica's error; `NO_LEADER` or `DATABASE_UNAVAILABLE` if no replica could serve */
+  /** @throws DbClusterError the replica's error; `NO_LEADER` or `DATABASE_UNAVAILABLE` if no replica could serve the request */
   route(route: Route): Promise<Routed>
-  /** The other node that last served this database. It is usually the leader's. */
+  /** Returns the remote node that last served this database. That node is usually the leader. */
   rememberedLeader(name: string): string | undefined
 }

@@ -1,16 +1,16 @@
 import { type Emit, isOfLineage, type LeaseConfig, type MessageOf, type Sender } from './types.js'
 
-/** The holder relies on only this fraction of the support's duration, because its clock may run slower than the giver's. */
+/** A lease holder gets only this fraction of the time for which the giver keeps its lease promises, because the holder's clock may run slower. */
 const CLOCK_SHARE = 0.98
-/** If a holder has missed more recalls than this, the giver starts a new epoch instead of repeating them. That ends all promises to the holder. */
+/** If a holder has missed more recalls than this, the giver stops repeating them. Instead, a new epoch ends all lease promises to that holder. */
 const MISSED_RECALLS_MAX = 64
 
-/** The support that this node gives to one run of a node. */
+/** The support for one holder process: this node's lease promises to that process are valid until `untilMs`. Heartbeats extend that time. */
 interface Support {
   readonly peerId: string
   readonly epoch: string
   untilMs: number
-  /** Unconfirmed recalls by the id of their lease, the oldest first. */
+  /** The lease recalls that the holder has not confirmed yet, keyed by lease id, oldest first. */
   readonly recalls: Map<string, { readonly name: string; readonly atMs: number }>
 }
 
@@ -22,15 +22,15 @@ interface Given {
   readonly support: Support
 }
 
-/** A node as a voter: it gives promises and support, and recalls promises. */
+/** The voter's side of the read lease protocol. It gives lease promises, extends them in response to heartbeats, and recalls them. */
 export class Giver {
   readonly #config: LeaseConfig
   readonly #emit: Emit
-  /** The support for each holder, keyed by the holder's run. */
+  /** The {@link Support} for each lease holder, keyed by the id of the holder's process run. */
   readonly #supports = new Map<string, Support>()
-  /** The promises of this node, keyed by database name and then by lease id. */
+  /** The lease promises that this node has given, keyed by database name and then by lease id. */
   readonly #given = new Map<string, Map<string, Given>>()
-  /** Promises that must wait until the promises for other writers have ended. */
+  /** The lease promises that are not sent yet. Each waits until the conflicting promises, which name another writer, have ended. */
   readonly #unsent = new Set<Given>()
   #epochs = 0
 
@@ -50,7 +50,7 @@ export class Giver {
       if (nowMs - atMs > periodMs / 4)
         this.#emit({ type: 'send', to: from.peerId, message: { type: 'recall', name, id } })
     const [oldest] = support.recalls.values()
-    // Do not renew expired support while a recall is unconfirmed. That would revive a promise which this node may already treat as ended.
+    // Do not renew expired lease promises while a recall is unconfirmed, because this node may already treat the recalled promise as ended.
     if (oldest !== undefined && nowMs >= support.untilMs) return
     support.untilMs = Math.max(support.untilMs, (oldest?.atMs ?? nowMs) + periodMs)
     const untilMs = sentAtMs + CLOCK_SHARE * (support.untilMs - nowMs)
@@ -58,12 +58,12 @@ export class Giver {
     this.#emit({ type: 'send', to: from.peerId, message })
   }
 
-  /** The latest request wins. A node requests a lease only with a reason, such as that its replica leads, or that the database sleeps. */
+  /** Recalls conflicting lease promises, so the latest request wins. Nodes ask only with a reason, such as leading the database or seeing it asleep. */
   onRequest(from: Sender, request: MessageOf<'request'> & { readonly version?: number }, nowMs: number): void {
     const { name, id, writer, version } = request
     const support = this.#supportOf(from, nowMs)
     if (support.recalls.has(id)) return
-    // A node has only one lease on a database, so the sender's earlier lease has ended. The recall only removes its promise from memory.
+    // Also recall the promise for the sender's earlier lease, just to free memory. That lease has ended, since a node has one lease per database.
     const isReplaced = (other: Given): boolean => other.support.peerId === from.peerId && other.id !== id
     this.#recall(name, nowMs, (other) => other.writer !== writer || isReplaced(other))
     const given: Given = { name, id, writer, version, support }
@@ -76,22 +76,22 @@ export class Giver {
     this.#forget(name, id)
   }
 
-  /** Recalls the promises on other lineages of the database. */
+  /** Recalls the lease promises for all other lineages of the database. The lineage changes when a database is replaced or recovered. */
   keepOnly(name: string, lineage: string, nowMs: number): void {
     this.#recall(name, nowMs, ({ writer }) => !isOfLineage(writer, lineage))
   }
 
-  /** Recalls the promises not to write. */
+  /** Recalls the grants for a database. A grant is this node's promise to a follower that this node will not write. */
   recallGrants(name: string, nowMs: number): void {
     this.#recall(name, nowMs, isGrant)
   }
 
-  /** Whether a follower may still rely on a promise not to write. */
+  /** Whether a follower may still rely on a grant, which is this node's promise not to write to the database. */
   hasGrants(name: string, nowMs: number): boolean {
     return this.#mayBeInUse(name, nowMs, isGrant)
   }
 
-  /** Sends the promises that no longer have to wait. */
+  /** Sends each queued lease promise, unless a promise for another writer may still be in use. */
   sendDue(nowMs: number): void {
     for (const given of this.#unsent) {
       const { name, id, writer, version, support } = given
@@ -110,7 +110,7 @@ export class Giver {
   }
 
   #mayBeInUse(name: string, nowMs: number, matches: (given: Given) => boolean): boolean {
-    // An earlier run of this node may have promised anything.
+    // Shortly after a restart, assume that a lease promise is in use, because this node does not remember what it promised before.
     if (nowMs < this.#config.startsAtMs) return true
     for (const given of this.#given.get(name)?.values() ?? []) {
       const { id, support } = given

@@ -13,34 +13,34 @@ import {
 const HEARTBEATS_PER_PERIOD = 4
 const NEVER = Number.NEGATIVE_INFINITY
 
-/** A lease that has a majority of promises with support. */
+/** A read lease that this node may use, because it has unexpired lease promises from a majority of the voters. */
 export interface Held extends Terms {
   /** As long as this id is unchanged, no other writer has acknowledged a write since this node got the lease. */
   readonly id: string
-  /** The version of the writer's data. Only a follower's lease has one. */
+  /** The data version of the writer's replica. It is set only in a follower's lease. */
   readonly version: number | undefined
 }
 
 interface Lease extends Held {
   readonly name: string
   readonly asked: Set<string>
-  /** The epoch of each promise, by its giver. */
+  /** The epoch in which each voter gave its lease promise, keyed by the voter's peer id. */
   readonly promises: Map<string, string>
   version: number | undefined
-  /** Whether the lease has reached a majority of promises, so that the check of the file can begin. */
+  /** True once a majority of the voters has given its lease promise. The check of the replica's file can then begin. */
   isGathered: boolean
-  /** When a caller began to wait for the lease's missing support or grant. */
+  /** The time at which a caller began to wait for this lease, because a heartbeat response or the writer's grant was missing. */
   stalledSinceMs: number | undefined
 }
 
-/** A node as the holder of leases: it gathers promises, and sends the heartbeats that keep them valid. */
+/** The holder's side of the read lease protocol. It collects lease promises from voters, and sends the heartbeats that keep them valid. */
 export class Holder {
   readonly #config: LeaseConfig
   readonly #emit: Emit
   readonly #leases = new Map<string, Lease>()
-  /** The support that this node has received, keyed by the giver's peer id. */
+  /** The latest heartbeat response of each voter, keyed by peer id. The voter's lease promises from `epoch` are valid until `untilMs`. */
   readonly #supports = new Map<string, { readonly epoch: string; readonly untilMs: number }>()
-  /** When each giver got its last heartbeat. */
+  /** The time at which this node last sent a heartbeat to each voter. */
   readonly #heartbeatsMs = new Map<string, number>()
   #ids = 0
 
@@ -61,7 +61,7 @@ export class Holder {
     return lease
   }
 
-  /** The support of the majority of voters whose promises stay valid longest. */
+  /** Returns the epochs that a lease depends on, and its expiry time. Both come from the majority of voters whose lease promises last longest. */
   basis(name: string): Basis {
     const lease = this.#leases.get(name)
     if (lease === undefined) return { epochs: [], untilMs: NEVER }
@@ -75,19 +75,19 @@ export class Holder {
     }
   }
 
-  /** When the support of each epoch expires. */
+  /** Returns, for each voter's current epoch, the time at which the lease promises from that epoch expire. */
   supports(): Readonly<Record<string, number>> {
     return Object.fromEntries([...this.#supports.values()].map(({ epoch, untilMs }) => [epoch, untilMs]))
   }
 
-  /** Requests a lease, or repeats the requests. */
+  /** Requests a lease from the voters, unless it is already held. Calling this again repeats the unanswered requests. */
   want(name: string, terms: Terms, nowMs: number): void {
     let lease = this.#leases.get(name)
     if (lease !== undefined && isSame(lease, terms) && this.#isHeld(lease, nowMs)) return
     if (lease === undefined || !isSame(lease, terms) || this.#isStuck(lease, nowMs)) lease = this.#begin(name, terms)
     if (lease.isGathered) lease.stalledSinceMs ??= nowMs
     const { voters, grantor, isGathered } = lease
-    // With three voters, a follower's own promise and the grantor's are enough.
+    // With up to three voters, a follower asks only itself and the grantor (the writer's node), because those two are a majority.
     const others = grantor !== undefined && majorityOf(voters) <= 2 ? [this.#config.peerId] : voters
     for (const voter of new Set(others)) if (voter !== grantor) this.#ask(lease, voter, nowMs)
     if (grantor !== undefined && isGathered) this.#ask(lease, grantor, nowMs)
@@ -98,7 +98,7 @@ export class Holder {
     if (lease?.id !== id || lease.promises.has(from)) return
     const { voters, grantor, promises } = lease
     if (from === grantor) lease.version = version
-    // Accept a late promise only while the lease holds without it. Otherwise another node may have written before the promise was given.
+    // Accept a late lease promise only while the lease is valid without it. If the lease has lapsed, another node may have written meanwhile.
     else if (lease.isGathered && !this.#isHeld(lease, nowMs)) return
     promises.set(from, epoch)
     const count = voters.filter((voter) => promises.has(voter) || voter === grantor).length
@@ -117,7 +117,7 @@ export class Holder {
     else this.#emit({ type: 'endReads', lease: { name, id, givers: [from] } })
   }
 
-  /** Ends a lease for good. A promise that is still on its way is ignored. */
+  /** Ends a lease permanently. Lease promises that arrive for it later are ignored. */
   end(name: string): void {
     const lease = this.#leases.get(name)
     if (lease === undefined) return
@@ -125,7 +125,7 @@ export class Holder {
     this.#emit({ type: 'endReads', lease: { name, id: lease.id, givers: [...lease.asked] } })
   }
 
-  /** Ends the lease if it belongs to another lineage of the database. */
+  /** Ends the lease if it belongs to another lineage. The lineage changes when a database is replaced or recovered. */
   keepOnly(name: string, lineage: string): void {
     if (!isOfLineage(this.#leases.get(name)?.writer ?? '', lineage)) this.end(name)
   }
@@ -151,7 +151,7 @@ export class Holder {
 
   #ask(lease: Lease, voter: string, nowMs: number): void {
     const { name, id, writer, voters, grantor } = lease
-    // All suspended leases share the heartbeats. A heartbeat per lease would prevent an overloaded node from catching up.
+    // If the voter has already promised, send only the heartbeats that are due. One heartbeat per lease would keep an overloaded node from catching up.
     if (lease.promises.has(voter)) return this.sendHeartbeats(nowMs)
     if (voter !== this.#config.peerId) this.#sendHeartbeat(voter, nowMs)
     lease.asked.add(voter)
@@ -164,7 +164,7 @@ export class Holder {
     this.#emit({ type: 'send', to, message: { type: 'heartbeat', sentAtMs: nowMs } })
   }
 
-  /** Whether a new lease would have the support that this one lacks. A follower's lease first waits half a period for its grant. */
+  /** Whether to replace an unusable lease, because enough voters respond for a new one. A follower first waits half a period for the writer's grant. */
   #isStuck({ stalledSinceMs, isGathered, grantor, voters }: Lease, nowMs: number): boolean {
     const supports = (voter: string): boolean =>
       voter === this.#config.peerId || nowMs < (this.#supports.get(voter)?.untilMs ?? NEVER)
