@@ -4,7 +4,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 /** How long a write waits for an open transaction. */
 const WAIT_LIMIT_MS = 5_000
 
-/** Requests with writes share the lock. An open transaction that writes takes it alone. */
+/** Ordinary write requests share the lock. An open transaction that writes holds the lock exclusively. */
 export type LockMode = 'shared' | 'exclusive'
 
 interface Waiter {
@@ -13,10 +13,10 @@ interface Waiter {
 }
 
 /**
- * Keeps other writers of one database waiting while an open transaction writes, so that it need not fail because of them. Waiters are
- * admitted in the order of their arrival.
+ * Blocks the other writers of a database while an open transaction writes, so that their writes do not make the transaction fail.
+ * Waiters get the lock in the order of their arrival.
  *
- * The lock only saves work. The version of the data prevents lost updates (`entries/data-version.ts`).
+ * The lock only avoids retries. Lost updates are prevented by a check of the data version (`entries/data-version.ts`).
  */
 export class WriteLock {
   readonly #waiters: Waiter[] = []
@@ -35,7 +35,7 @@ export class WriteLock {
   }
 
   /**
-   * @returns a function that unlocks. It is idempotent
+   * @returns an idempotent function that releases the lock
    * @throws DbClusterError `SQLITE_BUSY` after {@link WAIT_LIMIT_MS}; `TIMEOUT`, `CANCELLED`
    */
   async acquire(mode: LockMode, deadline: Deadline): Promise<() => void> {

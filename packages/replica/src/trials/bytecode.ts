@@ -2,7 +2,7 @@ import type { ViewOutcome } from '@dbcluster/reader'
 
 /*
  * `EXPLAIN` lists the bytecode of a statement, followed by a routine for each trigger and foreign key action (https://sqlite.org/opcode.html).
- * Query plans omit triggers and foreign keys. The format depends on the SQLite version, which is fixed for private views.
+ * Query plans cannot be used instead, because they omit these routines. Bytecode differs between SQLite versions, but private views use only one.
  */
 
 /** One row of `EXPLAIN`. */
@@ -19,7 +19,7 @@ export interface Instruction {
 /** The bytecode of a statement, a trigger or a foreign key action, indexed by address. */
 export type Routine = readonly Instruction[]
 
-/** Instructions that can run again and again. */
+/** A range of instructions that ends with a jump back to its start. */
 export interface Loop {
   readonly first: number
   readonly last: Instruction
@@ -31,7 +31,7 @@ const NEXT_ROW = /^(?:Next|Prev|VNext)$/
 const OTHER_JUMP = /^(?:SorterNext|Goto)$/
 const OPENS_TABLE = /^(?:OpenRead|OpenWrite|ReopenIdx|VOpen)$/
 
-/** Splits the output of `EXPLAIN` into routines, the statement's own first. Empty if the statement does not compile. */
+/** Splits the output of `EXPLAIN` into routines. The first routine is the statement itself. Returns no routines if the statement does not compile. */
 export const routinesOf = (explained: ViewOutcome | undefined): readonly Routine[] => {
   const routines: Instruction[][] = []
   if (explained === undefined || 'failure' in explained) return routines
@@ -42,7 +42,7 @@ export const routinesOf = (explained: ViewOutcome | undefined): readonly Routine
   return routines
 }
 
-/** The loops of a routine, in the order of their ends. */
+/** The loops of a routine, sorted by the address of their last instruction. */
 export const loopsOf = (routine: Routine): readonly Loop[] => {
   const sources = new Map(routine.filter(({ opcode }) => OPENS_TABLE.test(opcode)).map((open) => [open.p1, open]))
   // Skip the last instruction: it jumps back from the routine's setup code, and is not a loop.
@@ -53,7 +53,7 @@ export const loopsOf = (routine: Routine): readonly Loop[] => {
   })
 }
 
-/** The loops that lie within another one. */
+/** The loops that are nested inside another loop. */
 export const innerLoops = (loops: readonly Loop[]): readonly Loop[] => {
   let earliest = Number.POSITIVE_INFINITY
   return loops.toReversed().filter(({ first, last }) => {

@@ -4,11 +4,11 @@ import type { Execution } from '../execution.js'
 import { innerLoops, type Loop, loopsOf, type Routine, routinesOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
-/** The most loops that are examined per routine, and the most indexes that a hint suggests. */
+/** At most `LOOPS_MAX` loops are examined per routine, and an error's hint suggests at most `INDEXES_MAX` indexes. */
 const LOOPS_MAX = 100
 const INDEXES_MAX = 5
 
-/** Definitions that take no time, and that a later statement may need. */
+/** Matches fast DDL statements. They run again before `EXPLAIN`, because the slow statement may depend on their schema changes. */
 const DEFINITION =
   /^(?:CREATE\s+(?:TRIGGER|VIEW|TABLE[^(]*\((?!.*\bselect\b))|ALTER\s+TABLE\b.*\b(?:ADD|RENAME)\b|DROP\s+INDEX)/is
 
@@ -28,7 +28,7 @@ const NOT_NUMERIC = /^(?!.*INT)(?:$|.*(?:CHAR|CLOB|TEXT|BLOB))/i
 export interface MissingIndex {
   /** The `CREATE INDEX` statements that would replace scans. Empty if there are none. */
   readonly statements: string
-  /** Columns that are compared as numbers, but have no numeric type. SQLite can use no index on them for that. */
+  /** Columns that are compared as numbers, but have no numeric type. SQLite cannot use an index for such a comparison. */
   readonly mistyped: string
 }
 
@@ -44,7 +44,7 @@ type StoredColumn = readonly [name: string | null, type: string | null]
 
 /**
  * Finds repeated table scans that an index would avoid, including those in triggers and foreign keys.
- * @param steps the steps of the request, ending with the slow one
+ * @param steps the statements of the request, up to and including the statement that timed out
  */
 export const missingIndex = async (
   execution: Execution,

@@ -10,7 +10,7 @@ const PASSES_MAX = 8
 /** Matches DDL that can make later statements more expensive than the current schema suggests. */
 const ADDS_COST = /^(?:ALTER|DROP|PRAGMA\s+defer)|\b(?:trigger|references)\b/i
 
-/** The tables on which a write can do more than its text says, in lower case. */
+/** Describes where a write can cause extra work through triggers or foreign keys. Table names are in lower case. */
 interface Effects {
   readonly withTriggers: ReadonlySet<string>
   /** Tables that a foreign key refers to. */
@@ -24,8 +24,8 @@ interface Effects {
 }
 
 /**
- * Whether a write request needs a trial, because its cost has no obvious bound. Only the SQL and the schema decide, never arguments or earlier runs.
- * @throws DbClusterError `NOT_LEADER`, `TIMEOUT`, and why the schema cannot be read
+ * Whether a write may be slow, and so needs a trial on a private view. Depends only on the SQL and the schema, not on arguments or past timings.
+ * @throws DbClusterError `NOT_LEADER`, `TIMEOUT`, or the error from reading the schema
  */
 export const needsTrial = async (execution: Execution, statements: readonly CheckedStatement[]): Promise<boolean> => {
   const { foreignKeys, reader } = execution
@@ -41,7 +41,7 @@ export const needsTrial = async (execution: Execution, statements: readonly Chec
   const unclear = plans.filter((_, at) => costs[at] !== 'lookups')
   if (unclear.some(({ kind, recursive }) => recursive || kind === 'ddl')) return true
   const found = await effects.shapes[foreignKeys ? 'withKeys' : 'withoutKeys'].of(execution, unclear)
-  // Each `INSERT … SELECT` can double the size of a table that the next statement scans.
+  // An `INSERT … SELECT` before another costly statement needs a trial, because it can double the size of a table that is scanned next.
   const grows = unclear
     .slice(0, -1)
     .some((plan, at) => plan.isInsert && found[at] === 'pass' && HAS_QUERY.test(plan.sql))
@@ -54,7 +54,7 @@ const touchesRows = (plan: StatementPlan): boolean =>
 const isCheap = (costs: readonly Cost[]): boolean =>
   !costs.includes('unbounded') && costs.filter((cost) => cost === 'pass').length <= PASSES_MAX
 
-/** An upper bound from the text alone. */
+/** An upper bound for the cost of a statement, estimated from its SQL without compiling it. */
 const plainCost = (plan: StatementPlan, effects: Effects, foreignKeys: boolean): Cost => {
   const { kind, verb, sql, isInsert, explain } = plan
   if (isRead(plan)) return kind === 'read' && !explain ? 'unbounded' : 'lookups'
@@ -66,7 +66,7 @@ const plainCost = (plan: StatementPlan, effects: Effects, foreignKeys: boolean):
   }
   if (effects.withTriggers.has(table) || HAS_QUERY.test(sql)) return 'unbounded'
   if (isParent && (!isInsert || effects.insertsSearch || /\b(?:replace|update)\b/i.test(sql))) return 'unbounded'
-  // After a row whose parent is missing, SQLite searches for the children of each further row. Counting parentheses estimates the number of rows.
+  // Many rows can be slow: once a row lacks its parent, SQLite searches for the children of each later row. Each `(` is counted as about one row.
   if (isParent && effects.children.has(table) && sql.split('(', PASSES_MAX + 3).length > PASSES_MAX + 2)
     return 'unbounded'
   return isInsert ? 'lookups' : 'pass'

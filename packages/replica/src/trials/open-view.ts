@@ -4,12 +4,12 @@ import type { Execution } from '../execution.js'
 import { SCHEMA_LIMITS } from '../reads/describe.js'
 import { fileInUse } from '../reads/read.js'
 
-/** The limits for results of applications do not apply to the node's own queries. */
+/** The result limits for the node's internal queries, which are exempt from the limits for applications. */
 export const OWN_LIMITS = { rowsMax: SCHEMA_LIMITS.resultRowsMax, bytesMax: SCHEMA_LIMITS.resultBytesMax }
 
 /**
- * Opens a private view of the replica here. The caller must close it.
- * @returns undefined if the node's reader has no views
+ * Opens a private view of the local replica. The caller must close the view.
+ * @returns undefined if the node's reader does not support private views
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
 export const openView = async (
@@ -29,7 +29,7 @@ export const openView = async (
   })
 }
 
-/** Runs statements of the node on a view of their own. @returns no outcomes if the view fails. @throws as {@link openView} does */
+/** Runs internal statements on a temporary private view. @returns an empty list if the view fails. @throws the errors of {@link openView} */
 export const inspect = async (
   execution: Execution,
   steps: readonly ViewStep[],

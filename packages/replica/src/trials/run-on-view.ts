@@ -8,17 +8,17 @@ import { noteOwnTime, noteOwnTimes, type Timed } from '../own-time.js'
 import { fileInUse } from '../reads/read.js'
 import { missingIndex } from './missing-index.js'
 
-/** A view gets this fraction of the request's remaining time. The rest is for rqlited, which is faster, or for finding a missing index. */
+/** The fraction of the request's remaining time that a private view gets. The rest is left for the faster rqlited, or for finding a missing index. */
 const TIME_SHARE = 0.8
 
-/** Steps for a view. */
+/** The steps to run on a private view, with their options. */
 interface ViewRun extends Pick<ViewJob, 'steps' | 'stopsAtFailure'>, Partial<Pick<ViewJob, 'limits'>> {
-  /** The statement of each step. @default the steps are not timed */
+  /** For each step, the statement for which the execution time is recorded. @default the steps are not timed */
   readonly timed?: readonly Timed[]
 }
 
 /**
- * Runs a caller's statements on a view, within the limits of the request.
+ * Runs a caller's statements on a private view, within the time and size limits of the request.
  * @returns undefined if views cannot read this database
  * @throws DbClusterError `TIMEOUT`, `RESULT_TOO_LARGE`, `REQUEST_TOO_LARGE`, `DISK_FULL`, `SQLITE_BUSY_SNAPSHOT`, `DATABASE_UNAVAILABLE`
  */
@@ -45,7 +45,7 @@ export const runOnView = async (
   }
 }
 
-/** Whether only rqlited can judge a failure: it handles seals, and a newer SQLite may accept what the view refuses. */
+/** Whether rqlited must confirm a failure on a private view: the database seems sealed for an import, or a newer SQLite may accept the syntax. */
 const isForRqlited = ({ dialect }: Execution, message: string): boolean =>
   mentionsSeal(message) ||
   (message.endsWith('syntax error') && isOlder(VIEW_ENGINE.version, dialect.engine().version ?? '0'))

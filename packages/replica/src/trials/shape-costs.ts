@@ -4,26 +4,26 @@ import type { Execution } from '../execution.js'
 import { innerLoops, isExactSearch, type Loop, loopsOf, type Routine, routinesOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
-/** The most that a statement can cost, with any arguments and any rows: a few lookups, a pass over tables, or more. */
+/** The worst-case cost of a statement, for any arguments and data: a few index lookups, one scan of its tables (`pass`), or more. */
 export type Cost = 'lookups' | 'pass' | 'unbounded'
 
-/** The limits of one database's cache of shapes: their number, and their total length. */
+/** The most entries and characters in one database's cache of shapes. A shape is a statement's SQL without its literals. */
 const KEPT_MAX = 500
 const KEPT_MAX_CHARS = 256 * 1024
-/** A request with more new shapes, or with a longer one, gets a trial instead. */
+/** A request is not analyzed if it has more uncached statements than this, or a longer statement. It gets a trial on a private view instead. */
 const NEW_SHAPES_MAX = 32
 const SHAPE_MAX_CHARS = 16 * 1024
-/** The most calls of triggers and foreign key actions without a trial. The cost multiplies when triggers fire other triggers. */
+/** A statement that calls more triggers and foreign key actions than this needs a trial, because nested triggers multiply the cost. */
 const CALLS_MAX = 8
-/** Only SQL that matches this pattern can have several loops of its own. A false match in a string literal only costs an extra check. */
+/** Matches SQL that may have several loops, not counting its triggers. A false match in a string literal only costs an extra check. */
 export const HAS_QUERY = /\bselect\b|^with\b|^update\b.*\bfrom\b|\bin\b\s*[^\s(]/is
-/** Opcodes that hide how loops are nested, or that let one loop repeat the rows of another. */
+/** Opcodes that make the cost impossible to estimate, because they hide how loops are nested, or let one loop repeat the rows of another. */
 const INDIRECT = /^(?:InitCoroutine|Gosub|OpenDup|OpenAutoindex)$/
 
 /** Estimates the costs of statements from their bytecode, and caches them for one schema. */
 export class ShapeCosts {
   readonly #byShape = new LruMap<Cost>(KEPT_MAX, { size: { max: KEPT_MAX_CHARS, of: (_, shape) => shape.length } })
-  /** The planner returns the same object for the same SQL, so this cache avoids tokenizing a statement again. */
+  /** Caches costs by plan object, to avoid tokenizing a statement again. This works because the planner returns the same object for the same SQL. */
   readonly #byPlan = new WeakMap<StatementPlan, Cost>()
 
   /** @throws DbClusterError `NOT_LEADER`, `TIMEOUT` */
@@ -69,7 +69,7 @@ const shapeOf = (plan: StatementPlan): string => {
   return shape + sql.slice(from)
 }
 
-/** @param clock the virtual table from which triggers read the time. It has one row */
+/** @param clock the virtual table from which triggers read the time. A loop over this table is ignored, because it has only one row */
 const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Cost => {
   if (routines.some((routine) => routine.some(({ opcode }) => INDIRECT.test(opcode)))) return 'unbounded'
   const calls = routines.flat().filter(({ opcode }) => opcode === 'Program').length
@@ -80,7 +80,7 @@ const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Co
   // A trigger's routine has the trigger's name in `p4` of its first instruction. A foreign key action has no name there.
   const onlyCascades =
     /^DELETE/i.test(shape) && !HAS_QUERY.test(shape) && routines.slice(1).every(([first]) => !first?.p4)
-  // A cascade deletes each row only once. So all its index searches for child rows together cost no more than one scan.
+  // Count all index searches of a cascading delete as one scan, because the cascade deletes each row only once.
   return cost === 'unbounded' && onlyCascades && costOfLoops(routines, isExactSearch) !== 'unbounded' ? 'pass' : cost
 }
 

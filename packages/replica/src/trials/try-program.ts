@@ -9,28 +9,28 @@ import { runOnView } from './run-on-view.js'
 import { BEGIN, outcomeOnView, stepOf } from './view-steps.js'
 
 /**
- * Runs the statements of a program on a private view, to prove that they finish in time.
- * @returns their outcomes if the program must not be sent; otherwise undefined
+ * Runs the statements of a write on a private view, to check that they finish in time.
+ * @returns undefined if the write may be sent to rqlited. Otherwise the outcomes of the failed trial, to be reported to the caller
  * @throws DbClusterError `TIMEOUT`, and the other errors of {@link runOnView} and of the rewriter
  */
 export const tryProgram = async (rewriter: Rewriter): Promise<readonly StatementOutcome[] | undefined> => {
   const { execution, options } = rewriter
   const outcomes = await runTrial(rewriter)
   if (outcomes === undefined || options.atomicity === 'batch' || firstFailure(outcomes) === undefined) return undefined
-  // Report a missing table or column now. Otherwise a migration could add it while the write waits for the lock, and the write would run untried.
+  // Report a missing table or column now, or a migration could add it while the write waits for the lock, and the write would run without a trial.
   if (options.atomicity === 'single') return outcomes.some(isForOtherSchema) ? outcomes : undefined
-  // The statements after the failure were not tried, so the transaction is not sent. A read through Raft proves that the error is not stale.
+  // Do not send the transaction, because the statements after the failure had no trial. Read through Raft to confirm that the error is not stale.
   await execution.database.leaseForWrite('strong', execution.deadline)
   return forCaller(rewriter, outcomes)
 }
 
-/** A batch cannot be sent again after a wrong guess, so a trial corrects its guesses first. @returns the statements to send */
+/** Corrects the rewriter's assumptions, such as row counts, in a trial, because a batch cannot be retried. @returns the statements to send */
 export const tryGuesses = async (rewriter: Rewriter): Promise<readonly CheckedStatement[]> => {
   if ((await runTrial(rewriter)) === undefined) rewriter.guessHigh()
   return rewriter.rewrite()
 }
 
-/** Repeats the trial until the rewriter guesses right. @returns undefined if views lack a feature that the statements need */
+/** Repeats the trial until the rewriter's assumptions hold. @returns undefined if private views lack a needed feature, or if no attempts are left */
 const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[] | undefined> => {
   const { execution, options } = rewriter
   const transaction = options.atomicity === 'transaction'
@@ -53,7 +53,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
   return undefined
 }
 
-/** Passes the first new failure to the rewriter. Later failures are ignored, because the first may have caused them. @returns whether there was one */
+/** Reports only the first new failure to the rewriter, because that failure may have caused the later ones. @returns whether a failure was new */
 const learns = (
   rewriter: Rewriter,
   sent: readonly CheckedStatement[],

@@ -10,7 +10,7 @@ import type { StatementOutcome } from '../results.js'
 export const BEGIN: ViewStep = { sql: 'BEGIN' }
 const NOTHING: ViewStep = { sql: 'SELECT 1 WHERE 0' }
 
-/** SQLite's extended codes that the text of an error does not show (https://sqlite.org/rescode.html). */
+/** SQLite's extended error codes that cannot be derived from the error message (https://sqlite.org/rescode.html). */
 const EXACT_CODES: ReadonlyMap<number, ErrorCode> = new Map([
   [1555, 'SQLITE_CONSTRAINT_PRIMARYKEY'],
   [1811, 'SQLITE_CONSTRAINT_TRIGGER'],
@@ -18,8 +18,8 @@ const EXACT_CODES: ReadonlyMap<number, ErrorCode> = new Map([
 ])
 
 /**
- * A rewritten statement as a view runs it: with the text, the clock and the checks that rqlited gets.
- * @param isAtomic whether a failure undoes all of a write
+ * Converts a rewritten statement into a step for a private view. The step has the same SQL, clock and checks that rqlited gets.
+ * @param isAtomic whether a failure must undo all changes of the statement
  */
 export const stepOf = (statement: CheckedStatement, isAtomic: boolean): ViewStep => {
   const { plan, args, assert, check, after = [], ceilingBytes, given = statement, moment } = statement
@@ -40,15 +40,15 @@ export const stepOf = (statement: CheckedStatement, isAtomic: boolean): ViewStep
   }
 }
 
-/** Encodes a blob as hexadecimal text, as for rqlited. The bound SQL decodes it with `unhex(?)`. */
+/** Encodes a blob as hexadecimal text, which is also how rqlited receives it. The SQL decodes the text with `unhex(?)`. */
 const asSent = (value: SqlArgument): SqlArgument =>
   value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value
 
-/** What a statement did on a view, in the form that its caller gets. */
+/** Converts the outcome of a statement on a private view into the result or error for the caller. */
 export const outcomeOnView = (statement: CheckedStatement, outcome: ViewOutcome): StatementOutcome => {
   if ('failure' in outcome) {
     const error = statementError(outcome.failure, 0)
-    // Keep a foreign key error. SQLite implements RESTRICT as a trigger, so the extended code would name a trigger.
+    // Ignore the extended code of a foreign key error. SQLite implements RESTRICT as a trigger, so that code would wrongly blame a trigger.
     const code = error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY' ? undefined : EXACT_CODES.get(outcome.code)
     return { error: code === undefined ? error : new DbClusterError(code, outcome.failure) }
   }

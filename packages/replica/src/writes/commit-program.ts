@@ -12,9 +12,9 @@ import type { StatementOutcome } from '../results.js'
 import { runWithoutForeignKeys } from './without-foreign-keys.js'
 
 /**
- * Builds an entry of the Raft log from a program, and commits the entry: alone, or in a group with the writes of other callers.
+ * Commits the statements of a write as one Raft log entry. The entry may also contain the writes of other callers.
  * @param sent the statements of the program after their rewrite
- * @throws DbClusterError as `LocalDatabase.commit` does; `SQLITE_BUSY_SNAPSHOT` if the data has another version
+ * @throws DbClusterError the errors of `LocalDatabase.commit`; `SQLITE_BUSY_SNAPSHOT` if the data has changed since `program.version`
  */
 export const commitProgram = async (
   execution: Execution,
@@ -26,7 +26,7 @@ export const commitProgram = async (
   const versionCheck = version === undefined ? undefined : checkVersion(version)
   if (!program.foreignKeys) return runWithoutForeignKeys(execution, sent, versionCheck?.sql)
 
-  // The caller of an open transaction has its rows already.
+  // The commit of an open transaction needs no result rows, because the caller received them when each statement ran.
   const wantsRows = version === undefined && sent.some(needsColumns)
   const descriptions = wantsRows ? await resultColumns(execution, { given, sent }) : []
   const planned = withExactRows(sent, descriptions)
@@ -44,7 +44,7 @@ export const commitProgram = async (
   return afterFailedDefinition(outcomes, { statements: sent, descriptions }, () => knownSchema(execution))
 }
 
-/** A group is a transaction, so VACUUM cannot join one. Nor can a write with large rows, which would fail the whole group. */
+/** Whether a write may join a group commit. VACUUM may not, because a group is a transaction. Large result rows would make the whole group fail. */
 const fitsGroup = ({ atomicity, statements: [only] }: Program, description: Description | undefined): boolean => {
   if (atomicity !== 'single' || only === undefined) return false
   if (description === undefined) return only.plan.verb !== 'VACUUM'

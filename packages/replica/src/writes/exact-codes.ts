@@ -21,7 +21,7 @@ import { firstFailure, type StatementOutcome } from '../results.js'
  * and a trigger's RAISE can give any message. This module finds the exact code from the schema.
  */
 
-/** The columns of each unique key as SQLite's error lists them. SQLite checks the rowid first, and then the indexes in this order. */
+/** Lists each unique key as SQLite's error names it, and the triggers with RAISE. Keys are in the order that SQLite checks them: rowid, then indexes. */
 const KEYS_AND_TRIGGERS = {
   sql: `WITH t AS MATERIALIZED (SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0)
     SELECT 'pk', t.name || '.' || c.name, -1 FROM t, pragma_table_info(t.name) AS c
@@ -35,7 +35,7 @@ const KEYS_AND_TRIGGERS = {
 
 const UNIQUE = 'UNIQUE constraint failed: '
 
-/** The constraints of a schema, by the texts of their errors. */
+/** The constraints of a schema, indexed by their error messages. */
 interface Constraints {
   readonly byMessage: ReadonlyMap<string, ErrorCode>
   /** The string literals of each RAISE whose message is an expression. Newer versions of SQLite allow such messages. */
@@ -45,13 +45,13 @@ interface Constraints {
 const mayBeConstraint = ({ code }: DbClusterError): boolean =>
   code === 'SQL_ERROR' || code.startsWith('SQLITE_CONSTRAINT')
 
-/** The texts of a schema, as `SCHEMA_TEXTS` gives them. */
+/** The DDL of a schema, as returned by the query `SCHEMA_TEXTS`. */
 type SchemaTexts = RowsResult['rows']
 
-/** Foreign keys make DROP TABLE run the triggers of other tables. */
+/** DROP TABLE counts as a change of rows, because its foreign key actions can fire the triggers of other tables. */
 const changesRows = ({ kind, verb }: StatementPlan): boolean => kind === 'write' || verb === 'DROP TABLE'
 
-/** Reads the schema before a batch that has ALTER or DROP after a write. If the write fails, its constraint may be gone from the later schema. */
+/** Reads the schema in advance if a batch has ALTER or DROP after a write, because that DDL may remove the constraint that the write violated. */
 export const schemaToKeep = async (
   execution: Execution,
   statements: Program['statements'],
@@ -64,7 +64,7 @@ export const schemaToKeep = async (
 }
 
 /**
- * Gives the failures of writes the extended codes that SQLite has for a duplicate primary key and for RAISE.
+ * Adds SQLite's extended error codes to writes that failed on a duplicate primary key or on a trigger's RAISE.
  * @param program for a batch, `schemaBefore` is the result of {@link schemaToKeep}
  */
 export const withExactCodes = async (
@@ -89,7 +89,7 @@ export const withExactCodes = async (
     schemaBefore !== undefined
       ? constraintsAtEach(onSchemaCopy(execution, schemaBefore), steps)
       : constraintsAfter(execution, undone).then((one) => steps.map(() => one))
-  // The writes have run. Their outcomes must reach the caller even if the schema cannot be read now.
+  // Ignore a failure to read the schema, because the writes have already run and the caller must get their outcomes.
   const constraints = await found.catch(() => undefined)
   return outcomes.map((outcome, at) => {
     const [error, own] = [steps[at]?.error, constraints?.[at]]
@@ -131,7 +131,7 @@ const codeOf = (message: string, { byMessage, raisedParts }: Constraints): Error
     : undefined
 }
 
-/** @param undone the DDL statements of a failed transaction. They were rolled back, so the file does not show them */
+/** @param undone the DDL statements of a failed transaction. They were rolled back, so they are replayed before the constraints are read */
 const constraintsAfter = (execution: Execution, undone: readonly StatementPlan[]): Promise<Constraints> => {
   const load = async (): Promise<Constraints> => {
     const source = schemaAtLeader(execution, undone.length > 0)

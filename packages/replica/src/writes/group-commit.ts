@@ -11,12 +11,12 @@ import type { StatementOutcome } from '../results.js'
 const GROUP_MAX_STATEMENTS = 128
 /** The approximate limit for the SQL and arguments of a group. The last statement may exceed it. */
 const GROUP_MAX_CHARS = 1024 * 1024
-/** Statements that wait for one database. Further ones are refused with `OVERLOADED`. */
+/** The most statements that can wait in the queue of one database. Further writes fail with `OVERLOADED`. */
 const QUEUE_MAX_STATEMENTS = 4_096
 
-/** How long a group waits at most for the callers of the previous group to write again. */
+/** The longest time that a commit is delayed so that the callers of the previous commit can add their next writes. */
 const RETURN_LIMIT_MS = 10
-/** Limits the backoff: after this many useless waits in a row, the next 64 groups do not wait. */
+/** Caps the exponential backoff: if waiting for more writes was useless this many times in a row, the next 2^6 = 64 groups are sent at once. */
 const USELESS_WAITS_MAX = 6
 
 /** Sends statements as one entry of the Raft log. */
@@ -39,22 +39,22 @@ interface Queued {
 }
 
 /**
- * Collects the writes of one database while a commit is in progress, and sends them as the next one. A commit costs one entry of the
- * Raft log and its disk writes, however many statements it has. Each statement has its own result and its own failure.
+ * Collects the writes to one database while a commit is in progress, and then commits them as a group. This saves disk writes, because
+ * a commit is one Raft log entry regardless of its number of statements. Each statement still gets its own result or error.
  */
 export class GroupCommit {
   readonly #commit: Commit
   readonly #proves: () => boolean
   #queue: Queued[] = []
   #isSending = false
-  /** Ends the wait for returning writers when the queue has this length. */
+  /** Set while the next commit waits for more writes. `end` stops the wait, and is called when the queue reaches `length`. */
   #awaited: { readonly length: number; readonly end: () => void } | undefined
-  /** The number of consecutive waits in which most callers did not write again. */
+  /** How many times in a row a commit was delayed in vain, because most callers of the previous commit did not write again. */
   #uselessWaits = 0
-  /** How many of the next groups are sent without a wait. */
+  /** How many of the next groups are sent at once, without waiting for more writes. */
   #waitsToSkip = 0
 
-  /** @param proves whether entries get a proof now */
+  /** @param proves returns whether log entries must include the proof, a checksum with which replicas detect a missed write */
   constructor(commit: Commit, proves = (): boolean => false) {
     this.#commit = commit
     this.#proves = proves
@@ -62,8 +62,8 @@ export class GroupCommit {
 
   /**
    * Commits one write whose result is small.
-   * @param caller the name that the history records
-   * @returns its outcome, or the error of the whole commit. If the caller's deadline passes after the write was sent: `OUTCOME_UNKNOWN`
+   * @param caller the name under which the database's history records this write
+   * @returns the outcome of the write, or the error of the whole commit. The error is `OUTCOME_UNKNOWN` if the deadline passes after sending
    * @throws DbClusterError `OVERLOADED`, `TIMEOUT`, `CANCELLED`
    */
   async write(planned: PlannedStatement, deadline: Deadline, caller: string): Promise<StatementOutcome> {
@@ -98,7 +98,7 @@ export class GroupCommit {
     this.#waitsToSkip = 0
   }
 
-  /** Takes the writes whose callers still wait, up to the limits of a group. */
+  /** Takes the next group from the queue, up to the size limits. Skips writes that have timed out or were cancelled. */
   #take(): readonly Queued[] {
     const group: Queued[] = []
     let taken = 0
@@ -113,7 +113,7 @@ export class GroupCommit {
     return group
   }
 
-  /** A caller that cancels does not end the commit. It lasts until the latest deadline of its callers. */
+  /** Commits a group, using the latest deadline of its callers. The commit continues even if a caller cancels. */
   async #send(group: readonly Queued[]): Promise<void> {
     const deadline = new Deadline(Math.max(1, ...group.map((one) => Math.ceil(one.deadline.leftMs()))))
     for (const one of group) one.isSent = true
@@ -130,14 +130,14 @@ export class GroupCommit {
 
   /**
    * Sends the group as one transaction, which SQLite runs twice as fast as separate statements.
-   * @returns undefined if a statement failed. Then none was applied, and each must get its own outcome
+   * @returns undefined if a statement failed. Nothing was applied in that case, so the statements must be sent again to run independently
    */
   async #asTransaction(group: readonly Queued[], deadline: Deadline): Promise<readonly StatementOutcome[] | undefined> {
     try {
       const outcomes = await this.#commitUnits(group, true, deadline)
       const failed = outcomes.find((outcome) => 'error' in outcome)
       if (failed === undefined) return outcomes
-      // The replicas may differ in what they applied, so nothing may be sent again.
+      // Do not retry after an unknown outcome, because some replicas may have applied the writes.
       return failed.error.code === 'OUTCOME_UNKNOWN' ? group.map(() => failed) : undefined
     } catch (error) {
       if (isDbClusterError(error) && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY') return undefined
@@ -158,10 +158,10 @@ export class GroupCommit {
   }
 
   /**
-   * Callers that were just answered often write again at once. A group without them would split the callers into two halves that wait
-   * for each other. If they do not return, the next groups are sent without a wait.
+   * Delays the next group briefly, because the callers of the last group often write again at once. Without the delay, the callers would split
+   * into two halves that wait for each other's commits. If most callers do not write again, the next groups skip the delay.
    * @param answered the size of the last group
-   * @param tookMs how long its commit took. A longer wait would not pay
+   * @param tookMs how long the last commit took. It limits the delay, because waiting longer would cost more than another commit
    */
   async #awaitReturn(answered: number, tookMs: number): Promise<void> {
     if (this.#waitsToSkip > 0) {

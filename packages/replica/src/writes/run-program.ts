@@ -12,7 +12,7 @@ import { commitProgram } from './commit-program.js'
 import { schemaToKeep, withExactCodes } from './exact-codes.js'
 
 /**
- * The way of every write, on the node of the leader.
+ * Runs a write on the leader's node. Every write goes through these stages:
  *
  * ```text
  * request ─▶ 1 try ─▶ 2 lock ─▶ 3 rewrite ─▶ 4 commit ─▶ 5 explain ─▶ outcomes
@@ -20,18 +20,18 @@ import { schemaToKeep, withExactCodes } from './exact-codes.js'
  *                                   └────────────┘ a wrong guess; nothing was applied
  * ```
  *
- * @returns the outcome of each statement. Those of a transaction end with its first failure
- * @throws DbClusterError `OUTCOME_UNKNOWN` if the entry may have been applied; otherwise why the program did not run
+ * @returns the outcome of each statement. For a transaction, the list ends at the first failure
+ * @throws DbClusterError `OUTCOME_UNKNOWN` if the write may have been applied. Any other error means that the write did not run
  */
 export const runProgram = async (execution: Execution, program: Program): Promise<readonly StatementOutcome[]> => {
   const { database, deadline, sizeLimit } = execution
   const { atomicity, statements } = program
   const limited = (atomicity === 'transaction' ? limitTogether : limitEach)(statements, sizeLimit)
 
-  // An open transaction holds the write lock, and has rewritten and tried each statement as it arrived. Only stage 4 is left.
+  // An open transaction only needs the commit. It already holds the write lock, and each statement was rewritten and tried when it arrived.
   if (program.version !== undefined) return commitProgram(execution, program, limited)
 
-  // 1. Try. rqlited cannot cancel a write, so a program that may take long must first finish on a private view.
+  // 1. Try. Run a possibly slow write on a private view first, because rqlited cannot cancel a write.
   if (await needsTrial(execution, statements)) {
     const failed = await tryProgram(new Rewriter(execution, limited, { atomicity }))
     if (failed !== undefined) return failed
@@ -39,7 +39,7 @@ export const runProgram = async (execution: Execution, program: Program): Promis
 
   const unlocks: (() => void)[] = []
   try {
-    // 2. Lock. The write lock comes first: a program that waits for an open transaction must not hold a slot meanwhile.
+    // 2. Lock. Take the write lock first, so that a write does not occupy a scheduler slot while it waits for an open transaction.
     unlocks.push(await database.writeLock.acquire('shared', deadline))
     unlocks.push(await execution.takeSlot())
     const schemaMode = schemaLockOf(program)
@@ -51,7 +51,7 @@ export const runProgram = async (execution: Execution, program: Program): Promis
     let sent = await rewriter.rewrite()
     if (atomicity === 'batch' && sent.some(isGuess)) sent = await tryGuesses(rewriter)
 
-    // 4. Commit. If the entry fails because the rewriter has guessed wrong, it is sent again with a better guess.
+    // 4. Commit. If the write fails on a wrong assumption of the rewriter, such as a row count, rewrite it and send it again.
     let outcomes = await commitProgram(execution, program, sent)
     for (let attempt = 1; ; attempt += 1) {
       const better = await rewriteAfter(rewriter, { sent, outcomes }, attempt)
@@ -60,14 +60,14 @@ export const runProgram = async (execution: Execution, program: Program): Promis
       outcomes = await commitProgram(execution, program, sent)
     }
 
-    // 5. Explain. The caller gets SQLite's own error codes, and none of the node's texts.
+    // 5. Explain. Give the errors SQLite's exact codes, and remove the traces of the rewrite from errors and rows.
     return await withExactCodes(execution, forCaller(rewriter, outcomes), { statements, atomicity, schemaBefore })
   } finally {
     for (const unlock of unlocks.reverse()) unlock()
   }
 }
 
-/** No other program may change the columns of a statement between their lookup and the commit. */
+/** Chooses the mode of the schema lock. The lock keeps other writes from changing a statement's result columns between their lookup and the commit. */
 const schemaLockOf = ({ statements }: Program): LockMode | undefined => {
   if (statements.some(({ plan }) => plan.kind === 'ddl' && /^(?:ALTER|DROP (?:TABLE|VIEW))/.test(plan.verb)))
     return 'exclusive'

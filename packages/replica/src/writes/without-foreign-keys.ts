@@ -20,10 +20,10 @@ const ROLLBACK: RqliteStatement = { sql: 'ROLLBACK' }
 const BEFORE = [...CLEAR_NOTES, { sql: 'PRAGMA foreign_keys=OFF' }]
 
 /**
- * Sends statements with foreign keys off. SQLite changes the setting only between transactions, so the statements must begin and end
- * their own. All of it is one entry of the Raft log: no other write comes between, and every replica ends with the setting that it had.
- * @param commit absent for a trial
- * @returns a result for each statement. A failure stops none of the others
+ * Sends statements with foreign keys off. They must include their own BEGIN and COMMIT or ROLLBACK, because SQLite cannot change the setting in
+ * a transaction. The request is one Raft log entry, so no other write runs in between, and every replica restores its previous setting.
+ * @param commit absent if the statements are only tried and then rolled back
+ * @returns a result for each statement. Later statements still run after a failure
  */
 export const withForeignKeysOff = async (
   { database, deadline, suspendsForeignKeys }: Execution,
@@ -41,13 +41,13 @@ export const withForeignKeysOff = async (
 
 /**
  * Runs statements as one transaction with foreign keys off, and rolls it back.
- * @returns their results with rows, up to the first failure
+ * @returns the result and rows of each statement, up to the first failure
  */
 export const tryWithoutForeignKeys = async (
   execution: Execution,
   statements: readonly RqliteStatement[],
 ): Promise<readonly RqliteResult[]> => {
-  // rqlite continues after a failure, even if the failure ended the transaction. A BEGIN before each statement prevents an autocommit in that case.
+  // Put a BEGIN before each statement to prevent an autocommit, because rqlite continues even after a failure has ended the transaction.
   // While the transaction is still open, the BEGIN fails without effect.
   const guarded = statements.flatMap((statement) => [BEGIN, statement])
   const [, ...all] = await withForeignKeysOff(execution, [BEGIN_WRITE, ...guarded, ROLLBACK])
@@ -57,11 +57,11 @@ export const tryWithoutForeignKeys = async (
 }
 
 /**
- * Commits a transaction with foreign keys off. Tools need that to rebuild a table, because DROP TABLE would delete the rows that refer
- * to it. The whole transaction is one text, which ends at its first failure.
+ * Commits a transaction with foreign keys off. Migration tools need this to rebuild a table, because DROP TABLE would otherwise delete
+ * the child rows. All statements are sent as one SQL string, so execution stops at the first failure.
  * @param check a query that comes first, and fails if the transaction must not run
- * @returns the outcomes up to the first failure. SQLite does not report which statement of a text failed. But each statement sets
- * the triggers' clock to another time, and a rollback does not undo that
+ * @returns the outcomes up to the first failure. SQLite does not report which statement failed, so each statement first sets the clock
+ * that triggers read to a different time. The clock survives the rollback, so its value identifies the failed statement
  */
 export const runWithoutForeignKeys = async (
   execution: Execution,
@@ -69,12 +69,12 @@ export const runWithoutForeignKeys = async (
   check = 'SELECT 1',
 ): Promise<readonly StatementOutcome[]> => {
   const nowMs = Date.now()
-  // A statement that was tried before keeps its time.
+  // If a statement already ran in a trial, reuse the timestamp that it had there.
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
-  // The text must begin with a write. If it began with a read, rqlite would run only its last statement.
+  // The SQL string must begin with a write, because rqlite runs only the last statement of a string that begins with a read.
   let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
   const keys = storeKeys(statements)
-  // Reset the last rowid, which is stored with the key. A value from an earlier request would differ on a replica that has restarted since.
+  // Reset the last rowid, because it is stored with the idempotency key. A rowid left by an earlier request would differ on a restarted replica.
   if (keys.length > 0) text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
   const note = countNoter(statements)
   const positions = statements.map((statement, at): StatementPosition => {
@@ -128,7 +128,7 @@ const changesOf = (changed: number | undefined): string =>
     ? 'changes()'
     : `CASE changes() WHEN ${changed} THEN ${changed} ELSE json_extract('{}','${DIFFERS_MARKER}') END`
 
-/** @throws DbClusterError `SQL_FORBIDDEN` for statements whose rows would be lost */
+/** @throws DbClusterError `SQL_FORBIDDEN` if a statement returns rows, because a transaction with foreign keys off cannot deliver them */
 export const checkWithoutForeignKeys = (statements: readonly CheckedStatement[]): void => {
   if (!statements.some(({ plan }) => isRead(plan) || plan.returning)) return
   throw new DbClusterError('SQL_FORBIDDEN', 'a transaction without foreign keys gives no rows', {

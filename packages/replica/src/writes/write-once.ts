@@ -10,16 +10,16 @@ import type { Program } from '../program.js'
 import { firstFailure, type StatementOutcome } from '../results.js'
 import { runProgram } from './run-program.js'
 
-/** What a program did, now or in an earlier request with the same idempotency key. */
+/** The outcomes of a write, either from this request or from an earlier request with the same idempotency key. */
 interface Written {
   readonly outcomes: readonly StatementOutcome[]
   readonly isReplayed: boolean
 }
 
 /**
- * Runs a program, and looks its idempotency key up after a failure. An earlier request with this key may be the reason for any failure:
- * its row violates a constraint, its table exists, or the key cannot be stored again.
- * @throws DbClusterError as {@link runProgram} does; `CONFLICT` if the key belongs to other statements; `ALREADY_APPLIED` for a repeat that wants rows
+ * Runs a write. After a failure, checks whether an earlier request with the same idempotency key was applied. That request could cause
+ * any kind of error, because it may already have inserted the same row, created the same table, or stored the key.
+ * @throws DbClusterError as {@link runProgram} does; `CONFLICT` if the key was used for other SQL; `ALREADY_APPLIED` if a repeated write returns rows
  */
 export const writeOnce = async (execution: Execution, program: Program): Promise<Written> => {
   let outcomes: readonly StatementOutcome[]
@@ -33,8 +33,8 @@ export const writeOnce = async (execution: Execution, program: Program): Promise
 }
 
 /**
- * Returns the stored counts of an earlier request with the same key; undefined if the caller should get the original error.
- * @returns undefined if the error stands
+ * Returns the stored row counts of an earlier request with the same idempotency key.
+ * @returns undefined if the caller should get the original error
  */
 const replay = async (
   execution: Execution,
@@ -44,7 +44,7 @@ const replay = async (
   if (key === undefined || mayRetry(error, false) || error.details?.applied === true) return undefined
   const results = await lookUp(execution, key).catch((cause: unknown) => {
     const failure = readFailure(cause, execution.deadline)
-    // Most errors imply that nothing was applied, but an earlier request with this key may have been. So report the failed lookup instead.
+    // Report the failed lookup. The original error would usually imply that nothing was applied, but an earlier request may have succeeded.
     if (error.code !== 'OUTCOME_UNKNOWN' || failure.details?.idempotency_key !== undefined) throw failure
     return undefined
   })
@@ -52,7 +52,7 @@ const replay = async (
   return results && { outcomes: results.map((result) => ({ result })), isReplayed: true }
 }
 
-/** Reads through Raft, because an earlier leader may have committed the write. @returns undefined if the key is not in use */
+/** Looks up an idempotency key through Raft, because an earlier leader may have committed the write. @returns undefined if the key is unused */
 const lookUp = async (execution: Execution, key: RequestKey): Promise<readonly WriteResult[] | undefined> => {
   const [outcome] = await readAtLeader(execution, 'strong', { statements: [findKey(key)], stopsAtFailure: true })
   if (outcome === undefined) throw new DbClusterError('INTERNAL', 'a read has no result')

@@ -3,8 +3,8 @@ import type { ReplicaSpec } from './replica-spec.js'
 import { securityFiles } from './security-files.js'
 
 /**
- * The part of the command line that protects a replica; empty for a spec without security. Secrets themselves are in
- * files: anybody on a machine can read the arguments of its processes.
+ * The rqlited arguments for authentication and TLS; empty if the spec has no `security`. Secrets are passed in files,
+ * because every user of a machine can read the arguments of its processes.
  */
 export const securityArguments = (spec: ReplicaSpec): readonly string[] => {
   const { security, clusterId, directory } = spec

@@ -33,7 +33,7 @@ export const writeSecurityFiles = async (spec: ReplicaSpec, nowMs: number): Prom
   if (security === undefined) return
   const files = securityFiles(spec.directory)
   const raft = security.certificates(spec, nowMs, certificateLifetimeMs)
-  // The certificate is written last. If it is current, all other files are too.
+  // Checking the certificate is enough, because it is written after all other files.
   if ((await readFile(files.certificate, 'utf8').catch(() => '')) === raft.certificate) return
   const users = security.credentials(clusterId).map((credential) => ({ ...credential, perms: ['all'] }))
   await mkdir(files.directory, { recursive: true, mode: 0o700 })
@@ -46,7 +46,7 @@ export const writeSecurityFiles = async (spec: ReplicaSpec, nowMs: number): Prom
   await replaceFile(files.certificate, raft.certificate)
 }
 
-/** Until when a replica's certificate is good, as Unix time in milliseconds; undefined when there is none. */
+/** The expiry time of a replica's certificate, as Unix time in milliseconds. Undefined if the certificate is missing or unreadable. */
 export const certificateEnd = async (replicaDirectory: string): Promise<number | undefined> => {
   try {
     return Date.parse(new X509Certificate(await readFile(securityFiles(replicaDirectory).certificate)).validTo)

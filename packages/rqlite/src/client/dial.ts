@@ -4,7 +4,7 @@ import { connect as connectTls } from 'node:tls'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { raftClientTls } from './raft-tls.js'
 
-/** Longer than any round trip on which Raft could work. */
+/** The default connection timeout. Raft could not work on a network with longer round trips. */
 const DIAL_LIMIT_MS = 2_000
 
 export interface Address {
@@ -13,15 +13,15 @@ export interface Address {
 }
 
 /**
- * - `up`: the expected process listens there
+ * - `up`: the expected process listens on the port
  * - `silent`: a process accepted the connection, but did not identify itself in time
- * - `absent`: nothing listens there, or another process does
+ * - `absent`: no process listens on the port, or the wrong process does
  */
 export type DialOutcome = 'up' | 'silent' | 'absent'
 
 /**
- * Connects to a Raft port, and checks its certificate. An open port alone proves nothing, because another database may have it now.
- * @param sibling any replica of the expected database. Without it, any listening process counts as `up`
+ * Connects to a Raft port. Also checks the listener's certificate, because another database may have taken over the port.
+ * @param sibling any replica of the expected database. If omitted, any listening process counts as `up`
  */
 export const dial = async (to: Address, sibling?: ReplicaSpec, limitMs = DIAL_LIMIT_MS): Promise<DialOutcome> => {
   const signal = AbortSignal.timeout(limitMs)

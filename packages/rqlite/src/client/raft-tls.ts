@@ -11,10 +11,7 @@ export interface RaftTls {
   readonly servername: string
 }
 
-/**
- * The options with which this node connects as one of a database's replicas, or accepts them. Undefined for replicas
- * without protection.
- */
+/** The TLS options with which this node acts as a replica of a database, as client or server. Undefined if the spec has no `security`. */
 export const raftTls = (spec: ReplicaSpec): RaftTls | undefined => {
   const raft = spec.security?.certificates(spec, Date.now(), CERTIFICATE_LIFETIME_MS)
   if (raft === undefined) return undefined

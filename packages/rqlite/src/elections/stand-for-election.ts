@@ -10,8 +10,8 @@ import { raftPortOf } from './raft-port.js'
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const
 
 /**
- * Makes a starting replica stand for election as soon as it can win. A follower would otherwise wait up to twice the heartbeat
- * timeout for a leader, which would be most of the time of a wake.
+ * Makes a starting replica stand for election as soon as it can win. The replica would otherwise wait up to twice the heartbeat
+ * timeout for a leader, and that wait would be the slowest part of waking a database.
  *
  * Only one of the replicas that start together may do this, because two candidates would split the votes.
  */
@@ -20,7 +20,7 @@ export const standForElection = async (spec: ReplicaSpec, client: RqliteClient, 
   if (await canWin) await raftPortOf(spec).stand()
 }
 
-/** Calls {@link standForElection} only for the replica with rank 0, or for the first replica of a new database. */
+/** Starts an early election, but only on the replica with rank 0, or on the first replica of a new database. */
 export const standIfFirst = async (
   request: { readonly rank?: number; readonly start: ReplicaStart },
   spec: ReplicaSpec,
@@ -44,11 +44,11 @@ const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boo
 }
 
 /**
- * Waits until a majority of the voters is up, including this one. Returns false if a leader may already exist, because an
- * election would depose it. No leader can exist if every voter was seen down within the last heartbeat timeout. After false,
- * Raft's normal election applies.
- * @param options.mayDepose skips the check for a leader. Used for a new database from a file, which serves no requests yet, and
- *   whose other replicas start first
+ * Waits until a majority of the voters is up, including this replica. Returns false if a leader may already exist, because an early
+ * election would depose that leader. The replica then relies on Raft's normal election timeout.
+ * A leader is ruled out only if every voter was seen down within the last heartbeat timeout.
+ * @param options.mayDepose skips the check for a leader. A database that is created from a file needs this, because its other replicas
+ *   start first. Deposing its leader is harmless, because the database serves no requests yet
  */
 const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose = false } = {}): Promise<boolean> => {
   const { start, timing } = own
@@ -60,7 +60,7 @@ const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose =
   const downAtMs = all.map(() => Number.NEGATIVE_INFINITY)
   const look = async (index: number, address: Address): Promise<void> => {
     const nowMs = performance.now()
-    // Check the certificates of the other voters, because another database may have their ports. The local port is reserved.
+    // Check the certificates of the other voters, because another database may use their ports. The local port is reserved, so it needs no check.
     if ((await dial(address, index === 0 ? undefined : own, heartbeatMs / 4)) === 'absent') downAtMs[index] = nowMs
     else up.add(index)
   }

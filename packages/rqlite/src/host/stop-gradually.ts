@@ -1,10 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises'
 
 const AT_ONCE = 3
-/** A stop that takes longer waits for a request or for the disk, so the next one begins beside it. */
+/** After this time, the next replica begins to stop in parallel, because a slower stop is only waiting for a request or for the disk. */
 const SLOT_MS = 500
 
-/** Stops a few replicas at a time. Each holds the requests of its database meanwhile, and with all at once each would take as long as all. */
+/**
+ * Stops a few replicas at a time, because a stopping replica blocks the requests to its database.
+ * If all replicas stopped at once, every database would be blocked for the whole shutdown.
+ */
 export const stopGradually = async (names: readonly string[], stop: (name: string) => Promise<void>): Promise<void> => {
   const waiting = names.values()
   const stops: Promise<void>[] = []

@@ -7,15 +7,15 @@ export class TaskQueues {
   readonly #tasks = new Map<AbortController, string>()
 
   /**
-   * Runs `work` after all earlier tasks of this replica, and aborts their signals.
-   * @param work its signal aborts when a later task waits for it
+   * Aborts the signals of this replica's earlier tasks, waits for those tasks to end, and then runs `work`.
+   * @param work receives a signal that aborts when a later task asks it to end early
    */
   take<T>(name: string, work: (superseded: AbortSignal) => Promise<T>): Promise<T> {
     for (const [task, replica] of [...this.#tasks]) if (replica === name) task.abort()
     return this.queue(name, work)
   }
 
-  /** The same, without aborting the signals of earlier tasks. */
+  /** Like {@link take}, but does not abort the signals of earlier tasks. */
   queue<T>(name: string, work: (superseded: AbortSignal) => Promise<T>): Promise<T> {
     const task = new AbortController()
     this.#tasks.set(task, name)

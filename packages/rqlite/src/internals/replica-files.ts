@@ -5,7 +5,7 @@ import { replaceDurably, syncPath } from '@dbcluster/base'
 import { absent } from './absent.js'
 import { rqliteFiles } from './data-directory.js'
 
-/** The directory that rqlited is started with. */
+/** The name of rqlited's data directory, inside the replica's directory. */
 const DATA = 'rqlite'
 
 /** The paths of a replica's files. */
@@ -14,11 +14,11 @@ export interface ReplicaFiles {
   readonly data: string
   /** Describes the running process, so that a restarted node can adopt it. */
   readonly process: string
-  /** Written once this replica was first seen ready as a member. */
+  /** Marks the replica as a member of its cluster. Written when the replica is first seen ready. */
   readonly member: string
   /** The replica's state at its last planned stop. Removed before the next start. */
   readonly stopped: string
-  /** What a replica held when it was removed; in quarantine only. */
+  /** The replica's state at its removal. Exists only in quarantined directories. */
   readonly removed: string
   /** Counts the launches of this replica. */
   readonly launch: string
@@ -28,7 +28,7 @@ export interface ReplicaFiles {
   readonly recover: string
   /** Exists during a snapshot, and stays if the snapshot's success is unconfirmed. */
   readonly snapshotOpen: string
-  /** Exists from before a snapshot until it is synced. It names the machine's boot, and the fallback for a power cut. */
+  /** Exists from the start of a snapshot until its sync. Records the machine's boot id, and the fallback to restore after a power cut. */
   readonly snapshotUnsynced: string
   /** Names the newest snapshot that is synced. */
   readonly snapshotSynced: string
@@ -42,7 +42,7 @@ export interface ReplicaFiles {
 
 export const replicaFiles = (directory: string): ReplicaFiles => {
   const data = join(directory, DATA)
-  // Polls call this often, and each `join` would normalize the whole path again.
+  // Build the paths by concatenation, because this function is called often, and each `join` would normalize the whole path again.
   const folder = data.slice(0, -DATA.length)
   const { database, wal } = rqliteFiles(data)
   return {
@@ -70,7 +70,7 @@ export const makeReplicaDirectories = async (files: ReplicaFiles): Promise<void>
   await Promise.all([chmod(dirname(files.data), 0o700), chmod(files.data, 0o700)])
 }
 
-/** Replaces a JSON file so that a crash leaves the old one or the new one. */
+/** Replaces a JSON file atomically and durably, so that a crash leaves either the old or the new content. */
 export const writeJsonFile = (path: string, value: unknown): Promise<void> =>
   replaceDurably(path, `${JSON.stringify(value)}\n`)
 
@@ -82,7 +82,7 @@ export const replaceFile = async (path: string, text: string): Promise<void> => 
   await rename(draft, path)
 }
 
-/** Removes a file for good: it does not come back after a crash. A missing file is no error. */
+/** Removes a file and syncs its directory, so that the file does not reappear after a crash. Ignores a missing file. */
 export const removeFile = async (path: string): Promise<void> => {
   try {
     await unlink(path)
@@ -96,7 +96,7 @@ export const removeFile = async (path: string): Promise<void> => {
 /**
  * Reads a small JSON file; undefined if it is missing or invalid. The read is synchronous, because a start reads a dozen such
  * files. In the thread pool, each read would wait four times for a processor, which is slow while many replicas start.
- * @throws as {@link absent} does
+ * @throws the read error if the process is out of file descriptors or memory; see {@link absent}
  */
 export const readJsonFile = async (path: string): Promise<unknown> => {
   try {
@@ -109,7 +109,7 @@ export const readJsonFile = async (path: string): Promise<unknown> => {
 /** The size of a file; 0 if it is missing. */
 export const bytesOf = async (path: string): Promise<number> => (await stat(path).catch(() => undefined))?.size ?? 0
 
-/** Keeps the last run's log as `rqlited.log.1` and starts a new log. */
+/** Renames the log of the previous rqlited process to `rqlited.log.1`, so that the next process starts a new log. */
 export const rotateLog = async (files: ReplicaFiles): Promise<void> => {
   await rename(files.log, files.previousLog).catch(() => undefined)
 }
@@ -121,7 +121,7 @@ export const boundLog = async (files: ReplicaFiles, maxBytes: number): Promise<v
 
 const TAIL_BYTES = 8 * 1024
 
-/** The last lines of rqlited's log. If that is empty, the last lines of the previous run's log. */
+/** The last lines of rqlited's log. If that log is empty, uses the log of the previous rqlited process. */
 export const lastLogLines = async (files: ReplicaFiles, lines: number): Promise<string> => {
   for (const path of [files.log, files.previousLog]) {
     const text = (await tailOf(path)).trim()

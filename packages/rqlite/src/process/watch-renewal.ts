@@ -4,11 +4,11 @@ import { CERTIFICATE_LIFETIME_MS } from '../security/raft-authority.js'
 import type { Clock } from './clock.js'
 
 /**
- * A certificate is renewed when between 40% and 25% of its lifetime is left. The point is random, so that the replicas of one
+ * A certificate is renewed when between 40% and 25% of its lifetime is left. The exact time is random, so that the replicas of one
  * database do not all restart at once.
  */
 const RENEWAL_SHARES = { first: 0.4, last: 0.25 } as const
-/** Check every hour, because Node.js timers are limited to 24 days, and the clock may be changed. */
+/** The expiry is checked every hour. One long timer would not work, because Node.js timers are limited to 24 days, and the clock may be changed. */
 const LOOK_EVERY_MS = 3_600_000
 
 /**

@@ -16,7 +16,7 @@ import type { SchemaRow } from './schema-row.js'
  * replaces the target with the stored form of the matching index.
  */
 
-/** A list of terms in parentheses, and perhaps a WHERE behind it: the end of CREATE INDEX, or a conflict target. */
+/** The key of a CREATE INDEX, or the conflict target of an upsert. Both are a list of terms in parentheses with an optional WHERE clause. */
 interface Target {
   readonly tree: Tree
   readonly key: Node
@@ -40,7 +40,7 @@ export const withStoredTargets = (sql: string, plan: StatementPlan, schema: Know
   return applyEdits(sql, edits)
 }
 
-/** Returns a function that tests whether a conflict target matches an index of this table that was not rewritten. */
+/** Returns a function that tests whether a conflict target matches a unique index of the table. Rewritten indexes are ignored. */
 export const namesPlainIndex = (schema: KnownSchema, table: string): ((target: Target) => boolean) => {
   const named = finder(uniqueIndexes(schema, table, false))
   return (target) => named(target) !== undefined
@@ -74,7 +74,7 @@ const targetOf = (index: string): Target | undefined => {
   return tree && key && { tree, key }
 }
 
-/** The terms in a normal form. SQLite matches them regardless of their order, collation and direction. */
+/** Normalizes the terms of an index or conflict target for comparison, because SQLite matches them regardless of order, collation and direction. */
 const termsOf = ({ tree, key }: Target): string =>
   childrenOf(key, 'sortTerm')
     .map(({ from, children: [term] }) => {

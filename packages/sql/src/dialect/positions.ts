@@ -5,9 +5,9 @@ import type { Tree } from '../syntax/tree.js'
 /**
  * A part of a statement that has expressions.
  * - `column`: a CHECK or a generated column
- * - `index`: SQLite uses an index only for a query that has the same expression, so as little as possible is rewritten there
+ * - `index`: an index key. It is rewritten as little as possible, because SQLite uses the index only for queries with the same expression
  * - `unique`: a unique index
- * - `target`: the conflict target of an upsert, which must be equal to such an index
+ * - `target`: the conflict target of an upsert, which must match a unique index
  */
 export interface Position {
   readonly kind: 'statement' | 'view' | 'column' | 'index' | 'unique' | 'target'
@@ -18,10 +18,10 @@ export interface Position {
   readonly table?: string
 }
 
-/** Whether an index has to stay usable for the expressions of a position. */
+/** Whether the expressions belong to an index. If so, a rewrite must keep the index usable for queries. */
 export const isIndexed = ({ kind }: Position): boolean => kind === 'index' || kind === 'unique'
 
-/** The parts of a statement that have expressions. A conflict target does not count as a part of the statement around it. */
+/** The parts of a statement that contain expressions. Each conflict target is listed separately from the statement around it. */
 export const positionsOf = (tree: Tree): readonly Position[] => {
   const { root } = tree
   if (root.kind === 'createView') return [{ kind: 'view', node: root }]

@@ -10,15 +10,15 @@ import type { Expression } from './expressions.js'
 import { MATH_FUNCTION } from './missing-functions.js'
 import type { Statement } from './statement.js'
 
-/** The functions that a constant may use. The node's main process evaluates them, so they must run in linear time. */
+/** The functions allowed in a constant argument of `vector32()`. They must run in linear time, because the node's main process evaluates them. */
 const LINEAR = /^(?:abs|coalesce|concat|ifnull|iif|json|json_array|length|lower|nullif|round|substr(?:ing)?|upper)$/
 const KINDS = /^(?:case|cast|literal|operation|parameter|parentheses|type)$/
 
 /**
- * Replaces `vector32()` of a constant expression by its bytes. CREATE and ALTER statements keep the call, because a node of level
- * 4 could not store the result again.
- * @returns false if the call is not of that kind
- * @throws DbClusterError `SQL_ERROR` for a value that is no vector; `SQL_TOO_LARGE`
+ * Replaces a `vector32()` call that has a constant argument with the resulting bytes. CREATE and ALTER statements keep the call,
+ * because a node at compatibility level 4 (release 0.4) could not store the rewritten DDL again.
+ * @returns false if this replacement does not apply to the call
+ * @throws DbClusterError `SQL_ERROR` if the value is not a valid vector; `SQL_TOO_LARGE`
  */
 export const foldVector = (statement: Statement, call: Expression): boolean => {
   const { tree } = statement
@@ -33,7 +33,7 @@ export const foldVector = (statement: Statement, call: Expression): boolean => {
     return isConstant ? undefined : 'skip'
   })
   if (!isConstant) return false
-  // Charge for the worst case: each operation may copy all bytes of `zeroblob()`, and each `json_array()` may double them.
+  // Count the worst case against the work limit: each operation may copy all bytes of `zeroblob()`, and each `json_array()` may double them.
   if (zeros > 0) spend(statement, zeros * (operand.end - operand.from) * 2 ** arrays)
   const expression = expressionWithArguments(statement, call, operand)
   if (expression === undefined) return true

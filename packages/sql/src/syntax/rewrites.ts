@@ -3,10 +3,10 @@ import type { TokenRange } from '../token.js'
 import type { Source } from './source.js'
 import { storedPiece } from './stored-form.js'
 
-/** New text, with parts of the statement in it. */
+/** Replacement SQL: a sequence of new strings and of token ranges from the original statement. */
 export type Template = readonly (string | TokenRange)[]
 
-/** Makes a template. Each part of the statement gets parentheses; texts and other templates are inserted as they are. */
+/** Builds a template. Token ranges of the original statement are put in parentheses. Strings and other templates are inserted unchanged. */
 export const sql = (texts: TemplateStringsArray, ...values: readonly (string | TokenRange | Template)[]): Template =>
   texts.flatMap((text, at) => {
     const value = values[at] ?? []
@@ -14,7 +14,7 @@ export const sql = (texts: TemplateStringsArray, ...values: readonly (string | T
     return 'from' in value ? [text, '(', value, ')'] : [text, ...value]
   })
 
-/** Templates with a separator between them. */
+/** Joins several templates or token ranges into one template, with a separator between them. */
 export const joined = (items: readonly (TokenRange | Template)[], separator = ','): Template =>
   items.flatMap((item, at) => sql`${at === 0 ? '' : separator}${item}`)
 
@@ -54,7 +54,7 @@ export class Rewrites {
 
   /**
    * The statement with all replacements.
-   * @param isStored whether `withoutRewrites` must be able to restore it
+   * @param isStored whether the SQL will be stored in the schema, so that `withoutRewrites` must be able to restore the original
    * @throws DbClusterError `SQL_TOO_LARGE`
    */
   text(isStored: boolean): string {

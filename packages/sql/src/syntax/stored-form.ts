@@ -1,7 +1,7 @@
 import { significantTokens, tokenAt } from '../lexer.js'
 
 /*
- * In a stored definition, an SQL comment precedes each piece of generated text. The comment has the number of tokens in the
+ * In rewritten DDL that is stored in the schema, an SQL comment precedes each piece of generated text. It records the number of tokens in the
  * piece, and the original text that the piece replaced. The user's table and column names stay outside these comments, so that
  * ALTER TABLE can rename them.
  */
@@ -13,14 +13,14 @@ const MARK = /^\/\*dbcluster (\d{1,9}) (.*)\*\/$/s
 export const storedPiece = (piece: string, replaced: string): string =>
   `${OPENING}${significantTokens(piece).length} ${replaced.replace(/[\\/]/g, '\\$&')}*/${piece}`
 
-/** Whether a definition may have been rewritten. */
+/** Whether a stored DDL statement may contain rewritten parts. */
 export const hasRewrites = (sql: string): boolean => sql.includes(OPENING)
 
-/** Restores the original text of a definition, or of a part of one, that was rewritten for rqlited's SQLite. */
+/** Restores the original text of DDL that was rewritten for rqlited's SQLite. Also accepts a part of a statement. */
 export const withoutRewrites = (sql: string): string => {
   if (!hasRewrites(sql)) return sql
   let original = ''
-  /** Tokens of the current piece that are still to be left out. */
+  /** How many tokens of the current generated piece remain to be skipped. */
   let left = 0
   for (let start = 0; start < sql.length; ) {
     const { type, end } = tokenAt(sql, start)

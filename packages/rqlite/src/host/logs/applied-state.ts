@@ -2,7 +2,7 @@ import { LiveRaftLog } from '../../internals/live-raft-log.js'
 import type { Hosted } from '../hosted.js'
 import { viewOf } from '../view-of.js'
 
-/** How long a status is reused while the log does not grow. A new status could only show that the leader has lost its role. */
+/** How long rqlited's status is cached while the log does not grow. In that time, the only possible change is a loss of leadership. */
 const STATUS_AGE_MAX_MS = 10_000
 
 /** How far a running replica has applied its log. */
@@ -10,14 +10,14 @@ export interface AppliedState {
   readonly appliedIndex: number
   /** Whether the replica leads, and has applied all entries of earlier leaders. */
   readonly isLeader: boolean
-  /** The number of the replica's process that reported this state. */
+  /** The launch count of the rqlited process that reported this state. It changes with each restart. */
   readonly launch: number
   readonly askedAtMs: number
 }
 
 /**
- * Finds how far a replica has applied its log. This needs rqlited's status, because the log of an isolated leader has entries
- * that are never committed. A status is much slower than a read of the log, so `last` is reused while the log has not grown.
+ * Finds how far a replica has applied its log. The log alone does not show this, because an isolated leader appends entries that are never
+ * committed. So this requests rqlited's status. That is much slower than reading the log, so `last` is reused while the log has not grown.
  * @returns undefined when rqlited does not answer
  */
 export const appliedStateOf = async (
@@ -31,7 +31,7 @@ export const appliedStateOf = async (
   const view = await viewOf(process.client)
   if (view === undefined) return undefined
   return LiveRaftLog.read(spec.directory, async (log) => {
-    // rqlited counts only commands. Raft's own entries change no data, so they are applied as soon as they are committed.
+    // rqlited's applied index covers only commands. Advance it over Raft's internal entries that are committed, because they change no data.
     let [appliedIndex, term] = [view.fsmIndex, 0]
     for await (const entry of log.entries(appliedIndex)) {
       const isNext = entry.index === appliedIndex + 1 && entry.index <= view.commitIndex && !entry.isCommand

@@ -23,10 +23,10 @@ import { LogHolds } from './log-holds.js'
 import { Replays, type ReplaysInit } from './replays.js'
 import { takeImage } from './take-image.js'
 
-/** For how many replicas the verified range of the log is cached. After a cache miss, the log is read to its end again. */
+/** The most replicas whose verified log range (committed, without gaps) is cached. After a cache miss, the log is read to its end again. */
 const VERIFIED_RUNS_MAX = 1_000
 
-/** The parts of a host that its logs need. */
+/** The components of the replica host that {@link HostedLogs} uses. */
 export interface HostedLogsComponents extends Pick<ReplaysInit, 'security' | 'processes' | 'logger'> {
   readonly hosted: ReadonlyMap<string, Hosted>
   readonly tasks: TaskQueues
@@ -34,7 +34,7 @@ export interface HostedLogsComponents extends Pick<ReplaysInit, 'security' | 'pr
   readonly room: Pick<RoomWatch, 'short'>
 }
 
-/** The logs of the replicas that one host runs. */
+/** Gives access to the Raft logs of the replicas on one host. */
 export class HostedLogs implements ReplicaLogs {
   readonly holds: LogHolds
   readonly replays: Replays
@@ -63,7 +63,7 @@ export class HostedLogs implements ReplicaLogs {
   hold(name: string, afterIndex: number | undefined): void {
     const { hosted, tasks, snapshots } = this.#components
     if (!this.holds.set(name, afterIndex) || afterIndex === 0 || hosted.has(name)) return
-    // A sleeping replica may have kept a large log because of the previous hold. Try to shrink the log now.
+    // Try to shrink the log of the sleeping replica, because it may have kept entries that the history no longer needs.
     const free = async (): Promise<void> => {
       const directory = this.#directory(name)
       if (!hosted.has(name) && (await readStopRecord(directory)) !== undefined) await snapshots.freeLog(name, directory)
@@ -76,7 +76,7 @@ export class HostedLogs implements ReplicaLogs {
     return tasks.queue(name, async (superseded) => {
       signal?.throwIfAborted()
       const hosted = this.#components.hosted.get(name)
-      // On a full disk, the file may lack a write.
+      // Take no image while the disk is full, because the SQLite file may have missed a write.
       if (hosted === undefined || superseded.aborted || room.short) return undefined
       const stopping = AbortSignal.any([superseded, hosted.condemned.signal])
       const hasOwnSnapshots = !this.#init.binary.capabilities.failedSnapshotLeavesHole

@@ -14,18 +14,18 @@ import { FLOOR_BYTES } from '../room-watch.js'
 /** The folder for replays in the data directory. No database can have this name. */
 const REPLAYS = 'replays'
 
-/** Each replay keeps a processor busy, and holds its database twice on disk. */
+/** Few replays run at once, because each uses a whole processor and disk space for two copies of its database. */
 const RUNNING_MAX = 2
 const WAITING_MAX = 64
 
-/** A replay aborts when the free disk space falls below this many times the minimum at which the host stops its replicas. */
+/** A replay aborts if the free disk space falls below `FLOORS * roomFloorBytes`. At `roomFloorBytes`, the host would stop its replicas. */
 const FLOORS = 4
 
-/** What the replays of a host work with. */
+/** The options of {@link Replays}. */
 export type ReplaysInit = Pick<ReplicaHostInit, 'dataDir' | 'roomFloorBytes'> &
   Pick<ReplaySetting, 'binary' | 'security' | 'processes' | 'logger'>
 
-/** Runs the replays of one host. It limits how many run at once, and cleans up their processes and files. */
+/** Runs replays, which apply archived log entries to a backup. Limits how many run at once on a host, and cleans up their processes and files. */
 export class Replays {
   readonly #init: ReplaysInit
   readonly #stop = new AbortController()
@@ -45,7 +45,7 @@ export class Replays {
     return running
   }
 
-  /** Kills the processes and removes the files that a killed node has left. Only the first call does anything. Never rejects. */
+  /** Cleans up the replay processes and files that remain after the node was killed. Only the first call has an effect. Never rejects. */
   clearLeftovers(): Promise<void> {
     const { dataDir, processes, logger } = this.#init
     this.#cleared ??= clearReplays(dataDir, processes).catch((error: unknown) =>

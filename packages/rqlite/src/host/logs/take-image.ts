@@ -11,7 +11,7 @@ const PIECE_BYTES = 1024 * 1024
 /** What `takeImage` needs besides the replica. */
 export interface ImageTools {
   readonly snapshots: Snapshots
-  /** rqlited takes snapshots by itself too. */
+  /** Whether rqlited also takes snapshots automatically. */
   readonly hasOwnSnapshots: boolean
   readonly signal: AbortSignal
 }
@@ -19,15 +19,14 @@ export interface ImageTools {
 /**
  * Takes a snapshot, and copies the SQLite file without its write-ahead log. Only a snapshot changes that file, so the copy has
  * exactly the entries up to the snapshot's index. The caller must prevent the host from taking another snapshot meanwhile.
- * @returns the index; undefined if there is no snapshot, or if the file changed during the copy
+ * @returns the log index of the snapshot; undefined if there is no snapshot, or if the file changed during the copy
  * @throws Error if the copy fails or is aborted. The partial copy is removed
  */
 export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): Promise<number | undefined> => {
   const { snapshots, hasOwnSnapshots, signal } = tools
   const [{ file }, subject] = [hosted, subjectOf(hosted)]
   const { directory, client } = subject
-  // Raft refuses a snapshot until a command follows the last change of members, as in a new database. A read through Raft is such
-  // a command.
+  // After a membership change, as in a new database, Raft refuses snapshots until the log has a new command. So add one with a read through Raft.
   if (await snapshots.isRefused(subject))
     await client
       .readThroughRaft({ timeoutMs: VIEW_LIMIT_MS, signal })
@@ -39,7 +38,7 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
   // A snapshot from the leader appears on disk before it replaces the SQLite file, so check that it has been applied.
   if (snapshot === undefined || ((await viewOf(client))?.fsmIndex ?? 0) < snapshot.index) return undefined
   const before = await statOf(file)
-  // A newer file means that rqlited has begun its own snapshot, which changes the file before the snapshot is listed.
+  // Give up if the file is newer than the snapshot. rqlited has then begun an automatic snapshot, which changes the file before it is listed.
   if (before === undefined || (hasOwnSnapshots && before.mtimeMs > snapshot.takenAtMs)) return undefined
   let isExact = false
   try {
@@ -47,7 +46,7 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
     await pipeline(source, createWriteStream(to, { mode: 0o600 }), { signal })
     const after = await statOf(file)
     const isSameFile = after?.ino === before.ino && after.mtimeNs === before.mtimeNs
-    // Also prove that the file has missed no write. A snapshot that cannot be rolled back may not be proved yet.
+    // Also check that the file has missed no write, because a snapshot that cannot be rolled back may not have had this check yet.
     isExact = isSameFile && (await newestSnapshotName(directory))?.index === snapshot.index && (await hosted.prove())
     return isExact ? snapshot.index : undefined
   } finally {

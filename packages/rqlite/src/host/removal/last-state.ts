@@ -10,9 +10,9 @@ import { viewOf } from '../view-of.js'
 
 /** The state of a replica when its database was deleted or replaced. */
 export interface LastState {
-  /** The generation of the database that ended. */
+  /** The generation of the database that was deleted or replaced. */
   readonly generation: number
-  /** The order in which the cluster's replicas are backed up. The leader has rank 0, because followers may lack the last acknowledged writes. */
+  /** This replica's priority as the source of a backup. The leader comes first (0), because followers may lack the last acknowledged writes. */
   readonly rank: number
   /** The replica had applied its log at least up to this index. Absent if no rqlited answered, or if release 0.1.0 removed the replica. */
   readonly appliedIndex?: number
@@ -20,12 +20,12 @@ export interface LastState {
   readonly settings?: SettingValues | undefined
 }
 
-/** Marks a removed replica whose data a majority of its cluster still has. */
+/** Marks a removed replica as redundant: a majority of its cluster still has the data. */
 export interface Replaced {
   readonly replaced: true
 }
 
-/** The rank of a replica whose state is unknown or unproved. */
+/** The lowest backup priority. A replica gets it if its state is unknown, or if its file may have missed a write. */
 const LAST_RANK = 15
 
 /** Reads the state of a replica before its removal. Undefined unless its database was deleted or replaced. */
@@ -52,7 +52,7 @@ const orderAwake = (view: RaftView | undefined): readonly string[] => {
   return [leaderId, ...others.sort()]
 }
 
-/** Sleeping replicas all have the same data, so the order of the voters is good enough. */
+/** Ranks sleeping replicas in the order of the voter list. Any order works, because they all have the same data. */
 const orderAsleep = async (directory: string): Promise<readonly string[]> =>
   (await readStopRecord(directory))?.voters.map(({ id }) => id) ?? []
 
@@ -61,7 +61,7 @@ export const leaveLastState = async (directory: string, state: LastState | Repla
   await writeMarkedFile(replicaFiles(directory).removed, state).catch(() => undefined)
 }
 
-/** Undefined if the file is missing, or does not contain a `LastState`. */
+/** Reads the state that was saved when a replica was removed. Undefined if the file is missing, or does not contain a `LastState`. */
 export const readLastState = async (directory: string): Promise<LastState | undefined> => {
   const value = (await readMarkedFile(replicaFiles(directory).removed)) as Partial<LastState> | undefined
   const { generation, rank, appliedIndex, settings } = value ?? {}

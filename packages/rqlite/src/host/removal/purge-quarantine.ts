@@ -1,7 +1,7 @@
 import { isDbClusterError, type Logger } from '@dbcluster/protocol'
 import { purgeQuarantine } from './quarantine.js'
 
-/** The interval between purges. A shorter retention shortens it, down to `LEAST_MS`. */
+/** The longest interval between purges. If the retention is shorter, the interval equals the retention, but is at least `LEAST_MS`. */
 const LOOK_EVERY_MS = 3_600_000
 const LEAST_MS = 60_000
 

@@ -9,7 +9,7 @@ const QUARANTINE = 'quarantine'
 
 /**
  * Moves a replica's directory into quarantine. Nothing is deleted.
- * @param last the replica's last state, which `RemovedReplicas` needs to list it; or the mark that its cluster has replaced it
+ * @param last saved in the directory: either the state that `RemovedReplicas` needs to list the replica, or a mark that the replica was replaced
  * @returns the new path; undefined if there was no directory
  */
 export const setAside = async (
@@ -41,7 +41,7 @@ export interface QuarantineEntry {
   readonly directory: string
 }
 
-/** All quarantined directories, the oldest first. Entries with other names are ignored, because dbcluster did not create them. */
+/** All quarantined directories, the oldest first. Names that do not match `ENTRY` are ignored, because dbcluster did not create them. */
 export const quarantined = async (dataDir: string): Promise<readonly QuarantineEntry[]> => {
   const quarantine = join(dataDir, QUARANTINE)
   const entries = await readdir(quarantine).catch(() => [])

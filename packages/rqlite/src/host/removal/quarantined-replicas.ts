@@ -7,18 +7,18 @@ import { launchedMember } from '../start/launch-mark.js'
 import { readLastState, wasReplaced } from './last-state.js'
 import { quarantined } from './quarantine.js'
 
-/** What the files in a directory record about its replica. A field is absent if they do not record it. */
+/** Describes a replica, based on the files in its directory. A field is absent if the files lack that information. */
 export interface Remnant {
-  /** The internal name of its database, or that of a successor. */
+  /** The internal name of the database, or of a successor that is built to replace it (`myapp_users.next`). */
   readonly name: string
   readonly clusterId?: string | undefined
-  /** The generation that has ended. */
+  /** The generation of the database that was deleted or replaced. */
   readonly generation?: number | undefined
   /** Whether the cluster has replaced this replica, and a majority has all its data. */
   readonly isReplaced?: boolean | undefined
 }
 
-/** Lists and deletes the quarantined replicas of a node, for an erasure or a drain. */
+/** Lists and deletes the quarantined replicas of a node. Used to erase a database's data, and to drain a node. */
 export class Remains {
   readonly #dataDir: string
   /** Keeps `list` from seeing a half-deleted directory, which would look like an unknown replica. */
@@ -28,7 +28,7 @@ export class Remains {
     this.#dataDir = dataDir
   }
 
-  /** The replica that has this name now, outside the quarantine. Undefined if there is none with data. */
+  /** Describes the current, not quarantined replica of this name. Undefined if it has no data directory. */
   async present(name: string): Promise<Remnant | undefined> {
     const directory = join(this.#dataDir, name)
     const hasData = await stat(replicaFiles(directory).data).then(Boolean, () => false)
@@ -46,8 +46,8 @@ export class Remains {
   }
 
   /**
-   * Deletes replicas in quarantine.
-   * @returns how many
+   * Deletes the quarantined replicas that match both predicates.
+   * @returns the number of deleted replicas
    */
   async erase(mayBeErased: (name: string) => boolean, isErased: (remnant: Remnant) => boolean): Promise<number> {
     let count = 0
@@ -60,7 +60,7 @@ export class Remains {
   }
 }
 
-/** Deletes the JSON files last. After a crash, they still identify the directory as one to erase. */
+/** Deletes a replica's directory. The JSON files go last, because after a crash they are needed to identify the replica and finish the deletion. */
 const removeReplica = async (directory: string): Promise<void> => {
   const entries = await readdir(directory).catch(() => [])
   const contents = entries.filter((entry) => !entry.endsWith('.json')).map((entry) => join(directory, entry))

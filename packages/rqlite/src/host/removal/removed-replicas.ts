@@ -17,16 +17,16 @@ export interface RemovedReplica {
   /** Internal name of its database. */
   readonly name: string
   readonly clusterId: string
-  /** The generation of the database that ended. */
+  /** The generation of the database that was deleted or replaced. */
   readonly generation: number
   readonly removedAtMs: number
-  /** The order in which the cluster's replicas are backed up. The leader has rank 0, because it has every acknowledged write. */
+  /** This replica's priority as the source of a backup. The leader comes first (0), because it has every acknowledged write. */
   readonly rank: number
-  /** The log position that the file has reached. Absent if the Raft log cannot be read. */
+  /** The log position up to which the SQLite file contains the writes. Absent if the Raft log cannot be read. */
   readonly position?: CopyPosition | undefined
   /** The last settings of the database. */
   readonly settings?: SettingValues | undefined
-  /** Whether its rqlited enforced foreign keys. Absent: the record of that process is lost. */
+  /** Whether the replica's rqlited enforced foreign keys. Absent if `process.json` is lost. */
   readonly foreignKeys?: boolean | undefined
   /** Path of its SQLite file. */
   readonly file: string
@@ -34,7 +34,7 @@ export interface RemovedReplica {
   readonly bytes: number
 }
 
-/** Finds the replicas in a node's quarantine whose databases have ended. */
+/** Finds the replicas in a node's quarantine whose databases were deleted or replaced. */
 export class RemovedReplicas {
   readonly #dataDir: string
   /** A cache by directory, since quarantined files do not change. The value is undefined if the directory is not a {@link RemovedReplica}. */
@@ -52,7 +52,7 @@ export class RemovedReplicas {
       try {
         found.set(directory, this.#known.has(directory) ? this.#known.get(directory) : await lookInto(entry))
       } catch {
-        // A directory that cannot be read must not hide the copies of other databases. The next list tries it again.
+        // Skip an unreadable directory, so that the other replicas are still listed. The next call tries the directory again.
       }
     }
     this.#known = found
@@ -60,7 +60,7 @@ export class RemovedReplicas {
   }
 
   /**
-   * Reads the log of the replica of a cluster, up to the last entry that it is known to have applied.
+   * Reads the Raft log of a cluster's quarantined replica, up to the last entry that the replica is known to have applied.
    * @returns undefined when no such replica is in quarantine
    * @throws Error when its log cannot be read
    */
@@ -101,7 +101,7 @@ const positionOf = async (directory: string, appliedIndex: number | undefined): 
   const recovery = await recoveryOnDisk(directory)
   const index = appliedIndex ?? (await readStopRecord(directory))?.lastIndex
   if (index !== undefined) return { recovery, index }
-  // rqlited empties the write-ahead log with each snapshot and at each start, so this file has nothing that came after the snapshot.
+  // An empty write-ahead log means that the SQLite file equals the snapshot, because rqlited empties that log at each snapshot and each start.
   if ((await sizeOf(wal)) === 0) return { recovery, index: await snapshotIndexByName(directory) }
   return { recovery, index: await raftLogEnd(directory), estimated: true }
 }

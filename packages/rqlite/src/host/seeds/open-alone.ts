@@ -19,7 +19,7 @@ export interface LoneStart {
 }
 
 /**
- * Tests the SQLite file of a first snapshot by starting one rqlited on it, as the only voter. This runs before other replicas get
+ * Tests the initial SQLite file of a database by starting one rqlited on it, as the only voter. This runs before other replicas get
  * the file, because a schema from a newer SQLite would keep all of them from starting. The test removes its data afterwards.
  * @throws DbClusterError if rqlited rejects the file
  */

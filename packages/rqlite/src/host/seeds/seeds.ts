@@ -12,7 +12,7 @@ import { receiveSeed, type SeedPace, sendSeed } from './send-seed.js'
 /** The folder for the initial files of new databases. No database can have this name. */
 const SEEDS = 'seeds'
 
-/** What {@link Seeds} work with. */
+/** The options of {@link Seeds}. */
 export interface SeedsInit extends Omit<LoneStart, 'signal'> {
   readonly dataDir: string
   /** Creates the throttle for sending or receiving one file. */
@@ -23,14 +23,14 @@ export interface SeedsInit extends Omit<LoneStart, 'signal'> {
 export interface SeedPreparation {
   /** Stops any process that still uses the replica's directory. */
   readonly stopStrays: () => Promise<void>
-  /** Called before the file is copied or sent, which can take minutes: other replicas may start meanwhile. */
+  /** Called before the file is copied or sent. That can take minutes, so the caller can let other replicas start meanwhile. */
   readonly onWait: () => void
   /** Aborts the preparation. The next attempt starts from the beginning. */
   readonly signal: AbortSignal
 }
 
 /**
- * The SQLite files that databases begin from. The node of a database's first replica has the file and sends it to the
+ * Manages seeds, the SQLite files from which new databases are created. The node of the first replica has the file and sends it to the
  * other replicas. rqlited could do that too, but it would compress the whole file again for each replica.
  */
 export class Seeds {
@@ -42,7 +42,7 @@ export class Seeds {
     this.#init = init
   }
 
-  /** Size of a file. @throws DbClusterError `INVALID_REQUEST` when there is none */
+  /** The size of a seed file. @throws DbClusterError `INVALID_REQUEST` if the file does not exist */
   async bytes(seed: string): Promise<number> {
     const file = this.#file(seed)
     try {
@@ -99,7 +99,7 @@ export class Seeds {
     return { kind: 'restart', voters }
   }
 
-  /** How much of a file this node has sent to the other replicas, from 0 to 1; undefined while it sends none. */
+  /** The fraction of a seed file that this node has sent to the other replicas, from 0 to 1. Undefined if the file is not being sent. */
   progress(seed: string): number | undefined {
     const shares = this.#progress.get(seed)
     return shares && shares.reduce((sum, share) => sum + share, 0) / shares.length

@@ -16,7 +16,7 @@ import { noRoom } from '../room-watch.js'
 /** The retry intervals while the receiving replica is not listening yet. */
 const TRY_AGAIN = { shortestMs: 10, longestMs: 200 } as const
 const PART_BYTES = 1024 * 1024
-/** The first bytes of a file are not throttled. They are too few to delay other work, and a small file would spend most of its time waiting. */
+/** This many bytes at the start of a file are not throttled, so that small files do not wait. So few bytes cannot delay other work. */
 const UNPACED_BYTES = 4 * PART_BYTES
 /** How often received data is synced. One large sync at the end would block the writes of other databases. */
 const SYNC_MS = 100
@@ -25,25 +25,25 @@ const COPIES = 2
 
 /** Throttles the sending or receiving of a file, so that the node can serve other requests meanwhile. */
 export interface SeedPace {
-  /** Resolves when the next MiB may pass. */
+  /** Resolves when the next MiB may be transferred. */
   turn(): Promise<void>
 }
 
-/** A file on its way to one replica. */
+/** The options for sending a database's initial file to one replica. */
 export interface SentSeed {
   readonly file: string
   readonly replica: ReplicaAssignment
   readonly pace: SeedPace
-  /** Called with the share of the file that was sent, from 0 to 1. */
+  /** Called with the fraction of the file that has been sent, from 0 to 1. */
   readonly onProgress: (share: number) => void
   readonly signal: AbortSignal
 }
 
-/** A file that a replica waits for. */
+/** The options for receiving a database's initial file. */
 export interface AwaitedSeed {
-  /** Where it is written. */
+  /** The path to which the received file is written. */
   readonly file: string
-  /** Called when the whole file is written. The sender gets its answer after that. */
+  /** Called when the whole file is written, before the sender gets the response. */
   readonly keep: () => Promise<void>
   /** The receiver's own throttle, because the sender does not know how busy this node is. */
   readonly pace: SeedPace
@@ -62,7 +62,7 @@ export const receiveSeed = async (spec: ReplicaSpec, seed: AwaitedSeed): Promise
   server.requestTimeout = 0
   let isKept = false
   const receive = async (request: IncomingMessage): Promise<void> => {
-    // The file is already here, but the sender missed the response.
+    // Discard a repeated upload. The file is already stored, but the sender missed the response.
     if (isKept) return void request.resume()
     await write(request, seed)
     await keep()
@@ -72,7 +72,7 @@ export const receiveSeed = async (spec: ReplicaSpec, seed: AwaitedSeed): Promise
   try {
     await new Promise<void>((resolve, reject) => {
       server.on('request', (request, response) => {
-        // A new request means that the sender has given up the previous one.
+        // Abort the previous upload, because a new request means that the sender has abandoned it.
         current?.destroy()
         current = request
         done = done
@@ -109,7 +109,7 @@ const write = async (request: IncomingMessage, { file: to, pace, signal }: Await
   const sync = async (): Promise<void> => {
     for await (const _ of ticks(SYNC_MS, undefined, { signal: written.signal })) await file.datasync()
   }
-  // The last sync may fail because the file is closed, which is harmless. Keep disk errors, because the kernel reports them only once.
+  // Remember disk errors, because the kernel reports them only once. Ignore other errors: the last sync may find the file already closed.
   const syncing = sync().catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'EIO' || error.code === 'ENOSPC') return error
     return undefined
@@ -150,7 +150,10 @@ export const sendSeed = async (spec: ReplicaSpec, seed: SentSeed): Promise<void>
   }
 }
 
-/** One refusal may be a cancelled start. Two in a row mean that the replica has the file, and its rqlited now owns the port. */
+/**
+ * The sender stops after this many refused uploads in a row: the replica then has the file, and its rqlited owns the port.
+ * One refusal is not enough, because a cancelled start of the replica can also cause it.
+ */
 const REFUSALS = 2
 
 const offer = async (
@@ -174,7 +177,7 @@ const offer = async (
     const parts = createReadStream(file, { highWaterMark: PART_BYTES })
     for await (const part of parts) {
       if (parts.bytesRead > UNPACED_BYTES) await pace.turn()
-      // The answer also fails when the connection is lost.
+      // Also wait for `answer`, because it rejects if the connection is lost, and `drain` would then never fire.
       if (!request.write(part)) await Promise.race([answer, once(request, 'drain', { signal })])
       onProgress(parts.bytesRead / size)
     }

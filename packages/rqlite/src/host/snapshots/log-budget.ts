@@ -8,43 +8,42 @@ import { rewriteRaftLog } from '../../internals/rewrite-raft-log.js'
 import { snapshotIndexOnDisk } from '../../internals/voters-on-disk.js'
 
 /**
- * How many entries the log keeps after a snapshot, for members that were briefly away. This is rqlited's default. It must be
- * passed explicitly: rqlited derives it from the threshold of automatic snapshots, and would keep the whole log when those are
- * off.
+ * How many entries the log keeps after a snapshot, so that members can catch up after a short outage. This is rqlited's default, but must be
+ * passed explicitly: rqlited derives the value from the threshold for automatic snapshots, and keeps the whole log if they are off.
  */
 export const TRAILING_ENTRIES = 10_240
 
-/** A sleeping replica keeps a log file up to this size. */
+/** The log file of a sleeping replica is shrunk only if it is larger than both this size and the database. */
 const ASLEEP_BYTES = 1024 * 1024
 
-/** The most entries of reads that a rewritten log keeps. They are kept only so that the history has no gap. */
+/** The most read-only entries that a log may keep when it is shrunk. They are kept only so that the archived history has no gap. */
 const ASLEEP_READS_MAX = 500
 
-/** The limits of a log. */
+/** The size limits of a Raft log. */
 export interface LogLimits {
   /** See `SnapshotPolicy`. */
   readonly logBytes: number
   readonly heldBytes: number
-  /** The history still needs the entries after this index. Undefined: it needs none. */
+  /** The entries after this index must be kept until the history has archived them. Undefined if no entries are needed. */
   readonly heldAfter: number | undefined
 }
 
-/** How much of a log stays at the next snapshot. */
+/** How many Raft log entries to keep at the next snapshot. */
 export interface LogBudget {
-  /** Entries kept for members that were away. They are also a margin for entries that arrive before the log is truncated. */
+  /** Entries kept so that lagging members can catch up. They are also a margin for entries that arrive before the log is truncated. */
   readonly trailingEntries: number
-  /** Additional entries kept for the history. */
+  /** Additional entries that are kept because the history has not archived them yet. */
   readonly heldEntries: number
   /** Whether a snapshot is due, because the log has more than twice its allowed size. Entries held for the history do not count. */
   readonly isExceeded: boolean
 }
 
 /**
- * Turns the limits in bytes into entries, by their average size. If the newest entries are larger than the others, the log stays too
+ * Converts the byte limits into numbers of entries, using the average entry size. If the newest entries are above average, the log stays too
  * large, and the next snapshots shorten it further.
  */
 export const logBudget = async (directory: string, limits: LogLimits): Promise<LogBudget> => {
-  // A log that changes while it is read may seem damaged. The next poll reads it again.
+  // Ignore read errors, because a log that changes during the read may seem damaged. The next poll reads the log again.
   const size = await raftLogSize(directory).catch(() => undefined)
   const allowed = await allowedBytes(directory, limits.logBytes)
   const entryBytes = size === undefined || size.entries === 0 ? 0 : size.bytes / size.entries
@@ -59,12 +58,12 @@ export const logBudget = async (directory: string, limits: LogLimits): Promise<L
   }
 }
 
-/** How many entries to keep for the history. They may take at most as many bytes as the disk has free, because new writes matter more. */
+/** How many entries to keep until the history archives them. Their size is also capped at the free disk space, because new writes matter more. */
 const heldEntriesOf = async (directory: string, limits: LogLimits, entryBytes: number): Promise<number> => {
   const { heldAfter, heldBytes } = limits
   if (heldAfter === undefined) return 0
   const lastIndex = await LiveRaftLog.read(directory, (log) => log.indexAt(-1)).catch(() => undefined)
-  // A log that cannot be read has no history to keep.
+  // Keep no entries for the history if the log is unreadable, or has no entry after `heldAfter`.
   if (lastIndex === undefined || lastIndex <= heldAfter) return 0
   const bytes = Math.min(heldBytes, await freeBytes(directory).catch(() => heldBytes))
   return Math.min(lastIndex - heldAfter, entryBytes === 0 ? lastIndex : Math.floor(bytes / entryBytes))

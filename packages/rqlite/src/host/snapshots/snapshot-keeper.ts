@@ -4,20 +4,20 @@ import { bytesOf, replicaFiles } from '../../internals/replica-files.js'
 import { isMarked } from '../../power/snapshot-records.js'
 import { logBudget } from './log-budget.js'
 
-/** When a replica that runs is due for a snapshot. */
+/** The thresholds at which a running replica takes a snapshot. */
 export interface SnapshotPolicy {
-  /** The interval between checks whether a snapshot is due. @default 10_000 */
+  /** How often to check whether a snapshot is due. @default 10_000 */
   readonly lookMs: number
   /** A snapshot is due when the WAL has this size. @default 4 MiB */
   readonly walBytes: number
   /** A snapshot is due after this many new log entries, even if they changed nothing. @default 8_192 */
   readonly entries: number
   /**
-   * How many bytes the log keeps after a snapshot. A larger database raises this to its own size. A snapshot is due at twice this limit.
+   * How many bytes the log keeps after a snapshot. If the database is larger, its size is the limit instead. A snapshot is due at twice the limit.
    * @default 8 MiB
    */
   readonly logBytes?: number
-  /** Bytes of the log that stay in addition, for entries that `ReplicaLogs.hold` keeps. @default 1 GiB */
+  /** How many additional bytes the log may keep for entries that are protected by `ReplicaLogs.hold`. @default 1 GiB */
   readonly heldBytes?: number
 }
 
@@ -31,10 +31,10 @@ export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
 
 /** Only every sixth check requests rqlited's status, which costs more than reading the size of a file. */
 const LOOKS_PER_STATUS = 6
-/** After a failed snapshot, the pause doubles up to this many checks. The cause, such as a long read, may still be there. */
+/** Each failed snapshot doubles the pause before the retry, up to this many check intervals, because the cause (such as a long read) may persist. */
 const MOST_LOOKS_SKIPPED = 32
 
-/** Private views can postpone a snapshot until the WAL reaches `walTimes` its limit, or for `looks` checks. */
+/** Open private views can postpone a snapshot at most `looks` times, and only until the WAL reaches `walTimes * walBytes`. */
 const POSTPONED_MAX = { walTimes: 16, looks: 60 } as const
 
 /** Whether a snapshot succeeded, or `postponed` if private views prevented the attempt. */
@@ -47,9 +47,9 @@ export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly restsAt?: () => number | undefined
   /** Checks that the replica's file has missed no write, and starts a rebuild if it has. Never rejects. @default no check */
   readonly prove?: () => Promise<boolean>
-  /** The history still needs the entries after this index. @default it needs none */
+  /** Returns the index after which the history still needs the log entries. @default it needs none */
   readonly heldAfter?: () => number | undefined
-  /** Takes a snapshot. @param isRequired whether the snapshot may end private views */
+  /** Takes a snapshot. @param isRequired whether to take the snapshot even if that invalidates open private views */
   readonly take: (isRequired: boolean) => Promise<SnapshotOutcome>
   /** Syncs a snapshot that the leader has sent. It never rejects. */
   readonly syncReceived: () => Promise<unknown>
@@ -95,7 +95,7 @@ const isDue = async (
   { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
-  // The last snapshot is unconfirmed. Only another, successful one shows that rqlited has finished it.
+  // If the last snapshot is unconfirmed, take another. Only a successful snapshot shows that rqlited has finished the previous attempt.
   if (isMarked(directory)) return true
   const held = await bytesOf(replicaFiles(directory).wal)
   if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)

@@ -19,8 +19,7 @@ import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotOutcome, type Snap
 import { checkRoomForSnapshot, type SnapshotOf, takeSnapshot } from './take-snapshot.js'
 
 /**
- * Calls `take` if that would end no private view of the SQLite file. If the snapshot is required, it calls `take` after a short
- * wait anyway.
+ * Calls `take` unless the snapshot would invalidate a private view of the SQLite file. With `isRequired`, calls `take` anyway after a short wait.
  * @returns whether `take` was called
  */
 export type BetweenViews = (path: string, isRequired: boolean, take: () => Promise<void>) => Promise<boolean>
@@ -31,20 +30,20 @@ export interface SnapshotsInit {
   readonly policy: Partial<SnapshotPolicy> | undefined
   /** The disk space that must remain free after a snapshot. @default 16 MiB */
   readonly roomFloorBytes?: number
-  /** Ends the reads of a SQLite file. */
+  /** Aborts the running reads of a SQLite file. */
   readonly releaseFile: (path: string) => Promise<unknown>
-  /** @default there are no views */
+  /** Coordinates snapshots with open private views. @default there are no views */
   readonly betweenViews?: BetweenViews
-  /** After which index the history still needs the entries of a replica. @default it needs none */
+  /** Returns the index after which the history still needs the log entries of a replica. @default it needs none */
   readonly heldAfter?: (name: string) => number | undefined
   /**
-   * Called when an interrupted snapshot needs a full one after it, but the disk has no room. A restart of the replica can undo
+   * Called if a snapshot was interrupted, and the disk has no room for the full snapshot that must follow. A restart of the replica can undo
    * the interrupted snapshot instead.
    */
   readonly onStuck?: (name: string) => void
 }
 
-/** A replica that runs. */
+/** A running replica of which snapshots are taken. */
 export interface SnapshotSubject {
   readonly name: string
   readonly directory: string
@@ -64,8 +63,8 @@ const STATUS_LIMIT_MS = 2_000
 const READ_GRACE_MS = 1_000
 
 /**
- * Whether the last change of members may have no command after it yet. Raft then refuses a snapshot, but only after rqlited has
- * emptied its write-ahead log. The next snapshot would have to copy the whole database.
+ * Whether the last membership change may not be followed by a command yet. Do not request a snapshot then: Raft refuses it after
+ * rqlited has already emptied its write-ahead log, so the next snapshot would have to copy the whole database.
  */
 export const isChangeOfMembersLast = ({ fsmIndex, commitIndex }: RaftView): boolean => fsmIndex < commitIndex
 
@@ -73,7 +72,7 @@ export const isChangeOfMembersLast = ({ fsmIndex, commitIndex }: RaftView): bool
 const isChangeOfMembersPending = async (directory: string, view: RaftView): Promise<boolean> =>
   view.fsmIndex < view.lastLogIndex && hasConfigurationAfter(directory, view.fsmIndex).catch(() => true)
 
-/** The snapshots of a host's replicas. */
+/** Takes and schedules the snapshots of a host's replicas. */
 export class Snapshots {
   readonly #init: SnapshotsInit
   readonly #policy: Required<SnapshotPolicy>
@@ -97,7 +96,7 @@ export class Snapshots {
     return this.#required(subject, () => this.#takeAmidWrites(subject))
   }
 
-  /** Whether Raft would refuse a snapshot until the next command. */
+  /** Whether Raft would refuse a snapshot now, because no command has been applied since the last membership change. */
   async isRefused({ directory, client }: SnapshotSubject): Promise<boolean> {
     const view = await viewOf(client)
     return view !== undefined && isChangeOfMembersPending(directory, view)
@@ -127,8 +126,8 @@ export class Snapshots {
   }
 
   /**
-   * Makes the fallback copy for a power cut in advance, so that new private views need not wait for it. If this fails, the
-   * snapshot reports the error.
+   * Prepares the fallback copy, which the replica restores if a power cut damages the snapshot. This happens in advance, so that new
+   * private views need not wait for the copy. Errors are ignored here, because the snapshot itself reports them.
    */
   async #prepareWayBack({ name, directory }: SnapshotSubject, isCutNeeded = false): Promise<void> {
     const { capabilities, logger } = this.#init
@@ -168,23 +167,23 @@ export class Snapshots {
   }
 
   /**
-   * Takes a snapshot and truncates the log, so that a new replica gets the current database instead of all past entries. While it
-   * replayed old entries, the replica would know only former voters, and could not vote for the current ones.
+   * Takes a snapshot and truncates the log, so that a new replica gets the current database instead of all past entries. A replica that
+   * is still replaying old entries knows only former voters, so it could not vote for the current voters.
    */
   async takeForNewcomer(subject: SnapshotSubject): Promise<void> {
     const { lastLogIndex } = await subject.client.status()
-    // Removing any entry makes Raft send a snapshot. So keep a wide margin, which protects the held entries if writes arrive meanwhile.
+    // Removing even one entry makes Raft send a snapshot. So keep a wide margin, or concurrent writes could push out entries that the history needs.
     const margin = Math.floor((this.#init.heldAfter?.(subject.name) ?? 0) / 2)
     const take = (): Promise<boolean> => this.take(subject, Math.max(NEWCOMER.trailingEntries, margin))
     if (lastLogIndex < NEWCOMER.worthFrom || !(await take())) return
-    // The log may still be complete, because the fallback for a power cut needed it. Then make the new snapshot the fallback, and
-    // try again.
+    // The log may not have been truncated, because recovery from a power cut would need it together with the old fallback copy.
+    // In that case, make the new snapshot the fallback, and try again.
     if ((await LiveRaftLog.read(subject.directory, (log) => log.indexAt(0)).catch(() => 1)) > 1) return
     await this.#prepareWayBack(subject, true)
     await take()
   }
 
-  /** Syncs the files of a stopped replica, and deletes its fallback copy for a power cut. */
+  /** Syncs the files of a stopped replica, and deletes the fallback copy that protected it against a power cut. */
   async afterStop({ name, directory }: SnapshotSubject): Promise<void> {
     await syncStopped(directory).catch((error: unknown) =>
       this.#init.logger.warn('The snapshot of a stopped replica was not synced', {
@@ -194,12 +193,12 @@ export class Snapshots {
     )
   }
 
-  /** Deletes the fallback copies for a power cut that no snapshot needs at this moment. */
+  /** Frees disk space by deleting the fallback copies that protect against a power cut. Keeps a copy if a snapshot needs it right now. */
   freeWaysBack(replicas: Iterable<{ readonly spec: { readonly directory: string } }>): void {
     for (const { spec } of replicas) void dropCopy(spec.directory).catch(() => undefined)
   }
 
-  /** Frees the log of a replica that has stopped, and whose snapshot is synced. */
+  /** Shrinks the Raft log file of a replica. The replica must be stopped, and its snapshot must be synced. */
   async freeLog(name: string, directory: string): Promise<void> {
     await freeLog(directory, this.#init.heldAfter?.(name)).catch((error: unknown) =>
       this.#init.logger.warn('The Raft log of a sleeping replica keeps its size', {
@@ -239,11 +238,11 @@ export class Snapshots {
 }
 
 /**
- * Whether rqlited took no snapshot although the voters have changed. Version 10 takes none while its write-ahead log is empty, unless
- * it must copy the whole database. A write would help too, but only the leader can write, and not while the database falls asleep.
+ * Whether rqlited skipped the snapshot although the voters have changed. rqlite 10 skips incremental snapshots while its WAL is empty, so a
+ * full snapshot is needed. Filling the WAL with a write is no option: followers cannot write, nor can a database that is falling asleep.
  */
 const hasSkippedVoters = async (directory: string, { fsmIndex }: RaftView): Promise<boolean> => {
   const index = (await snapshotIndexOnDisk(directory)) ?? 0
-  // A log that changes while it is read may seem damaged.
+  // Assume a change if the read fails. A log that is written during the read may seem damaged.
   return index < fsmIndex && hasConfigurationAfter(directory, index).catch(() => true)
 }

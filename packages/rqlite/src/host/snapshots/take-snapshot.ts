@@ -10,9 +10,9 @@ import { withSync } from '../../power/unsynced-snapshot.js'
 import { prepareWayBack, trailingEntriesFor, WHOLE_LOG } from '../../power/way-back.js'
 import { TRAILING_ENTRIES } from './log-budget.js'
 
-/** A snapshot of a small database takes milliseconds. */
+/** The base timeout of a snapshot. It is generous, because a small database needs only milliseconds. */
 const SNAPSHOT_LIMIT_MS = 10_000
-/** Extends the timeout for larger databases. After a timeout, the next snapshot must be a full one, which would time out again. */
+/** The timeout grows by 1 ms per this many bytes. Otherwise a large database could time out forever, because each retry is a full snapshot. */
 const BYTES_PER_MS = 20_000
 
 /** What `takeSnapshot` needs to know of a running replica. */
@@ -20,7 +20,7 @@ export interface SnapshotOf {
   readonly directory: string
   readonly client: RqliteClient
   readonly capabilities: Pick<RqliteCapabilities, 'failedSnapshotLeavesHole'>
-  /** Log entries to keep, in addition to those that the fallback for a power cut needs. @default 10_240 */
+  /** How many log entries to keep, in addition to the entries needed to recover from a power cut. @default 10_240 */
   readonly trailingEntries?: number
   /** Copy the whole database, and not only what has changed. @default false */
   readonly isWhole?: boolean
@@ -37,7 +37,7 @@ export interface SnapshotOf {
  */
 export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   const { directory, client, capabilities, prove, trailingEntries: wanted = TRAILING_ENTRIES } = of
-  /** The proof runs before and after the snapshot, because the snapshot includes entries that arrive in between. */
+  /** Throws if the file may have missed a write. Called before and after the snapshot, because the snapshot includes entries that arrive in between. */
   const requireProof = async (): Promise<void> => {
     if ((await prove?.()) === false) throw new Error('its file is not proved')
   }
@@ -48,7 +48,7 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
     const timeoutMs = SNAPSHOT_LIMIT_MS + Math.floor(((await bytesOf(database)) + (await bytesOf(wal))) / BYTES_PER_MS)
     await client.snapshot({ timeoutMs, trailingEntries })
   }
-  // Version 10 has another format, takes snapshots without a request, and syncs them itself.
+  // rqlite 10 needs no fallback copy or marker file. It has another snapshot format, and takes and syncs snapshots by itself.
   if (!capabilities.failedSnapshotLeavesHole)
     return request(wanted, of.isWhole === true)
       .then(() => syncSnapshots(directory))
@@ -59,19 +59,19 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   await writeFile(snapshotOpen, '', { mode: 0o600 })
   await withSync(directory, wayBack, async () => {
     if (wayBack === undefined) return request(wanted, isWhole)
-    // Keep the whole log during a full snapshot. It can take so long that no fixed margin covers the new entries.
+    // Keep the whole log during a full snapshot, because the snapshot can take so long that no fixed margin covers the new entries.
     await request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
     await requireProof()
   })
   await rm(snapshotOpen, { force: true })
-  // Without a fallback, the snapshot cannot be undone. So it is synced first, and proved only now.
+  // Without a fallback copy, the snapshot cannot be undone. So the sync came first, and the check for missed writes runs only now.
   if (wayBack === undefined) await requireProof()
 }
 
 /**
  * Checks the disk space for a snapshot. rqlited first moves the write-ahead log into the SQLite file. A full snapshot then copies
- * that file. An incremental one copies the log, and applies it to the previous snapshot.
- * @throws Error unless `floorBytes` would stay free
+ * that file. An incremental snapshot copies the write-ahead log, and applies it to the previous snapshot.
+ * @throws Error if the snapshot would leave less than `floorBytes` free
  */
 export const checkRoomForSnapshot = async (directory: string, floorBytes: number): Promise<void> => {
   const { database, wal } = replicaFiles(directory)
@@ -81,5 +81,5 @@ export const checkRoomForSnapshot = async (directory: string, floorBytes: number
   if (free < neededBytes + floorBytes) throw new Error(`it takes ${neededBytes} bytes, and the disk has ${free} free`)
 }
 
-/** Whether the last snapshot is unconfirmed. An incremental snapshot after it could miss changes. */
+/** Whether the last snapshot was started but never confirmed as successful. If so, an incremental snapshot could miss changes. */
 export const hasOpenSnapshot = (directory: string): boolean => existsSync(replicaFiles(directory).snapshotOpen)

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { removeFile, replicaFiles } from '../../internals/replica-files.js'
 import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from '../../process/marked-files.js'
 
-/** The folder with a second copy of each replica's launch mark. No database can have this name. */
+/** The folder with a second copy of each replica's launch counter. No database can have this name. */
 const MARKS = 'marks'
 
 /** Identifies the replica and the launch that last used a directory. */
@@ -37,12 +37,12 @@ export class LaunchMarks {
     if (inside === undefined) return 'its directory was emptied, or is another one'
     if (inside.raftId !== member.raftId || inside.clusterId !== member.clusterId)
       return `its directory is of ${inside.raftId} of the cluster ${inside.clusterId}`
-    // The inner mark is written first, so after a crash it can be one ahead.
+    // Accept a higher count inside the directory. That count is written first, so it can be one ahead after a crash.
     if (inside.launch >= outside.launch) return undefined
     return `its directory is a copy from its launch ${inside.launch}, before the last one, ${outside.launch}`
   }
 
-  /** Counts a launch. Only the inner mark is synced, because an outer mark that is behind does no harm. */
+  /** Increments the launch count. Only the copy inside the replica's directory is synced, because an outdated outer copy does no harm. */
   async count(name: string, { clusterId, raftId }: Member): Promise<void> {
     const outside = asMark(await readMarkedFile(this.#outside(name)))
     const same = outside?.clusterId === clusterId && outside.raftId === raftId
@@ -53,7 +53,7 @@ export class LaunchMarks {
     await replaceMarkedFile(this.#outside(name), mark)
   }
 
-  /** Removes the mark of a member that was removed. */
+  /** Deletes the outer copy of the launch count after a replica was removed. */
   async forget(name: string): Promise<void> {
     await removeFile(this.#outside(name))
   }
@@ -67,7 +67,7 @@ export class LaunchMarks {
   }
 }
 
-/** The replica that a directory belongs to. The mark exists from just before the first launch. */
+/** Reads which replica a directory belongs to. Undefined until the launch mark is written, just before the first launch. */
 export const launchedMember = async (directory: string): Promise<Member | undefined> =>
   asMark(await readMarkedFile(replicaFiles(directory).launch))
 

@@ -8,7 +8,7 @@ import { isOfMember } from './start-of.js'
 /** The input of {@link prepareLineage}. */
 export interface LineageRequest {
   readonly start: ReplicaStart
-  /** The recovery number of the cluster that a new replica joins, or of the recovery that this start performs. */
+  /** For a new replica, the recovery number of the cluster that it joins. For a recovery, the number that the cluster will have afterwards. */
   readonly recovery: number
   /** The replica itself. */
   readonly self: RaftPeer
@@ -17,8 +17,8 @@ export interface LineageRequest {
 }
 
 /**
- * Records the lineage of a directory before a start. Each recovery of a cluster begins a new lineage. A new replica takes the
- * lineage of the cluster that it joins, and a member keeps its own.
+ * Records a replica's lineage (its recovery number) before a start. Each recovery of a cluster begins a new lineage. A new replica takes the
+ * lineage of the cluster that it joins, and an existing member keeps its lineage.
  *
  * A recovery first stores the request, and counts as done once the replica is the only voter on disk. So a crash leaves either
  * the old lineage or the new one.

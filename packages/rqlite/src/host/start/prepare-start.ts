@@ -22,7 +22,7 @@ export interface Preparation {
 
 /**
  * Prepares a replica's directory for a start.
- * @returns how to start the replica, or why it is lost. The directory of a lost replica is unchanged
+ * @returns how to start the replica, or the reason why its data counts as lost. In that case, the directory is left unchanged
  * @throws DbClusterError `RQLITED_REFUSED` if a power cut may have damaged the snapshot, and there is no fallback copy
  */
 export const prepareStart = async (
@@ -38,13 +38,13 @@ export const prepareStart = async (
   await checkAfterPowerCut(directory, logger)
   reservePorts()
   const stopped = await readStopRecord(directory)
-  // Keep the SQLite file as the fallback for a power cut. If this fails, the next snapshot makes a copy instead.
+  // Keep the SQLite file as a fallback in case a power cut damages the next snapshot. If this fails, that snapshot makes a copy instead.
   if (stopped !== undefined) await keepSleepingFile(directory, stopped.lastIndex).catch(() => undefined)
-  // Remove the stop record before rqlited runs, or it would describe a log that has changed. Counting the launch also syncs this removal.
+  // Remove the stop record now, because it becomes outdated once rqlited writes to the log. `marks.count` also syncs this removal to disk.
   await removeStopRecord(directory)
   await marks.count(name, member)
   await syncReceived(directory)
-  // Settle an unsynced snapshot first. A recovery changes the voters in the snapshot, and a later rollback would undo that change.
+  // Sync or roll back an unsynced snapshot before a recovery. The recovery changes the voters in the snapshot, and a later rollback would undo that.
   if (start.kind === 'recover') await stopStrays().then(() => settleSnapshot(directory, logger))
   const self = { id: assignment.raftId, address: hostAndPort(assignment.host, assignment.raftPort) }
   const recovery = await prepareLineage(directory, { start, recovery: request.recovery ?? 0, self, stopStrays })

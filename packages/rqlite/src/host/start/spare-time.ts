@@ -4,7 +4,7 @@ import { cpus } from 'node:os'
 const IDLE_SHARE = 0.2
 /** The shortest measuring period. Processor times have a resolution of only 10 ms. */
 const PERIOD_MS = 200
-/** An older sample says nothing about the current load. */
+/** A sample older than this is ignored, because it says nothing about the current load. */
 const PERIOD_MAX_MS = 1_000
 
 /** Creates a function that returns whether the processors have spare time. It compares two samples, so its first call returns false. */

@@ -18,9 +18,9 @@ export const startOf = async (
 ): Promise<ReplicaStart | undefined> => {
   if (start.kind === 'warm' || (start.kind === 'bootstrap' && decree.seed === undefined)) return start
   const state = await raftStateOf(directory)
-  // A replica that begins from a file is a member as soon as that is loaded.
+  // A replica that is created from a seed file becomes a member once the file is loaded. From then on, it only needs a restart.
   if (start.kind === 'bootstrap') return state === 'member' ? { kind: 'restart' } : start
-  // The replica may have joined already, without its node learning of it.
+  // Restart if the replica is already a member. An earlier join may have succeeded without the node noticing.
   if (start.kind === 'join') return state === 'member' ? { kind: 'restart' } : start
   if (state === 'member') return start
   if (state === 'absent') return undefined

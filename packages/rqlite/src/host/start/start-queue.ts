@@ -8,7 +8,7 @@ const LEAST_AT_ONCE = 2
 /** A start that waits in the queue. */
 export interface StartTicket {
   readonly name: string
-  /** The database already serves without this replica, so the start waits until the machine has spare time. */
+  /** Whether the database already serves requests without this replica. If so, the start waits a while for the machine to become idle. */
   readonly isSpare: boolean
 }
 
@@ -24,27 +24,26 @@ export interface StartQueueInit {
   /** How many starts run at once. @default the number of processors, and at least two */
   readonly limit?: number | undefined
   readonly nowMs?: () => number
-  /** Whether this machine has time to spare. */
+  /** Returns whether the processors of this machine have idle time. */
   readonly hasTime?: () => boolean
 }
 
-/** Starts that arrive within this time of each other count as simultaneous. */
+/** Arrival times are rounded down to a multiple of this interval. Starts in the same interval count as simultaneous. */
 const TOGETHER_MS = 500
-/** The longest time that a spare replica waits for the machine to become idle. */
+/** The longest time that a non-urgent start (`isSpare`) waits for the machine to become idle. */
 const SPARE_MS = 5_000
 const LOOK_MS = 250
 
 /**
  * Limits how many replicas start at once, because a start costs processor time. A database serves only with a majority, so its
  * replicas should start at the same time on all nodes. The nodes achieve that without messages, by using the same order:
- * approximate time of arrival, then name. Apps alternate, so an app that wakes many databases delays another app by only one
- * start.
+ * approximate time of arrival, then name. Apps take turns, so an app that wakes many databases delays another app by only one start.
  */
 export class StartQueue {
   readonly #limit: number
   readonly #nowMs: () => number
   readonly #hasTime: () => boolean
-  /** Bounded by the number of local replicas, because each has at most one start at a time. */
+  /** The queued starts. The set needs no size limit, because each local replica has at most one start at a time. */
   readonly #waiting = new Set<Waiting>()
   /** The apps that were admitted since the queue was last empty, the most recent one last. */
   #served: readonly string[] = []

@@ -7,7 +7,7 @@ const ON_ITS_WAY: ReadonlySet<ReplicaPhase> = new Set(['launching', 'starting'])
 
 /**
  * Resolves when the costly part of a start is over: rqlited answers, fails, or times out. It does not wait until the replica is
- * ready. That needs other replicas, which may themselves be waiting in a start queue.
+ * ready, because readiness depends on other replicas, which may themselves be waiting in a start queue.
  */
 export const whenUp = (process: ReplicaProcess): Promise<void> =>
   new Promise((resolve) => {
