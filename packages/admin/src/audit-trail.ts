@@ -15,12 +15,12 @@ import type { RequestContext } from '@dbcluster/replica'
 /** What is known about a request when it ends. Parts that could not be decoded are absent. */
 export type Call = Pick<RequestContext, 'from' | 'hops'> & Partial<RequestContext>
 
-/** Refusals that are logged per second. Further ones are only counted. */
+/** The maximum number of refused requests that are logged per second. Further refusals are only counted. */
 const REFUSALS_PER_SECOND = 20
 
 const REFUSALS: ReadonlySet<string> = new Set(['UNAUTHENTICATED', 'FORBIDDEN'])
 
-/** Writes requests to the audit log. Only the node that the client reached does so. */
+/** Writes requests to the audit log. A request is logged by the node that received it from the client, and not again after forwarding. */
 export class AuditTrail {
   readonly #log: AuditLog
   readonly #nowMs: () => number
@@ -33,7 +33,7 @@ export class AuditTrail {
     this.#nowMs = nowMs
   }
 
-  /** Records a request that has ended. If it has begun a job, the runner records the outcome instead. */
+  /** Logs a request that has ended. A request that started a job is skipped, because the job runner logs the job's outcome. */
   answered(call: Call, response: ClientResponse): void {
     if (call.hops > 0 || (!response.ok && isJobFailure(response.error))) return
     const action = call.request === undefined ? undefined : actionOf(call.request.operation)
@@ -63,7 +63,7 @@ export class AuditTrail {
   }
 }
 
-/** The audit action of an operation. `reservations` is audited only if it releases names; otherwise it is a poll or a part of `restoreNetwork`. */
+/** Returns an operation's audit action. `reservations` is audited only if it releases names, and not as a poll or a step of `restoreNetwork`. */
 const actionOf = (operation: Operation): AuditAction | undefined => {
   if (operation.op !== 'reservations') return OPERATIONS[operation.op].audit
   return operation.release?.length ? 'releaseNames' : undefined
@@ -75,7 +75,7 @@ type About = Omit<AuditEntry, 'action' | 'outcome' | 'code' | 'suppressed'>
 export const outcomeOf = (code: string | undefined): AuditEntry['outcome'] =>
   code === undefined ? 'done' : code === 'QUOTA_EXCEEDED' ? 'refused' : 'failed'
 
-/** Who has requested what. */
+/** Returns the fields of an audit entry that describe the caller and the request. */
 export const aboutCall = ({ from, request, principal }: Call): About => {
   const operation = request?.operation
   return {
@@ -94,19 +94,19 @@ export const aboutCall = ({ from, request, principal }: Call): About => {
   }
 }
 
-/** The log truncates names to this length. Only invalid names are longer. */
+/** Database names in the audit log are truncated to this length. Only invalid names are longer. */
 const DATABASE_MAX_CHARS = 80
 
-/** The log truncates a change to this length, because its labels are not validated yet and may be many. */
+/** Settings changes and released names are truncated to this length in the log. A change is not validated yet, so it may have many labels. */
 const CHANGE_MAX_CHARS = 1_500
-/** In this order, the limit cuts only labels. */
+/** The order in which settings are logged. Labels come last, so that truncating a long entry removes only labels. */
 const LABELS_LAST = [...SETTING_NAMES.filter((name) => name !== 'labels'), 'labels']
 
-/** The texts of labels may be tenants' data, so only their keys are logged. */
+/** Formats a change of settings for the audit log. It omits the values of labels, because they may contain tenants' data. */
 const describeChange = ({ labels, ...others }: SettingsChange): string =>
   JSON.stringify({ labels: labels && Object.keys(labels), ...others }, LABELS_LAST).slice(0, CHANGE_MAX_CHARS)
 
-/** The id part of a key is no secret. It shows which key has leaked or was mistyped. */
+/** Returns the id of an unverified API key, so that the log shows which key has leaked or was mistyped. The id is not secret. */
 const claimedKey = (credential: string | undefined): string | undefined => {
   const id = credential === undefined ? undefined : parseApiKey(credential)?.id
   return id === undefined ? undefined : `unproven key:${id}`

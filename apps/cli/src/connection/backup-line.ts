@@ -5,7 +5,7 @@ import { type AskNetwork, type ConnectionInit, withNetwork } from './key-connect
 
 /** The connection options of a command that works with backups. */
 export interface BackupLineInit extends ConnectionInit {
-  /** The application whose databases it is about. */
+  /** The application whose databases the command works on. */
   readonly app?: string | undefined
   /** Describes the required credential, for an error message. @default a credential with the scope admin */
   readonly needs?: string
@@ -14,18 +14,18 @@ export interface BackupLineInit extends ConnectionInit {
 /** A connection for working with backups. A gateway gives access to one application; a local node gives access to all. */
 export interface BackupLine {
   readonly ask: AskNetwork
-  /** The database that a name on the command line stands for. @throws DbClusterError `INVALID_NAME` */
+  /** Resolves a name from the command line to an app and a database. @throws DbClusterError `INVALID_NAME` */
   findName(given: string): DatabaseName | Promise<DatabaseName>
-  /** What the user calls a database with this full name. */
+  /** Converts a full name (`app_database`) to the name that the user would type. */
   nameOf(fullName: string): string
 }
 
-/** A database, and what the user calls it. */
+/** A database, together with its name as the user would type it. */
 export interface NamedDatabase extends DatabaseName {
   readonly name: string
 }
 
-/** The databases that the user has named; without a name, all that are listed. @throws DbClusterError `INVALID_NAME` */
+/** Resolves `names` to databases. If `names` is empty, returns all databases from `list`. @throws DbClusterError `INVALID_NAME` */
 export const chooseDatabases = async (
   line: BackupLine,
   names: readonly string[],
@@ -35,7 +35,7 @@ export const chooseDatabases = async (
     ? Promise.all(names.map(async (name) => ({ name, ...(await line.findName(name)) })))
     : (await list()).map(({ database }) => ({ name: line.nameOf(database), ...splitInternalName(database) }))
 
-/** Connects to the backups for one task. @throws DbClusterError `CONFIG_INVALID`, `NODE_UNREACHABLE`, and what the task throws */
+/** Runs `task` with a connection for backup operations. @throws DbClusterError `CONFIG_INVALID`, `NODE_UNREACHABLE`, and the task's errors */
 export const withBackups = async <T>(init: BackupLineInit, task: (line: BackupLine) => Promise<T>): Promise<T> => {
   const { app, url } = init
   if (url !== undefined) {

@@ -6,20 +6,20 @@ import { ownerOf } from '../dev/leftovers.js'
 import { runningClusters } from '../dev/running-clusters.js'
 import { configuredDataDir } from './system-paths.js'
 
-/** Where a command was typed, and where it finds the clusters of `npm start`. */
+/** The paths that a command uses to find a node on this machine. */
 export interface Environment {
-  /** Relative paths count from here. */
+  /** The directory in which the user typed the command. Relative paths are resolved against it. */
   readonly directory: string
   /** The folder in which `announceCluster` lists the running clusters. */
   readonly clustersFolder: string
-  /** The configuration of this machine's service. */
+  /** The configuration file of the node that runs as a system service on this machine. */
   readonly serviceConfig?: string
 }
 
 /**
  * Chooses the node that a command connects to, and returns its data directory. The order is: `--data-dir`, `./data` if it has
  * keys, the cluster of `npm start`, the system service.
- * @throws DbClusterError `NODE_UNREACHABLE` if none exists, `INVALID_REQUEST` if several clusters run
+ * @throws DbClusterError `NODE_UNREACHABLE` if no node is found, `INVALID_REQUEST` if `npm start` runs several clusters
  */
 export const chooseDataDir = async (
   { directory, clustersFolder, serviceConfig }: Environment,
@@ -47,7 +47,7 @@ export const chooseDataDir = async (
   })
 }
 
-/** The data directory of the first running node. If none runs, that of the first node, so that the error can name it. */
+/** Returns the data directory of the first running node. If all are stopped, it uses the first node, so that the later error names a directory. */
 const runningNode = async ({ nodes }: ClusterFile): Promise<string> => {
   const dataDirs = nodes.map(({ data_dir }) => data_dir)
   for (const dataDir of dataDirs) if ((await ownerOf(dataDir)) !== undefined) return dataDir

@@ -4,23 +4,22 @@ import { createOperatorToken, OPERATOR_PURPOSE } from '@dbcluster/auth'
 import { DbClusterError } from '@dbcluster/protocol'
 import { createLogger, deriveKey, loadOrCreateKeys } from '@dbcluster/runtime'
 
-/** The placeholder for the app in a token that is not for a particular app. */
+/** The app name to put in an operator's token when the request is not about a particular app. */
 const NO_APP = 'operator'
 
-/** What a command needs to ask the node of a data directory. */
+/** The addresses and credentials that a command needs to send requests to a local node. */
 export interface NodeAccess {
   readonly peerId: string
   readonly multiaddrs: readonly string[]
-  /** Where the node serves the HTTP API, if it does. */
+  /** The URL of the node's HTTP API, or undefined if the node serves no HTTP. */
   readonly httpUrl: string | undefined
   readonly networkKey: Uint8Array
-  /** A credential of an operator, valid for a minute, for one app or for none in particular. */
+  /** Creates an operator's token that is valid for a minute. Pass `app` if the request is about a particular app. */
   operatorToken(app?: string): string
 }
 
 /**
- * Reads the address and the keys of the node of a data directory. With the cluster key, the command signs credentials of
- * an operator.
+ * Reads a node's addresses and keys from its data directory. The command needs the cluster key to sign operator tokens.
  * @throws DbClusterError `NODE_UNREACHABLE` if no node has run there, `KEY_MISSING`, `KEY_INVALID`
  */
 export const readNodeAccess = async (dataDir: string): Promise<NodeAccess> => {
@@ -36,14 +35,14 @@ export const readNodeAccess = async (dataDir: string): Promise<NodeAccess> => {
   return { ...announcement, networkKey, operatorToken: (app = NO_APP) => createOperatorToken(secret, app) }
 }
 
-/** The node of a data directory does not run. */
+/** Creates the error that says that the node of `dataDir` is not running. */
 export const notRunning = (dataDir: string, cause: unknown): DbClusterError =>
   new DbClusterError('NODE_UNREACHABLE', `the node of ${dataDir} is not running`, {
     hint: 'start it, or name the data directory of another node on this machine with --data-dir',
     cause,
   })
 
-/** What the node wrote when it started. */
+/** Reads the peer id and the addresses that the node wrote to `node.json` when it started. */
 const readAnnouncement = async (dataDir: string): Promise<Pick<NodeAccess, 'peerId' | 'multiaddrs' | 'httpUrl'>> => {
   try {
     const { peer_id, multiaddrs, http_url } = JSON.parse(await readFile(join(dataDir, 'node.json'), 'utf8')) as {

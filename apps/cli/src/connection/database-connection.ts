@@ -4,7 +4,7 @@ import { findDatabaseName } from './database-name.js'
 import { type ConnectionInit, requireCredential } from './key-connection.js'
 import { type NodeConnection, withNode } from './node-connection.js'
 
-/** How a command reaches the data of one database. */
+/** The options for connecting to one database. */
 export interface DatabaseConnectionInit extends ConnectionInit {
   /** The application that owns the database. Optional if the credential or the database's full name identifies it. */
   readonly app?: string | undefined
@@ -12,17 +12,16 @@ export interface DatabaseConnectionInit extends ConnectionInit {
 
 /** A database that a command works on. */
 export interface ConnectedDatabase {
-  /** Sees all databases of the application. */
+  /** A client for the whole application, and not only for this database. */
   readonly client: Client
-  /** The application's name for the database. */
+  /** The name of the database without the app prefix, such as `users`. */
   readonly name: string
 }
 
 /**
- * Connects to a database for one task, with the SDK: through a gateway with the application's credential, else through a
- * node of this machine with the rights of an operator. It does not create the database.
- * @param given the application's name for the database (`users`); without `url` and `app`, the name that
- * {@link findDatabaseName} takes
+ * Runs `task` with an SDK client for a database. With `url`, it connects to a gateway with the application's credential. Otherwise it
+ * connects to a local node as an operator. It does not create the database.
+ * @param given the database's name, such as `users`. If neither `url` nor `app` is set, {@link findDatabaseName} resolves the name
  * @throws DbClusterError `CONFIG_INVALID`, `INVALID_NAME`, `KEY_MISSING`, `NODE_UNREACHABLE`, and what the task throws
  */
 export const withDatabase = async <T>(
@@ -46,7 +45,7 @@ export const withDatabase = async <T>(
   }
 }
 
-/** An operator's token is valid for a minute, so each call gets a new one. */
+/** Creates a client that signs a new operator token for each call, because a token is valid for only a minute. */
 const clientOf = ({ transport, access }: NodeConnection, app: string): Client =>
   createClientOver({
     connect: () => transport.connect(),

@@ -2,16 +2,16 @@ import { dirname } from 'node:path'
 import { splitInternalName } from '@dbcluster/protocol'
 import { readPlan } from '../dev/plan.js'
 
-/** A database as operators name it: several applications may have one of the same name. */
+/** Identifies a database in the whole network. It includes the app, because different apps may use the same database name. */
 export interface DatabaseName {
   readonly app: string
   readonly database: string
 }
 
 /**
- * The database that an operator means: `myapp_users`, as `dbcluster db list` shows it. In a cluster of `npm start`, `users`
+ * Splits a name from `dbcluster db list`, such as `myapp_users`, into app and database. In a cluster of `npm start`, `users`
  * is enough, because all databases belong to one application.
- * @param dataDir of the node that the command asks
+ * @param dataDir the data directory of the node that the command connects to
  * @throws DbClusterError `INVALID_NAME`
  */
 export const findDatabaseName = async (dataDir: string, given: string): Promise<DatabaseName> => {

@@ -2,10 +2,10 @@ import { DbClusterError, type NodeStatus, nodeLabel } from '@dbcluster/protocol'
 import { table } from '../terminal/table.js'
 import type { OperatorLine } from './operator-line.js'
 
-/** What to print for the node with a peer id. */
+/** Returns the text that identifies a node in the output, given its peer id. */
 export type LabelOf = (peerId: string) => string
 
-/** Labels with the names that nodes have in the status of the network. */
+/** Returns a function that turns a peer id into a printable label, using the node names in `nodes`. */
 export const labelsFrom = (nodes: readonly NodeStatus[]): LabelOf => {
   const names = new Map(nodes.map(({ peer_id, name }) => [peer_id, name]))
   return (peerId) => nodeLabel(peerId, names.get(peerId))
@@ -15,13 +15,13 @@ export const labelsFrom = (nodes: readonly NodeStatus[]): LabelOf => {
 export const askForLabels = async (line: OperatorLine): Promise<LabelOf> =>
   labelsFrom((await line.ask({ op: 'networkStatus' })).nodes)
 
-/** How to write a node on the command line: its name if no other node has the same, else its peer id. */
+/** Returns the command-line argument that identifies a node: its name if the name is unique, and otherwise its peer id. */
 export const argumentFor = (node: NodeStatus, nodes: readonly NodeStatus[]): string =>
   node.name !== '' && nodes.filter(({ name }) => name === node.name).length === 1 ? node.name : node.peer_id
 
 /**
- * Finds the node that an operator means by a name, a peer id, or the beginning of a peer id.
- * @throws DbClusterError `NODE_NOT_FOUND`, or `INVALID_REQUEST` when several match; both list the candidates
+ * Finds a node by its name, its peer id, or a prefix of its peer id.
+ * @throws DbClusterError `NODE_NOT_FOUND`, or `INVALID_REQUEST` if several nodes match. Both errors list the nodes to choose from
  */
 export const findNode = (nodes: readonly NodeStatus[], given: string): NodeStatus => {
   const named = nodes.filter(({ name }) => name === given)

@@ -5,7 +5,7 @@ import { ProgressLine } from '../terminal/progress-line.js'
 import { untilInterrupted } from '../terminal/until-interrupted.js'
 import type { AskNetwork } from './key-connection.js'
 
-/** How a job is followed. */
+/** The options of `followJob`. */
 export interface FollowInit {
   readonly ask: AskNetwork
   readonly app: string
@@ -15,7 +15,7 @@ export interface FollowInit {
 
 /**
  * Begins a job, and waits until it is done. Ctrl+C cancels it.
- * @throws DbClusterError why it failed; `CANCELLED`
+ * @throws DbClusterError the job's error if the job fails, or `CANCELLED` after Ctrl+C
  */
 export const followJob = (
   operation: OperationOf<JobKind>,
@@ -32,7 +32,7 @@ export const followJob = (
     ),
   )
 
-/** Like {@link followJob}. It shows the progress, and then the notes, on standard error under `name`. */
+/** Like {@link followJob}, but prints the job's progress and final messages on standard error. Each line begins with `name`. */
 export const showJob = async (
   operation: OperationOf<JobKind>,
   { name, ...init }: Omit<FollowInit, 'onProgress'> & { readonly name: string },

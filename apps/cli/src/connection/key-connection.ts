@@ -4,18 +4,18 @@ import { checkAppName, DbClusterError, type OperationName, type OperationResults
 import type { Environment } from './choose-data-dir.js'
 import { withOperatorLine } from './operator-line.js'
 
-/** How the command line says to reach the network. */
+/** The command-line options that say how to connect to the network. */
 export interface ConnectionOptions {
   /** The data directory of a node on this machine. */
   readonly dataDir: string | undefined
-  /** A gateway, instead of a node. */
+  /** The URL of a gateway to use instead of a local node. */
   readonly url: string | undefined
 }
 
-/** What the commands take from the process. */
+/** The values that commands get from the environment of the process. */
 export interface ProcessInit extends Environment {
   /**
-   * For a gateway: an API key or token. It comes from the environment, because every user of the machine can read the
+   * The API key or token to send to a gateway. It comes from an environment variable, because every user of the machine can read the
    * arguments of a process.
    */
   readonly credential: string | undefined
@@ -32,7 +32,7 @@ export type AskNetwork = <O extends OperationName>(
 const TIMEOUT_MS = 30_000
 
 /**
- * Connects to the network for one task: with `url`, through a gateway; otherwise to a local node, as an operator.
+ * Runs `task` with a connection to the network. With `url`, it connects to a gateway. Otherwise it connects to a local node as an operator.
  * @param init `needs` describes the required credential for an error message. With `app`, a gateway refuses the credentials of other apps
  * @throws DbClusterError `CONFIG_INVALID`, `KEY_MISSING`, `NODE_UNREACHABLE`
  */

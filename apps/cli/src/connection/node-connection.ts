@@ -5,19 +5,19 @@ import { ownerOf } from '../dev/leftovers.js'
 import { type NodeAccess, notRunning, readNodeAccess } from './data-directory.js'
 
 const CONNECT_MS = 10_000
-/** A shorter timeout for a node whose process is not visible on this machine. The node may still run in a container. */
+/** A shorter connect timeout for a node whose process is not visible. The command still tries, because the node may run in a container. */
 const CONNECT_TO_STOPPED_MS = 2_000
 
-/** The node of a data directory, and a connection to it. */
+/** A connection to a local node, together with the node's addresses and credentials. */
 export interface NodeConnection {
   readonly access: NodeAccess
   readonly transport: Transport
 }
 
 /**
- * Connects to the node of a data directory for one task.
- * @param over `http` starts faster, and is for operations that the HTTP API has; libp2p replaces it if the node serves no HTTP
- * @throws DbClusterError `NODE_UNREACHABLE` if it does not run, `NETWORK_MISMATCH`, `KEY_MISSING`, `KEY_INVALID`, and what the task throws
+ * Connects to the node that owns `dataDir`, runs `task`, and closes the connection.
+ * @param over the transport. `http` connects faster, but has only the operations of the HTTP API. If the node serves no HTTP, libp2p is used
+ * @throws DbClusterError `NODE_UNREACHABLE` if the node is not running, `NETWORK_MISMATCH`, `KEY_MISSING`, `KEY_INVALID`, and the task's errors
  */
 export const withNode = async <T>(
   dataDir: string,

@@ -5,22 +5,22 @@ import { chooseDataDir, type Environment } from './choose-data-dir.js'
 import { type DatabaseName, findDatabaseName } from './database-name.js'
 import { withNode } from './node-connection.js'
 
-/** Longer than the longest operation takes in a node. */
+/** The request timeout. It is longer than a node needs for its slowest operation. */
 const ANSWER_MS = 65_000
 
 /** A connection to the node of one data directory, with the rights of an operator. */
 export interface OperatorLine {
-  /** The node at the other end. */
+  /** The peer id of the connected node. */
   readonly peerId: string
-  /** @throws DbClusterError what the node answered; `NODE_UNREACHABLE` */
+  /** Sends an operation to the node and returns the result. @throws DbClusterError the error in the node's response, or `NODE_UNREACHABLE` */
   ask<O extends OperationName>(operation: OperationOf<O>, app?: string): Promise<OperationResults[O]>
-  /** The database that a name on the command line stands for. @throws DbClusterError `INVALID_NAME` */
+  /** Resolves a name from the command line to an app and a database. @throws DbClusterError `INVALID_NAME` */
   findName(given: string): Promise<DatabaseName>
 }
 
 /**
- * Connects to the node of a data directory for one task.
- * @throws DbClusterError `NODE_UNREACHABLE` if it does not run, `NETWORK_MISMATCH`, `KEY_MISSING`, `KEY_INVALID`, and what the task throws
+ * Connects to a local node as an operator, runs `task`, and closes the connection.
+ * @throws DbClusterError `NODE_UNREACHABLE` if the node is not running, `NETWORK_MISMATCH`, `KEY_MISSING`, `KEY_INVALID`, and the task's errors
  */
 export const withOperatorLine = async <T>(
   from: Environment & { readonly dataDir: string | undefined },

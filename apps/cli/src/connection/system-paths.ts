@@ -1,13 +1,13 @@
 import { loadNodeConfig } from '@dbcluster/config'
 import type { JoinRole } from '@dbcluster/protocol'
 
-/** Where the systemd units may write. */
+/** The directory that the systemd units may write to. */
 export const SYSTEM_DATA_DIR = '/var/lib/dbcluster'
 
-/** The configuration that a systemd unit reads. */
+/** The path of the configuration file that the systemd unit for `role` reads. */
 export const systemConfigOf = (role: JoinRole): string => `/etc/dbcluster/${role}.yaml`
 
-/** The data directory of a node's configuration file; undefined if the file is missing, unreadable or invalid. */
+/** Returns the data directory that is set in a node's configuration file, or undefined if the file is missing, unreadable or invalid. */
 export const configuredDataDir = (file: string): string | undefined => {
   try {
     return loadNodeConfig({ file, directory: '/' }).config.node.dataDir

@@ -20,8 +20,8 @@ export const useDefaultUrl = (program: Command, url: string | undefined): void =
 export const hasSeveralUrls = (url: unknown): boolean => typeof url === 'string' && url.includes(',')
 
 /**
- * Ends the process after a command with several URLs, when its output is written. An aborted `fetch` goes on connecting to a
- * machine that is switched off, which would keep the process alive for 10 s.
+ * Makes a command with several URLs exit as soon as its output is written. Otherwise a probe of a switched-off server would keep the
+ * process alive for 10 s, because `fetch` keeps trying to connect even after it is aborted.
  * @returns a function to call when the command has ended
  */
 export const exitWithoutProbes = (program: Command): (() => void) => {
@@ -34,6 +34,6 @@ export const exitWithoutProbes = (program: Command): (() => void) => {
   }
 }
 
-/** Commander keeps the arguments of `conflicts` in a field that its types leave out. */
+/** Whether an option conflicts with `--url`. The cast is needed because Commander's types omit the field `conflictsWith`. */
 const isLocalOnly = (option: object): boolean =>
   (option as { readonly conflictsWith: readonly string[] }).conflictsWith.includes('url')

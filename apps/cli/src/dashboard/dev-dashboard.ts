@@ -4,8 +4,8 @@ import { readNodeAccess } from '../connection/data-directory.js'
 import type { ClusterFile } from '../dev/cluster.js'
 
 /**
- * Serves the operators' dashboard of a development cluster until this process ends. It connects at its first request, to any node.
- * @returns its link
+ * Serves the operators' dashboard for a development cluster until this process ends. It connects to a node when the first request arrives.
+ * @returns the link that opens the dashboard
  */
 export const serveDevDashboard = async ({ nodes }: ClusterFile, logger: Logger): Promise<string> => {
   const { serveDashboard } = await import('./serve-dashboard.js')

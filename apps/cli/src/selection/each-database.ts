@@ -4,12 +4,12 @@ import { ProgressLine } from '../terminal/progress-line.js'
 /** The options of `eachDatabase`. */
 export interface EachInit<T> {
   readonly concurrency: number
-  /** After this many failures, no further database is begun. */
+  /** After this many failures, the remaining databases are skipped. */
   readonly maxFailures: number
   readonly onOutcome: (outcome: T) => void
 }
 
-/** Runs `work` for each database, several at a time. @returns the outcomes of the databases that were begun, in the order of `names` */
+/** Runs `work` for each database, several at a time. @returns the outcomes in the order of `names`. Skipped databases have no outcome */
 export const eachDatabase = async <T extends { readonly error?: DbClusterError }>(
   names: readonly string[],
   { concurrency, maxFailures, onOutcome }: EachInit<T>,
@@ -27,7 +27,7 @@ export const eachDatabase = async <T extends { readonly error?: DbClusterError }
       onOutcome(outcome)
     }
   }
-  // A closed pipe ends the command at once, and that must not look like success (invariant I15).
+  // Report a failure if the process exits before all databases are done, as it does when its output pipe is closed (invariant I15).
   const onExit = (): void => {
     const done = outcomes.filter(Boolean).length
     if (done === names.length) return
@@ -43,12 +43,12 @@ export const eachDatabase = async <T extends { readonly error?: DbClusterError }
   }
 }
 
-/** Stays below the limit of four concurrent jobs that a node has for each application. */
+/** How many databases are changed at the same time. This stays below a node's limit of four concurrent jobs per application. */
 const CHANGES_AT_ONCE = 3
 
 /**
- * Changes each database, and prints a line for it. A failure stops no other, and sets the exit code.
- * @param change returns the line
+ * Calls `change` for each database. If a call fails, this continues with the other databases and sets the exit code to 1.
+ * @param change changes one database, and returns the line to print
  */
 export const changeEach = async (
   names: readonly string[],
@@ -80,7 +80,7 @@ export const changeEach = async (
   )
 }
 
-/** Says how many databases have failed, with the advice of each kind of failure, and sets the exit code. */
+/** If there are errors, prints how many databases have failed and one hint for each error code, and sets the exit code to 1. */
 export const reportFailures = (errors: readonly DbClusterError[], total: number): void => {
   if (errors.length === 0) return
   const hints = new Map(

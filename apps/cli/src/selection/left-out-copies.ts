@@ -4,7 +4,7 @@ import { listed } from '../terminal/listed.js'
 
 type NamesOf = (filters: ListFilters) => Promise<readonly string[]>
 
-/** Prints on standard error which restored copies the patterns of `--match` leave out. @param selected the selected names, if known */
+/** Warns about databases that fit a `--match` pattern, but are skipped because they are restored copies. @param selected the selected names, if known */
 export const noteCopies = async (
   filters: ListFilters,
   namesOf: NamesOf,

@@ -4,20 +4,20 @@ import type { BackupLine } from '../connection/backup-line.js'
 import type { DatabaseName } from '../connection/database-name.js'
 import { timeOption } from '../terminal/time-options.js'
 
-/** How the command line selects a past state. */
+/** The command-line options that select a past state of a database. */
 export interface MomentOptions {
   readonly at?: number | undefined
   readonly before?: string | undefined
 }
 
-/** `--at`. @param otherwise the default, for the help text */
+/** Creates the option `--at`. @param otherwise describes the default in the help text */
 export const atOption = (otherwise: string): Option =>
   timeOption(
     '--at <time>',
     `the state at this time, such as 2026-12-17T16:30Z, now, or 10m for 10 minutes ago (default: ${otherwise})`,
   )
 
-/** Adds `--at` and `--before`. @param otherwise the default, for the help text */
+/** Adds the options `--at` and `--before`. @param otherwise describes the default in the help text */
 export const momentOptions = (command: Command, otherwise: string): Command =>
   command
     .addOption(atOption(otherwise))
@@ -33,9 +33,9 @@ export const momentOf = ({ at, before }: MomentOptions): Moment => ({
   ...(before !== undefined && { before }),
 })
 
-/** The name of a target database without its app, which must be the app of the source. @throws DbClusterError `INVALID_NAME`, `INVALID_REQUEST` */
+/** Returns the target's name without the app prefix. Target and source must share an app. @throws DbClusterError `INVALID_NAME`, `INVALID_REQUEST` */
 export const findTarget = async (line: BackupLine, given: string, source: DatabaseName): Promise<string> => {
-  // A full name has an underscore. A name without one belongs to the app of the source.
+  // A name without an underscore has no app prefix, so it belongs to the app of the source database.
   if (!given.includes('_')) return given
   const { app, database } = await line.findName(given)
   if (app === source.app) return database

@@ -25,13 +25,13 @@ export const selectorOptions = (command: Command): Command =>
     .option('--label <key=value>', 'only databases with this label; may be repeated', repeated)
     .option('--prefix <text>', 'only databases whose name begins with this')
 
-/** Adds the options of {@link selectorOptions}, and those that only lists have. */
+/** Adds the options of {@link selectorOptions}, plus `--pattern` and `--status` for commands that list databases. */
 export const filterOptions = (command: Command): Command =>
   selectorOptions(command)
     .option('--pattern <pattern>', 'as one --match with --copies')
     .addOption(new Option('--status <status>', 'only databases with this status').choices(LISTED_STATUSES))
 
-/** The filters of a selector: only those that the user gave. @throws DbClusterError `INVALID_VALUE` */
+/** Converts options such as `--match` into list filters. Omits options that the user did not give. @throws DbClusterError `INVALID_VALUE` */
 export const selectorOf = ({ match, exclude, copies, label, prefix }: SelectorOptions): ListFilters => ({
   ...(match && { match }),
   ...(exclude && { exclude }),
@@ -40,7 +40,7 @@ export const selectorOf = ({ match, exclude, copies, label, prefix }: SelectorOp
   ...(prefix !== undefined && { prefix }),
 })
 
-/** The fields of a list operation: only those that the user gave. @throws DbClusterError `INVALID_VALUE` */
+/** Like {@link selectorOf}, but also converts `--app`, `--pattern` and `--status`. @throws DbClusterError `INVALID_VALUE` */
 export const filtersOf = ({
   app,
   pattern,

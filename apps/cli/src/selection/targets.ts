@@ -11,11 +11,11 @@ import { hasFilters, type SelectorOptions, selectorOf } from './selector.js'
 type Init = DatabaseConnectionInit & SelectorOptions
 
 /**
- * Connects for one task on the databases that a command line names or selects. They must belong to one application.
+ * Connects, and runs `task` on the databases that the user selected by name or by filters. The databases must belong to one application.
  * @param names the databases to use instead of filters. They need not exist
  * @param task gets the names and the filters without the prefix of the application
- * @throws DbClusterError `INVALID_REQUEST`, `INVALID_NAME`; `DATABASE_NOT_FOUND` if the filters select none, or a name in
- *   `--match` is missing; and what `withDatabase` throws
+ * @throws DbClusterError `INVALID_REQUEST`, `INVALID_NAME`; `DATABASE_NOT_FOUND` if the filters select no database, or if a database
+ *   named in `--match` does not exist; and the errors of `withDatabase`
  */
 export const withTargets = async <T>(
   names: readonly string[],
@@ -31,7 +31,7 @@ export const withTargets = async <T>(
       },
     )
   }
-  // An empty prefix, as from an unset variable in a script, must not select every database.
+  // Refuse an empty prefix, because it would select every database. It may come from an unset variable in a script.
   if (init.prefix === '')
     throw new DbClusterError('INVALID_REQUEST', '--prefix is empty', { hint: "to select all, write --match '*'" })
   const given = { names, filters: selectorOf(init) }
@@ -46,7 +46,7 @@ export const withTargets = async <T>(
   )
 }
 
-/** An operator writes the application before a name or a pattern, as in `myapp_tenant-*`. In a cluster of `npm start`, that is optional. */
+/** Finds the app in names or patterns such as `myapp_tenant-*`, and removes that prefix. In a cluster of `npm start`, the prefix is optional. */
 const findApp = async (
   { names, filters }: { readonly names: readonly string[]; readonly filters: ListFilters },
   init: DatabaseConnectionInit,
@@ -73,7 +73,7 @@ const findApp = async (
 const select = async (client: Client, filters: ListFilters): Promise<readonly string[]> => {
   const names = await namesOf(client, filters)
   const { match = [], exclude = [], labels = {}, prefix } = filters
-  // Another filter may have left out a name that exists.
+  // If a name from --match is not in the result, look it up separately. The database may exist, but be excluded by another filter.
   const absent = match.filter((one) => !isPattern(one) && !names.includes(one))
   const existing = absent.length === 0 ? [] : await namesOf(client, { match: absent })
   const missing = absent.find((one) => !existing.includes(one))
@@ -120,7 +120,7 @@ const checkExclusions = async (
   return names
 }
 
-/** The databases that filters select. */
+/** Returns the names of all databases that match the filters. */
 export const namesOf = async (client: Client, filters: ListFilters): Promise<readonly string[]> => {
   const names: string[] = []
   try {
@@ -130,7 +130,7 @@ export const namesOf = async (client: Client, filters: ListFilters): Promise<rea
     const { match: [pattern, ...more] = [], copies: _, ...others } = filters
     const isTooOld = isDbClusterError(error) && error.code === 'UPGRADE_REQUIRED'
     if (!isTooOld || pattern === undefined || more.length > 0) throw error
-    // Release 0.3.0 takes one pattern, and marks no copies.
+    // Retry with the older filter `pattern`, because release 0.3.0 accepts only one pattern and does not mark restored copies.
     return await namesOf(client, { ...others, pattern })
   }
 }

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline/promises'
 import { Writable } from 'node:stream'
 import { DbClusterError } from '@dbcluster/protocol'
 
-/** Asks a question on the terminal. @returns an empty text when the input ends without an answer, as in a script */
+/** Asks a question on the terminal. @returns the answer, or an empty string if the input ends first, as it may in a script */
 export const askUser = async (question: string, output: Writable = process.stdout): Promise<string> => {
   const terminal = createInterface({ input: process.stdin, output })
   const ended = once(terminal, 'close').then(() => undefined)

@@ -9,7 +9,7 @@ import {
 import { OLDEST_LEVEL, UPGRADE_ADVICE } from '@dbcluster/protocol/internal'
 import { table } from './table.js'
 
-/** The output of `node list`: a table, repairs and moves, and what an operator should do about an unfinished admission or upgrade. */
+/** Formats the output of `node list`: the nodes, any repairs and replica moves, and advice if an admission or an upgrade is unfinished. */
 export const describeNodes = (status: NetworkStatus): string => {
   const { waiting, repairs, level = OLDEST_LEVEL } = status
   const nodes = status.nodes.toSorted((a, b) => compareText(a.name, b.name))
@@ -26,7 +26,7 @@ export const describeNodes = (status: NetworkStatus): string => {
     .join('\n\n')
 }
 
-/** `Repairs: 12 done, 4 running, 184 waiting`, and why some are stuck. */
+/** Formats a line such as `Repairs: 12 done, 4 running, 184 waiting`. If repairs are stuck, it adds their number and the reason. */
 export const describeRepairs = ({ done, running, waiting, stuck, reason }: RepairProgress): string =>
   `Repairs: ${done} done, ${running} running, ${waiting} waiting${stuck === 0 ? '' : `, ${stuck} stuck (${reason})`}`
 

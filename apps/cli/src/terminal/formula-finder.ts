@@ -2,29 +2,29 @@ import { isFormula, type SqlValue } from '@dbcluster/protocol'
 import { withoutControls } from './text-width.js'
 import { formatCount } from './units.js'
 
-/** Characters of a text that decide whether it is a formula. */
+/** How many characters to keep from the start of a text value. They are enough to decide whether the value is a formula. */
 const START_CHARS = 64
 
-/** The warning about what a finder has found. */
+/** Formats a warning that says how many values a spreadsheet would treat as formulas, with the first value as an example. */
 export const describeFormulas = ({ count, first }: FormulaFinder): string =>
   `a spreadsheet would compute ${formatCount(count, 'text')} as a formula, such as ${JSON.stringify(first)}`
 
-/** The warning for the CSV of a query, with a line break. */
+/** Formats the warning about spreadsheet formulas in a query's CSV output. The text ends with a line break. */
 export const formulaWarning = (finder: FormulaFinder): string =>
   `CSV: ${withoutControls(describeFormulas(finder))}; import such columns as text\n`
 
-/** Finds the texts that a spreadsheet would compute in plain CSV. */
+/** Finds text values in CSV output that a spreadsheet would evaluate as formulas, such as `=1+1`. */
 export class FormulaFinder {
   readonly #decoder = new TextDecoder()
   #isInText = false
   /** Whether the last character was a closing quote. If another quote follows, the two are an escaped quote. */
   #hasJustClosed = false
-  /** The beginning of the current text; undefined once it has been checked. */
+  /** The first characters of the quoted value that is being read. Undefined once the value has been checked. */
   #start: string | undefined
   count = 0
   first: string | undefined
 
-  /** Checks the values of a result. */
+  /** Checks the text values of a query result for formulas. */
   addRows(rows: readonly (readonly SqlValue[])[]): void {
     for (const row of rows) for (const value of row) if (typeof value === 'string') this.#judge(value)
   }

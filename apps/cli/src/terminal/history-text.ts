@@ -5,14 +5,14 @@ import { formatCount } from './units.js'
 const HEADER = ['POSITION', 'TIME', 'CALLER', 'RESULT', 'STATEMENT'] as const
 /** Limits the width of a column, so that one long caller name does not push all statements off the screen. */
 const COLUMN_MAX_CELLS = 40
-/** In a narrow terminal, a statement takes this many cells and wraps. */
+/** The minimum width of the statement column. If the terminal is too narrow for this width, the line wraps. */
 const STATEMENT_MIN_CELLS = 60
 
 /** The writes and gaps of a page in the order in which they happened. */
 export const inOrder = ({ entries, gaps }: HistoryPage): readonly (HistoryEntry | HistoryGap)[] => {
   const waiting = gaps.toReversed()
   const items: (HistoryEntry | HistoryGap)[] = []
-  // Positions order the writes, because a clock may go back.
+  // Keep the writes in log order instead of sorting them by time, because a clock may go back.
   for (const entry of entries.toReversed()) {
     while (waiting[0] !== undefined && waiting[0].from < entry.time) items.push(...waiting.splice(0, 1))
     items.push(entry)
@@ -20,18 +20,18 @@ export const inOrder = ({ entries, gaps }: HistoryPage): readonly (HistoryEntry 
   return [...items, ...waiting]
 }
 
-/** What a gap means, for people. */
+/** Explains a gap in the history to the user. */
 export const describeGap = ({ from, to }: HistoryGap): string =>
   to === null
     ? `the store lacks the writes since ${from}, and no image has followed yet`
     : `the store lacks the writes from ${from} to ${to}, so the time between cannot be restored`
 
-/** Turns pages of a history into lines. The columns line up from page to page, and only grow. */
+/** Formats pages of a history as one table. A column keeps its width from page to page, unless a longer value widens it. */
 export class HistoryTable {
   readonly #width: number
   #widths: readonly number[] = []
 
-  /** @param width of the terminal; without it, nothing is cut */
+  /** @param width the terminal's width. Without it, statements are not truncated */
   constructor(width = Number.POSITIVE_INFINITY) {
     this.#width = width
   }
@@ -85,7 +85,7 @@ const statementOf = ({ sql, args }: HistoryEntry): string => {
   return `${text}  -- ${values.join(', ')}`
 }
 
-/** JSON with all control characters escaped, so that it is safe to print. `JSON.stringify` escapes only those of ASCII. */
+/** Returns JSON that is safe to print, with all control characters escaped. `JSON.stringify` alone escapes only ASCII control characters. */
 export const toSafeJson = (value: unknown, indent?: number): string =>
   JSON.stringify(value, undefined, indent).replace(
     /[\u007f-\u009f\u200e\u200f\u2028-\u202e\u2066-\u2069]/g,

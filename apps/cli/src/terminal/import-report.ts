@@ -2,18 +2,18 @@ import { DbClusterError, isDbClusterError, type OrphanRows } from '@dbcluster/pr
 import { withoutControls } from './text-width.js'
 import { formatCount } from './units.js'
 
-/** Prints the notes about a file, each in a line with the file's name. */
+/** Prints each message in `notes` on its own line, prefixed with `file`. */
 export const printNotes = (screen: { write(text: string): unknown }, file: string, notes: readonly string[]): void => {
   for (const note of notes) screen.write(`${withoutControls(`${file}: ${note}`)}\n`)
 }
 
-/** A note about rows whose foreign key has no parent. */
+/** Formats a warning about imported rows whose foreign key refers to a missing parent row. */
 export const describeOrphans = ({ table, parent, rows }: OrphanRows): string =>
   `${formatCount(rows, 'orphan row')} kept in ${table}, without a parent row in ${parent}; PRAGMA foreign_key_check lists them`
 
 /**
  * Adds the name of a file to an error about its content, because nodes do not know the name.
- * @param position `last` appends the name, for scripts that match the beginning of the messages of `db import`
+ * @param position where to put the name. `db import` uses `last`, because scripts match the beginning of its error messages
  */
 export const inFile = (file: string, thrown: unknown, position: 'first' | 'last' = 'first'): unknown => {
   if (!isDbClusterError(thrown) || thrown.message.includes(file)) return thrown

@@ -1,7 +1,7 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { formatBytes } from './units.js'
 
-/** A whole number within bounds. */
+/** Returns a parser for an option whose value is a whole number between `from` and `to`, inclusive. */
 export const integerOption =
   (from: number, to: number) =>
   (text: string): number => {
@@ -10,7 +10,7 @@ export const integerOption =
     throw new InvalidArgumentError(`Expected a whole number from ${from} to ${to}.`)
   }
 
-/** An option that a command accepts several times. */
+/** Collects the values of an option that may be given several times. */
 export const listOption = (text: string, earlier: readonly string[]): readonly string[] => [...earlier, text]
 
 const dataDirOption = (more = ''): Option =>
@@ -19,10 +19,10 @@ const dataDirOption = (more = ''): Option =>
     'DBCLUSTER_NODE__DATA_DIR',
   )
 
-/** For commands that read or write the files of a data directory. */
+/** Creates `--data-dir` for commands that read or write the files of a data directory. */
 export const filesOption = (): Option => dataDirOption().default('./data')
 
-/** For commands about one node. Without it, `chooseDataDir` finds a node. */
+/** Creates `--data-dir` for commands that use a local node. If the user omits the option, `chooseDataDir` finds a node. */
 export const nodeOption = (): Option => dataDirOption(' (default: ./data, or a node of `npm start`)')
 
 /** `--url`, for commands that also work over HTTP. @param credential describes the required credential, for the help text */
@@ -32,11 +32,11 @@ export const gatewayOption = (credential: string): Option =>
     `use this node or gateway over HTTP, or the first that is up of several, with commas or repeated (env: DBCLUSTER_URL); set DBCLUSTER_API_KEY to ${credential}`,
   ).argParser((url, earlier: string | undefined) => (earlier === undefined ? url : `${earlier},${url}`))
 
-/** Adds the options of commands about API keys. */
+/** Adds the connection options to a command that manages API keys. */
 export const keyOptions = (command: Command): Command =>
   command.addOption(nodeOption()).addOption(gatewayOption('a key with the scope admin'))
 
-/** Adds the options of commands about the data of one database. */
+/** Adds the connection options and `--app` to a command that works on a database. */
 export const databaseOptions = (command: Command): Command =>
   command
     .addOption(nodeOption())
@@ -46,14 +46,14 @@ export const databaseOptions = (command: Command): Command =>
       'the application that the database belongs to (default: that of the key, or of `npm start`)',
     )
 
-/** A share from 0 to 1, written as a percentage: `5%`. */
+/** Parses a percentage such as `5%` into a fraction from 0 to 1. */
 export const percentOption = (text: string): number => {
   const share = Number.parseFloat(text) / 100
   if (/^\d+(\.\d+)? ?%$/.test(text) && share <= 1) return share
   throw new InvalidArgumentError('Expected a percentage from 0% to 100%, such as 5%.')
 }
 
-/** Bytes, written with a unit: `20MB`, `1.5GiB`. */
+/** Returns a parser that converts a size such as `20MB` or `1.5GiB` into bytes. */
 export const sizeOption =
   (maxBytes: number) =>
   (text: string): number => {

@@ -5,7 +5,7 @@ import { formatBytes } from './units.js'
 export interface ShownStatus {
   readonly phase: string
   readonly bytes: number | null
-  /** From 0 to 1. */
+  /** The completed fraction of the work, from 0 to 1. */
   readonly progress?: number
 }
 

@@ -1,4 +1,4 @@
-/** Rows as lines of text whose columns line up. */
+/** Formats rows as lines of text with aligned columns. */
 export const table = (rows: readonly (readonly string[])[]): string => {
   const widthOf = (column: number): number => rows.reduce((most, row) => Math.max(most, row[column]?.length ?? 0), 0)
   const widths = (rows[0] ?? []).map((_, column) => widthOf(column))

@@ -1,12 +1,12 @@
 import stringWidth from 'string-width'
 
-/** Stands for what was cut off. */
+/** Marks the end of a truncated text. */
 const CUT = '…'
 
-/** How many cells of a terminal a text takes. */
+/** Returns the width of a text in terminal cells. */
 export const widthOf = (text: string): number => (/^[\x20-\x7e]*$/.test(text) ? text.length : stringWidth(text))
 
-/** A text that takes at most `width` cells. A sign at its end says that there is more. */
+/** Truncates a text to at most `width` terminal cells. A truncated text ends with `…`. */
 export const cutTo = (text: string, width: number): string => {
   if (widthOf(text) <= width) return text
   let kept = ''
@@ -19,12 +19,12 @@ export const cutTo = (text: string, width: number): string => {
   return kept + CUT
 }
 
-/** Control characters, and those that change the direction of a line. */
+/** Matches control characters, and the Unicode characters that break a line or change the text direction. */
 const CONTROLS = /[\p{Cc}\u200e\u200f\u2028-\u202e\u2066-\u2069]/gu
 
 /**
- * Makes control characters visible: texts of a database must not move the cursor or change what a terminal shows.
- * @param kept characters that stay
+ * Replaces control characters with visible symbols, so that text from a database cannot move the cursor or change the terminal's display.
+ * @param kept the control characters to leave unchanged
  */
 export const withoutControls = (text: string, kept = ''): string =>
   text.replace(CONTROLS, (character) => {

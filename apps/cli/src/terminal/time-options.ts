@@ -4,29 +4,29 @@ import { InvalidArgumentError, Option } from 'commander'
 /** A time that a user has typed. */
 interface TypedTime {
   readonly ms: number
-  /** The text has no zone or no standard form, so the user must see how it was read. */
+  /** True if the text has no time zone or is not in a standard format. The command then shows the user how it interpreted the text. */
   readonly isGuessed: boolean
 }
 
 const DAY_MS = 86_400_000
-/** The end of the year 9999, the last one of RFC 3339. */
+/** The latest time that RFC 3339 can express: the end of the year 9999. */
 const LAST_MS = 253_402_300_799_999
 const TEXT_MAX_CHARS = 80
 
-/** RFC 3339. The seconds, the zone and the whole time of day are optional. */
+/** Matches an RFC 3339 timestamp. The seconds, the time zone and the whole time of day are optional. */
 const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?) ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?)?$/i
 /** Matches the date formats of the `date` command and of email, and dates with slashes. */
 const OTHER_DATE = /^(?=.*\b\d{4}\b).*(?:[a-z]{3}|\d\/\d+\/\d)/i
 const CLOCK_AND_ZONE = /\d{1,2}:\d\d\S*(?: [AP]M)?|\b(?:GMT|UTC?|[ECMP][SD]T)\b\S*|\s[+-]\d{4}/gi
 
-/** Milliseconds of a duration such as `90d`, `1d12h` or `30m`. */
+/** Parses a duration such as `90d`, `1d12h` or `30m` into milliseconds. Returns undefined if the text is not a duration. */
 const readDuration = (text: string): number | undefined => {
   const [, days, rest = ''] = /^(?:(\d{1,5})d)?(.*)$/.exec(text) ?? []
   const restMs = days !== undefined && rest === '' ? 0 : parseDuration(rest)
   return restMs === undefined ? undefined : Number(days ?? 0) * DAY_MS + restMs
 }
 
-/** A duration above 0, in milliseconds. */
+/** Parses the value of an option as a positive duration, and returns it in milliseconds. */
 export const durationOption = (text: string): number => {
   const ms = readDuration(text)
   if (ms !== undefined && ms > 0) return ms
@@ -34,8 +34,8 @@ export const durationOption = (text: string): number => {
 }
 
 /**
- * Reads a time, `now`, or a duration that counts from `nowMs`. A time without a zone is local, and a date alone begins in UTC.
- * @param direction -1: a duration means "ago"
+ * Parses a time, the word `now`, or a duration relative to `nowMs`. A time without a zone is local. A date such as 2026-12-17 means midnight UTC.
+ * @param direction is -1 if a duration means "ago", and 1 if it means "from now"
  * @throws InvalidArgumentError
  */
 export const readTime = (text: string, nowMs: number, direction: 1 | -1): TypedTime => {
@@ -49,7 +49,7 @@ export const readTime = (text: string, nowMs: number, direction: 1 | -1): TypedT
   )
 }
 
-/** `ms` is NaN for a date that does not exist. `Date.parse` alone turns February 30 into a day of March. */
+/** Parses a date. `ms` is NaN if the day does not exist. This needs an extra check, because `Date.parse` turns February 30 into a day in March. */
 const readDate = (text: string): TypedTime | undefined => {
   const [, day, clock, zone] = TIME.exec(text) ?? []
   if (day !== undefined) {
@@ -64,7 +64,7 @@ const readDate = (text: string): TypedTime | undefined => {
   return { ms: exists ? Date.parse(text) : Number.NaN, isGuessed: true }
 }
 
-/** An option whose value is a time, in milliseconds since 1970. For an ambiguous text, it prints on standard error how it was read. */
+/** Creates an option that parses a time into milliseconds since 1970. If the input is ambiguous, it prints the assumed time on standard error. */
 export const timeOption = (flags: string, description: string, direction: 1 | -1 = -1): Option => {
   const option = new Option(flags, description)
   return option.argParser((text) => {

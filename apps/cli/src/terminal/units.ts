@@ -5,23 +5,23 @@ const AGES = [
   [60, 'min'],
 ] as const
 
-/** Bytes for people: `1.2 MB`. */
+/** Formats a size in bytes with a unit, such as `1.2 MB`. */
 export const formatBytes = (bytes: number): string => {
   const power = bytes < 1_000 ? 0 : Math.min(SIZES.length - 1, Math.floor(Math.log10(bytes) / 3))
   const value = bytes / 1_000 ** power
   return `${value < 10 && power > 0 ? value.toFixed(1) : Math.round(value)} ${SIZES[power]}`
 }
 
-/** `1 row`, `200,000 rows`. */
+/** Formats a count with its noun, such as `1 row` or `200,000 rows`. */
 export const formatCount = (count: number, what: string): string =>
   `${count.toLocaleString('en')} ${what}${count === 1 ? '' : 's'}`
 
-/** How long ago something was: `12 s ago`. */
+/** Formats the time since an event, such as `12 s ago`. */
 export const formatAge = (ms: number): string => {
   const seconds = Math.max(0, Math.round(ms / 1_000))
   const [size, unit] = AGES.find(([from]) => seconds >= from) ?? [1, 's']
   return `${Math.floor(seconds / size)} ${unit} ago`
 }
 
-/** A short time: `12 ms`, `3.4 s`. */
+/** Formats a short duration, such as `12 ms` or `3.4 s`. */
 export const formatMs = (ms: number): string => (ms < 1_000 ? `${Math.round(ms)} ms` : `${(ms / 1_000).toFixed(1)} s`)

@@ -1,6 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol'
 
-/** Runs a task with a signal that the first Ctrl+C aborts. The second one ends the process. */
+/** Runs a task with an abort signal. The first Ctrl+C aborts the signal, and a second Ctrl+C ends the process. */
 export const untilInterrupted = async <T>(task: (signal: AbortSignal) => Promise<T>): Promise<T> => {
   const interruption = new AbortController()
   const abort = (): void => interruption.abort(new DbClusterError('CANCELLED', 'cancelled with Ctrl+C'))

@@ -1,6 +1,6 @@
 import type { Logger } from '@dbcluster/protocol'
 
-/** A logger that passes the messages of its warnings on, and drops all else. */
+/** Creates a logger that passes each warning message to `take`, and discards all other log levels. */
 export const onWarnings = (take: (message: string) => unknown = () => undefined): Logger => ({
   warn: (message) => void take(message),
   ...{ error() {}, info() {}, debug() {} },

@@ -3,9 +3,9 @@ import { type BackupFailure, type OperationResults, splitInternalName } from '@d
 import { holdersOf, peerAnswers, type RequestContext } from '@dbcluster/replica'
 import type { StoreComponents } from '../components.js'
 
-/** A store that takes longer to write three bytes counts as failing. */
+/** The time limit for a test write of three bytes to the backup store. A slower store counts as failing. */
 const PROBE_LIMIT_MS = 15_000
-/** The time limit for other nodes, which probe their store before they respond. */
+/** How long to wait for other nodes to respond. It includes the time that they need for a test write to their backup store. */
 const ANSWER_LIMIT_MS = PROBE_LIMIT_MS + 5_000
 
 type Failing = NonNullable<OperationResults['backups']['failing']>
@@ -21,7 +21,7 @@ export const failingHere = async ({ backups, coordinator }: StoreComponents): Pr
   return backups.failing(probe.signal).finally(() => clearTimeout(timer))
 }
 
-/** The nodes that hold a replica of a database but cannot back it up. Nodes that are down are omitted, because the others take over. */
+/** Lists the nodes that have a replica of a database but cannot back it up. Omits nodes that are down, because other nodes make their backups. */
 export const failuresOf = async (
   node: StoreComponents,
   context: RequestContext,

@@ -6,7 +6,7 @@ import { restoreKeys } from '../keys/restore-keys.js'
 import { isRestoredFrom } from '../seed-network.js'
 import { changeReservations, type ReservationComponents } from './change-reservations.js'
 
-/** @throws DbClusterError `BACKUPS_OFF` */
+/** Returns the node's backup component. @throws DbClusterError `BACKUPS_OFF` if the node has no backup store */
 export const backupsOf = ({ backups }: Pick<StoreComponents, 'backups'>): NonNullable<StoreComponents['backups']> => {
   if (backups !== undefined) return backups
   throw new DbClusterError('BACKUPS_OFF', 'this node has no store for backups', {
@@ -15,7 +15,7 @@ export const backupsOf = ({ backups }: Pick<StoreComponents, 'backups'>): NonNul
 }
 
 /**
- * Reserves the names of a network that is gone, and then takes over its API keys. It can be repeated: a key that is known here stays as it is.
+ * Reserves the database names of a lost network, and then restores its API keys. It is safe to repeat, because existing keys stay unchanged.
  * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_NOT_FOUND`, `CONFLICT` if the store has several other networks, `NOT_ADMITTED`; the
  * errors of {@link changeReservations}
  */

@@ -3,14 +3,15 @@ import { forward, peerAnswers, type RequestContext } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 import type { ReservedNames } from '../databases/reserved-names.js'
 
-/** What a node needs to reserve names. */
+/** The components that a node needs to reserve database names during the restore of a network. */
 export interface ReservationComponents extends Pick<AdminComponents, 'coordinator' | 'network'> {
   readonly reserved: ReservedNames
 }
 
 /**
- * Reserves or releases names on all members, because each of them creates databases. An empty change only collects the requested names.
- * @throws DbClusterError `INSUFFICIENT_NODES` if a member is down; `OUTCOME_UNKNOWN` if only some have the change
+ * Reserves or releases database names on all nodes, because any node can create a database.
+ * An empty change only returns the reserved names that callers have tried to use.
+ * @throws DbClusterError `INSUFFICIENT_NODES` if a node is down when reserving; `OUTCOME_UNKNOWN` if a node has not confirmed the change
  */
 export const changeReservations = async (
   { coordinator, network, reserved }: ReservationComponents,

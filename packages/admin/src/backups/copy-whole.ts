@@ -18,31 +18,31 @@ export interface CopyComponents
   readonly databases: LocalDatabases
 }
 
-/** How a database was when it was copied. */
+/** The state of a database at the time when it was copied. */
 export interface CopiedState {
-  /** The number of the database's last run before it fell asleep. Absent if the database was awake. */
+  /** The number of the database's last run (awake period) before it fell asleep. Absent if the database was copied while awake. */
   readonly asleepSinceRun?: number
-  /** The copy contains the log at least up to this position. Absent if the caller knew that the replica is complete. */
+  /** The copy has all writes up to this Raft log position, and possibly later writes. May be absent if the caller set `isComplete`. */
   readonly position?: CopyPosition
-  /** The copy is exactly the state at its position. */
+  /** Set if the copy is exactly the state at `position`, without any later writes. */
   readonly isImage?: true
 }
 
-/** How a copy is made. */
+/** The options of `copyWhole`. */
 export interface CopyOptions extends CopyTarget {
-  /** Whether the running replica is known to have everything. @default only if it leads, and has applied its log */
+  /** Whether the running replica is known to have all acknowledged writes. @default only if it leads, and has applied its log */
   readonly isComplete?: boolean
-  /** Whether the copy must be exactly the state at an index. A running replica takes a snapshot for that. @default false */
+  /** Whether the copy must be exactly the state at one Raft log index. If so, a running replica takes a snapshot. @default false */
   readonly asImage?: boolean | undefined
 }
 
 const LEADER_LIMIT_MS = 5_000
 
 /**
- * Copies a database to a new file if the replica on this node has everything: because it leads, or because the database sleeps. It
- * wakes no database, and keeps none awake.
- * @returns undefined if another node has to do it, or if the database fell asleep or woke meanwhile
- * @throws DbClusterError `DISK_FULL`, and why the copy failed
+ * Copies the local replica to a new file, if the replica has all acknowledged writes. This requires that it is the leader, that the
+ * database sleeps, or that the caller sets `isComplete`. Copying neither wakes the database nor keeps it awake.
+ * @returns undefined if another node must make the copy, or if the database fell asleep or woke meanwhile
+ * @throws DbClusterError `DISK_FULL`, or the error that made the copy fail
  */
 export const copyWhole = async (
   node: CopyComponents,
@@ -66,7 +66,7 @@ export const copyWhole = async (
   }
 }
 
-/** A copy, and up to where its replica had applied the Raft log. */
+/** Describes a finished copy. `index` is the last Raft log index that the replica was known to have applied. */
 type Copied = Pick<CopiedState, 'asleepSinceRun'> & { readonly index: number | undefined }
 
 const copyAsleep = async (
@@ -109,8 +109,8 @@ const copyAwake = async (node: CopyComponents, name: string, options: CopyOption
 }
 
 /**
- * Waits until the replica here has applied all that was acknowledged. To lead is not enough: a new leader may still replay its log.
- * @returns the applied index; undefined if the replica does not lead, or is falling asleep
+ * Waits until the local replica has applied all acknowledged writes. Even a leader must wait, because a new leader may still be replaying its log.
+ * @returns the applied index, or undefined if the replica is not the leader or is falling asleep
  */
 export const appliedByLeader = async (
   { gates, databases }: CopyComponents,
@@ -120,7 +120,7 @@ export const appliedByLeader = async (
   if (replica === undefined) return undefined
   const deadline = new Deadline(LEADER_LIMIT_MS)
   const view = await replica.viewNow(deadline).finally(() => deadline.end())
-  // The read through Raft adds an entry to the log, which must not grow while the replicas stop.
+  // Also return if the database is falling asleep. `appliedIndex` adds a Raft log entry, and the log must not grow while the replicas stop.
   if (view?.raft.isLeader !== true || gates.isClosed(name)) return undefined
   return replica.appliedIndex().catch((error: unknown) => {
     if (['NOT_LEADER', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined

@@ -16,12 +16,12 @@ import { backupsOf } from './backups.js'
 import { ownPastOf } from './own-past.js'
 import { type RestorableComponents, restorableOf } from './restorable.js'
 
-/** Databases whose backups are listed at the same time. */
+/** The backups of this many databases are listed at the same time. */
 const LISTED_AT_ONCE = 16
 
 /**
- * One line for each database that exists or has a backup in the store, sorted by name. Another node that checks backups sends this
- * request too, and gets the databases that this node cannot back up.
+ * Returns a backup summary for each database that exists or has a backup in the store, sorted by name. If the request comes from
+ * another node, it is part of a backup check. The response then lists only the databases that this node cannot back up.
  * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_STORE_FAILED`, `INVALID_VALUE`
  */
 export const listBackups = async (
@@ -58,11 +58,11 @@ export const listBackups = async (
   const found: BackupSummary[] = []
   for (let at = 0; at < names.length && found.length <= limit; at += LISTED_AT_ONCE) {
     const summaries = await Promise.all(names.slice(at, at + LISTED_AT_ONCE).map(summarize))
-    // The folder of a deleted database stays when its last backup has expired.
+    // Omit deleted databases without backups. They are in `names` because their folder stays in the store after the last backup expires.
     found.push(...summaries.filter(({ exists, backups }) => exists || backups > 0))
   }
   const { items, paged } = selection.cut(found, ({ database }) => database)
-  // Check at most one page for damage. A list without paging can be longer, and would need too many requests to the store.
+  // Check at most one page of databases for damaged backups, because a longer list would need too many requests to the store.
   const checked = items.slice(0, LIMITS.databasesPerPage).flatMap(({ database }) => lasts.get(database) ?? [])
   const damaged = await backupsOf(node).catalog().damagedAmong(checked, deadline.signal)
   const databases = items.map((item) => ({
@@ -72,7 +72,7 @@ export const listBackups = async (
   return { databases, ...paged }
 }
 
-/** The copies of one database, the oldest state first. @throws DbClusterError `BACKUP_STORE_FAILED` */
+/** Lists the restorable copies of a database, from the store and from quarantine, oldest state first. @throws DbClusterError `BACKUP_STORE_FAILED` */
 export const listBackupsOf = async (
   node: RestorableComponents,
   context: RequestContext,
@@ -94,13 +94,13 @@ interface Stored {
   of(database: string): Promise<readonly Backup[]>
 }
 
-/** For one page: lists the databases' folders now, and the backups of each database on demand. */
+/** Lists the databases' folders now, and the backups of each database on demand. It is used when only part of the list is requested. */
 const readEach = async (backups: Backups, signal: AbortSignal): Promise<Stored> => ({
   names: new Set(await backups.catalog().databases(signal)),
   of: (database) => backups.list(database, signal),
 })
 
-/** For the whole list: one listing of a bucket takes far fewer requests than one for each database. */
+/** Lists all backups in the store at once. For the whole list, this needs far fewer requests to a bucket than listing each database. */
 const readAll = async (backups: Backups, signal: AbortSignal): Promise<Stored> => {
   const byDatabase = new Map<string, Backup[]>()
   for (const backup of await backups.list(undefined, signal)) {

@@ -1,8 +1,8 @@
 import { DbClusterError } from '@dbcluster/protocol'
 
-/** `dbcluster backup accept-store`. @throws DbClusterError `INVALID_REQUEST` if the node remembers no store */
+/** Makes a node forget its backup store and accept the next store that it finds. @throws DbClusterError `INVALID_REQUEST` if it remembers no store */
 export const acceptStore = async (dataDir: string): Promise<void> => {
-  // Other commands start faster without this package.
+  // Import the package on demand, so that other commands start faster.
   const { forgetStore } = await import('@dbcluster/backup')
   if (!(await forgetStore(dataDir))) {
     throw new DbClusterError('INVALID_REQUEST', `the node of ${dataDir} remembers no backup store`, {

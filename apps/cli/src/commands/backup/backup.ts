@@ -89,7 +89,7 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
     .option('--key-file <file>', 'the keys of an encrypted store')
     .action(unpackBackup)
 
-  // Other commands start faster without the code of the stores.
+  // Import the code of the backup stores on demand, so that other commands start faster.
   const encryption = () => import('./encrypt.js')
   backup
     .command('new-key')
@@ -131,7 +131,7 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
     )
 }
 
-/** Refuses names together with filters. If the filters were ignored, the user would think that they had been applied. */
+/** Refuses a command that has both database names and filters. Ignoring the filters would let the user think that they were applied. */
 const refuseNamesWithFilters = (command: Command): void => {
   const { app: _, deleted, ...options } = command.opts<BackupOptions>()
   if (command.args.length === 0 || (deleted !== true && Object.keys(filtersOf(options)).length === 0)) return
@@ -156,7 +156,6 @@ const askFor = async (line: BackupLine, name: string): Promise<OperationResults[
 const describe = (found: OperationResults['backups'] | OperationResults['backupsOf'], line: BackupLine): string =>
   'databases' in found ? describeDatabases(found.databases, line) : describeBackups(found.backups)
 
-/** A table of databases. */
 const describeDatabases = (databases: readonly BackupSummary[], { nameOf }: BackupLine): string =>
   table([
     ['DATABASE', 'BACKUPS', 'SIZE', 'LAST BACKUP'],

@@ -10,19 +10,19 @@ import { formatAge, formatBytes } from '../../terminal/units.js'
 /** What a check has found about one database. */
 interface Checked {
   readonly database: string
-  /** Backups that were read. */
+  /** The number of backups that were read. */
   readonly backups: number
-  /** RFC 3339; null: there is no backup. */
+  /** The time of the last backup in RFC 3339 format, or null if there is no backup. */
   readonly last_backup: string | null
   readonly damaged: readonly DamagedBackup[]
-  /** Nodes that cannot back it up. */
+  /** The nodes that cannot back up the database. */
   readonly failures: readonly BackupFailure[]
-  /** Entries of the history that were replayed. */
+  /** The number of history entries that were replayed. */
   readonly replayed: number
   readonly gaps: readonly HistoryGap[]
 }
 
-/** Checks the backups of databases, and prints what it found. @returns whether the result of each is `ok` */
+/** Checks the backups of the databases, and prints the results. @returns whether every database passed the check */
 export const checkBackups = async (
   line: BackupLine,
   databases: readonly NamedDatabase[],
@@ -62,7 +62,7 @@ const resultOf = ({ last_backup, damaged, failures, gaps }: Checked): string => 
     ...(last_backup === null ? ['NO BACKUP'] : []),
     ...(damaged.length > 0 ? [`${damaged.length} DAMAGED`] : []),
     ...(failures.length > 0 ? ['FAILING'] : []),
-    // Only an open gap is a fault. A closed gap cannot be repaired, and would fail every check until its retention ends.
+    // A gap in the history is a fault only while it has no end. A past gap cannot be repaired, so it would fail every check until it expires.
     ...(gaps.some(({ to }) => to === null) ? ['OPEN GAP'] : []),
   ]
   return faults.length === 0 ? 'ok' : faults.join(', ')

@@ -14,7 +14,7 @@ export interface EncryptOptions {
   readonly set: readonly string[]
 }
 
-/** `dbcluster backup new-key`. @throws DbClusterError `CONFLICT` when the file exists, `INVALID_REQUEST` */
+/** Writes a new encryption key to `file`. @throws DbClusterError `CONFLICT` if the file exists, `INVALID_REQUEST` if it cannot be written */
 export const writeNewKey = async (file: string): Promise<void> => {
   const { id, text } = await createBackupKey()
   await writeFile(file, text, { flag: 'wx', mode: 0o600, flush: true }).catch((cause: NodeJS.ErrnoException) => {
@@ -29,8 +29,8 @@ export const writeNewKey = async (file: string): Promise<void> => {
 }
 
 /**
- * `dbcluster backup encrypt`.
- * @returns whether everything in the store is now encrypted with the first key
+ * Runs `dbcluster backup encrypt`, which encrypts the existing objects in the backup store.
+ * @returns whether everything in the store is now encrypted with the first key of the key file
  * @throws DbClusterError `CONFIG_INVALID`, `KEY_MISSING`, `KEY_INVALID`, `BACKUP_STORE_FAILED`, `CANCELLED`
  */
 export const encryptStore = async (

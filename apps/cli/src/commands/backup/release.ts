@@ -1,7 +1,7 @@
 import { DbClusterError, internalName } from '@dbcluster/protocol'
 import type { OperatorLine } from '../../connection/operator-line.js'
 
-/** Gives up names that `backup restore-all` has reserved. @throws DbClusterError `INVALID_REQUEST`, `INVALID_NAME`, `OUTCOME_UNKNOWN` */
+/** Releases database names that `backup restore-all` has reserved. @throws DbClusterError `INVALID_REQUEST`, `INVALID_NAME`, `OUTCOME_UNKNOWN` */
 export const releaseNames = async (line: OperatorLine, given: readonly string[], all: boolean): Promise<void> => {
   if (all === given.length > 0)
     throw new DbClusterError('INVALID_REQUEST', all ? 'both names and --all are given' : 'no name is given', {

@@ -18,18 +18,18 @@ import { formatCount } from '../../terminal/units.js'
 import { untilInterrupted } from '../../terminal/until-interrupted.js'
 import { RestoreQueue } from './restore-queue.js'
 
-/** Concurrent restores: half of the jobs that a node allows. */
+/** How many restores run at the same time. This is half of a node's limit for concurrent jobs. */
 const AT_ONCE = 8
-/** The shortest time between two polls for requested names, and between two requests for a free slot. */
+/** The minimum time between two polls for the databases that applications wait for. Also the retry delay when no job slot is free. */
 const POLL_MS = 500
-/** A restore waits 10 minutes for other jobs to free a slot. */
+/** How many times a restore is retried while the node has no free job slot. The retries take about 10 minutes. */
 const SLOT_POLLS_MAX = 1_200
 
-/** Which state `backup restore-all` brings back. */
+/** The options that select the state that `backup restore-all` restores. */
 export interface RestoreAllOptions {
-  /** Id of the network, where the store has several. */
+  /** The id of the network to restore. It is needed if the store has backups of several networks. */
   readonly network?: string
-  /** Milliseconds since 1970. @default the last state of each database */
+  /** The time to restore to, in milliseconds since 1970. @default the last state of each database */
   readonly at?: number
 }
 
@@ -37,21 +37,21 @@ type Database = RestoredNetwork['databases'][number]
 
 interface Run extends Pick<OperatorLine, 'ask'> {
   readonly source: Moment & { readonly network: string }
-  /** The ids of restores that an interrupted command has left running, by the name of their database. */
+  /** Maps a database name to the id of its restore job, if an interrupted command has left that job running. */
   readonly running: ReadonlyMap<string, string>
   readonly signal: AbortSignal
 }
 
-/** The databases that were not restored. */
+/** The databases that were not restored. `taken` means that a database with tables already has the name. All other failures are `missing`. */
 type Failures = Record<'missing' | 'taken', string[]>
 
 /**
- * Brings back the API keys and all databases of a network that is gone. The nodes reserve the names first, and know which databases
- * are restored, so the command can be repeated.
- * @returns whether all databases are there, and from the backup
+ * Restores the API keys and all databases of a lost network. The nodes reserve the database names first. The command can be repeated,
+ * because the nodes know which databases are already restored.
+ * @returns whether every database has been restored from its backup
  */
 export const restoreAll = async ({ ask }: OperatorLine, { network, at }: RestoreAllOptions): Promise<boolean> => {
-  // List the running jobs first. A job that ends between the two requests then appears in at least one response.
+  // List the running jobs before the restored databases, so that a restore that ends between the two requests is in at least one list.
   const running = await runningRestores(ask)
   const found = await ask({ op: 'restoreNetwork', ...(network === undefined ? {} : { network }) })
   printStart(found, at)
@@ -59,7 +59,7 @@ export const restoreAll = async ({ ask }: OperatorLine, { network, at }: Restore
   const { missing, taken } = await untilInterrupted((signal) =>
     restoreEach(found.databases, { ask, source, running, signal }),
   )
-  // This only tidies up: a reservation has no effect on a database that is restored or has tables.
+  // Ignore a failure to release the names, because a reservation has no effect on a database that is restored or has tables.
   await ask({ op: 'reservations', release: taken }).catch(() => undefined)
   if (taken.length > 0)
     process.stderr.write(
@@ -99,7 +99,7 @@ const runningRestores = async (ask: Run['ask']): Promise<Run['running']> => {
   return new Map(restores.map(({ app, database, job }) => [internalName(app, database), job]))
 }
 
-/** Restores several databases at once, and first those that applications wait for. @throws DbClusterError `CANCELLED` */
+/** Restores several databases at a time. Databases that applications are waiting for go first. @throws DbClusterError `CANCELLED` */
 const restoreEach = async (all: readonly Database[], run: Run): Promise<Failures> => {
   const { ask, signal } = run
   const databases = new Map(all.map((one) => [one.database, one]))
@@ -153,7 +153,7 @@ const hasTables = async (ask: Run['ask'], name: string): Promise<boolean> => {
   )
 }
 
-/** Restores a database unless that is done, and gives it its replication factor. @returns what to print */
+/** Restores a database unless it is already restored, and then sets its replication factor. @returns the messages to print */
 const restoreOne = async (
   { database: name, replication_factor: wanted, restored }: Database,
   run: Run,
@@ -163,7 +163,7 @@ const restoreOne = async (
   const text = done === undefined ? 'is restored already' : `holds what it held ${describeRestored(done)}`
   const notes = done?.notes ?? []
   const { replication_factor: factor } = restored ?? (await run.ask<'status'>({ op: 'status', database }, app))
-  // An operator may have added replicas since an earlier run.
+  // Keep a higher factor if an earlier command restored the database, because an operator may have added replicas since then.
   if (factor === wanted || (restored !== undefined && factor > wanted)) return { text, notes }
   return run.ask({ op: 'setReplication', database, replicationFactor: wanted }, app).then(
     () => ({ text, notes }),

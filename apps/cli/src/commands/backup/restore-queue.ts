@@ -8,7 +8,7 @@ interface App {
   running: number
 }
 
-/** The order in which the databases of a network are restored, by their full names. */
+/** Decides which database of a network is restored next. It works with full names, such as `myapp_users`. */
 export class RestoreQueue {
   readonly #apps = new Map<string, App>()
   readonly #preferred = new Map<string, App>()
@@ -17,7 +17,7 @@ export class RestoreQueue {
     for (const name of names) this.#appOf(name).waiting.add(name)
   }
 
-  /** Moves names ahead of all that were not preferred before. */
+  /** Gives these databases priority. Databases that got priority in an earlier call stay ahead of them. */
   prefer(names: Iterable<string>): void {
     for (const name of names) {
       const app = this.#appOf(name)
@@ -25,7 +25,7 @@ export class RestoreQueue {
     }
   }
 
-  /** The next name whose app is below its limit of restores; undefined if there is none now. */
+  /** Takes the next database whose app is below its limit of concurrent restores. Returns undefined if no restore can start now. */
   take(): string | undefined {
     for (const [name, app] of this.#preferred) if (app.running < PER_APP) return this.#begin(name, app)
     for (const app of this.#apps.values()) {
@@ -35,7 +35,7 @@ export class RestoreQueue {
     return undefined
   }
 
-  /** The restore of a name from {@link take} has ended. */
+  /** Records that the restore of a database from {@link take} has ended, so that its app can start another restore. */
   end(name: string): void {
     this.#appOf(name).running -= 1
   }

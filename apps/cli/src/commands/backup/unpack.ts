@@ -8,11 +8,11 @@ import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import { formatCount } from '../../terminal/units.js'
 import { onWarnings } from '../../terminal/warnings.js'
 
-/** The node's program for copies, which has SQLite. It lies beside the command. */
+/** The helper program that a node uses to process database copies with SQLite. It is in the same directory as this command. */
 const COPIES_PROGRAM = fileURLToPath(new URL('./copies.js', import.meta.url))
 
 /**
- * Writes the content of a backup as an export would: with defaults and triggers as their owner wrote them.
+ * Converts a backup to a plain SQLite file. As in an export, column defaults and triggers have the SQL text that the user wrote.
  * @throws DbClusterError `CONFLICT` when the file exists, `FILE_INVALID`, `KEY_MISSING`, `KEY_INVALID`, `DISK_FULL`
  */
 export const unpackBackup = async (
@@ -21,7 +21,7 @@ export const unpackBackup = async (
   { keyFile }: { readonly keyFile?: string } = {},
 ): Promise<void> => {
   if (existsSync(file)) throw new DbClusterError('CONFLICT', `${file} exists`, { hint: 'name a new file' })
-  // A static import would make each command load SQLite's native binding, and fail where that does not load.
+  // Import on demand. Otherwise every command would load SQLite's native binding, and would fail on systems that cannot load it.
   const { createCopies } = await import('@dbcluster/copies')
   const copies = createCopies({ program: COPIES_PROGRAM, version: '' })
   const cancelled = new AbortController()

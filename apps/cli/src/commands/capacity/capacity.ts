@@ -13,7 +13,7 @@ interface CapacityOptions {
   readonly size?: number
 }
 
-/** `dbcluster capacity`: how much more fits, or what a load needs. */
+/** `dbcluster capacity`: shows how many more databases fit in the network, or how many nodes a planned load needs. */
 export const addCapacityCommand = (program: Command, environment: Environment): void => {
   program
     .command('capacity')

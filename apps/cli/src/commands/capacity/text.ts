@@ -12,10 +12,10 @@ import { table } from '../../terminal/table.js'
 import { formatBytes, formatCount } from '../../terminal/units.js'
 
 const COLUMNS = 80
-/** Longer names of nodes are cut, so that their table fits. */
+/** Node names are truncated to this length, so that the table of nodes fits in the terminal. */
 const NAME_CHARS = 18
 
-/** The answer of `dbcluster capacity` for a terminal of 80 columns: the plan if it has one, else the present state. */
+/** Formats the result of `dbcluster capacity` for 80 columns. Shows the plan if the user requested a plan, and otherwise the current state. */
 export const describeCapacity = (result: CapacityResult): string => {
   const { plan, basis, silent_nodes: silent } = result
   const leftOut = `The figures leave out ${formatCount(silent.length, 'node')} that did not answer: ${silent.join(', ')}`
@@ -104,7 +104,7 @@ const useCells = (resource: Resource, { used, total }: Pick<ResourceUse, 'used' 
   return [resource, format(used), format(total), total === 0 ? '-' : formatShare(used / total)]
 }
 
-/** Nodes on one machine have the same name by default. The end of the peer id distinguishes them. */
+/** Returns the node's name, plus the end of its peer id if the name is truncated or not unique. Nodes on one machine share a name by default. */
 const labelOf = (node: NodeCapacity, all: readonly NodeCapacity[]): string => {
   const isClear = node.name.length <= NAME_CHARS && all.every((other) => other === node || other.name !== node.name)
   return isClear ? node.name : `${node.name.slice(0, NAME_CHARS - 6)} …${node.peer_id.slice(-4)}`

@@ -47,7 +47,7 @@ export const addCreateCommand = (db: Command, init: ProcessInit): void => {
         const labels = withTexts(named)
         const key = keyScope && { scope: keyScope }
         return withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
-          // An operator may write the app in front of both names.
+          // If the operator wrote the new name with its app, as in `myapp_acme`, remove the same prefix from the template's name.
           const prefix = given.slice(0, -name.length)
           const from = template?.startsWith(prefix) ? template.slice(prefix.length) : template
           const { database: _, ...result } = await client.databases.create(name, { from, owner, labels, settings, key })

@@ -77,7 +77,7 @@ const deleteOne = async (
   return lines.join('\n')
 }
 
-/** @throws DbClusterError `CANCELLED` */
+/** Asks the user to type `answer`. @throws DbClusterError `CANCELLED` if the user types anything else */
 const confirm = async (answer: string, question: string): Promise<void> => {
   const typed = await askUser(`${question} (${answer}): `)
   if (typed === answer) return

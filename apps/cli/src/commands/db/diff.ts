@@ -32,7 +32,7 @@ export const addDiffCommand = (db: Command, init: ProcessInit): void => {
     )
 }
 
-/** Formats each change of the schema as a heading, followed by its lines. */
+/** Formats each schema change as a heading, followed by the lines of its diff. */
 export const describeDiff = ({ changes }: SchemaDiff): string =>
   changes
     .map(({ type, name, change, lines }) =>

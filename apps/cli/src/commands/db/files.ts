@@ -140,7 +140,7 @@ const exportFile = (given: string, file: string, init: ProcessInit & ExportOptio
     process.stdout.write(`${text}\n`)
   })
 
-/** The temporary name of an export until it is complete. */
+/** The temporary path that an export is written to. The file is renamed when it is complete. */
 const partOf = (path: string): string => `${path}.part`
 
 /** Opens the temporary file before the export begins, so that the user learns at once if it cannot be written. */
@@ -198,14 +198,14 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
   })
 
 /**
- * Refuses a SQLite file that has a write-ahead log or an active journal beside it. The main file alone may lack changes, or have
- * uncommitted ones.
+ * Refuses a SQLite file that has a write-ahead log or an active journal beside it, because the main file alone may lack committed
+ * changes or contain uncommitted changes.
  * @throws DbClusterError `FILE_INVALID`
  */
 const refuseCompanions = async (path: string): Promise<void> => {
   for (const companion of [`${path}-wal`, `${path}-journal`]) {
     const head = await readHead(companion)
-    // SQLite may keep the journal of a finished transaction. Such a journal begins with zeros.
+    // Ignore a file that is missing or begins with zeros. SQLite zeroes the header when it keeps the journal of a finished transaction.
     if (head.every((byte) => byte === 0)) continue
     throw new DbClusterError('FILE_INVALID', `${path} is incomplete: ${companion} has changes that belong to it`, {
       hint: `copy the database with: sqlite3 '${path}' ".backup 'copy.sqlite'" and import copy.sqlite`,
@@ -213,7 +213,7 @@ const refuseCompanions = async (path: string): Promise<void> => {
   }
 }
 
-/** The first bytes of a file; none where there is no such file. */
+/** Reads the first 8 bytes of a file. Returns no bytes if the file cannot be opened. */
 const readHead = async (path: string): Promise<Uint8Array> => {
   const file = await open(path).catch(() => undefined)
   if (file === undefined) return new Uint8Array()

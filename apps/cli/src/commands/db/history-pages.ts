@@ -11,16 +11,16 @@ import {
 /** Fetches one page of the history of one database. */
 export type FetchPage = (request: HistoryRequest) => Promise<HistoryPage>
 
-/** A request whose `limit` counts the writes of all pages. */
+/** A history request in which `limit` is the total number of writes, and not the size of one page. */
 export type HistorySelection = HistoryRequest & { readonly limit: number }
 
-/** Most writes that a command holds in memory. */
+/** The maximum number of writes that a command fetches from the history and holds in memory. */
 export const WRITES_MAX = 100_000
 
 /**
- * Fetches and joins pages until they have `limit` writes or the history ends. An empty page is not the end. Writes that share a
- * position stay together.
- * @param onPage called before each further page, with the writes so far
+ * Fetches and joins pages until they have `limit` writes or the history ends. It continues after an empty page. Writes that have the
+ * same position in the history are always returned together.
+ * @param onPage is called between two pages, with all writes that were fetched so far
  */
 export const readHistory = async (
   fetchPage: FetchPage,
@@ -34,7 +34,7 @@ export const readHistory = async (
     const size = Math.min(limit - entries.length, LIMITS.historyPage)
     const page = await fetchPage({ ...request, limit: size, ...(cursor !== null && { cursor }) })
     entries.push(...page.entries)
-    // Both pages at the borders of a gap may report it.
+    // Remove duplicate gaps, because the page before a gap and the page after it may both report it.
     for (const gap of page.gaps) gaps.set(gap.from, gap)
     cursor = page.cursor
     const soFar = { entries, gaps: [...gaps.values()], cursor }
@@ -43,12 +43,12 @@ export const readHistory = async (
   }
 }
 
-/** Polls a history. It returns each write once, and a gap again only if the gap has changed. */
+/** Polls the history of a database for new writes. It returns each write once. It repeats a gap only if the gap has changed. */
 export class HistoryFollower {
   readonly #fetchPage: FetchPage
   readonly #selection: HistorySelection
   readonly #seenGaps = new Set<string>()
-  /** The newest position that was searched, whether it matched or not. */
+  /** The newest history position that was searched, even if its write did not match. The next poll starts after this position. */
   #head: string | undefined
   #limit: number
 
@@ -58,11 +58,11 @@ export class HistoryFollower {
     this.#limit = selection.limit
   }
 
-  /** The last `limit` writes at first, and then the new ones. After an error, the next call returns what this one missed. */
+  /** The first call returns the last `limit` writes, and later calls return the new writes. If a call fails, the next call returns its writes. */
   async poll(): Promise<HistoryPage> {
     const { match: _, values: __, ...unfiltered } = this.#selection
     const after = this.#head === undefined ? {} : { after: this.#head }
-    // Without the newest position, a search that finds nothing would read more of the history at each poll.
+    // Find the newest position, so that the next poll can start there. Otherwise a search without matches would read more history at each poll.
     const newest = await readHistory(this.#fetchPage, { ...unfiltered, ...after, limit: 1 })
     const head = newest.entries[0]?.position
     const page =

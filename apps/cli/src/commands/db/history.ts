@@ -37,7 +37,7 @@ Find a write, and undo it:
 Delete all history and all backups of a database, except a new image of what it holds now:
   dbcluster db history purge shop`
 
-/** `dbcluster db history`. `purge` is not a subcommand, because a database may have that name. */
+/** `dbcluster db history`. The word `purge` is parsed as an argument and not as a subcommand, because a database may be named "purge". */
 export const addHistoryCommand = (db: Command, init: ProcessInit): void => {
   databaseOptions(db.command('history'))
     .description('show the writes of a database: when, by whom, and how many rows; or purge them')
@@ -63,7 +63,7 @@ export const addHistoryCommand = (db: Command, init: ProcessInit): void => {
     })
 }
 
-/** What the command line asks for. @throws DbClusterError `INVALID_REQUEST` */
+/** Parses the arguments `NAME` or `purge NAME`, and checks the options. @throws DbClusterError `INVALID_REQUEST` */
 export const readWords = (
   words: readonly string[],
   options: Partial<HistoryOptions>,
@@ -127,7 +127,7 @@ const print = (lines: readonly string[]): void => {
   if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`)
 }
 
-/** Ends only with the process, or with an error that a retry cannot cure. */
+/** Polls for new writes until the process ends. After the first poll, it retries on temporary errors and throws all other errors. */
 const follow = async (follower: HistoryFollower, onPage: (page: HistoryPage) => void): Promise<never> => {
   onPage(await follower.poll())
   let problem: string | undefined

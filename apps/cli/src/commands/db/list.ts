@@ -32,14 +32,14 @@ interface ListOptions extends ConnectionOptions, FilterOptions {
   readonly json?: true
 }
 
-/** A database in the list. It has its usage if the list is sorted by that. */
+/** A database in the list. The usage fields are set only if the list is sorted by requests or by time. */
 interface Listed extends DatabaseOverview {
-  /** Reads and writes. */
+  /** The number of reads plus the number of writes. */
   readonly requests?: number
   readonly time_ms?: number
 }
 
-/** The size is that of the largest replica, because every node needs that much room. */
+/** Returns the size of the largest replica, because each node with a replica needs that much disk space. */
 const sizeOf = ({ replicas }: DatabaseOverview): number | undefined => {
   const sizes = replicas.flatMap(({ size_bytes }) => size_bytes ?? [])
   return sizes.length === 0 ? undefined : Math.max(...sizes)
@@ -54,7 +54,7 @@ const SORTS = {
 
 const CREDENTIAL = 'an API key of the application'
 
-/** Requests for a status that an application sends at the same time. */
+/** How many status requests `db list --url` sends at the same time. */
 const STATUSES_AT_ONCE = 8
 
 /** `dbcluster db list`. */
@@ -88,7 +88,7 @@ export const addListCommand = (db: Command, environment: ProcessInit): void => {
 const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<InventoryResult> => {
   const { url, unhealthy, sort = 'name', limit, cursor } = options
   const filters = filtersOf(options)
-  // This command, and not the node, applies --unhealthy and any order except by name. It then needs all pages, even with --limit.
+  // With --unhealthy or any order other than by name, fetch all pages despite --limit, because this command must filter and sort them itself.
   const isOnePage = limit !== undefined && sort === 'name' && unhealthy !== true
   const request = { ...filters, ...(isOnePage && { limit }), ...(cursor !== undefined && { cursor }) }
   const pages = await (url === undefined
@@ -105,11 +105,11 @@ const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<Invento
   return { databases, silent_nodes, ...(isOnePage && { next_cursor: pages[0]?.next_cursor ?? null }) }
 }
 
-/** A replica that is still starting counts as missing, because operators wait for an empty list before they restart the next node. */
+/** Whether a replica is missing, stuck or starting. Starting counts because operators restart the next node once `--unhealthy` lists nothing. */
 export const lacksReplica = ({ replicas_up, replication_factor, replicas }: DatabaseOverview): boolean =>
   replicas_up < replication_factor || replicas.some(({ write_stuck }) => write_stuck)
 
-/** Only operators get an inventory. An application asks for the status of each database, which wakes none of them. */
+/** Builds an app's inventory from the status of each database, because only operators may request `inventory`. This wakes no database. */
 const inventoryOfApp = async (ask: AskNetwork, request: ListRequest): Promise<readonly InventoryResult[]> => {
   const pages = await fetchPages<'list'>(ask, { op: 'list', ...request })
   const names = pages.flatMap((page) => page.databases)

@@ -55,8 +55,8 @@ export const addMoveCommand = (db: Command, environment: Environment): void => {
 }
 
 /**
- * What a move waits for; undefined when it is done.
- * @throws DbClusterError `CONFLICT` when it was given up
+ * Describes the current step of a replica's move. Returns undefined when the move is done.
+ * @throws DbClusterError `CONFLICT` if the nodes have abandoned the move
  */
 export const stepOf = (
   { moving, replicas }: Pick<DatabaseStatusResult, 'moving' | 'replicas'>,

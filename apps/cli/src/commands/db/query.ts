@@ -18,7 +18,7 @@ interface QueryOptions extends ConnectionOptions, SelectorOptions {
   readonly json?: true
   readonly headers?: true
   readonly concurrency: number
-  /** In seconds. */
+  /** The time limit for each database, in seconds. */
   readonly timeout: number
 }
 

@@ -7,7 +7,7 @@ import { type OperatorLine, withOperatorLine } from '../../connection/operator-l
 import { askUser } from '../../terminal/ask-user.js'
 import { nodeOption } from '../../terminal/options.js'
 
-/** Databases that are recovered at the same time: each waits some seconds for its replica. */
+/** How many databases are recovered at the same time. Recoveries run in parallel because each waits some seconds for its replica. */
 const AT_ONCE = 4
 
 interface RecoverOptions {

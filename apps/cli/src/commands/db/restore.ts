@@ -72,7 +72,7 @@ export const chooseState = async (
   if (preview !== undefined) {
     const { time, generation, has_ended } = preview
     const text = `what ${source} held at ${time} (generation ${generation})`
-    // Fix the time if the database still exists, because it may fall asleep or get a newer backup before the job begins.
+    // If the database still exists, request the exact time of the preview. Otherwise a hibernation or a new backup could change the result.
     return { text, moment: has_ended ? moment : { atMs: Date.parse(time) }, remarks: remarksOn(name, preview) }
   }
   const text =
@@ -80,13 +80,13 @@ export const chooseState = async (
   if (network !== undefined) return { text, moment }
   const { backups } = await ask<'backupsOf'>({ op: 'backupsOf', database }, app)
   const backup = chooseBackup(backups, at ?? Number.POSITIVE_INFINITY)
-  // With a history, do not restore to the backup's time: that would lose the writes after the backup.
+  // If the database has a history, keep the requested moment. Restoring to the backup's time would lose the writes after the backup.
   const hasHistory = backups.some(({ image, generation }) => image === true && generation === backup?.generation)
   if (backup === undefined || (hasHistory && at !== undefined)) return { text, moment }
   const backedUp = `what the backup of ${backup.taken_at} (generation ${backup.generation}) has`
   if (hasHistory)
     return { text: `${backedUp} (or a later state, if that backup is old or ${name} is not awake)`, moment }
-  // Fix the time, because a newer backup may appear before the user confirms.
+  // Request the exact time of this backup, because a newer backup may appear before the user confirms.
   return { text: backedUp, moment: { atMs: Date.parse(backup.taken_at) } }
 }
 
@@ -95,7 +95,7 @@ const remarksOn = (name: string, { is_present, notes }: RestorePreview): string 
     .map((remark) => `${name}: ${remark}\n`)
     .join('')
 
-/** Ignores the error of a server before 0.4.0, which has no preview. The caller then uses the list of backups. */
+/** Rethrows the error unless the server is too old for previews (before 0.4.0). For such a server, the caller uses the list of backups. */
 const unlessTooOld = (error: unknown): undefined => {
   if (!['UPGRADE_REQUIRED', 'ROUTE_NOT_FOUND'].includes(toDbClusterError(error).code)) throw error
 }

@@ -21,7 +21,7 @@ interface SetOptions extends ConnectionOptions, SelectorOptions {
   readonly json?: true
 }
 
-/** Labels have a syntax of their own. */
+/** All settings except the labels, which have their own syntax. */
 const SINGLE_VALUES = SETTING_ROWS.filter(({ kind }) => kind !== 'labels')
 const KINDS = [...new Set(SINGLE_VALUES.map(({ kind }) => kind))]
 
@@ -72,7 +72,7 @@ export const addSetCommand = (db: Command, init: ProcessInit): void => {
     })
 }
 
-/** The change that arguments such as `max_size=10MiB` ask for. The node checks the values. @throws DbClusterError `INVALID_VALUE` */
+/** Parses arguments such as `max_size=10MiB` into a change of settings. The node validates the values. @throws DbClusterError `INVALID_VALUE` */
 export const readPairs = (pairs: readonly string[]): SettingsChange => {
   const change = new Map<string, unknown>()
   const labels = new Map<string, string | null>()
@@ -91,11 +91,11 @@ export const readPairs = (pairs: readonly string[]): SettingsChange => {
   return Object.fromEntries(change)
 }
 
-/** The labels that a change sets. Removals are dropped, because a new database has no labels. */
+/** Returns the labels that have a text. It drops null values, which mean "remove this label", because a new database has no labels to remove. */
 export const withTexts = (labels: SettingsChange['labels']): Record<string, string> =>
   Object.fromEntries(Object.entries(labels ?? {}).flatMap(([key, text]) => (text === null ? [] : [[key, text]])))
 
-/** The settings that have a value, as `db set` takes them. */
+/** Formats the settings as `KEY=VALUE` arguments for `db set`. Omits settings that are unset or false. */
 export const settingPairs = (settings: Settings): readonly string[] =>
   valuesOf(settings).flatMap(([key, value]) => (value === null || value === false ? [] : `${key}=${value}`))
 

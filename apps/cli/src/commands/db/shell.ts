@@ -30,13 +30,13 @@ interface ShellOptions extends ConnectionOptions {
   readonly bail: boolean
 }
 
-/** The shell appends the number of each write to the key, and the result may have 256 characters. */
+/** The maximum length of `--idempotency-key`. The shell appends the number of each write, and the whole key must fit in 256 characters. */
 const KEY_MAX_CHARS = 200
 
 /** The exit code when all writes were applied, but the rows returned by a repeated write are missing from the output. */
 const LOST_ROWS_EXIT_CODE = 2
 
-/** `dbcluster db shell`: SQL that is typed, given as arguments, or read from a pipe. */
+/** `dbcluster db shell`: runs SQL from a prompt, from the arguments, or from a pipe. */
 export const addShellCommand = (db: Command, init: ProcessInit): void => {
   databaseOptions(db.command('shell'))
     .description('run SQL: typed at a prompt, given as arguments, or from a pipe')
@@ -122,7 +122,7 @@ const runAll = async (shell: Shell, sql: readonly string[]): Promise<boolean> =>
   const { signal } = new AbortController()
   if (sql.length === 0) {
     const name = 'standard input'
-    // For a file, detect the encoding first. From a pipe, run the statements as they arrive.
+    // If the input is a file, detect its encoding first. If it is a pipe, run the statements as they arrive.
     const lines = fstatSync(0).isFile() ? linesOfFile('/dev/stdin', name, shell.notes) : linesOf(process.stdin, name)
     return await new SessionInput(shell, name).takeAll(lines, signal)
   }

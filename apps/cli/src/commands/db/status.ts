@@ -36,7 +36,7 @@ export const addStatusCommands = (db: Command, environment: Environment): void =
   }
 }
 
-/** A sentence about the database, and a table of its replicas. */
+/** Formats the status of a database as a summary, followed by a table of its replicas. */
 export const describeStatus = (
   name: string,
   { status, summary, rqlite_version, cluster_id, replicas, settings, moving }: DatabaseStatusResult,

@@ -20,7 +20,7 @@ interface UsageOptions extends ConnectionOptions {
 }
 
 const CREDENTIAL = 'an API key of the application'
-/** In a narrow terminal, a statement takes this many cells and wraps. */
+/** The minimum width of the statement column. If the terminal is too narrow for this width, the line wraps. */
 const STATEMENT_MIN_CELLS = 40
 
 /** `dbcluster db usage`. */
@@ -62,7 +62,7 @@ export const addUsageCommand = (db: Command, environment: ProcessInit): void => 
     })
 }
 
-/** The counts of a database, and a table of its statements. @param width of the terminal; without it, nothing is cut */
+/** Formats the usage counters and the statements of a database. @param width the terminal's width. Without it, statements are not truncated */
 export const describeUsage = (name: string, usage: UsageResult, width?: number): string => {
   const counts = table([
     ['Reads', formatNumber(usage.reads), 'Rows returned', formatNumber(usage.rows_returned)],

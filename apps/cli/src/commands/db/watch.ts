@@ -62,7 +62,7 @@ const positionOf = (text: string): string | number | bigint => {
   return /^-?\d+\.\d+$/.test(text) ? Number(text) : text
 }
 
-/** The printer resolves when the output is written, so a slow pipe gets the newest result. */
+/** Returns a function that prints a result and waits until it is written. So a slow pipe gets the newest result instead of a backlog. */
 const printerOf = ({ json, mode, cursor }: WatchOptions): ((result: WatchResult<unknown>) => Promise<void>) => {
   const { stdout } = process
   const results = new Results(stdout, { mode: mode ?? (stdout.isTTY ? 'box' : 'list') })

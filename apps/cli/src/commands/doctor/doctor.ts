@@ -13,7 +13,7 @@ Examples:
   dbcluster doctor --rqlited ./rqlited
   dbcluster doctor --config /etc/dbcluster/node.yaml --json`
 
-/** `dbcluster doctor`: whether a node can run on this machine, with this rqlited and this configuration. */
+/** `dbcluster doctor`: checks whether a node can run on this machine, with the given rqlited and configuration. */
 export const addDoctorCommand = (program: Command, directory: string): void => {
   program
     .command('doctor')
@@ -27,7 +27,7 @@ export const addDoctorCommand = (program: Command, directory: string): void => {
     .option('--json', 'print the results as JSON')
     .addHelpText('after', MORE_HELP)
     .action(async (options: DoctorOptions) => {
-      // Other commands start faster without the code of the checks.
+      // Import the checks on demand, so that other commands start faster.
       const { runDoctor } = await import('./run.js')
       await runDoctor(options, directory)
     })

@@ -14,13 +14,13 @@ import { formatBytes } from '../../terminal/units.js'
 /** What a check found. */
 export type Finding = Omit<CheckResult, 'name' | 'status'> & { readonly status: CheckResult['status'] | 'skipped' }
 
-/** The finding of a check that threw. */
+/** Converts an error that a check has thrown into a finding with the status `failed`. */
 export const failure = (thrown: unknown): Finding => {
   const { message, hint = 'correct this, and run the command again' } = toDbClusterError(thrown)
   return { status: 'failed', message, hint }
 }
 
-/** The finding for a data directory or a network in which this release would be dormant. */
+/** Returns the warning that a data directory or a network is too old for this release, so that the node would serve nothing. */
 export const tooOld = (what: string, level: number): Finding => ({
   status: 'warning',
   message: `${what} has level ${level}, and this release serves nothing until its network has level ${OLDEST_LEVEL}`,
@@ -29,7 +29,7 @@ export const tooOld = (what: string, level: number): Finding => ({
 
 const isOlder = (version: string, than: string): boolean => version.localeCompare(than, 'en', { numeric: true }) < 0
 
-/** @param version such as `22.12.0` */
+/** Checks that the version of Node.js is supported. @param version a version such as `22.12.0` */
 export const checkNodeJs = (version: string): Finding => {
   const hint = 'install Node.js 22 or 24'
   if (isOlder(version, '20.19')) return { status: 'failed', message: `Node.js ${version} is older than 20.19`, hint }
@@ -44,10 +44,10 @@ interface SystemReport {
   readonly userLimits?: { readonly open_files?: { readonly soft: number | 'unlimited' } }
 }
 
-/** Call this before opening any socket, because the report does a name lookup for each open socket. */
+/** Returns Node.js's diagnostic report. Call this before opening any socket, because the report does a DNS lookup for each open socket. */
 const systemReport = (): SystemReport => process.report.getReport() as SystemReport
 
-/** Undefined on a system without glibc. */
+/** Returns the version of glibc, or undefined on a system without glibc. */
 export const glibcVersion = (): string | undefined => systemReport().header.glibcVersionRuntime
 
 /** Loads SQLite's native binding on demand, because other commands do not need it. */
@@ -72,10 +72,10 @@ export const checkLibc = async (): Promise<Finding> => {
   }
 }
 
-/** Only awake replicas take ports and files. */
+/** The maximum number of awake replicas on the node. Sleeping replicas do not count, because they use no ports or file descriptors. */
 const awakeMaxOf = ({ maxAwake, maxDatabases }: NodeConfig['database']): number => Math.min(maxAwake, maxDatabases)
 
-/** For each replica, a node has up to 32 connections and three open files. */
+/** The file descriptors to allow for each awake replica. A node needs up to 32 connections and three open files for it. */
 const FILES_PER_DATABASE = 40
 const FILES_BESIDE = 500
 
@@ -96,11 +96,11 @@ export const checkFileDescriptors = (config: NodeConfig | undefined): Finding =>
   }
 }
 
-/** No correct clock shows an earlier time: this program did not exist yet. */
+/** A clock that shows a time before this date is wrong, because this program did not exist then. */
 const EARLIEST_MS = Date.UTC(2026, 0)
 const CLOCK_SLACK_MS = 60_000
 
-/** Finds a clock that was never set, or was set back. The check `peers` compares it with those of other nodes. */
+/** Detects a system clock that was never set, or was set back. A separate check, `peers`, compares the clock with other nodes. */
 export const checkClock = async (config: NodeConfig | undefined): Promise<Finding> => {
   const nowMs = Date.now()
   const message = `it is ${new Date(nowMs).toISOString()}`
@@ -111,7 +111,7 @@ export const checkClock = async (config: NodeConfig | undefined): Promise<Findin
   return { status: 'warning', message: `${message}, but the node last started at ${started.mtime.toISOString()}`, hint }
 }
 
-/** Replicas start only with this much free space. */
+/** The minimum free disk space that a replica needs to start. */
 const FREE_MIN_BYTES = 32 * 1024 * 1024
 const FREE_WISE_BYTES = 1024 * 1024 * 1024
 
@@ -130,7 +130,7 @@ export const checkDataDirectory = async ({ node: { dataDir } }: NodeConfig): Pro
   return existing === dataDir ? { ...written, message } : { status: 'ok', message }
 }
 
-/** Writes and syncs a file, and leaves nothing behind. @param key of the configuration that names the directory */
+/** Tests a directory by writing, syncing and removing a file. @param key the configuration key that names the directory */
 export const checkWritable = async (directory: string, key: string): Promise<Finding> => {
   try {
     const probe = await mkdtemp(join(directory, '.doctor-'))

@@ -20,7 +20,7 @@ import { deriveKey, loadOrCreateKeys, type NetworkKeys, readIdentity, readSecret
 import { onWarnings } from '../../terminal/warnings.js'
 import { checkWritable, type Finding, failure, tooOld } from './machine.js'
 
-/* The checks of `dbcluster doctor` for what a node shares with others. They contact only what the configuration names. */
+/* The checks of `dbcluster doctor` for keys, peers and the backup store. They contact only addresses from the configuration. */
 
 const ANSWER_MS = 10_000
 const STORE_MS = 30_000
@@ -28,11 +28,11 @@ const STORE_MS = 30_000
 interface Membership {
   /** The bootstrap peers, without this node. */
   readonly others: readonly string[]
-  /** Undefined before the first start of a node that founds a network. */
+  /** The keys of the network. Undefined if the node will create a new network, and its keys, at its first start. */
   readonly keys: NetworkKeys | undefined
 }
 
-/** Reads the keys as a node does, and creates none. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
+/** Reads the keys in the same way as a node, but never creates missing keys. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
 const readMembership = async ({ node, network, discovery }: NodeConfig, logger: Logger): Promise<Membership> => {
   const identity = await readIdentity(join(node.dataDir, 'keys', 'identity.key'), logger)
   const others = discovery.bootstrapPeers.filter((peer) => !peer.endsWith(`/p2p/${identity?.peerId}`))
@@ -44,7 +44,7 @@ const readMembership = async ({ node, network, discovery }: NodeConfig, logger: 
   return { others, keys: await loadOrCreateKeys({ ...files, bootstrapPeers: others, firstStart: false, logger }) }
 }
 
-/** Whether the node has the keys that its start needs. */
+/** Checks that the node has the keys that it needs to start. */
 export const checkKeys = async (config: NodeConfig): Promise<Finding> => {
   const warnings: string[] = []
   const { keys } = await readMembership(
@@ -70,7 +70,7 @@ export const checkKeys = async (config: NodeConfig): Promise<Finding> => {
   return { status: 'ok', message }
 }
 
-/** Whether each bootstrap peer answers, with the same keys and about the same time. */
+/** Checks that each bootstrap peer responds, has the same keys as this node, and has a clock that shows about the same time. */
 export const checkPeers = async (config: NodeConfig, signal: AbortSignal): Promise<Finding> => {
   if (config.discovery.bootstrapPeers.length === 0) return NO_PEERS
   const { others, keys } = await readMembership(config, onWarnings()).catch(() => ({
@@ -93,7 +93,7 @@ export const checkPeers = async (config: NodeConfig, signal: AbortSignal): Promi
 
 const NO_PEERS: Finding = { status: 'skipped', message: 'discovery.bootstrap_peers names no other node' }
 
-/** The age of the token that detects a slow clock. A correct clock rejects it: a token is valid for a minute plus `auth.clock_tolerance`. */
+/** If a peer accepts a token of this age, its clock is behind, because a token is valid only for a minute plus `auth.clock_tolerance`. */
 const BEHIND_MS = 10 * 60_000
 const CENTURY_MS = 100 * 365 * 86_400_000
 
@@ -112,7 +112,7 @@ const checkPeer = async (
     connectTimeoutMs: ANSWER_MS,
   })
   const secret = deriveKey(keys.clusterKey, OPERATOR_PURPOSE, 32)
-  /** Undefined if the peer refuses a token of that time. */
+  /** Requests the network status with a token dated `offsetMs` from now. Returns undefined if the peer refuses the token. */
   const statusAt = async (offsetMs: number): Promise<NetworkStatus | undefined> => {
     const credential = createOperatorToken(secret, 'operator', Date.now() + offsetMs)
     try {
@@ -158,7 +158,7 @@ const checkPeer = async (
   }
 }
 
-/** Checks that the store is the one that the node remembers, that the node has all its keys, and that it can be written. */
+/** Checks that the backup store has not been replaced, that the node has all encryption keys of the store, and that the store is writable. */
 export const checkBackupStore = async ({ backup, node }: NodeConfig, signal: AbortSignal): Promise<Finding> => {
   if (backup === undefined)
     return {
@@ -178,7 +178,7 @@ export const checkBackupStore = async ({ backup, node }: NodeConfig, signal: Abo
       ? finding
       : { ...finding, message: `${finding.message}; the node encrypts with the key ${keys[0].id}` }
   if ('directory' in backup.store) {
-    // Test the directory directly. The store would create folders, which the node could not use if another user runs this command.
+    // Test the directory without the store's code, which would create folders. If another user runs this command, the node could not use them.
     const writable = await checkWritable(backup.store.directory, 'backup.directory')
     if (writable.status === 'failed') return writable
     await checkMarks(new DirectoryStore(backup.store.directory))

@@ -55,7 +55,7 @@ export const runDoctor = async (options: DoctorOptions, directory: string): Prom
 }
 
 interface Examination {
-  /** Where the command was typed. */
+  /** The directory in which the user typed the command. */
   readonly directory: string
   readonly report: Report
   readonly signal: AbortSignal
@@ -101,7 +101,7 @@ const examine = async (options: DoctorOptions, { directory, report, signal }: Ex
     return judgeVersion(binary)
   })
   if (binary === undefined) return
-  // If the reader does not load, the check `libc` has said why.
+  // Skip the remaining checks if SQLite's binding does not load. The check `libc` has already reported the reason.
   const reader = await loadReader().catch(() => undefined)
   if (reader === undefined) return
   await checkRqlited({
@@ -154,7 +154,7 @@ class Report {
     )
   }
 
-  /** @returns whether no check failed */
+  /** Prints the summary, or all results as JSON. @returns true unless a check has failed */
   end(): boolean {
     const namesOf = (wanted: Result['status']): readonly string[] =>
       this.#results.flatMap(({ name, status }) => (status === wanted ? name : []))

@@ -13,7 +13,7 @@ interface CreateOptions extends ConnectionOptions {
   readonly for: string | undefined
   readonly name: string | undefined
   readonly expires: number | undefined
-  /** `--no-create` */
+  /** False if the user gave `--no-create`. */
   readonly create: boolean
 }
 
@@ -29,7 +29,7 @@ interface TokenOptions extends ConnectionOptions {
   readonly expires: number | undefined
 }
 
-/** `dbcluster keys create|list|revoke|token`: API keys of a running network, without a restart of its nodes. */
+/** `dbcluster keys create|list|revoke|token`: manages the API keys of a running network. The nodes need no restart. */
 export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
   keyOptions(keys.command('create'))
     .description('create an API key, which works at once on every node')
@@ -57,7 +57,7 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
     .option('--no-create', 'the key may not create databases')
     .action(async ({ app, scope, database, for: endsWith, name, expires, create, ...connection }: CreateOptions) => {
       if (app === undefined && connection.url === undefined) throw appMissing()
-      // `createApiKey` only validates the app's name. Neither the key nor its hash depends on it, so a placeholder is enough.
+      // A placeholder is enough if the app is unknown. `createApiKey` validates the app's name, but does not use it in the key or the hash.
       const { key, record } = createApiKey({ app: app ?? 'any', scope, databases: database })
       const { key: made } = await withNetwork({ ...init, ...connection }, (ask) =>
         ask({
@@ -97,7 +97,7 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
     .description('revoke an API key for good, on every node')
     .option('--configured', 'the key is not on the list: it stands in auth.api_keys of a configuration', false)
     .action(async (id: string, { configured, ...connection }: ConnectionOptions & { readonly configured: boolean }) => {
-      // The whole key works too: an operator who finds a leaked key has no other form of it.
+      // Accept a whole API key as well as its id, because an operator who finds a leaked key may have only the key itself.
       const wanted = /^dbc_([A-Za-z0-9]+)_/.exec(id)?.[1] ?? id
       const { key } = await withNetwork({ ...init, ...connection }, async (ask) => {
         // Check that the key exists. The nodes revoke any id, so a typing error would report success and leave a leaked key valid.

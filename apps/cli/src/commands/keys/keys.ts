@@ -23,10 +23,10 @@ interface DataOption {
   readonly dir?: string
 }
 
-/** Hexadecimal digits of a fingerprint: enough to compare two copies by eye, useless to guess a key. */
+/** The length of a key's fingerprint in hexadecimal digits. It is enough to compare two keys by eye, and does not help to guess a key. */
 const FINGERPRINT_DIGITS = 16
 
-/** What the operator does after each step on one node. */
+/** The instructions that `keys rotate` prints for the operator after each step. */
 const AFTERWARDS = {
   prepare:
     'Copy that file (mode 0600) to the same place on every other node, and restart the nodes one after the other: they\n' +
@@ -43,7 +43,7 @@ interface ApiOptions {
   readonly database: readonly string[]
 }
 
-/** `dbcluster keys`: the secrets of a network, and API keys. */
+/** `dbcluster keys`: manages the secret keys of a network, and API keys. */
 export const addKeysCommand = (program: Command, environment: ProcessInit): void => {
   const keys = program.command('keys').description('create and show API keys and the keys of the network')
   const logger = createLogger({ level: 'warn' })

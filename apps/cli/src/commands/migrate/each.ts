@@ -1,12 +1,12 @@
 import type { Client, MigrateOptions, MigrationStatus, Migrations } from '@dbcluster/client'
 import { type DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 
-/** What was found in one database, or done to it. All lists hold names of migrations. */
+/** The result of inspecting or migrating one database. The lists identify migrations by their names. */
 export interface Outcome {
   readonly database: string
-  /** The migrations that this run has applied, even if a later one failed. */
+  /** The migrations that this command has applied. They are listed even if a later migration failed. */
   readonly applied: readonly string[]
-  /** The migrations that this run has recorded without running them. */
+  /** The migrations that this command has recorded as applied, without executing them. */
   readonly recorded: readonly string[]
   /** The migrations that the database has, but the folder lacks. */
   readonly missing: readonly string[]
@@ -18,7 +18,7 @@ export interface Outcome {
 
 const NOTHING = { applied: [], recorded: [], missing: [] }
 
-/** What is needed to work on one database. */
+/** The inputs for inspecting or migrating a database. */
 export interface Job {
   readonly client: Client
   readonly migrations: Migrations
@@ -36,14 +36,14 @@ export const inspectOne = async ({ client, migrations, options }: Job, database:
   }
 }
 
-/** Applies what a database lacks. Never throws. */
+/** Applies the pending migrations to a database. Returns an error as part of the outcome, and never throws. */
 export const migrateOne = async ({ client, migrations, options }: Job, database: string): Promise<Outcome> => {
   const applied: string[] = []
   try {
     const db = await client.database(database, { open: false })
     const onApplied = (name: string): void => void applied.push(name)
     const { recorded, missing, woke, notes } = await migrations.apply(db, { ...options, create: false, onApplied })
-    // Put the database back to sleep, or thousands of idle databases would evict those in use. A database that is in use by now refuses.
+    // Put the database back to sleep, so that thousands of idle databases do not evict busy ones. If it is now in use, this fails harmlessly.
     if (woke) await db.hibernate().catch(() => undefined)
     return { database, applied, recorded, missing, notes }
   } catch (error) {

@@ -11,22 +11,22 @@ export interface MigrationFolder {
   readonly skipped: readonly string[]
 }
 
-/** All files are in memory at once. */
+/** Limits the total size of the migration files, because they are all held in memory at once. */
 const FOLDER_MAX_BYTES = 256 * 1024 * 1024
 const SQL_FILE = /\.sql$/i
 /** Matches a file at the top level, a `migration.sql` or `up.sql` in a subfolder (Prisma, Drizzle, Diesel), or a Flyway file at any depth. */
 const MIGRATION = /^[^/]*$|^[^/]*\/(?:migration|up)\.sql$|\/(?:V\d[\d._]*|R)__[^/]*$/i
-/** With these, Drizzle and Prisma decide which files run, and in which order. */
+/** The files that Drizzle and Prisma use to decide which migrations run, and in which order. */
 const TOOL_FILES = ['meta/_journal.json', 'migration_lock.toml']
 const PROGRAM = /^V?\d[^/]*\.(?:go|[cm]?[jt]s|py|rb|java|kt|php|sh)$/i
-/** Limits the depth, because symbolic links may form a cycle. */
+/** Limits how deep subfolders are searched, because symbolic links may form a cycle. */
 const DEPTH_MAX = 5
 const LAYOUT_HINT = 'name the folder that has files such as 0001_create_users.sql, or folders with a migration.sql'
 
 /**
  * Reads and checks the migrations of a folder.
  * @param directory where the command was typed
- * @throws DbClusterError `INVALID_REQUEST` if it cannot be read or has none, `FILE_INVALID`
+ * @throws DbClusterError `INVALID_REQUEST` if the folder cannot be read or has no migrations; `FILE_INVALID`
  */
 export const readMigrationFolder = async (directory: string, given: string): Promise<MigrationFolder> => {
   const folder = resolve(directory, given)
@@ -37,7 +37,7 @@ export const readMigrationFolder = async (directory: string, given: string): Pro
       const message = `${join(given, path)} cannot be read: ${why}`
       throw new DbClusterError('INVALID_REQUEST', message, { hint: LAYOUT_HINT, cause })
     }
-  // Editors and macOS leave hidden files such as ._0001_users.sql.
+  // Skip hidden files, because editors and macOS leave files such as ._0001_users.sql behind.
   const namesIn = async (path: string): Promise<readonly string[]> =>
     (await readdir(join(folder, path)).catch(unreadable(path))).filter((name) => !name.startsWith('.')).sort()
   const statOf = (path: string) => stat(join(folder, path)).catch(unreadable(path))

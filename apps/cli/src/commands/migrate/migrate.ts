@@ -30,13 +30,13 @@ interface Options extends ConnectionOptions, MigrationRules, SelectorOptions {
   readonly json?: true
   readonly concurrency: number
   readonly maxFailures: number
-  /** In seconds. */
+  /** The time limit for one migration file in one database, in seconds. */
   readonly timeout: number
 }
 
 /** The exit code of `--status` if nothing has failed, but a database lacks a migration. */
 const PENDING_EXIT_CODE = 2
-/** Seconds between two lines of progress where there is no terminal. */
+/** How often to print a progress line if standard error is not a terminal. */
 const LOG_EVERY_SECONDS = 10
 
 const HELP = `
@@ -90,7 +90,7 @@ export const addMigrateCommand = (program: Command, init: ProcessInit): void => 
     })
 }
 
-/** Databases, and the filters that selected them if the user gave no names. */
+/** The databases to migrate. `filters` is set if the user selected them by filters instead of by name. */
 interface Targets {
   readonly names: readonly string[]
   readonly filters?: ListFilters
@@ -128,7 +128,7 @@ const goThrough = async ({ names, filters }: Targets, job: Job, options: Options
     line.clear()
     print(process.stderr, [text])
   }
-  // A closed pipe can end the command between two rounds. That must not look like success (invariant I15).
+  // Set a failure code if the process exits early (invariant I15). A closed output pipe can end it between two rounds of migrations.
   const onExit = (): void => {
     process.exitCode ||= 1
   }

@@ -5,42 +5,42 @@ import { listed } from '../../terminal/listed.js'
 import { withoutControls } from '../../terminal/text-width.js'
 import type { Outcome } from './each.js'
 
-/** What a run has found or done. */
+/** The result of one `dbcluster migrate` command. */
 export interface Run {
   readonly outcomes: readonly Outcome[]
-  /** Databases that the run did not begin, because of too many failures or for the reason in `unfinished`. */
+  /** The databases that the command did not try to migrate, either after too many failures or for the reason in `unfinished`. */
   readonly notTried: readonly string[]
   /** If set, the reason why newly created databases may still lack migrations. */
   readonly unfinished?: string
 }
 
-/** Characters of a statement that a dry run shows. */
+/** A dry run truncates each statement to this many characters. */
 const SHOWN_CHARS = 100
 
 /** A number with its noun: `1 database`, `1,000 databases`. */
 export const counted = (count: number, noun: string): string =>
   `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`
 
-/** What a run has changed in one database; undefined if nothing. */
+/** Lists the migrations that were applied or recorded in one database. Returns undefined if the database was not changed. */
 export const outcomeLine = ({ database, applied, recorded }: Outcome): string | undefined => {
   const parts = [...part('recorded', recorded), ...part('applied', applied)]
   return parts.length === 0 ? undefined : `${database}: ${parts.join('; ')}`
 }
 
-/** Whether a run has changed a database. */
+/** Whether the command has applied or recorded a migration in the database. */
 export const hasChanged = ({ applied, recorded }: Outcome): boolean => applied.length + recorded.length > 0
 
-/** Whether a run would change a database. */
+/** Whether `--status` or `--dry-run` found migrations that still have to be applied or recorded in the database. */
 export const isBehind = ({ status, error }: Outcome): boolean =>
   error === undefined && status !== undefined && status.pending.length + status.toRecord.length > 0
 
-/** The databases that a run would change, grouped by what it would do. */
+/** Lists the databases that have pending migrations. Databases that need the same migrations are grouped. */
 export const pendingLines = ({ outcomes }: Run): readonly string[] =>
   grouped(outcomes.filter(isBehind), ({ status }) =>
     [...part('to record', status?.toRecord ?? []), ...part('pending', status?.pending ?? [])].join('; '),
   ).flatMap(({ text, names }) => [text, `  in ${counted(names.length, 'database')}: ${listed(names)}`])
 
-/** The statements that a run would send to at least one database. */
+/** Lists the statements of each migration that is pending in at least one database. */
 export const statementLines = ({ outcomes }: Run, { list }: Migrations): readonly string[] => {
   const pending = new Set(outcomes.filter(isBehind).flatMap(({ status }) => status?.pending ?? []))
   return list
@@ -55,7 +55,7 @@ export const statementLines = ({ outcomes }: Run, { list }: Migrations): readonl
     ])
 }
 
-/** The notes, the migrations that the folder lacks, and the failures. Databases with the same message are grouped. */
+/** Lists warnings, applied migrations that are missing from the folder, and failures. Databases with the same message are grouped. */
 export const problemLines = ({ outcomes, notTried, unfinished }: Run): readonly string[] => {
   const failed = outcomes.filter(({ error }) => error !== undefined)
   const ahead = outcomes.filter(({ error, missing }) => error === undefined && missing.length > 0)
@@ -83,7 +83,7 @@ export const problemLines = ({ outcomes, notTried, unfinished }: Run): readonly 
   ]
 }
 
-/** The counts of a run, in one line. */
+/** Formats one line that says how many databases are migrated, pending, up to date, failed or not tried. */
 export const summaryLine = (run: Run): string => {
   const { databases, migrated, pending, up_to_date, failed, not_tried } = countsOf(run)
   const parts = Object.entries({ migrated, pending, 'up to date': up_to_date, failed, 'not tried': not_tried })
@@ -92,7 +92,7 @@ export const summaryLine = (run: Run): string => {
   return `${counted(databases, 'database')}: ${parts.join(', ')}`
 }
 
-/** A run as `--json` prints it. */
+/** Converts the result of the command into the object that `--json` prints. */
 export const runAsJson = (run: Run) => ({
   counts: countsOf(run),
   unfinished: run.unfinished,

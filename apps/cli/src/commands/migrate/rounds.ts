@@ -5,21 +5,21 @@ import { listed } from '../../terminal/listed.js'
 import type { Outcome } from './each.js'
 import { counted, hasChanged, type Run } from './report.js'
 
-/** The filters of a run, and the functions that migrate and report. */
+/** The inputs of `migrateInRounds`: the filters that select databases, and functions to migrate databases and to print a message. */
 export interface Rounds {
   readonly client: Client
   readonly filters: ListFilters
-  /** Migrates databases. After too many failures, it returns fewer outcomes than it got names. */
+  /** Migrates the named databases. It stops after too many failures, and returns no outcome for the remaining databases. */
   readonly migrate: (names: readonly string[]) => Promise<readonly Outcome[]>
   readonly note: (text: string) => void
 }
 
-/** Limits the rounds. If a template is not selected, new databases without the migrations would appear without end. */
+/** Limits the rounds of migration. If the filters omit a template, unmigrated copies of that template could keep appearing forever. */
 const ROUNDS_MAX = 10
 const POLL_MS = 250
 /** The longest wait for running jobs that create a database from a template (sign-ups) or as a branch. */
 const WAIT_MAX_MS = 600_000
-/** How long to wait for sign-ups if the credential cannot list jobs. A sign-up usually takes about a second. */
+/** How long to wait for running copies of a template if the command cannot see all jobs. A copy usually takes about a second. */
 const UNSEEN_MS = 10_000
 
 /**
@@ -34,7 +34,7 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
     notTried: left,
     ...(unfinished && { unfinished }),
   })
-  /** @returns the databases that it has changed */
+  /** Migrates a batch of databases and stores their outcomes. @returns the names of the databases that were changed */
   const work = async (batch: readonly string[]): Promise<readonly string[]> => {
     const done = await migrate(batch)
     for (const outcome of done) outcomes.set(outcome.database, outcome)
@@ -46,7 +46,7 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
     const unseenUntilMs = templates.length === 0 ? 0 : performance.now() + UNSEEN_MS
     const changed = new Set([...templates, ...(await work(todo.filter((name) => !isTemplate(name))))])
     const left = todo.filter((name) => !outcomes.has(name))
-    // In round 1, wait for copies of any selected database. An earlier run may have migrated a template while it was being copied.
+    // In round 1, also wait for copies of unchanged databases, because an earlier command may have migrated a template during a copy.
     const sources = round === 1 ? new Set(todo) : changed
     if (left.length > 0 || sources.size === 0) return end(left)
     try {
@@ -67,7 +67,7 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
   }
 }
 
-/** Guesses which databases are templates, because nothing marks them. A wrong guess only costs another round. */
+/** Guesses which databases are templates, because nothing marks them. A wrong guess only costs another round of migrations. */
 const findTemplates = async ({ client, filters }: Rounds): Promise<(name: string) => boolean> => {
   const recent = await client.jobs.list({ limit: LIMITS.jobsListed }).catch(() => undefined)
   const sources = recent?.jobs.flatMap(({ kind, source }) => (kind === 'create' && source) || []) ?? []
@@ -76,7 +76,7 @@ const findTemplates = async ({ client, filters }: Rounds): Promise<(name: string
 }
 
 /**
- * Waits for jobs that may have copied one of `sources` before its migration. Their new databases are not listed yet.
+ * Waits for jobs that may have copied one of `sources` before its migration, because a copy is not listed until its job ends.
  * @returns the databases that are still being created, and whether all jobs were visible
  */
 const waitForCopies = async (
@@ -88,7 +88,7 @@ const waitForCopies = async (
   for (;;) {
     const list = await client.jobs.list({ state: 'running', limit: LIMITS.jobsListed }).catch((error: unknown) => {
       const { code } = toDbClusterError(error)
-      // A release that cannot list jobs cannot create databases from templates either.
+      // Assume that no copy is running. A server that is too old to list jobs cannot create databases from templates either.
       if (code === 'UPGRADE_REQUIRED') return { jobs: [], unreachable: [] }
       if (code === 'FORBIDDEN') return undefined
       throw error

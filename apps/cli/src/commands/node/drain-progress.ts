@@ -3,9 +3,9 @@ import { QUARANTINE_LEVEL } from '@dbcluster/protocol/internal'
 import { labelsFrom } from '../../connection/find-node.js'
 import { describeRepairs } from '../../terminal/describe-nodes.js'
 
-/** How often to report that a drain makes no progress, with the replicas that stay and what to do. */
+/** How often to report that a drain makes no progress. The report names the remaining replicas and gives advice. */
 const TELL_MS = 60_000
-/** How long to wait for a drain without progress. Copying a large database takes less. */
+/** The command stops waiting if no replica has moved for this long. Even a large database is copied in less time. */
 const GIVE_UP_MS = 15 * 60_000
 /** How many databases to name in one line. */
 const NAMES = 5
@@ -18,7 +18,7 @@ export class DrainProgress {
   #toldMs: number
   #wasDraining = false
 
-  /** @param about the node's replicas when the drain began, and the current time of a monotonic clock */
+  /** @param about has the node's number of replicas at the start of the drain, and the current time of a monotonic clock */
   constructor(peerId: string, about: { readonly databases: number; readonly nowMs: number }) {
     this.#peerId = peerId
     this.#left = about.databases
@@ -32,7 +32,7 @@ export class DrainProgress {
   }
 
   /**
-   * @returns lines for the operator
+   * Updates the progress from the current status of the nodes. @returns the lines to print for the operator
    * @throws DbClusterError `CONFLICT` when an operator undid the drain, `TIMEOUT` when nothing moved for 15 minutes
    */
   look(nodes: readonly NodeStatus[], nowMs: number, repairs?: RepairProgress): readonly string[] {
@@ -63,8 +63,8 @@ export class DrainProgress {
 }
 
 /**
- * What is left on a drained node without replicas.
- * @returns undefined while it has more to delete
+ * Describes the data that remains in the quarantine folder of a drained node, after all its replicas have moved.
+ * @returns undefined while the node still has files to delete from that folder
  * @throws DbClusterError `CONFLICT` when an operator undid the drain, `TIMEOUT` after 15 minutes
  */
 export const quarantineOf = (
@@ -79,7 +79,7 @@ export const quarantineOf = (
     return `It has no replicas. Its data_dir/quarantine may have the only copy of rows of ${kept.join(', ')}: save what you need.`
   if (waiting === undefined && level < QUARANTINE_LEVEL)
     return 'It has no replicas. Before release 0.5.0, their rows stay in its data_dir/quarantine.'
-  // Wait before concluding that the drain was undone. The node that answers may not know of a new drain yet.
+  // Wait before concluding that the drain was undone, because the responding node may not know yet that the drain has begun.
   if (node !== undefined && node.draining !== true && waitedMs >= TELL_MS) throw undone(node, nodes)
   if (waitedMs < GIVE_UP_MS) return undefined
   throw new DbClusterError(
@@ -91,7 +91,7 @@ export const quarantineOf = (
   )
 }
 
-/** `1 replica`, `2 replicas` */
+/** Formats a number of replicas: `1 replica`, `2 replicas`. */
 export const replicas = (count: number): string => (count === 1 ? '1 replica' : `${count} replicas`)
 
 const namesOf = (node: NodeStatus | undefined): string => {
@@ -101,7 +101,7 @@ const namesOf = (node: NodeStatus | undefined): string => {
   return `: ${names.slice(0, NAMES).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
 }
 
-/** Why the drain makes no progress, as far as the status of the nodes shows it, and what an operator can do. */
+/** Uses the status of the nodes to explain why the drain makes no progress, and what an operator can do. */
 const adviceFor = (peerId: string, nodes: readonly NodeStatus[]): string => {
   const own = nodes.find((node) => node.peer_id === peerId)
   if (own === undefined || own.health !== 'healthy')

@@ -9,7 +9,7 @@ import { DrainProgress, quarantineOf, replicas } from './drain-progress.js'
 
 /** How often to check the progress of a drain. */
 const LOOK_EVERY_MS = 1_000
-/** After this many polls, the command explains why it is waiting. The quarantine is usually empty sooner. */
+/** After this many polls, the command says that it is waiting for the node to empty its quarantine. Usually the node is done sooner. */
 const QUIET_LOOKS = 5
 
 const NODE_ARGUMENT = 'name of the node, or the beginning of its peer id'
@@ -18,7 +18,7 @@ interface DataOption {
   readonly dataDir?: string
 }
 
-/** `dbcluster node`: the nodes of a network, for operators. */
+/** `dbcluster node`: lets operators list, drain and remove the nodes of a network. */
 export const addNodeCommand = (program: Command, environment: Environment): void => {
   const node = program
     .command('node')
@@ -80,7 +80,7 @@ export const addNodeCommand = (program: Command, environment: Environment): void
     )
 }
 
-/** Waits until a node without replicas has emptied its quarantine. @returns what is left on it */
+/** Waits until a drained node has emptied its quarantine folder. @returns a message that says which data remains on the node */
 const emptied = async (line: OperatorLine, peerId: string): Promise<string> => {
   const sinceMs = performance.now()
   for (let looks = 1; ; looks += 1) {
@@ -94,7 +94,6 @@ const emptied = async (line: OperatorLine, peerId: string): Promise<string> => {
   }
 }
 
-/** The node that the command line names. */
 const find = async (
   line: OperatorLine,
   given: string,

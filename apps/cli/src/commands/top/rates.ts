@@ -5,12 +5,12 @@ import { cutTo } from '../../terminal/text-width.js'
 import { formatBytes } from '../../terminal/units.js'
 import { alignRight, formatDuration, formatNumber } from '../../terminal/usage-figures.js'
 
-/** The counts of the databases at one moment. */
+/** The usage counters of the databases at one moment. */
 export interface Sample {
   readonly atMs: number
-  /** By full name. */
+  /** The sampled databases, keyed by full name (`app_database`). */
   readonly databases: ReadonlyMap<string, DatabaseSummary>
-  /** All databases, also those that the sample leaves out. */
+  /** The total number of databases, including databases that are not in the sample. */
   readonly total: number
   readonly silentNodes: readonly string[]
 }
@@ -38,7 +38,7 @@ export interface Rates {
   readonly silent_nodes: readonly string[]
 }
 
-/** The orders of the table: the figure that each one sorts by. */
+/** Maps each sort order of `dbcluster top` to the value that it sorts by. */
 export const TOP_SORTS = {
   time: (one: DatabaseRates): number => one.time_ms_per_second,
   requests: (one: DatabaseRates): number => one.reads_per_second + one.writes_per_second,
@@ -49,7 +49,7 @@ export const TOP_SORTS = {
 
 export type TopSort = keyof typeof TOP_SORTS
 
-/** Samples one page of the databases with the most requests. If there are more, it adds a page of those that are awake. */
+/** Reads the counters of the databases with the most requests. If not all databases fit on one page, it also reads a page of awake databases. */
 export const takeSample = async (ask: AskNetwork, filters: DatabasePageRequest): Promise<Sample> => {
   const request = { op: 'databases', sort: 'requests', limit: LIMITS.databasesPerPage, ...filters } as const
   const { databases, total, silent_nodes } = await ask<'databases'>(request)
@@ -59,17 +59,17 @@ export const takeSample = async (ask: AskNetwork, filters: DatabasePageRequest):
   return { atMs, databases: all, total, silentNodes: silent_nodes }
 }
 
-/** The rates between two samples. They are 0 where the samples cannot be compared. */
+/** Computes the rates per second between two samples. A database gets rates of 0 if its counters cannot be compared. */
 export const ratesBetween = (before: Sample, after: Sample): Rates => {
   const seconds = (after.atMs - before.atMs) / 1_000
-  // Skip this interval if a silent node answers again, because all its counts would appear as one jump.
+  // Report rates of 0 if an unreachable node responds again, because its total counts would look like the activity of one interval.
   const isComparable = before.silentNodes.every((peerId) => after.silentNodes.includes(peerId))
   const databases = [...after.databases].map(([name, now]): DatabaseRates => {
     const earlier = before.databases.get(name)
     const isKnown = isComparable && (earlier !== undefined || before.databases.size >= before.total)
     const rate = (count: (one: DatabaseSummary) => number): number => {
       const change = isKnown ? count(now) - (earlier === undefined ? 0 : count(earlier)) : 0
-      // Counts fall when a node restarts.
+      // Treat a negative change as 0, because the counters fall when a node restarts.
       return Math.round((Math.max(0, change) / seconds) * 1_000) / 1_000
     }
     return {
@@ -92,23 +92,23 @@ export const ratesBetween = (before: Sample, after: Sample): Rates => {
   }
 }
 
-/** The same rates, the largest first. */
+/** Returns a copy of the rates with the databases sorted by `sort`, in descending order. */
 export const sortRates = (rates: Rates, sort: TopSort): Rates => ({
   ...rates,
   databases: [...rates.databases].sort((a, b) => TOP_SORTS[sort](b) - TOP_SORTS[sort](a)),
 })
 
-/** How much of the rates is shown. */
+/** The size limits for the table of rates. */
 export interface RatesLayout {
   readonly rowsMax: number
-  /** Names are cut so that the table fits. @default any */
+  /** The maximum width of the table. Database names are truncated to fit. @default any */
   readonly width?: number
 }
 
-/** Names keep at least this many cells. */
+/** Database names are never truncated to less than this width. */
 const NAME_MIN_CELLS = 12
 
-/** A line of sums, an empty line, and a table of the first databases. */
+/** Formats the rates as a line of totals, an empty line, and a table of the first `rowsMax` databases. */
 export const describeRates = (rates: Rates, { rowsMax, width = Number.POSITIVE_INFINITY }: RatesLayout): string[] => {
   const { databases, total, silent_nodes } = rates
   const sum = (sort: TopSort): string => formatNumber(databases.reduce((all, one) => all + TOP_SORTS[sort](one), 0))

@@ -8,12 +8,12 @@ const [HOME, CLEAR_LINE, CLEAR_BELOW] = ['\x1b[H', '\x1b[2K', '\x1b[J']
 /** q, Escape, Ctrl-C and Ctrl-D. */
 const QUIT_KEYS = ['q', 'Q', '\x1b', '\x03', '\x04']
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-/** The lines above the rows: the sums, the help for keys, an error, and the header. */
+/** The number of lines above the table's rows: the totals, the keyboard help, an error message, and the header. */
 const FIXED_LINES = 4
 
 const SORTS = Object.keys(TOP_SORTS) as TopSort[]
 
-/** The live table of `dbcluster top`. The user changes the sort order by pressing its first letter. */
+/** The live table of `dbcluster top`. The user selects a sort order by typing the first letter of the order's name. */
 export class TopScreen {
   readonly #input: ReadStream
   readonly #output: WriteStream
@@ -41,7 +41,7 @@ export class TopScreen {
     this.#draw()
   }
 
-  /** Leaves the terminal as it was. */
+  /** Restores the terminal to its state before `open`. */
   close(): void {
     this.#onQuit()
     for (const signal of SIGNALS) process.off(signal, this.#onQuit)
@@ -56,7 +56,7 @@ export class TopScreen {
     this.#draw()
   }
 
-  /** Shows why there are no new rates. The last ones stay. */
+  /** Shows why the rates could not be updated. The previous rates stay on the screen. */
   showProblem(message: string): void {
     this.#problem = `No new figures: ${withoutControls(message)}`
     this.#draw()
@@ -65,7 +65,7 @@ export class TopScreen {
   readonly #onQuit = (): void => this.#quit.abort()
 
   readonly #onKeys = (keys: string): void => {
-    // An arrow key is a sequence that begins with Escape.
+    // Treat an escape sequence as one key. Otherwise an arrow key, whose sequence begins with Escape, would quit the command.
     for (const key of keys.startsWith('\x1b') ? [keys] : keys) {
       if (QUIT_KEYS.includes(key)) return this.#onQuit()
       this.#sort = SORTS.find((sort) => sort[0] === key) ?? this.#sort
@@ -75,13 +75,13 @@ export class TopScreen {
 
   readonly #draw = (): void => {
     if (this.signal.aborted) return
-    // A terminal that does not know its size reports 0.
+    // Fall back to 80 by 24, because a terminal that does not know its size reports 0.
     const [width, height] = [this.#output.columns || 80, this.#output.rows || 24]
     const layout = { rowsMax: Math.max(0, height - FIXED_LINES), width }
     const [head = 'Measuring', , ...rows] = this.#rates ? describeRates(sortRates(this.#rates, this.#sort), layout) : []
     const keys = `Sorted by ${this.#sort}. Keys: ${SORTS.map((sort) => `${sort[0]} ${sort}`).join(', ')}, q quit`
     const lines = [head, keys, this.#problem, ...rows].slice(0, height)
-    // The cursor stays on the last cell of a full line, so the screen is cleared from the line below.
+    // Move to the next line before clearing the rest of the screen. After a full line, the cursor is on the last character and would erase it.
     const rest = lines.length < height ? `\r\n${CLEAR_BELOW}` : ''
     this.#output.write(`${HOME}${lines.map((line) => `${CLEAR_LINE}${cutTo(line, width)}`).join('\r\n')}${rest}`)
   }
