@@ -6,17 +6,17 @@ import type { InviteResult, JoinRole, Logger } from '@dbcluster/protocol'
 import type { DatabaseComponents } from '@dbcluster/replica'
 import type { Remains, RemovedReplicas, ReplicaLogs, ReplicaSizes } from '@dbcluster/rqlite'
 
-/** How much of a node one credential, and one database, may take: the section `limits` of its configuration. */
+/** Limits on how much of a node one credential or one database may use. They come from the section `limits` of the node's configuration. */
 export interface AdmissionLimits {
-  /** Requests per second of one credential on this node; 0: no limit. */
+  /** The maximum requests per second of one credential on this node. 0 means no limit. */
   readonly keyRatePerSecond: number
-  /** Requests of one credential that this node works on at once. */
+  /** The maximum number of concurrent requests of one credential on this node. */
   readonly keyConcurrency: number
-  /** Requests per second to one database on this node; 0: no limit. */
+  /** The maximum requests per second to one database on this node. 0 means no limit. */
   readonly databaseRatePerSecond: number
-  /** Requests to one database that this node works on at once. */
+  /** The maximum number of concurrent requests to one database on this node. */
   readonly databaseConcurrency: number
-  /** Databases of one app; 0: no limit. */
+  /** The maximum number of databases of one app. 0 means no limit. */
   readonly databasesPerApp: number
   /** The size limit of an imported file. */
   readonly importMaxBytes: number
@@ -27,15 +27,15 @@ export interface AdminComponents extends DatabaseComponents {
   readonly coordinator: DatabaseComponents['coordinator'] &
     Pick<Coordinator, 'databases' | 'nodes' | 'roster' | 'admitted' | 'key' | 'keys'> &
     Pick<Coordinator, 'countDatabases' | 'records' | 'requireLevel' | 'upgradeWait'>
-  /** Where the coordinator finds the files that databases begin from, as `ID.sqlite`. */
+  /** The directory in which the coordinator finds seeds: the files that new databases start from. Each is named `ID.sqlite`. */
   readonly seedsDirectory: string
-  /** The disk space of the replicas here. */
+  /** Measures the disk space that each replica on this node uses. */
   readonly sizes: Pick<ReplicaSizes, 'of'>
   /** Replicas in this node's quarantine whose databases were deleted or replaced, the oldest first. */
   readonly removedReplicas: Pick<RemovedReplicas, 'list'>
   /** Lists this node's whole quarantine. If undefined, the status of a drained node omits the quarantine. */
   readonly remains: Pick<Remains, 'list'> | undefined
-  /** Takes images of replicas, and replays histories. Undefined if the node cannot read the log of its rqlited. */
+  /** Copies a replica at an exact Raft index, and replays archived writes. Undefined if the node cannot read the log of its rqlited. */
   readonly logs: Pick<ReplicaLogs, 'takeImage' | 'replay'> | undefined
   /** The SQLite version of this node's rqlited. A restore warns if the history was written with another version. */
   readonly sqliteVersion: string | undefined
@@ -43,7 +43,7 @@ export interface AdminComponents extends DatabaseComponents {
   readonly backups: Backups | undefined
   /** Answers requests for usage, health and capacity. */
   readonly monitor: Answers
-  /** Stores invitations for other machines. */
+  /** Stores the invitations that let other machines join the network. */
   readonly inviter: { invite(role: JoinRole, hash: string): Promise<InviteResult> }
   readonly logger: Logger
   readonly authenticator: Authenticator

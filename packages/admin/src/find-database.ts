@@ -5,7 +5,7 @@ import type { AdminComponents } from './components.js'
 const CREATED_BY =
   'exec, query, transaction, schema and create-table create it on first access; list shows what is there'
 
-/** @throws DbClusterError `DATABASE_NOT_FOUND` */
+/** Returns the metadata record of a database of the caller's app. @throws DbClusterError `DATABASE_NOT_FOUND` */
 export const existing = (
   { coordinator }: Pick<AdminComponents, 'coordinator'>,
   { principal }: RequestContext,
@@ -16,7 +16,7 @@ export const existing = (
   return record
 }
 
-/** Accepts a deleted database too, because its history remains. @throws DbClusterError `DATABASE_NOT_FOUND` if no database has ever had the name */
+/** Checks that a database exists or once existed, because its history remains after a deletion. @throws DbClusterError `DATABASE_NOT_FOUND` */
 export const checkHasExisted = (
   { coordinator }: Pick<AdminComponents, 'coordinator'>,
   name: string,
@@ -29,7 +29,7 @@ export const checkHasExisted = (
   )
 }
 
-/** The error for a forwarded request whose database the sender knows, but this node does not know yet. */
+/** The error for a forwarded request about a database that is not in this node's metadata yet. */
 export const notKnownYet = (name: string): DbClusterError =>
   new DbClusterError('NOT_REPLICA', `this node does not know ${name} yet`)
 

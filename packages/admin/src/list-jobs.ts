@@ -22,7 +22,7 @@ export interface JobListComponents extends Pick<AdminComponents, 'coordinator' |
 }
 
 /**
- * The jobs of all nodes; for a forwarded request, those of this node.
+ * Lists the jobs of all nodes. If another node forwarded the request, lists only the jobs of this node.
  * @throws DbClusterError `FORBIDDEN`
  */
 export const listJobs = async (
@@ -32,7 +32,7 @@ export const listJobs = async (
 ): Promise<JobList> => {
   const { principal, hops } = context
   const { job, state, limit = LIMITS.jobsListedDefault } = operation
-  // Listing needs the scope admin, because it reveals ids, and any credential of a database can cancel a job by its id.
+  // Listing needs the `admin` scope, because it reveals job ids. With an id, any credential for the database can cancel the job.
   if (job === undefined) authorize(principal, 'admin')
   const members = hops > 0 ? [] : (coordinator.roster?.members ?? [])
   const others = members.map(({ peerId }) => peerId).filter((peerId) => peerId !== network.peerId)

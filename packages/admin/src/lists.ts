@@ -15,7 +15,7 @@ export const listDatabases = async (
   return { databases: items.map(({ name }) => splitInternalName(name).database), ...paged }
 }
 
-/** What a request selects. An operator sees all apps, or the one in `app`. @throws DbClusterError `INVALID_VALUE`, `INVALID_NAME` */
+/** Selects the databases for a list request. An operator sees all apps, unless `app` is set. @throws DbClusterError `INVALID_VALUE`, `INVALID_NAME` */
 export const selectionFor = (
   network: Network,
   principal: Principal,
@@ -23,7 +23,7 @@ export const selectionFor = (
 ): Selection =>
   new Selection(viewOf(principal, principal.operator === true ? request.app : undefined), request, nodesUp(network))
 
-/** Peer ids of this node, and of the connected ones that have not failed their health checks. */
+/** The peer ids of this node and of all connected nodes that have not failed their health checks. */
 export const nodesUp = (network: Network): ReadonlySet<string> =>
   new Set([
     network.peerId,

@@ -1,16 +1,16 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
 /*
- * A seed's id has 32 hex digits. If a database is restored under its own name, this many leading digits come from the id of the backup's network.
- * The decree thus records the origin of the data without a new field, which older nodes would refuse.
+ * How many of the 32 hex digits of a seed's id come from the id of the backup's network, when a database is restored under its own name.
+ * The decree contains the seed's id, so it records the origin of the data without a new field, which older nodes would refuse.
  */
 const NETWORK_CHARS = 12
 
-/** The id of a seed that holds a backup of this network. */
+/** Replaces the first digits of a seed's id with those of `network`, to record which network the backup came from. */
 export const withNetwork = (seed: string, network: string | undefined): string =>
   network === undefined ? seed : network.slice(0, NETWORK_CHARS) + seed.slice(NETWORK_CHARS)
 
-/** Whether the decree names this seed, ignoring the digits that may identify a network. */
+/** Whether a database was created from the seed file with this id. Ignores the first digits of the id, which may identify a network. */
 export const hasSeed = ({ decree }: DatabaseRecord, seed: string): boolean =>
   decree.seed?.slice(NETWORK_CHARS) === seed.slice(NETWORK_CHARS)
 

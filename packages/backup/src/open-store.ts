@@ -6,23 +6,23 @@ import { S3Store } from './s3/s3-store.js'
 import type { BackupStore } from './store/backup-store.js'
 import { DirectoryStore } from './store/directory-store.js'
 
-/** A bucket whose secret is given, or is in a file. */
+/** The settings of an S3 bucket. The secret key is given either directly or as the path of a file. */
 interface BucketSettings extends Omit<S3Config, 'secretAccessKey'> {
   readonly secretAccessKey: string | undefined
   readonly secretAccessKeyFile: string | undefined
 }
 
-/** An absolute directory, or a bucket. */
+/** Where backups are stored: in a directory, given as an absolute path, or in an S3 bucket. */
 export type StoreSettings = { readonly directory: string } | { readonly s3: BucketSettings }
 
-/** What opening a store needs. */
+/** What a node needs to open the backup store. */
 export interface StoreComponents {
   /** Resolves to undefined if the file does not exist. */
   readonly readSecretFile: (path: string, logger: Logger) => Promise<string | undefined>
   readonly logger: Logger
 }
 
-/** @throws DbClusterError `KEY_MISSING` without the secret of a bucket, and what `readSecretFile` throws */
+/** Opens the backup store. @throws DbClusterError `KEY_MISSING` if the bucket's secret key is missing, and the errors of `readSecretFile` */
 export const openBackupStore = async (store: StoreSettings, components: StoreComponents): Promise<BackupStore> => {
   if (!('directory' in store))
     return new S3Store({ ...store.s3, secretAccessKey: await secretOf(store.s3, components) })
@@ -36,7 +36,7 @@ export const openBackupStore = async (store: StoreSettings, components: StoreCom
   return new DirectoryStore(directory)
 }
 
-/** @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
+/** Reads the encryption keys for backups from a file. @throws DbClusterError `KEY_MISSING`, `KEY_INVALID` */
 export const readBackupKeys = async (
   file: string,
   { readSecretFile, logger }: StoreComponents,

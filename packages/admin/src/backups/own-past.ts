@@ -7,11 +7,11 @@ export interface PastCopy {
   readonly network?: string | undefined
 }
 
-/** The first generation of a name that a credential may access. Undefined if it may access all generations, even those of other networks. */
+/** The first generation of a database that a credential may access. Undefined if it may access all generations, even those of other networks. */
 export const firstGenerationOf = ({ life, since }: Principal, database: string): number | undefined =>
   life ?? (since !== undefined && Object.hasOwn(since, database) ? since[database] : undefined)
 
-/** Returns a filter that accepts the copies that a credential may read, and rejects the copies of other owners of the same name. */
+/** Returns a filter that accepts only the copies that a credential may read. It rejects those of other owners of the same database name. */
 export const ownPastOf = (
   { coordinator }: { readonly coordinator: Pick<Coordinator, 'record' | 'roster'> },
   principal: Principal,
@@ -19,14 +19,14 @@ export const ownPastOf = (
 ): ((copy: PastCopy) => boolean) => {
   const first = firstGenerationOf(principal, database)
   if (first === undefined) return () => true
-  // Stop at the generation that this node knows. If the node has missed a deletion, later backups belong to the name's next owner.
+  // If the credential ends with its database, reject generations that this node does not know yet: they may belong to the name's next owner.
   const known = coordinator.record(internalName(principal.app, database))?.decree.generation ?? 0
   const last = principal.life === undefined ? Number.POSITIVE_INFINITY : known
   const own = coordinator.roster?.networkId
   return ({ generation, network = own }) => network === own && generation >= first && generation <= last
 }
 
-/** The error for a request that would touch the backups of another owner of the same name. */
+/** The error for a request that would touch the backups of another owner of the same database name. */
 export const notOwnPast = (database: string, what: string): DbClusterError =>
   new DbClusterError('FORBIDDEN', `the credential is for the present database ${database}, so it cannot ${what}`, {
     hint: 'use a credential for all databases of the app',

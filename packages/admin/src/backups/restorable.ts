@@ -4,12 +4,12 @@ import { holdersOf, peerAnswers, type RequestContext } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 import { firstGenerationOf, ownPastOf } from './own-past.js'
 
-/** Where a node finds the copies of a database. */
+/** What a node needs to find the copies of a database. */
 export type RestorableComponents = Pick<AdminComponents, 'backups' | 'coordinator' | 'network' | 'removedReplicas'>
 
 /** Time limit for other nodes to list their quarantine. */
 const ANSWER_WITHIN_MS = 5_000
-/** Time limit for the replicas of a deleted database to reach the quarantine. A replica that was lost never does. */
+/** How long to wait for the replicas of a deleted database to reach the quarantine. The wait needs a limit, because a lost replica never arrives. */
 const REMOVAL_WITHIN_MS = 10_000
 const REMOVAL_POLL_MS = 200
 
@@ -32,7 +32,7 @@ export const restorableOf = async (
 
 /**
  * Like {@link restorableOf}, but first waits for the replicas of a deleted or replaced database to reach the quarantine.
- * The deletion is confirmed before those replicas stop, and only they have the last writes.
+ * The wait is needed because a deletion is confirmed before those replicas stop, and only they have the last writes.
  */
 export const restorableOnceRemoved = async (
   node: RestorableComponents,
@@ -68,8 +68,8 @@ const isBeingRemoved = (
 }
 
 /**
- * The nodes that last reported a replica of the name's previous database. A node without a replica of the new database never updates its report.
- * So that node counts only while the store still lacks the final backup.
+ * The nodes whose last report is about a replica of the previous database with this name. A node without a replica of the new database
+ * is included only while the store lacks the final backup, because such a node never updates its report.
  */
 const formerHolders = (record: DatabaseRecord, awaitsLastCopy: boolean): readonly string[] =>
   Object.entries(record.replicas)
@@ -109,7 +109,7 @@ const inQuarantine = async (
         stored_bytes: bytes,
         generation,
         ...(position && { position }),
-        // A file that cannot be read must not hide the other copies.
+        // Treat an unreadable file as not empty, so that its error does not fail the whole listing.
         ...((await hasHadTable(file).catch(() => true)) ? {} : { empty: true as const }),
         quarantine: { peer_id: network.peerId, rank },
       })),

@@ -6,7 +6,7 @@ export interface Definition extends Pick<SchemaChange, 'type' | 'name'> {
   readonly sql: string
 }
 
-/** A part of a definition: as it is shown, and as it is compared. */
+/** One line of a CREATE statement. `text` is shown to the user, and `key` is the normalized form that is compared. */
 interface Line {
   readonly text: string
   readonly key: string
@@ -14,7 +14,7 @@ interface Line {
 
 const TYPES: readonly Definition['type'][] = ['table', 'index', 'view', 'trigger']
 
-/** The changes that lead from one schema to another. The time is linear in their size, apart from the sorting. */
+/** Lists the differences between two schemas. Apart from the sorting, the running time is linear in the size of the schemas. */
 export const compareSchemas = (
   before: readonly Definition[],
   after: readonly Definition[],
@@ -32,7 +32,7 @@ export const compareSchemas = (
   return changes.sort((a, b) => TYPES.indexOf(a.type) - TYPES.indexOf(b.type) || (a.name < b.name ? -1 : 1))
 }
 
-/** SQLite ignores the case of ASCII letters only. */
+/** Converts only ASCII letters to lower case, because SQLite ignores the case of only those letters. */
 const folded = (name: string): string => name.replace(/[A-Z]+/g, (letters) => letters.toLowerCase())
 
 const byName = (definitions: readonly Definition[]): ReadonlyMap<string, Definition> =>
@@ -41,11 +41,11 @@ const byName = (definitions: readonly Definition[]): ReadonlyMap<string, Definit
 /** The tokens of one line. */
 interface Part {
   readonly tokens: readonly Token[]
-  /** Whether it is a column or a constraint of a table. */
+  /** Whether the line defines a column or a constraint of a table. */
   readonly isInList: boolean
 }
 
-/** A table gets a line for each column and constraint, and a trigger one for each statement. */
+/** Splits a CREATE statement into lines: one for each column or constraint of a table, and one for each statement of a trigger. */
 const partsOf = ({ sql, type }: Definition): readonly Part[] => {
   const parts: Part[] = []
   let tokens: Token[] = []
@@ -68,7 +68,7 @@ const partsOf = ({ sql, type }: Definition): readonly Part[] => {
   return parts
 }
 
-/** The folded names of an object and of its columns. */
+/** The names of a schema object and of its columns, in lower case. */
 const namesIn = (definition: Definition): readonly string[] => {
   const firsts = partsOf(definition).flatMap(({ tokens, isInList }) => (isInList ? tokens.slice(0, 1) : []))
   return [definition.name, ...firsts.map((token) => unquoted(definition.sql, token))].map(folded)
@@ -92,8 +92,8 @@ const DEFAULT_KEYWORD = /^(?:null|true|false|current_(?:date|time|timestamp))$/
 const BEFORE_NAME = /^(?:constraint|collate|references|as|\.)$/
 
 /**
- * Normalizes tokens for the comparison: names lose their case, and strings keep it.
- * SQLite also treats a word after DEFAULT as a string, and likewise a double-quoted text that names nothing.
+ * Normalizes tokens for the comparison: names become lower case, and strings stay unchanged.
+ * As in SQLite, two more things count as strings: a bare word after DEFAULT, and double-quoted text that is not a known name.
  */
 const keysOf = (sql: string, tokens: readonly Token[], names: ReadonlySet<string>): readonly string[] => {
   const words = tokens.map(({ start, end }) => folded(sql.slice(start, end)))

@@ -8,7 +8,7 @@ import type { JobListComponents } from '../list-jobs.js'
 
 type QuotaComponents = Pick<AdminComponents, 'admission' | 'coordinator'>
 
-/** The database of this name. A missing one is created, if the principal may. @throws DbClusterError `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED` */
+/** Returns a database. Creates a missing one, if the credential allows that. @throws DbClusterError `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED` */
 export const ensureDatabase = async (
   node: QuotaComponents & JobListComponents & { readonly trail: AuditTrail },
   context: RequestContext,
@@ -40,7 +40,7 @@ export const checkMayCreate = ({ principal }: Pick<RequestContext, 'principal'>,
 export type Quota = Readonly<Record<'limit' | 'used', number>>
 
 /**
- * The quota for a new database. A database that a first request creates counts only once it exists, so concurrent requests can exceed the quota.
+ * The quota of the app that creates `name`. Concurrent requests can exceed it, because a database created on first access counts only once it exists.
  * @param jobs each running job that creates another database counts as one database
  */
 export const quotaOf = ({ coordinator, admission }: QuotaComponents, name: string, jobs: readonly JobInfo[]): Quota => {
@@ -58,7 +58,7 @@ export const quotaOf = ({ coordinator, admission }: QuotaComponents, name: strin
   return { limit: admission.databasesPerApp, used: count + new Set(pending).size }
 }
 
-/** @throws DbClusterError `QUOTA_EXCEEDED` */
+/** @throws DbClusterError `QUOTA_EXCEEDED` if the app has reached its limit of databases */
 export const checkQuota = (app: string, { limit, used }: Quota): void => {
   if (limit === 0 || used < limit) return
   throw new DbClusterError('QUOTA_EXCEEDED', `the app ${app} has ${limit} databases, which is its limit`, {

@@ -5,7 +5,7 @@ import { type KeyListComponents, keysNaming } from '../keys/keys.js'
 
 /**
  * Deletes a database. If the caller may list keys, the result lists the keys that would still open a new database of this name.
- * @throws DbClusterError `DATABASE_NOT_FOUND`, and the errors of the request `delete`
+ * @throws DbClusterError `DATABASE_NOT_FOUND`, and the errors of the coordinator's `delete` request
  */
 export const deleteDatabase = async (
   node: KeyListComponents,

@@ -4,7 +4,7 @@ import type { AdminComponents } from '../components.js'
 type Coordinator = AdminComponents['coordinator']
 
 /**
- * Begins to move one replica. The status of the database shows the move until it is over.
+ * Starts to move one replica to another node. The status of the database shows the move while it is in progress.
  * @throws DbClusterError `NODE_NOT_FOUND`, `INVALID_REQUEST`, `CONFLICT`, `OUTCOME_UNKNOWN`
  */
 export const moveReplica = async (
@@ -18,7 +18,7 @@ export const moveReplica = async (
   return { from: String(details.from), to }
 }
 
-/** The member with this name. Any other text counts as a peer id. */
+/** Converts a node's name to its peer id. If no member has that name, the text is assumed to be a peer id already. */
 const peerIdOf = (coordinator: Coordinator, given: string): string => {
   const members = new Set(coordinator.roster?.members.map(({ peerId }) => peerId))
   const named = coordinator.nodes().filter(({ peerId, info }) => members.has(peerId) && info.value.name === given)

@@ -46,7 +46,7 @@ const notUp = (cause: DbClusterError): DbClusterError =>
     cause,
   })
 
-/** Stores an invitation on this node. @throws DbClusterError `NOT_ADMITTED`, `CONFLICT`, `OVERLOADED` */
+/** Stores on this node an invitation to join the network. @throws DbClusterError `NOT_ADMITTED`, `CONFLICT`, `OVERLOADED` */
 export const invite = async (
   { inviter }: Pick<AdminComponents, 'inviter'>,
   _context: RequestContext,
@@ -55,7 +55,7 @@ export const invite = async (
 
 type ReplicaOperation = Extract<Operation, { op: 'setReplication' | 'recover' }>
 
-/** Changes how many replicas a database has, or recovers one that lost its majority. */
+/** Changes the number of replicas of a database, or recovers a database that has lost a majority of its replicas. */
 export const operateDatabase = async (
   { coordinator }: Pick<AdminComponents, 'coordinator' | 'network'>,
   name: string,

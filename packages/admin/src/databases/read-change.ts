@@ -22,7 +22,7 @@ const DAY_MS = 86_400_000
 const EXPIRY_MAX_DAYS = 3_650
 
 /**
- * Checks a change of settings, and gives it the form of the record.
+ * Validates a change of settings, and converts the values to the form that the database's metadata record stores.
  * @param labels the database's current labels
  * @throws DbClusterError `INVALID_VALUE`
  */
@@ -46,7 +46,7 @@ export const readChange = (
   return values
 }
 
-/** Checks a value of one kind, and returns what the record stores. */
+/** Validates one kind of setting, such as a duration, and returns the value to store in the metadata. */
 type Reader = (row: NamedSetting, given: SettingValue, nowMs: number) => SettingValue
 
 const readDuration: Reader = ({ name, zero }, given) => {
@@ -77,7 +77,7 @@ const READERS = { switch: (): true => true, duration: readDuration, size: readSi
 
 /**
  * @param given the caller's text, for the error message
- * @returns the same time
+ * @returns `atMs` unchanged, if it is a valid expiry time
  * @throws DbClusterError `INVALID_VALUE` for a time in the past, or too far ahead
  */
 export const checkExpiry = (atMs: number, nowMs: number, given: string, name = 'expires_at'): number => {
@@ -88,11 +88,11 @@ export const checkExpiry = (atMs: number, nowMs: number, given: string, name = '
 
 const parseTime = (text: string): number | undefined => {
   const [, day = ''] = TIME.exec(text) ?? []
-  // Date.parse would take February 30 for a day in March.
+  // Check that the day exists, because Date.parse would accept February 30 as a day in March.
   return new Date(day).toJSON()?.startsWith(day) ? Date.parse(text) : undefined
 }
 
-/** A duration that may begin with days, such as `1d12h`. */
+/** Parses a duration that may begin with days, such as `1d12h`, into milliseconds. */
 const parseDays = (text: string): number | undefined =>
   parseDuration(text.replace(/^(\d+(?:\.\d+)?)d/, (_, days) => `${Number(days) * 24}h`))
 

@@ -18,8 +18,8 @@ interface Components {
 }
 
 /**
- * The names that this node reserves for the databases of a lost network. A reservation stores the name's last generation,
- * and ends when the metadata shows a later one. So a finished restore ends the reservation without an extra message.
+ * The database names that this node reserves until they are restored from a lost network. A reservation stores the name's last generation,
+ * and ends when the metadata shows a later generation. So a finished restore ends the reservation without an extra message.
  */
 export class ReservedNames {
   readonly #components: Components
@@ -32,7 +32,7 @@ export class ReservedNames {
     this.#components = components
   }
 
-  /** Reads the reservations of an earlier run. */
+  /** Loads the reservations that this node saved before its restart. */
   async load(): Promise<void> {
     const { reservationsFile: file, logger } = this.#components
     if (file === undefined) return
@@ -57,12 +57,12 @@ export class ReservedNames {
     return false
   }
 
-  /** Notes that a caller waits for a reserved name. */
+  /** Records that a caller is waiting for the database with this reserved name. */
   request(name: string): void {
     this.#requested.add(name)
   }
 
-  /** Resolves when the change is on disk. @throws DbClusterError `REQUEST_TOO_LARGE` */
+  /** Reserves and releases names. Resolves when the change is on disk. @throws DbClusterError `REQUEST_TOO_LARGE` */
   change({ reserve = [], release = [] }: ReservationsChange): Promise<Reservations> {
     return this.#writes.run(async () => {
       const held = [...this.#generations].filter(([name]) => this.has(name))
@@ -93,7 +93,7 @@ export class ReservedNames {
   }
 }
 
-/** The last generation of a name, even if that database is deleted; 0 if its creation has not succeeded. */
+/** The generation of the latest database with this name, even if it is deleted. Returns 0 if there is none, or its creation has not succeeded. */
 export const lastGeneration = (coordinator: Components['coordinator'], name: string): number => {
   const record = coordinator.record(name)
   return record?.established === true ? record.decree.generation : 0

@@ -29,7 +29,7 @@ const shownValue = (kind: Setting['kind'], value: Value): Settings[keyof Setting
   return kind === 'time' ? new Date(Number(value)).toISOString() : value
 }
 
-/** The response to both operations on settings. */
+/** The response to a request that reads or changes the settings of a database. */
 export const settingsResult = (record: DatabaseRecord): SettingsResult => ({
   database: splitInternalName(record.name).database,
   ...shownSettings(record),
@@ -37,8 +37,8 @@ export const settingsResult = (record: DatabaseRecord): SettingsResult => ({
 
 /**
  * Changes all the given settings, or none. Resolves when the change is in force on the connected nodes.
- * With `life`, the change never reaches a later database of this name.
- * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`, and the errors of the request `changeSettings`
+ * If `life` is given, the change is never applied to a database that was created under the same name after a deletion.
+ * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`, and the errors of the coordinator's `changeSettings` request
  */
 export const changeSettings = async (
   { coordinator, nowMs }: Pick<AdminComponents, 'coordinator' | 'nowMs'>,
@@ -56,12 +56,12 @@ export const changeSettings = async (
     change,
     ...(life !== undefined && { life }),
   })
-  // Serving processes keep the former value until their leases end.
+  // Wait until the read leases have expired, because the serving processes use the old value until then.
   if ('integer_arguments' in change) await pause(LEASE_MS)
   return settingsResult(changed.record)
 }
 
-/** Refuses settings that some nodes would ignore. @throws DbClusterError `UPGRADE_REQUIRED` */
+/** Refuses settings that nodes with an older release would ignore. @throws DbClusterError `UPGRADE_REQUIRED` */
 export const requireSettings = (coordinator: AdminComponents['coordinator'], names: readonly string[]): void => {
   for (const { name, level } of SETTING_ROWS)
     if (names.includes(name)) coordinator.requireLevel(level, `the setting ${name}`)

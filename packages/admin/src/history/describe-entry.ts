@@ -5,17 +5,17 @@ import { type CommandStatement, decodeCommand } from '@dbcluster/rqlite'
 import { type FoundWrite, showValues } from './show-values.js'
 import { unnotedWrites } from './unnoted-writes.js'
 
-/** The limits for showing one entry: the number of writes, and the length of their SQL and arguments. The last write may exceed the length. */
+/** No further writes of an entry are shown once their number, or the total length of their SQL and arguments, has reached these limits. */
 const ENTRY_MAX_WRITES = 1_000
 const ENTRY_MAX_CHARS = 512 * 1024
 
-/** What to show of an entry. */
+/** Selects what is shown of a history entry. */
 export interface DescribeOptions {
-  /** Whether literals, arguments and comments are shown. Without them, a statement is its fingerprint. @default false */
+  /** Whether to show literals, arguments and comments. If false, only the fingerprint of each statement is shown. @default false */
   readonly values?: boolean | undefined
   /** Shows only writes that contain this text, ignoring case, spacing and quotes around names. The limits of an entry apply after this filter. @default all */
   readonly match?: string | undefined
-  /** Only writes that are known to have changed at least this many rows. @default all */
+  /** Shows only writes that are known to have changed at least this many rows. @default all */
   readonly minRows?: number | undefined
 }
 
@@ -27,7 +27,7 @@ const ROLLED_BACK: WriteOutcome = { outcome: 'rolled_back', rows: null }
 /**
  * The callers' writes in one entry of a history, in the order in which they ran. Reads, trials and the node's own statements are left
  * out. Beyond 1,000 writes or 512 Ki characters, one last item such as `… 9000 more statements` stands for the rest.
- * @throws DbClusterError `INVALID_VALUE` if the entry holds no command of rqlite
+ * @throws DbClusterError `INVALID_VALUE` if the entry does not contain an rqlite command
  */
 export const describeEntry = (record: HistoryRecord, options: DescribeOptions = {}): readonly HistoryWrite[] => {
   const match = searchForm(options.match ?? '')
@@ -63,7 +63,7 @@ const writesOf = ({ command, outcome }: HistoryRecord): readonly (FoundWrite & {
   const statements = decodeCommand(command)?.statements ?? []
   const note = noteIn(statements)
   if (note === undefined) return unnotedWrites(statements)
-  // Hide a group that was rolled back. The node sent its statements again, so a later entry shows them with their outcomes.
+  // Hide a rolled-back transaction that several requests shared. The node sent the statements again, so later entries show their real outcomes.
   if (note.isGroup && outcome?.isRolledBack === true) return []
   return note.writes.map(({ at, before, after, ...noted }) => {
     const { sql, args } = statements[at] as CommandStatement
@@ -84,7 +84,7 @@ const writeOutcomeOf = (outcome: EntryOutcome | undefined, index: number): Write
 const hideValues = (): ((write: FoundWrite, writeOutcome: WriteOutcome) => Pick<HistoryWrite, 'sql' | 'args'>) => {
   const known = new Map<string, string>()
   return ({ sql: sent, written = sent }, { error }) => {
-    // Invalid SQL may have unbalanced quotes, so any word could be part of a value and must be hidden.
+    // Cut invalid SQL where the first value may begin, because its quotes may be unbalanced, so any later word could be part of a value.
     if (error === 'SQL_ERROR') return { sql: fingerprintOf(written, true) }
     const sql = known.get(written) ?? fingerprintOf(written)
     known.set(written, sql)

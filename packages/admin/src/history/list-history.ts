@@ -15,11 +15,11 @@ import { checkHasExisted } from '../find-database.js'
 import { describeEntry } from './describe-entry.js'
 import { shipLastWrites } from './ship-history.js'
 
-/** A search that takes longer goes on in the next page. */
+/** The time limit for filling one page. The search continues when the caller requests the next page. */
 const SEARCH_MAX_MS = 10_000
 
 /**
- * A page of the writes of a database, also of a deleted one.
+ * Returns one page of a database's history of writes. It also works for a deleted database.
  * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_NOT_FOUND`, `INVALID_VALUE`, `BACKUP_STORE_FAILED`
  */
 export const listHistory = async (

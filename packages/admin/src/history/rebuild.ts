@@ -8,7 +8,7 @@ import { recoverVersion, withVersions } from './replayed-versions.js'
 /** What a node needs to replay a history. */
 export type RebuildComponents = Pick<AdminComponents, 'backups' | 'copies' | 'logs' | 'sqliteVersion'>
 
-/** What is known of a file that was made from a backup. */
+/** Describes a database file that was rebuilt from a backup. */
 export interface Rebuilt {
   readonly settings: SettingValues | undefined
   readonly foreignKeys: boolean | undefined
@@ -19,10 +19,10 @@ export interface Rebuilt {
 }
 
 interface Target {
-  /** The new file. */
+  /** The path of the file to create. */
   readonly to: string
   readonly signal: AbortSignal
-  /** Called with the share of the entries that is applied, from 0 to 1. */
+  /** Called with the fraction of the entries that have been replayed, from 0 to 1. */
   onProgress(progress: number): void
 }
 

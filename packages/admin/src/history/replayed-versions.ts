@@ -1,4 +1,4 @@
-/** Finds the data versions (`entries/data-version.ts` of `@dbcluster/replica`) in a history. Entries are stored, so later releases must read these forms. */
+/** Finds the data versions (see `entries/data-version.ts` in `@dbcluster/replica`) in a history. Keep old SQL patterns: stored entries contain them. */
 import { open } from 'node:fs/promises'
 import type { HistoryRecord } from '@dbcluster/protocol'
 import { decodeCommand, type ReplayEntry } from '@dbcluster/rqlite'
@@ -7,17 +7,17 @@ import { decodeCommand, type ReplayEntry } from '@dbcluster/rqlite'
 const VERSION_AT = 68
 
 const SETS = /^PRAGMA application_id=(\d+)/
-/** The end of a transaction without foreign keys, which is one text. */
+/** Matches the end of a transaction that runs with foreign keys off. Such a transaction is sent as a single SQL text. */
 const COMMITS = /;PRAGMA application_id=(\d+);COMMIT$/
 const BEGINS = ';BEGIN IMMEDIATE;'
 const CHECKS = /^SELECT CASE \(SELECT application_id FROM pragma_application_id\) WHEN (-?\d+) /
 
-/** What an entry does with the version. */
+/** How a history entry changes the data version. */
 interface VersionChange {
-  /** A transaction sets the version only if it commits. */
+  /** Whether the entry is a transaction, which sets the data version only if it commits. */
   readonly isTransaction: boolean
   readonly to: number
-  /** The version that the entry requires. Only the commit of an open transaction requires one. */
+  /** The data version that the database must have before the entry. Undefined unless the entry commits a transaction that a client held open. */
   from(): number | undefined
 }
 
@@ -31,7 +31,7 @@ export async function* withVersions(records: AsyncIterable<HistoryRecord>): Asyn
 }
 
 /**
- * Repairs the image of a sleeping database from release 0.3.0, which has the version 0. The image gets the version that the next commit expects.
+ * Repairs the data version in a backup image. Release 0.3.0 stored 0 for a sleeping database, so this writes the version that the next commit expects.
  * @param records the history after the image
  * @returns warnings for the user
  */
@@ -61,7 +61,7 @@ interface Check {
 }
 
 /**
- * Finds the commit that reveals the image's version: it expects a version that no earlier record has set.
+ * Finds a commit that expects a data version that no earlier record has set. That version must be the one of the backup image.
  * The search ends at the first write that certainly took effect. A commit with a known outcome is preferred.
  */
 const firstCheck = async (records: AsyncIterable<HistoryRecord>): Promise<Check | undefined> => {

@@ -13,7 +13,7 @@ import { backupsOf } from '../backups/backups.js'
 import { notOwnPast, ownPastOf } from '../backups/own-past.js'
 import type { StoreComponents } from '../components.js'
 
-/** The time limit for storing a database's last writes. After it, the node reads the history without them. */
+/** How long to wait for a database's last writes to reach the backup store. After this time, the node reads the history without them. */
 const SHIP_WITHIN_MS = 5_000
 
 /**
@@ -34,7 +34,7 @@ export const shipHistory = (
   })
 
 /**
- * Stores the rest of the log of a replica in this node's quarantine.
+ * Sends the remaining log entries of a replica in this node's quarantine to the backup store.
  * @throws DbClusterError `BACKUPS_OFF`, `NOT_REPLICA`, `BACKUP_STORE_FAILED`
  */
 export const shipEnded = async (
@@ -51,8 +51,8 @@ export const shipEnded = async (
 }
 
 /**
- * Brings the store up to date before it is read, so that a write that was just acknowledged is in it.
- * @returns undefined if the database is gone or does not answer. Its history is still of use then
+ * Sends a database's last writes to the backup store before the history is read, so that the reader sees writes that were just acknowledged.
+ * @returns undefined if the database is deleted or does not answer. The caller can still read the history that is already stored
  */
 export const shipLastWrites = async (
   node: StoreComponents,

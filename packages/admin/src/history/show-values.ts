@@ -3,23 +3,23 @@ import { SHOWN_SQL_MAX_CHARS } from '@dbcluster/replica'
 import type { CommandStatement } from '@dbcluster/rqlite'
 import { planStatement } from '@dbcluster/sql'
 
-/** Arguments that are shown for one statement. One `…` stands for the others. */
+/** The maximum number of arguments shown for one statement. A single `…` replaces the rest. */
 const ARGUMENTS_MAX = 100
-/** The most characters of a text, or hex digits of a blob, that are shown. */
+/** The maximum length of a shown argument, in characters for a text and in hex digits for a blob. */
 const ARGUMENT_MAX_CHARS = 1_000
 const CUT = '…'
 
 /** Matches the SQL that `bindTyped` puts around a parameter to decode a text, a blob or an infinity. */
 const DECODING = /\(unhex\(\?(\d+)\)\|\|''\)|unhex\(\?(\d+)\)|\(\?(\d+)\*9e999\)/g
 
-/** A write as rqlited got it, and as its caller wrote it. */
+/** A write statement. `sql` is the text that rqlited received, and `written` is the caller's original text. */
 export interface FoundWrite extends CommandStatement {
   readonly written?: string | undefined
-  /** How many of the first arguments belong to `written`; -1 if they do not fit it. */
+  /** How many arguments at the start of `args` belong to the text in `written`; -1 if the arguments do not match that text. */
   readonly argumentCount?: number
 }
 
-/** The text and the arguments of a write, with all values, up to the limits. */
+/** Formats the SQL and the arguments of a write without hiding values. Long texts and long argument lists are truncated. */
 export const showValues = (write: FoundWrite): Pick<HistoryWrite, 'sql' | 'args'> => {
   const { sql: sent, args, written, argumentCount = -1 } = write
   const isAsWritten = written !== undefined && argumentCount >= 0
@@ -41,14 +41,14 @@ const restored = (values: SqlValue[], sent: string, written: string): readonly S
     if (written.includes(decoding)) continue
     if (infinity !== undefined && typeof value === 'number') values[at] = value * Number.POSITIVE_INFINITY
     else if (blob !== undefined && typeof value === 'string') values[at] = Buffer.from(value, 'hex')
-    // A parameter can occur several times. A value that contains a quote is already decoded.
+    // A parameter can occur several times, so skip a value that contains a quote: it is not hex, and was decoded already.
     else if (text !== undefined && typeof value === 'string' && !value.includes("'"))
       values[at] = Buffer.from(value, 'hex').toString()
   }
   return values
 }
 
-/** The names of the parameters in the order of their numbers, if each has one of its own. */
+/** The names of a statement's parameters, ordered by parameter number. Undefined unless every parameter has a distinct name. */
 const namesIn = (sql: string, count: number): readonly string[] | undefined => {
   if (sql.length > SHOWN_SQL_MAX_CHARS || !/[:@$]/.test(sql)) return undefined
   try {

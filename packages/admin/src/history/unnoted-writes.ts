@@ -9,13 +9,13 @@ const OWN = new RegExp(
 /** In a text with several statements, this PRAGMA precedes each statement of the caller. */
 const CLOCK = /^PRAGMA journal_size_limit=/
 const SETS_APPLICATION_ID = `DROP TABLE IF EXISTS ${APPLICATION_ID_TABLE}`
-/** These statements need parsing. For all others, the first word shows whether they write. */
+/** Matches statements that may either read or write, and so must be parsed. For all others, the first word shows whether they write. */
 const MAY_READ = /^(?:WITH|PRAGMA)\b/i
 const READS = /^(?:SELECT|VALUES|EXPLAIN)\b/i
 
 /**
- * Finds the callers' writes in an entry without a note, by removing the statements that the node added.
- * DDL gets its original text back; other writes stay rewritten. A trial has no writes.
+ * Finds the callers' writes in a log entry that has no note (the SQL comment that lists them), by removing the statements that the node added.
+ * DDL is returned in its original text, and other writes as the node rewrote them. For a trial, which commits nothing, the result is empty.
  */
 export const unnotedWrites = (statements: readonly CommandStatement[]): readonly CommandStatement[] => {
   if (statements.at(-1)?.sql === UNDO.sql) return []
@@ -48,7 +48,7 @@ const onlyReads = (sql: string): boolean => {
   try {
     return isRead(planStatement(sql, { sqlMaxBytes: Number.POSITIVE_INFINITY }))
   } catch {
-    // It is better to show a read than to hide a write.
+    // Treat SQL that cannot be parsed as a write, because showing a read does less harm than hiding a write.
     return false
   }
 }

@@ -20,11 +20,11 @@ import { notFound } from '../find-database.js'
 /** What a node needs to create keys. */
 export type KeyComponents = Pick<AdminComponents, 'coordinator' | 'network' | 'nowMs'>
 
-/** A key that a caller wants, for an app that it may manage. */
+/** The properties of a requested API key. `app` is an app whose keys the caller may manage. */
 export type WantedKey = Omit<Extract<Operation, { op: 'createKey' }>, 'op'> & { readonly app: string }
 
 /**
- * Makes a key. A repeated request gets the same one. The caller has checked that the principal may manage the keys of the app.
+ * Creates an API key. A repeated request returns the same key. The caller must first check that the principal may manage the app's keys.
  * @throws DbClusterError `FORBIDDEN`, `QUOTA_EXCEEDED`, `INVALID_NAME`, `INVALID_VALUE`, `CONFLICT`, `DATABASE_NOT_FOUND`
  */
 export const createKey = async (node: KeyComponents, principal: Principal, wanted: WantedKey): Promise<KeyRecord> => {
@@ -32,7 +32,7 @@ export const createKey = async (node: KeyComponents, principal: Principal, wante
   const grant = grantOf(node, principal, wanted)
   const id = keyIdOf(grant.hash)
   const keys = keysOfApp(node, grant.app)
-  // A client that got no response sends the request again. The same key then counts as created.
+  // Return an identical existing key as a success, because a client that got no response sends its request again.
   const known = keys.find((key) => key.grant?.hash === grant.hash) ?? coordinator.key(id)
   if (known !== undefined) {
     if (known.grant !== undefined && sameGrant(known.grant, grant) && !hasEnded(node, known)) return known
@@ -41,25 +41,25 @@ export const createKey = async (node: KeyComponents, principal: Principal, wante
     })
   }
   checkKeyQuota(node, grant.app, keys)
-  // Clients of earlier releases compute a key's id from its hash, so their keys cannot reuse a record. Those clients set neither `name` nor `life`.
+  // Reuse a record only for a key with `name` or `life`. Older clients set neither, and expect a key id that is computed from the hash alone.
   const mayReuse = (grant.name ?? grant.life) !== undefined
   if (!mayReuse && keys.length >= LIMITS.keyRecordsPerApp) throw tooManyRecords(grant.app)
   const free = mayReuse ? freeRecord(node, keys, grant.owner) : undefined
   const reuse = free && { round: (free.grant?.reuse?.round ?? 0) + 1, id: `${free.id}${id}` }
-  // Nothing is awaited before this, so no other request gets the same record.
+  // Do not add an `await` before this line, or a concurrent request could choose the same free record.
   return (await coordinator.ask({ kind: 'putKey', id: free?.id ?? id, grant: { ...grant, ...(reuse && { reuse }) } }))
     .key
 }
 
-/** The keys of an app, also those that have ended. */
+/** All stored keys of an app, including those that are no longer valid. */
 export const keysOfApp = ({ coordinator }: Pick<KeyComponents, 'coordinator'>, app: string): readonly KeyRecord[] =>
   coordinator.keys().filter((key) => key.grant?.app === app)
 
-/** Whether a key is revoked, or has ended with its databases. */
+/** Whether a key was revoked, or became invalid when its databases were deleted. */
 export const hasEnded = ({ coordinator }: Pick<KeyComponents, 'coordinator'>, key: KeyRecord): boolean =>
   hasKeyEnded(key, (name) => coordinator.record(name))
 
-/** Whether a key still opens anything. */
+/** Whether a key still gives access: it has neither ended nor expired. */
 export const isValid = (node: KeyComponents, key: KeyRecord): boolean =>
   !hasEnded(node, key) && node.nowMs() < (key.grant?.expiresAtMs ?? Number.POSITIVE_INFINITY)
 
@@ -125,7 +125,7 @@ const rightsByLife = ({ coordinator }: KeyComponents, database: string, wanted: 
 const firstUndeleted = (record: DatabaseRecord | undefined): number =>
   record === undefined ? 1 : record.deleted ? record.decree.generation + 1 : lifeOf(record)
 
-/** A record that a new key can reuse: that of the oldest ended key from this node. Undefined until the app has `endedKeysKept` ended keys. */
+/** Finds a record to reuse: that of the oldest invalid key that this node created. Undefined until the app has `endedKeysKept` invalid keys. */
 const freeRecord = (
   node: KeyComponents,
   keys: readonly KeyRecord[],

@@ -21,7 +21,7 @@ export type KeyOperation = Extract<Operation, { op: 'createKey' | 'listKeys' | '
 /** What a node needs to find keys, including those in its configuration. */
 export type KeyListComponents = KeyComponents & Pick<AdminComponents, 'authenticator'>
 
-/** A key for one database. */
+/** The properties of a requested API key for a single database. */
 export type DatabaseKey = Pick<Extract<KeyOperation, { op: 'createKey' }>, 'hash' | 'scope' | 'name' | 'expiresAtMs'>
 
 /**
@@ -48,7 +48,7 @@ export const manageKeys = async (
 }
 
 /**
- * Makes a key that ends with an existing database of the principal's app. The same request gives the same key again.
+ * Creates a key for an existing database of the principal's app. The key ends when the database is deleted. A retry returns the same key.
  * @throws DbClusterError as {@link checkManagesKeys} and {@link createKey} do
  */
 export const createDatabaseKey = async (
@@ -70,14 +70,14 @@ export const checkManagesKeys = (principal: Principal, what = 'manage API keys')
   )
 }
 
-/** A key that names a given database in its list of databases. */
+/** An API key whose list of databases contains a given database. */
 export interface KeyNaming extends Pick<KeyInfo, 'id' | 'name'> {
   readonly recordId: string
   /** Whether the key stays valid after the database's deletion, and so would open the next database of this name. */
   readonly outlasts: boolean
 }
 
-/** The keys that name this database, including ended keys and the keys in this node's configuration. */
+/** The keys whose list of databases contains `database`. Includes keys that are no longer valid, and keys from this node's configuration. */
 export const keysNaming = (node: KeyListComponents, app: string, database: string): readonly KeyNaming[] => {
   const stored = keysOfApp(node, app)
     .filter((key) => lists(key, database))
@@ -118,7 +118,7 @@ const revoke = async (node: KeyListComponents, principal: Principal, id: string)
   const isHidden = (app === undefined || !manages(principal, app)) && principal.operator !== true
   if (isHidden || (record !== undefined && idOfKey(record) !== id))
     throw new DbClusterError('KEY_NOT_FOUND', `there is no API key ${id}`, { hint: 'list the keys to see their ids' })
-  // A request that was repeated at two nodes may have given one secret two records.
+  // Revoke all records with this secret. There can be two, if the request that created the key was retried on another node.
   const twins = coordinator
     .keys()
     .filter((key) => key !== record && key.grant && key.grant.hash === record?.grant?.hash)
@@ -129,7 +129,7 @@ const revoke = async (node: KeyListComponents, principal: Principal, id: string)
 
 const manages = (principal: Principal, app: string): boolean => principal.operator === true || principal.app === app
 
-/** The app whose keys are meant. @throws DbClusterError `FORBIDDEN`, `INVALID_NAME` */
+/** The app whose keys a request manages; by default the principal's own. @throws DbClusterError `FORBIDDEN`, `INVALID_NAME` */
 const managedApp = (principal: Principal, given: string = principal.app): string => {
   const app = checkAppName(given)
   if (manages(principal, app)) return app

@@ -8,8 +8,8 @@ import { keysOfApp } from './create-key.js'
 type Components = Pick<StoreComponents, 'coordinator'>
 
 /**
- * Restores the keys of a lost network. Generations restart at 1 in this network,
- * so a key that is bound to one life of a database stays inactive until that database is restored.
+ * Restores the API keys of a lost network. A key that ends with its database stays inactive until that database is restored.
+ * Such a key identifies its database by a generation number, and those numbers restart at 1 in this network.
  * @throws DbClusterError `NOT_ADMITTED`
  */
 export const restoreKeys = async (

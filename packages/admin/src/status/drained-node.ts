@@ -1,14 +1,14 @@
-/** A drained node deletes its quarantine, because no erasure can reach those rows after the node has left the network. */
+/** A drained node empties its quarantine, because nobody could erase that data through the network after the node has left. */
 import type { Coordinator } from '@dbcluster/coordinator'
 import { toldCondition, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, NodeRecord, NodeStatus } from '@dbcluster/protocol'
 import { holdersOf } from '@dbcluster/replica'
 import type { Remains, Remnant } from '@dbcluster/rqlite'
 
-/** The most names of kept directories that a status lists. */
+/** The maximum number of kept quarantine directories that a node's status lists by name. */
 const KEPT_MAX = 100
 
-/** `goes`: delete the directory. `waits`: wait until its database has all replicas. `kept`: keep it, as it may be the only copy of some rows (I5). */
+/** `goes`: delete the directory. `waits`: keep it until its database has all replicas. `kept`: it may be the only copy of some rows (invariant I5). */
 type Verdict = 'goes' | 'waits' | 'kept'
 
 /** Whether a node is being drained, and has no replica left. */
@@ -24,7 +24,7 @@ export const judge = (
   others: ReadonlySet<string>,
 ): Verdict => {
   if (record === undefined || (generation === undefined && isReplaced !== true)) return 'kept'
-  // The database was deleted or replaced. If it had other replicas, their nodes have it in quarantine too.
+  // The database was deleted or replaced. Delete this copy only if there were other replicas, because their nodes have a copy in quarantine too.
   if (generation !== undefined) return wantedReplicas(record) > 1 ? 'goes' : 'kept'
   if (record.deleted || record.decree.clusterId !== clusterId) return 'goes'
   const isSafe = (peerId: string): boolean =>

@@ -9,7 +9,7 @@ export const callMonitor = async (
   operation: MonitorOperation,
 ): Promise<unknown> => monitor[operation.op](operation as never, { principal })
 
-/** What a credential stands for. */
+/** Describes the identity and the rights of the caller's credential. */
 export const whoami = ({ app, scope, subject, databases, mayCreate, operator }: Principal): WhoamiResult => ({
   app,
   scope,

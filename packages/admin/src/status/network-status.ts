@@ -6,11 +6,11 @@ import { readBuild } from '@dbcluster/sql'
 import type { AdminComponents } from '../components.js'
 import { quarantineLeft } from './drained-node.js'
 
-/** Databases that are listed for a node that is being drained. */
+/** The maximum number of databases that the status lists for a node that is being drained. */
 const MAX_LEAVING = 100
 
 /**
- * The members of the network as this node sees them. The list comes from the roster, so a forgotten node disappears at once, although its record
+ * The members of the network as this node sees them. The list comes from the roster, so a removed node disappears at once, although its record
  * stays in the metadata. Only operators see database names, because the databases may belong to any app.
  */
 export const networkStatus = (
@@ -20,7 +20,7 @@ export const networkStatus = (
   const { level } = coordinator
   const infos = new Map(coordinator.nodes().map(({ peerId, info }) => [peerId, info.value]))
   const nodes = (coordinator.roster?.members ?? []).map(({ peerId }): NodeStatus => {
-    // A member has no record here for some milliseconds after its admission, or longer if it stopped right then.
+    // `info` is undefined for some milliseconds after a member's admission, or longer if the member stopped right then.
     const info = infos.get(peerId)
     const health = peerId === network.peerId ? undefined : network.health(peerId)
     const seen = peerId === network.peerId ? new Date() : health?.lastSeenAt
@@ -44,7 +44,7 @@ export const networkStatus = (
       ...(info?.draining === true && forOperator ? { leaving: databasesOn(coordinator, peerId) } : {}),
     }
   })
-  // Other nodes take over the repairs of a node that is down.
+  // Count only the repairs of nodes that are up, because they take over the repairs of a node that is down.
   const up = nodes.filter(({ health }) => health !== 'unhealthy')
   const [first, ...others] = up.flatMap(({ peer_id }) => infos.get(peer_id)?.repairs ?? [])
   if (coordinator.upgradeWait !== undefined) return { nodes, level, waiting: coordinator.upgradeWait }
@@ -52,7 +52,7 @@ export const networkStatus = (
   return { nodes, level, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
 }
 
-/** The status for a request. An operator also learns what drained nodes still have in quarantine, which only they know. */
+/** Answers a request for the network's status. For an operator, it also asks each drained node what is left in that node's quarantine. */
 export const answerNetworkStatus = async (node: AdminComponents, context: RequestContext): Promise<NetworkStatus> => {
   const { coordinator, network, remains } = node
   const forOperator = context.principal.operator === true

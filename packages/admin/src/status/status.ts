@@ -40,7 +40,7 @@ interface StatusComponents
   readonly databases: LocalDatabases
 }
 
-/** After a wake, the other replicas report that they are up some milliseconds later than the first. */
+/** How the status is polled after a database wakes. Polling is needed because the replicas report that they are up some milliseconds apart. */
 const SETTLE = { polls: 40, pauseMs: 50 } as const
 /** Time limit for other nodes to report all their replicas, with their sizes on disk. */
 const INVENTORY_WITHIN_MS = 5_000
@@ -60,7 +60,7 @@ export const databaseStatus = async (
   const others = holdersOf(record).filter((peerId) => peerId !== network.peerId)
   const running = databases.running(record.name)
   const [view, own, answers] = await Promise.all([
-    // rqlited gives no status while a write runs.
+    // Do not query rqlited if a write is stuck, because rqlited gives no status while a write runs.
     isWriteStuck(running?.hosted) ? undefined : running?.viewNow(context.deadline),
     ownReplica(node, record),
     peerAnswers<DatabaseStatusResult>(network, others, context, { operation: { op: 'status', database } }),
@@ -70,7 +70,7 @@ export const databaseStatus = async (
     const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
     if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
     const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
-    // A node with a newer placement may respond without a replica. Use the status from the metadata in that case.
+    // Fall back to the status in the metadata if the node responded but listed no replica. That can happen when it knows a newer placement.
     const known = answers.has(peerId) ? { status: toldCondition(record, peerId) } : {}
     return { ...unreachableReplica(peerId), ...assigned, ...known, ...reported }
   })
@@ -95,13 +95,13 @@ const portsOf = ({ httpPort, raftPort }: Ports): Pick<ReplicaStatus, 'http_port'
   raft_port: raftPort,
 })
 
-/** The ports on which this node's replica runs. Raft's configuration may still have others. */
+/** The ports that this node's replica uses now. Raft's configuration may still list its previous ports. */
 const ownAddress = ({ decree, replicas }: DatabaseRecord, replica: ReplicaAssignment): Ports => {
   const state = replicas[replica.peerId]?.value
   return (state?.clusterId === decree.clusterId ? state.address : undefined) ?? replica
 }
 
-/** Puts a database to sleep or wakes it, on the first of its nodes that can. Returns its status. */
+/** Puts a database to sleep or wakes it, and returns the database's status. The first node with a working replica does the work. */
 export const sleepOrWake = async (
   node: StatusComponents,
   context: RequestContext,
@@ -111,7 +111,7 @@ export const sleepOrWake = async (
   const { name } = record
   const change = async (): Promise<void> => {
     if (wanted === 'hibernate') return void (await context.deadline.wait(coordinator.ask({ kind: wanted, name })))
-    // Waiting at the gate wakes the database, as for a query.
+    // Wait at the replica's gate as a query does, because a waiting request wakes the database.
     await gates.pass(name, context.deadline.signal)
     databases.get(name).requireRunning()
   }
@@ -145,7 +145,7 @@ export const inventory = async (
     request.names === undefined
       ? await selectionFor(network, context.principal, request).read(coordinator)
       : { items: request.names.flatMap((name) => coordinator.database(name) ?? []), paged: {} }
-  // Send the names, because the metadata of other nodes might select different databases. For more than one page, each node selects by itself.
+  // Send the names, because other nodes might select different databases from their metadata. If the names exceed one page, let each node select.
   const names = isPage && records.length <= LIMITS.databasesPerPage ? records.map(({ name }) => name) : undefined
   const operation = names ? { op: request.op, names } : { op: request.op, ...(request.app && { app: request.app }) }
   const holders = new Set(records.flatMap(holdersOf))
@@ -208,7 +208,7 @@ const unreachableReplica = (peerId: string): ReplicaActivity => ({
   awake_because: null,
 })
 
-/** A database as a whole, from what is known of its replicas. */
+/** Summarizes the status of a database from the status of its replicas. */
 const overviewOf = <R extends ReplicaActivity>(
   record: DatabaseRecord,
   replicas: readonly R[],

@@ -1,20 +1,20 @@
 import { type Backoff, backoffMs } from '@dbcluster/base/portable'
 import { toDbClusterError } from '@dbcluster/protocol'
 
-/** When a repeated task may run next, and why its last attempt failed. */
+/** Tracks when a repeated task may run next, and why its last attempt failed. */
 export class Attempts {
   readonly #backoff: Backoff
   #pause = { fromMs: 0, untilMs: 0 }
   /** Failures since the last success. */
   failures = 0
-  /** Absent: the last attempt did not fail. */
+  /** The error message of the last attempt. Undefined if that attempt threw no error. */
   reason: string | undefined
 
   constructor(backoff: Backoff) {
     this.#backoff = backoff
   }
 
-  /** Whether the pause is over. It also ends if the clock was set back, which would otherwise prolong it. */
+  /** Whether the task may run now. Also true if the clock was set back to before the pause, because the pause would otherwise last too long. */
   isDue(nowMs: number): boolean {
     return nowMs >= this.#pause.untilMs || nowMs < this.#pause.fromMs
   }
@@ -28,7 +28,7 @@ export class Attempts {
     this.reason = undefined
   }
 
-  /** @param thrown absent if there was no error, and this node just could not do the task */
+  /** Counts a failure, and delays the next attempt. @param thrown the error; omit it if this node just could not do the task */
   onFailed(nowMs: number, thrown?: unknown): void {
     this.pause(nowMs, backoffMs(this.failures, this.#backoff))
     this.failures += 1

@@ -14,13 +14,13 @@ import { type LastBackup, restAfter, type Subject } from '../schedule/backup-pla
 export interface CopierConfig {
   /** The directory for temporary copies before their upload. */
   readonly directory: string
-  /** Without a history: how often a database is copied while it is awake. */
+  /** How often an awake database is copied if the node keeps no history of writes. */
   readonly intervalMs: number
   /** How long the last backup of a deleted or replaced database is kept. */
   readonly keepEndedMs: number
 }
 
-/** What a copier works with. */
+/** The dependencies of a copier. */
 export interface CopierComponents extends Pick<BackupsComponents, 'copy' | 'nowMs'> {
   catalog(): BackupCatalog
   /** Undefined while this node writes no history. */
@@ -68,7 +68,7 @@ export class Copier {
   }
 
   /**
-   * Copies a database and stores the copy. If the history is on and the database still exists, the copy is an image.
+   * Copies a database to the store. If the history is on and the database still exists, the copy is an image: the exact state at one Raft index.
    * @returns undefined if this node's replica may lack writes, or if the database was purged meanwhile
    */
   async copy(
@@ -85,8 +85,8 @@ export class Copier {
       if (copied === undefined) return undefined
       const { about, endedAtMs, position } = copied
       const isImage = history !== undefined && position !== undefined && copied.isImage === true
-      // An image gets the time at which the copy ended. A restore to a time starts from an earlier image, so an image must
-      // contain no write that is newer than its time.
+      // Use the end of the copy as an image's timestamp, so that the image contains no write that is newer than its timestamp.
+      // A point-in-time restore relies on that when it chooses the image to start from.
       const takenAtMs = endedAtMs ?? (isImage ? this.#components.nowMs() : nowMs)
       if (isImage) await history.cover(database, position.index, signal)
       const needsPosition =
@@ -111,7 +111,7 @@ export class Copier {
     return undefined
   }
 
-  /** Finds a backup that is current, so that no new one is needed. Another node may have made it, or this node before a restart. */
+  /** Finds an up-to-date backup, which makes a new one unnecessary. It may come from another node, or from this node before a restart. */
   async #findCurrent(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const { clusterId, rest } = subject
     const found = await this.#components.catalog().latest(subject, signal)
@@ -128,7 +128,7 @@ export class Copier {
     return { rest, currentAtMs: backup.takenAtMs, backup }
   }
 
-  /** Finds an intact backup that is at least as new as a quarantined replica. Before that, it stores the rest of the replica's log. */
+  /** Stores the rest of a quarantined replica's log. Then looks for an intact backup that is at least as new as that replica. */
   async #findEnded(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const catalog = this.#components.catalog()
     const nowMs = this.#components.nowMs()
@@ -147,7 +147,7 @@ export class Copier {
   }
 }
 
-/** The error for a copy that another node has to make. */
+/** The error for a replica that may lack the last writes. Another node must then make the copy. */
 export const replicaMayLack = (database: string): DbClusterError =>
   new DbClusterError('NOT_REPLICA', `the replica of ${database} on this node may lack the last writes`, {
     hint: 'try again: another node copies it',

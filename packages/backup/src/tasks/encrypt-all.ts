@@ -21,7 +21,7 @@ export interface Encrypted {
   readonly rewritten: number
   /** The names of the entries that no encryption key can decrypt. They are left unchanged. */
   readonly damaged: readonly string[]
-  /** Old versions that a bucket has refused to erase. */
+  /** The number of old object versions that the bucket refused to erase. */
   readonly keptVersions: number
 }
 
@@ -31,8 +31,8 @@ interface Encrypting {
 }
 
 /**
- * Overwrites each entry of a store with a version that is encrypted with the first key. Afterwards the store needs no other key.
- * Nodes may use the store meanwhile, if they have the same first key. An interrupted run can be repeated.
+ * Encrypts every entry of a backup store with the first key in `keys`. Afterwards the store needs no other key.
+ * Nodes may use the store meanwhile, if they have the same first key. After an interruption, it is safe to call this function again.
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const encryptAll = async (
@@ -42,7 +42,7 @@ export const encryptAll = async (
 ): Promise<Encrypted> => {
   const encrypted = new EncryptedStore(store, { keys })
   await encrypted.checkKeys(signal)
-  // A node marks the store only when all nodes can read encrypted entries.
+  // Refuse a store that no node has marked with a key yet, because only that mark shows that all nodes can read encrypted entries.
   if (!encrypted.isMarked)
     throw new DbClusterError('BACKUP_STORE_FAILED', `no node has used a key in the backup store ${store.place} yet`, {
       hint: 'check that the store is mounted. Start the nodes with backup.encryption_key_file, and try again in two minutes',
@@ -83,7 +83,7 @@ export const encryptAll = async (
   return { rewritten, damaged, keptVersions }
 }
 
-/** Whether the content is encrypted with this key. Reads only its beginning. */
+/** Whether the content is encrypted with this key. Reads only the beginning of the content. */
 const opensWith = async (source: AsyncIterable<Uint8Array>, key: BackupKey): Promise<boolean> => {
   const { isEncrypted, content, close } = await peek(source)
   try {

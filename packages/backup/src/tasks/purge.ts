@@ -9,7 +9,6 @@ import type { HistoryWriter } from '../history/write/history-writer.js'
 import { Marks } from '../store/marks.js'
 import { type Copier, replicaMayLack } from './copier.js'
 
-/** What a purge works with. */
 interface PurgeComponents extends Stores, Pick<BackupsComponents, 'stateOf' | 'generationOf' | 'nowMs'> {
   readonly copier: Copier
   readonly merger: Merger
@@ -19,17 +18,17 @@ interface PurgeComponents extends Stores, Pick<BackupsComponents, 'stateOf' | 'g
 /** The options of a purge. */
 export interface PurgeOptions {
   readonly signal: AbortSignal
-  /** Deletes only this generation and earlier ones, which must have ended. @default everything before the current state */
+  /** Purges only this generation and earlier ones. Their databases must be deleted or replaced. @default everything before the current state */
   readonly through?: number | undefined
-  /** Called with the share of the work that is done, from 0 to 1. */
+  /** Called with the fraction of the work that is done, from 0 to 1. */
   readonly onProgress?: ((progress: number) => void) | undefined
 }
 
-/** The share of a purge that is done after each step. */
+/** The progress, from 0 to 1, that a purge reports after each step. */
 const DONE = { image: 0.3, merge: 0.5, deletion: 0.9 } as const
 
 /**
- * Stores an image of a database, unless it was deleted. Then deletes all earlier backups and history.
+ * Stores a new backup image of a database, if the database still exists. Then deletes all its earlier backups and history.
  * @throws DbClusterError `NOT_REPLICA`, `BACKUP_STORE_FAILED`, `DISK_FULL`
  */
 export const purgeDatabase = async (
@@ -42,9 +41,9 @@ export const purgeDatabase = async (
   if (position === undefined) return erasePurged(catalog, database, signal).then(() => ({ backups: 0, segments: 0 }))
   onProgress?.(DONE.image)
   const mark = { network: catalog.network, database, position, purgedAtMs: nowMs() }
-  // Write the mark first. It stops nodes from storing purged data again, and lets the cleaner complete an interrupted purge.
+  // Write the purge mark before deleting. It stops nodes from storing purged data again, and lets the cleaner complete an interrupted purge.
   for (const key of [purgeKeyOf(mark), noticeKeyOf(mark)]) await new Marks(catalog.store).write(key, signal)
-  // Wait until the other nodes are notified. The last leader of a sleeping database may be about to store the rest of its log.
+  // Wait until the other nodes have this node's history reports. Otherwise the last leader of a sleeping database might still upload its log.
   await parts.writer?.reporter.sent()
   const packed = await merger.merge(signal, { marks: [mark], dropsDamaged: true })
   onProgress?.(DONE.merge)
@@ -56,7 +55,7 @@ export const purgeDatabase = async (
 
 const after = (generation: number): HistoryPosition => ({ generation: generation + 1, recovery: 0, index: 0 })
 
-/** @returns the position before which everything is deleted; undefined if the name has never had a database */
+/** Backs up the database, if it still exists. @returns the position before which everything is purged; undefined if the database never existed */
 const imageForPurge = async (
   { catalog, copier, stateOf, generationOf }: PurgeComponents,
   database: string,

@@ -5,7 +5,7 @@ import type { KnownStore } from '../store/known-store.js'
 const POLL_EVERY_MS = 10_000
 const CLEAN_EVERY_MS = 6 * 3_600_000
 /**
- * The first cleanup comes 1 to 2 minutes after the start, when the node is less busy. It cannot wait six hours, because the node
+ * The first cleanup runs 1 to 2 minutes after the start, when the node is less busy. It does not wait for the usual six hours, because the node
  * may never run that long.
  */
 const FIRST_CLEAN_MS = 60_000
@@ -17,7 +17,7 @@ interface UpkeepComponents extends Pick<BackupsComponents, 'logger' | 'random'> 
   recheck(): Promise<void>
 }
 
-/** Deletes old backups and compares the store's identity, until the signal aborts. @returns when the last of that work has ended */
+/** Regularly deletes old backups and checks the store's identity. @returns when the signal has aborted and the work in progress has ended */
 export const runUpkeep = async (components: UpkeepComponents, signal: AbortSignal): Promise<void> => {
   await Promise.all([keepCleaning(components, signal), keepPolling(components, signal)])
 }
@@ -39,7 +39,7 @@ const keepCleaning = async (
   }
 }
 
-/** Polls the store's identity. Errors are ignored here: the store logs a wrong identity, and backups log all other failures. */
+/** Regularly checks that the store is still the expected one. Ignores errors, because the store logs a wrong identity, and backups log the rest. */
 const keepPolling = async ({ store, recheck }: UpkeepComponents, signal: AbortSignal): Promise<void> => {
   if (store === undefined) return
   do await store.poll(recheck, signal).catch(() => undefined)

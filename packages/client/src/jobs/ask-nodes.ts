@@ -1,7 +1,7 @@
 import type { OperationName, OperationResults } from '@dbcluster/protocol/client'
 import type { OperationOf } from '../transport.js'
 
-/** Asks the nodes for one step of a job; the signal cancels that step. */
+/** Sends one request of a job to the nodes. The signal cancels only that request. */
 export type AskNodes = <O extends OperationName>(
   operation: OperationOf<O>,
   signal?: AbortSignal | undefined,

@@ -15,19 +15,19 @@ type PreviewOptions = OptionsOf<'previewRestore'> & CallOptions
  * an `admin` key, and throw `BACKUP_STORE_FAILED` when the store fails.
  */
 export interface ClientBackups extends DatabaseList<BackupSummary, BackupListRequest> {
-  /** All backups of a database, also of a deleted one; the oldest state first. */
+  /** Lists all backups of a database, even if it is deleted. The backup with the oldest data comes first. */
   of(name: string, options?: CallOptions): Promise<readonly BackupInfo[]>
   /** Backs a database up now. The result has `backup` and `isNew`. */
   create(name: string, options?: BackupOptions): Promise<JobStatus>
   /**
-   * Makes a database from a backup and the history since then. The result has the state that it `reached`, the `backup` that it used, and
+   * Restores a database from a backup and the writes archived after it. The result has the restored state (`reached`), the `backup` used, and
    * the number of `tables` and `rows`.
-   * @throws DbClusterError `BACKUP_NOT_FOUND`, `BACKUP_DAMAGED`, `HISTORY_GAP`, `CONFLICT` when the name has tables and `replace` is not set
+   * @throws DbClusterError `BACKUP_NOT_FOUND`, `BACKUP_DAMAGED`, `HISTORY_GAP`; `CONFLICT` if the target database has tables and `replace` is not set
    */
   restore(name: string, options?: RestoreOptions): Promise<JobStatus>
-  /** The state that a restore would give. It changes nothing. @throws DbClusterError `BACKUP_NOT_FOUND`, `HISTORY_GAP` */
+  /** Shows which state a restore would reach, without changing anything. @throws DbClusterError `BACKUP_NOT_FOUND`, `HISTORY_GAP` */
   preview(name: string, options?: PreviewOptions): Promise<RestorePreview>
-  /** Reads all backups of a database. They are fine if the result has a `backup`, and `damaged` and `failures` are empty. */
+  /** Verifies all backups of a database by reading them. They are intact if the result has a `backup` and lists nothing in `damaged` or `failures`. */
   check(name: string, options?: BackupOptions): Promise<JobStatus>
 }
 

@@ -6,7 +6,7 @@ import { type ExportedFile, OPEN_EXPORT_OPTIONS, openExport } from './open-expor
 
 const EXPORT_OPTIONS: OptionNames<ExportOptions> = optionNames('export', { ...OPEN_EXPORT_OPTIONS, requestId: '' })
 
-/** {@link openExport} for a method of the SDK. */
+/** Checks the options of the SDK's export method, calls {@link openExport}, and returns the file as a stream. */
 export const exportDatabase = async (
   caller: Caller,
   database: string,

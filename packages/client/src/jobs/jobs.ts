@@ -11,11 +11,11 @@ import { withCamelCase } from '../spelling.js'
 
 /** The exports, imports, backups, checks, restores, branches, promotions and purges of an app. Nodes keep an ended job for a day. */
 export interface ClientJobs {
-  /** The jobs that run, then those that have ended; the newest first. Needs an `admin` key. */
+  /** Lists the running jobs, then the ended jobs, each group with the newest first. Needs an `admin` key. */
   list(filter?: Omit<JobFilter, 'job'>, options?: CallOptions): Promise<JobList>
-  /** One job by its id. @throws DbClusterError `TRANSFER_NOT_FOUND`; `NODE_UNREACHABLE` if a node that is down may have it */
+  /** Finds a job by its id. @throws DbClusterError `TRANSFER_NOT_FOUND`; `NODE_UNREACHABLE` if the job may be on a node that is down */
   get(job: string, options?: CallOptions): Promise<JobInfo>
-  /** Stops a job, or deletes the file of an export. @returns its outcome: it is `done` if the cancellation came too late */
+  /** Stops a job, or deletes the file of an export. @returns the job, whose state is `done` if the cancellation came too late */
   cancel(job: string, options?: CallOptions): Promise<JobInfo>
 }
 
@@ -36,7 +36,7 @@ export const createJobs = (caller: Caller): ClientJobs => {
   }
 }
 
-/** Returns the job from the response to a request for its id. @throws DbClusterError `TRANSFER_NOT_FOUND`, `NODE_UNREACHABLE` */
+/** Extracts the job from the response to a lookup by id. @throws DbClusterError `TRANSFER_NOT_FOUND`, `NODE_UNREACHABLE` */
 export const jobIn = ({ jobs, unreachable }: OperationResults['jobs'], job: string): JobInfo => {
   const found = decisiveJob(jobs)
   if (found !== undefined) return withCamelCase(found)

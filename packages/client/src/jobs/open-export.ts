@@ -9,18 +9,18 @@ import { beginJob } from './run-job.js'
 /** How many parts the client requests in advance, so that network latency does not slow the download. */
 const PARTS_AHEAD = 4
 
-/** A database as a file. */
+/** The file that an export has produced. */
 export interface ExportedFile {
   readonly bytes: number
-  /** The content. Cancelling it ends the export. */
+  /** The content of the file. Cancelling the stream ends the export. */
   readonly stream: ReadableStream<Uint8Array<ArrayBuffer>>
 }
 
 /** Options to watch or cancel an export. */
 export interface OpenExportOptions {
-  /** Called at each phase, and about once a second. The last call has `ready` and the size of the file. */
+  /** Called at each phase, and about once a second. The last call reports the phase `ready` and the size of the file. */
   readonly onProgress?: ((status: JobStatus) => void) | undefined
-  /** Ends the export, also while its file is being read. */
+  /** Cancels the export, even while its file is being downloaded. */
   readonly signal?: AbortSignal | undefined
 }
 
@@ -42,7 +42,7 @@ export const openExport = async (
   const { transfer } = status
   const read = async (at: number): Promise<Uint8Array> =>
     (await ask<'readPart'>({ op: 'readPart', transfer, at }, signal)).bytes
-  // If this request is lost, the node deletes the file a minute later.
+  // Ignore a failure of this request, because the node deletes the file a minute later anyway.
   const end = (): void => void ask<'endTransfer'>({ op: 'endTransfer', transfer }).catch(() => undefined)
   try {
     while (status.bytes === null) {

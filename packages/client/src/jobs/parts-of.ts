@@ -46,7 +46,7 @@ async function* chunksOf(source: FileSource): AsyncGenerator<Uint8Array, void, u
   else yield* readStream(source instanceof Blob ? source.stream() : source)
 }
 
-/** Not every browser can iterate over a stream. */
+/** Iterates over a stream with a reader, because not every browser supports `for await` on streams. */
 async function* readStream(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
   const reader = stream.getReader()
   try {

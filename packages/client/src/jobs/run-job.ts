@@ -19,7 +19,7 @@ import type { AskNodes } from './ask-nodes.js'
 
 /** Options to identify, watch or cancel a job. A job has no timeout. */
 export interface JobOptions {
-  /** 32 random hex digits. A call with the id of an earlier job gets that job's outcome. @default a new one */
+  /** The job's id: 32 random hex digits. A call with the id of an earlier job gets that job's outcome. @default a new one */
   readonly job?: string | undefined
   /** Called about once a second. */
   readonly onProgress?: ((status: JobStatus) => void) | undefined
@@ -42,12 +42,12 @@ const BACKUP_OPTIONS: OptionNames<BackupOptions> = { ...JOB_OPTIONS, requestId: 
 /** Sends the file of a job. Calls `onLastPart` before it sends the last part. */
 type SendFile = (transfer: string, onLastPart: () => void) => Promise<void>
 
-/** A node before 0.4.0 does not mark the failures of jobs. These codes mean only that the client lost contact with the job. */
+/** Error codes that mean lost contact, not a failed job. The list is needed because nodes before 0.4.0 do not mark which errors are job failures. */
 const LOST = ['NODE_UNREACHABLE', 'TIMEOUT', 'TRANSFER_NOT_FOUND', 'SHUTTING_DOWN']
-/** These codes mean that a poll was refused. The job continues. */
+/** Error codes that mean that a node refused a request for the job's status. The job itself continues. */
 const REFUSED = ['UNAUTHENTICATED', 'RATE_LIMITED', 'CONCURRENCY_LIMITED', 'OVERLOADED']
 
-/** {@link runJob} for a method of the SDK. */
+/** Checks the options of an SDK method, adds them to the operation, and calls {@link runJob}. */
 export const follow = async (
   caller: Caller,
   operation: OperationOf<JobKind>,
@@ -75,7 +75,7 @@ export const runJob = async (
   const { signal, onProgress } = options
   let status = await beginJob(ask, operation, options)
   const { transfer, job } = status
-  // Without this request, the node ends the job a minute later.
+  // Ignore a failure of this request, because the node ends the job a minute later anyway.
   const end = (): Promise<unknown> => ask<'endTransfer'>({ op: 'endTransfer', transfer }).catch(() => undefined)
   let mayComplete = send === undefined ? mayChange(operation.op) : status.phase !== 'receiving'
   try {
@@ -92,7 +92,7 @@ export const runJob = async (
   } catch (error) {
     const ended = end()
     const { code, details } = error as DbClusterError
-    // A program may exit right after it has cancelled.
+    // Wait until the node has the cancellation, because the calling program may exit right after this call.
     if (signal?.aborted) await ended
     const isUnmarkedFailure = job === undefined && !LOST.includes(code) && !REFUSED.includes(code)
     if (!mayComplete || isJobFailure({ details }) || isUnmarkedFailure) throw error
@@ -104,8 +104,8 @@ export const runJob = async (
 }
 
 /**
- * Sends the request for a job with an id, so that the transport can retry it. If an older server refuses the id, sends the request without it.
- * An abort waits for the response, which a node gives within a second: only the response names the node on which to end the job.
+ * Starts a job. The request has a job id, so that the transport can retry it. If an older server refuses a generated id, the client retries without it.
+ * An abort does not interrupt the request, because only the response names the node on which to cancel the job. Nodes respond within a second.
  */
 export const beginJob = async (
   ask: AskNodes,
@@ -132,8 +132,8 @@ export const beginJob = async (
 }
 
 /**
- * The status of a job; undefined if the client cannot find it out.
- * @param last the error of the last request. If that was a refusal and no node has the job, this function throws it
+ * Asks the nodes for the status of a job. Returns undefined if the status cannot be determined.
+ * @param last the error of the last request. It is thrown again if that request was refused and no node has the job
  * @throws DbClusterError when the job has failed
  */
 const lookUp = async (
@@ -143,12 +143,12 @@ const lookUp = async (
 ): Promise<OperationResults[JobKind] | undefined> => {
   const list = await ask<'jobs'>({ op: 'jobs', job }).catch(() => undefined)
   const known = decisiveJob(list?.jobs ?? [])
-  // This client cancels a job after an error of its own. That error explains more than `CANCELLED`.
+  // If this client cancelled the job because of an error, throw that error, which explains more than `CANCELLED`.
   const isOwnEnd =
     known?.error?.code === 'CANCELLED' &&
     last instanceof Error &&
     (last as DbClusterError).code !== 'TRANSFER_NOT_FOUND'
-  // An unreachable node may still run the same job.
+  // The outcome is still unknown if the failure may belong to another attempt, because an unreachable node may be running the same job.
   if (known?.error !== undefined && list?.unreachable.length !== 0 && known.status.transfer !== transfer)
     return undefined
   if (known?.error !== undefined) throw isOwnEnd ? last : fromErrorBody(known.error)

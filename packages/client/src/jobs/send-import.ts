@@ -9,7 +9,7 @@ import { JOB_OPTIONS, type JobOptions, runJob } from './run-job.js'
 
 /** How many parts the client sends at once. The node keeps them in memory. */
 const PARTS_AT_ONCE = 2
-/** A node cancels a job after a minute without a request. A slow source may take longer than that to fill a part. */
+/** The interval of keep-alive requests while a slow source fills a part. They are needed because a node cancels a job after a minute of silence. */
 const KEEP_ALIVE_MS = 20_000
 
 /** Options to send, watch or cancel an import. */
@@ -82,7 +82,7 @@ const sendParts = async (
   const sending = new Set<Promise<void>>()
   let at = 0
   for await (const bytes of parts) {
-    // The last part completes the file, so the node must have accepted all others.
+    // Send the last part only after the node has accepted all others, because the last part completes the file.
     if (bytes.length < LIMITS.partBytes) await Promise.all(sending)
     else if (sending.size >= PARTS_AT_ONCE) await Promise.race(sending)
     const sent = send(at, bytes)

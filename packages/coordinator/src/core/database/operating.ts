@@ -2,9 +2,9 @@ import { DbClusterError, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequests } from '../caller-requests.js'
 import { Part } from '../context.js'
 
-/** How often this node resumes each request, which then repeats its messages to other nodes. */
+/** The interval at which this node resumes each waiting request. The request then sends its messages to other nodes again. */
 const AGAIN_MS = 100
-/** Concurrent requests. Each one holds a caller's request open. */
+/** The maximum number of multi-step requests in progress. Each of them keeps a caller waiting. */
 const MAX_REQUESTS = 2_000
 
 /** A node's report of its replica during a recovery. */
@@ -13,8 +13,8 @@ export interface Survivor extends NodeMessageOf<'DATABASE_RECOVER_TOLD'> {
 }
 
 /**
- * A request that takes several steps, because other nodes take part. At each `yield` it waits for the next poll, or for a node's report
- * of its replica. It returns the answer. Work that it has started continues after its time limit.
+ * A request that takes several steps, because other nodes take part. At each `yield`, the generator waits for the next poll or for a node's report
+ * about a replica. The generator returns the answer for the caller. A timeout does not stop the work that the request has already started.
  */
 export type Steps = Generator<undefined, Answer, Survivor | undefined>
 

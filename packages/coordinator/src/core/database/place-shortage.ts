@@ -3,13 +3,13 @@ import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 
 /*
- * The messages for users when nodes have too few places for awake replicas.
+ * Error messages for nodes that have too few places. A replica needs a place to be awake, and each node has `database.max_awake` places.
  */
 
 export const PLACES_HINT =
   'send the request again in a moment; if this happens often, raise database.max_awake or add nodes'
 
-/** Names nodes that have no place, with their limits. */
+/** A message that lists the nodes that cannot wake another replica, each with its `max_awake`. */
 export const allPlacesTaken = (context: CoreContext, peerIds: readonly string[]): string => {
   const nodes = peerIds.map(
     (peerId) => `${context.labelOf(peerId)} (database.max_awake: ${maxAwakeOf(context, peerId)})`,
@@ -17,7 +17,7 @@ export const allPlacesTaken = (context: CoreContext, peerIds: readonly string[])
   return `all places for awake databases are in use on ${nodes.join(', ')}`
 }
 
-/** Refuses `hibernation_timeout: 0` for a database if such databases would take more than half of the places on one of its nodes. */
+/** Refuses `hibernation_timeout: 0` if databases that never sleep would then use more than half of `max_awake` on a node of this database. */
 export const refusalToStayAwake = (context: CoreContext, record: DatabaseRecord): DbClusterError | undefined => {
   if (staysAwake(record)) return undefined
   const others = context.table.databases().filter((other) => staysAwake(other) && other.name !== record.name)

@@ -10,7 +10,7 @@ import { type BalancingMove, fillOf, nextMove, searchKey } from './next-move.js'
 
 /** The network must be stable for this many intervals before the first move, so that a rolling restart causes no moves. */
 const CALM_INTERVALS = 10
-/** A search that found nothing is repeated after this many intervals, even if no node has changed, because a database may have been busy. */
+/** A search that found no move is repeated after this many intervals, even if no node has changed, because a database may have been busy. */
 const SEARCH_AGAIN_INTERVALS = 100
 /** The longest pause after moves that failed. */
 const PAUSE_MAX_MS = 3_600_000
@@ -20,8 +20,8 @@ const FAILED_MAX = 100
 type Components = Pick<Hosting, 'replicas' | 'health' | 'sync'> & { readonly moves: Pick<Moves, 'size' | 'begin'> }
 
 /**
- * Moves replicas away from this node where that spreads them better, or evens the load. A node that has a move to make publishes that,
- * and the fullest of these nodes goes first. So the network makes one move at a time, and no node has to lead the others.
+ * Moves replicas away from this node, to spread a database over more zones or hosts, or to balance the load. Each node publishes whether it wants
+ * to move a replica, and the fullest of those nodes goes first. So the network makes one move at a time, without a central balancer.
  */
 export class Balancer extends Part {
   readonly #view: Components & { readonly context: CoreContext }
@@ -31,8 +31,8 @@ export class Balancer extends Part {
   #epoch: number | undefined
   #move: BalancingMove | undefined
   /**
-   * Caches that the last search found no move that improves a spread. With `isEven`, it found no move at all. Valid until
-   * `untilMs`, or until the nodes (`key`) change.
+   * Set if the last search found no move that spreads a database over more zones or hosts. `isEven` means that it found no move at all.
+   * This cached result is valid until `untilMs`, or until the possible target nodes (`key`) change.
    */
   #known: { readonly key: string; readonly untilMs: number; readonly isEven: boolean } | undefined
   readonly #failed = new Set<string>()
@@ -43,7 +43,7 @@ export class Balancer extends Part {
     this.#view = { context, ...components }
   }
 
-  /** What this node publishes. */
+  /** The balancer's state, which this node publishes to the other nodes. */
   get state(): NodeInfo['balancer'] {
     return this.context.config.balance ? this.#state : 'off'
   }
@@ -58,7 +58,7 @@ export class Balancer extends Part {
     context.isDue(this.#checkAtMs)
     this.#calmChecks = this.#isCalm() ? this.#calmChecks + 1 : 0
     this.#epoch = context.roster?.epoch
-    // A repair may have left a bad spread.
+    // Drop the cached search result, because a repair may have put several replicas of a database in one zone or on one host.
     if (this.#calmChecks === 0) this.#known = undefined
     if (this.#calmChecks < CALM_INTERVALS) this.#state = undefined
     else if (this.#state === undefined) this.#state = this.#search() && 'waiting'
@@ -76,7 +76,7 @@ export class Balancer extends Part {
     return context.admitted && sync.synced && context.roster?.epoch === this.#epoch && context.members.every(isWell)
   }
 
-  /** Whether no other node moves a replica, and no fuller one waits to do so. */
+  /** Whether it is this node's turn: no other node is moving a replica, and no fuller node is waiting to move one. */
   #isFirst(): boolean {
     const { members, table, self } = this.context
     const own = table.node(self.peerId)?.info.value
@@ -88,7 +88,7 @@ export class Balancer extends Part {
     })
   }
 
-  /** A search may visit all replicas here, so its result is kept while the nodes stay as they are. */
+  /** Searches for the next move. A negative result is cached until the nodes change, because a search may visit all local replicas. */
   #search(): BalancingMove | undefined {
     const { nowMs, config } = this.context
     const key = searchKey(this.context)
@@ -114,7 +114,7 @@ export class Balancer extends Part {
     const pauses = { firstMs: CALM_INTERVALS * config.balanceIntervalMs, maxMs: PAUSE_MAX_MS }
     this.#checkAtMs = nowMs + (hasFailed ? backoffMs(this.#failures, pauses) : config.balanceIntervalMs)
     this.#failures = hasFailed ? this.#failures + 1 : 0
-    // A node that pauses lets the others go first.
+    // After a failure, do not publish `waiting`, so that other nodes can move replicas while this node pauses.
     this.#state = hasFailed ? undefined : 'waiting'
     this.#move = undefined
     if (this.#failed.size >= FAILED_MAX) this.#failed.clear()

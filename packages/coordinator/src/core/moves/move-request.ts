@@ -10,7 +10,7 @@ import { candidateOf, worstPlacedFirst } from '../database/placement/spread.js'
 /** How long the node with the replica has to accept the move. */
 const LIMIT_MS = 10_000
 
-/** An operator moves one replica. The answer comes when the move has begun; the record shows its end. */
+/** Handles an operator's request to move a replica. It answers as soon as the move has begun. The database's record shows when the move has ended. */
 export function* moving(view: NetworkView, request: CallerRequest<'move'>): Steps {
   const { context } = view
   const { name, to } = request
@@ -41,7 +41,7 @@ export function* moving(view: NetworkView, request: CallerRequest<'move'>): Step
   }
 }
 
-/** The replica that moves, or why none can. */
+/** Chooses the replica to move, or returns an error that says why no replica can move. */
 const chooseSource = (
   view: NetworkView,
   record: DatabaseRecord,

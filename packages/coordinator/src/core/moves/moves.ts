@@ -6,18 +6,18 @@ import type { Hosting } from '../replica/reconcile-context.js'
 
 /** A move is given up after this time. The time in which the new replica copies the data does not count. */
 const LIMIT_MS = 90_000
-/** Replicas that may leave this node by a move at the same time. */
+/** The maximum number of replicas that may be moving away from this node at the same time. */
 const MAX_MOVES = 100
 
 type Components = Pick<Hosting, 'replicas' | 'health'>
 
 /**
- * The replicas that are moving away from this node. This node publishes the target in the replica's state, and the leader's node
+ * Tracks the replicas that are moving away from this node. This node publishes the target node in the replica's state, and the leader's node
  * then replaces the replica through Raft. The target stays in the record afterwards, so that the balancer does not undo the move.
  */
 export class Moves extends Part {
   readonly #view: Components & { readonly context: CoreContext }
-  /** When each move is given up. */
+  /** The deadline of each move, by database name. */
   readonly #untilMs = new Map<string, number>()
 
   constructor(context: CoreContext, components: Components) {
@@ -29,18 +29,18 @@ export class Moves extends Part {
     return this.#untilMs.size
   }
 
-  /** Continues the moves that began before this node's start. */
+  /** Resumes the moves that were in progress before this node restarted. */
   onStarted(): void {
     for (const { saved } of this.#view.replicas.inPhase('up', 'asleep'))
       if (this.#ownState(saved.name)?.move !== undefined) this.#untilMs.set(saved.name, this.context.nowMs + LIMIT_MS)
   }
 
-  /** An operator's request, which another node repeats until it sees the move in the record. */
+  /** Handles an operator's request for a move. The sending node repeats the message until it sees the move in the database's record. */
   onAsked({ name, raftId, to }: NodeMessageOf<'DATABASE_MOVE'>): void {
     if (this.#view.replicas.get(name)?.saved.assignment.raftId === raftId) this.begin(name, { to, by: 'operator' })
   }
 
-  /** Does nothing if a replica of the database moves already. */
+  /** Starts to move this node's replica of a database. Does nothing if a replica of that database is already moving. */
   begin(name: string, move: ReplicaMove): void {
     const { context } = this
     const record = context.usable(name)

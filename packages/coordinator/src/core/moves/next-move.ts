@@ -16,7 +16,7 @@ type View = Pick<Hosting, 'context' | 'replicas' | 'health'>
 export interface BalancingMove {
   readonly name: string
   readonly to: string
-  /** True if the move spreads the database over more zones or hosts; false if it only evens the load. */
+  /** True if the move spreads the database over more zones or hosts; false if it only balances the load. */
   readonly mends: boolean
 }
 
@@ -26,10 +26,10 @@ interface Target extends Candidate {
 }
 
 /**
- * The move that this node should make next. A move that improves a spread comes first. Each move lowers the crowding of a database, or keeps
- * it and evens the load, so the moves come to an end.
- * @param skipped databases that stay where they are
- * @param isSpread no move improves a spread, so the first move that evens the load will do
+ * Chooses the next replica to move away from this node. It prefers moves that spread a database over more zones or hosts.
+ * Replicas cannot move forever, because each move either improves that spread, or balances the load and leaves the spread equal.
+ * @param skipped the databases that must not be moved
+ * @param isSpread true if the caller knows that no spread can be improved. The search then stops at the first move that balances the load
  */
 export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boolean): BalancingMove | undefined => {
   const { context, replicas } = view
@@ -47,7 +47,7 @@ export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boo
   return evening
 }
 
-/** The cache key of a search: the possible targets without their exact load, so that most creations do not change it. */
+/** The cache key of a search for moves. It lists the target nodes without their exact load, so that creating a database rarely changes the key. */
 export const searchKey = (context: CoreContext): string =>
   JSON.stringify(targetsOf(context).map(({ load: _, ...target }) => target))
 
@@ -67,7 +67,7 @@ const targetsOf = (context: CoreContext): readonly Target[] => {
   })
 }
 
-/** Whether one placement can be spread better than another. False if there is one zone, and the nodes all share a host or all have their own. */
+/** Whether a move could spread a database over more zones or hosts. False if all nodes are in one zone, and are all on one host or all on separate hosts. */
 const canSpreadDiffer = (context: CoreContext): boolean => {
   const sites = context.members.map(({ peerId }) => candidateOf(context, peerId))
   const hosts = new Set(sites.map(({ host }) => host)).size
@@ -99,7 +99,7 @@ const moveOf = (
   const present = crowding(own, staying)
   const better = targets.filter((target) => {
     if (staying.some(({ peerId }) => peerId === target.peerId)) return false
-    // A replica returns to a node that it has left only to improve the spread, and never if an operator moved it away.
+    // Move a replica back to a previous node only to spread the database over more zones or hosts, and never if an operator moved it away.
     const left = stateOf(target.peerId)?.move
     const gain = present - crowding(target, staying)
     return gain > 0 ? left?.by !== 'operator' : gain === 0 && target.isEmptier && left === undefined

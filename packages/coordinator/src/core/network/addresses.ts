@@ -3,15 +3,15 @@ import type { CoreContext } from '../context.js'
 import type { PortHistory } from '../host-questions.js'
 
 /*
- * Raft finds a voter by its address, and does not check which replica answers there. A new replica with an empty log could vote
- * instead of a voter that has left, and a member at two addresses would count twice. Both cases lose committed writes. So a Raft
- * address belongs to one replica of a database, for as long as any other replica can have it in its configuration.
+ * A Raft address stays reserved for one replica of a database, as long as any other replica may have that address in its configuration.
+ * The reason is that Raft finds a voter by its address, and does not check which replica answers there. A new replica with an empty log could vote
+ * instead of a voter that has left, and a member at two addresses would count twice. Both cases lose committed writes.
  */
 
 /** A Raft address. */
 export type RaftEndpoint = Pick<ReplicaAssignment, 'host' | 'raftPort'>
 
-/** An address that a replica has, had, or claims. */
+/** An address that a replica uses now, used earlier, or has claimed for later use. */
 type UsedAddress = RaftEndpoint & Pick<ReplicaAssignment, 'peerId' | 'raftId'>
 
 type Roster = Pick<CoreContext, 'isMember'>
@@ -31,11 +31,11 @@ export const raftAddress = ({ host, raftPort }: RaftEndpoint): string =>
 export const isSameAddress = (a: RaftEndpoint, b: RaftEndpoint | undefined): boolean =>
   a.host === b?.host && a.raftPort === b.raftPort
 
-/** The replica that a node's report is about. A report without an address is about the decreed one. */
+/** The replica that a node's report describes. If the report has no address, this is the replica that the node got at the database's creation. */
 export const subjectOf = (record: DatabaseRecord, peerId: string): Omit<ReplicaAssignment, 'peerId'> | undefined =>
   record.replicas[peerId]?.value.address ?? record.decree.replicas.find((replica) => replica.peerId === peerId)
 
-/** Whether a report is about a newcomer that has not tried to join. No configuration names its address. */
+/** Whether a report describes a new replica that has not tried to join yet, so that no Raft configuration contains its address. */
 export const isWarm = ({ claim, address }: ReplicaState): boolean =>
   claim !== undefined && isSameAddress(claim, address)
 
@@ -50,8 +50,8 @@ export const usedAddresses = (record: DatabaseRecord): readonly UsedAddress[] =>
 }
 
 /**
- * The replicas whose addresses are free again: they have left the cluster, and every replica that can still run has seen that.
- * A node that is down frees nothing until it returns, or until an operator removes it from the roster.
+ * The Raft ids of the replicas whose addresses may be reused. They have left the cluster, and every replica that can still run has seen that.
+ * So a node that is down blocks the reuse until it returns, or until an operator removes it from the roster.
  */
 export const forgottenReplicas = (roster: Roster, record: DatabaseRecord): ReadonlySet<string> => {
   const { placement, replicas } = record

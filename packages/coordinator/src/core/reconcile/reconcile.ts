@@ -19,7 +19,7 @@ import { bringUp, followAwake, openWithMajority, wakeSleepers } from '../replica
 /** Takes one action on a replica, if that action is due. @returns whether it acted */
 type Rule = (pass: ReconcileContext) => boolean
 
-/** After this node's start, a sleeping replica sleeps on, and an awake one is started. */
+/** The first rule for a replica after this node has started. A sleeping replica stays asleep, and a replica that was awake is normally started again. */
 const begin: Rule = (pass) => {
   const { replica, saved, known, context } = pass
   if (replica.phase !== 'found') return false
@@ -27,7 +27,7 @@ const begin: Rule = (pass) => {
     leave(pass, 'a restart interrupted its replacement')
     return true
   }
-  // Leave the replica alone if its record is missing, or says that the replica is obsolete.
+  // Do nothing if the database's record is missing, or if the record says that this replica is obsolete.
   if (known === undefined || disownedBy(known, saved) !== undefined) return false
   const isSurplus = replica.drainUntilMs === NEVER
   if ((!known.established || isSurplus) && !context.mayStart) return false
@@ -69,7 +69,7 @@ const RULES: readonly Rule[] = [
   abandon,
 ]
 
-/** Limits the steps of one pass, so that two rules that undo each other cannot block the node. A normal pass needs fewer. */
+/** The maximum number of actions in one `reconcile` call, so that two rules that undo each other cannot block the node. Normal calls need fewer. */
 const MAX_STEPS = 50
 
 /** Applies the first rule that is due for a replica, and repeats until no rule is due. */

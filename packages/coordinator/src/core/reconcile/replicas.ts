@@ -9,18 +9,18 @@ import { foundReplica, type Replica, type ReplicaKey } from '../replica/replica.
 import { report } from '../replica/report.js'
 import { reconcile } from './reconcile.js'
 
-/** How many sleeping replicas one step reconciles after `onChange`. This many take a few milliseconds. */
+/** How many sleeping replicas are reconciled in one batch after `onChange`. A batch of this size takes a few milliseconds. */
 const SLEEPERS_PER_STEP = 200
 
 /**
  * The replicas of this node. An event changes the state of a replica, and {@link reconcile} decides what it does next. This class then
  * stores the new state, reports it to the other nodes, and emits the effects, in this order.
  *
- * Most replicas sleep. They have no deadline, and only {@link onStarted} and {@link onChange} visit them all.
+ * Most replicas are asleep. Sleeping replicas have no timer, and only {@link onStarted} and {@link onChange} iterate over all of them.
  */
 export class Replicas extends Part implements LocalReplicas {
   readonly #replicas = new Map<string, Replica>()
-  /** The same replicas, by their phase. */
+  /** An index of `#replicas` by phase. */
   readonly #phases: Readonly<Record<Replica['phase'], Map<string, Replica>>> = {
     found: new Map(),
     up: new Map(),
@@ -30,7 +30,7 @@ export class Replicas extends Part implements LocalReplicas {
     removing: new Map(),
   }
   readonly #warm = new Set<string>()
-  /** When this node reconciles each replica next. */
+  /** The time at which each replica must be reconciled next. */
   readonly #deadlines = new Deadlines()
   /** Sleeping replicas that were not reconciled since the last {@link onChange}. */
   readonly #stale = new Set<string>()
@@ -55,7 +55,7 @@ export class Replicas extends Part implements LocalReplicas {
     return this.#warm.size
   }
 
-  /** Replicas that have a deadline. */
+  /** The number of replicas whose next reconciliation is scheduled. */
   get deadlineCount(): number {
     return this.#deadlines.size
   }
@@ -82,9 +82,9 @@ export class Replicas extends Part implements LocalReplicas {
     return this.awake().filter(({ watch }) => watch.repair !== undefined).length
   }
 
-  /** Reconciles all replicas at once, so that their gates are closed and their ports are kept before anything else happens. */
+  /** Reconciles all replicas at the node's start, so that their gates hold back requests and their ports are reserved before anything else happens. */
   onStarted(): void {
-    // Count the replicas that already have a place first, so that no other replica takes their places.
+    // First register the replicas that already have a place to stay awake, so that no other replica takes their places.
     for (const replica of this.inPhase('found'))
       if (replica.hasPlace) this.#hosting.places.track(new ReconcileContext(this.#hosting, replica))
     for (const name of [...this.#replicas.keys()]) this.update(name)
@@ -98,13 +98,13 @@ export class Replicas extends Part implements LocalReplicas {
     if (this.#stale.size > 0) this.context.isDue(this.#sweepAtMs)
   }
 
-  /** Called when this node's metadata has caught up with a majority. Only now can the node decide about unknown directories. */
+  /** Called when this node's metadata has caught up with a majority. Only then can the node decide what to do with unknown replica directories. */
   onSynced(): void {
     this.onChange()
     this.context.emit({ type: 'findReplicas', except: [...this.#replicas.keys()] })
   }
 
-  /** The record of a database, or of its successor, has changed. */
+  /** Called when a database's record has changed. Reconciles both the database and its successor (`NAME.next`), which will replace it. */
   onRecord({ name }: Pick<DatabaseRecord, 'name'>): void {
     for (const either of [successorName(finalName(name)), finalName(name)]) {
       const record = this.context.table.database(either)
@@ -133,7 +133,7 @@ export class Replicas extends Part implements LocalReplicas {
   update(about: string | ReplicaKey, apply?: (pass: ReconcileContext) => void): void {
     const replica = this.get(about)
     if (replica === undefined) return
-    // A stale replica must first handle the earlier `onChange`, and only then this event.
+    // If the replica was not reconciled since the last `onChange`, do that first, so that it handles the events in order.
     if (this.#stale.delete(replica.saved.name) && apply !== undefined) {
       this.update(about)
       return this.update(about, apply)
@@ -156,7 +156,7 @@ export class Replicas extends Part implements LocalReplicas {
       index.delete(name)
   }
 
-  /** Reconciles the next slice of the stale replicas. */
+  /** Reconciles the next batch of the sleeping replicas that `onChange` has queued. */
   #sweep(): void {
     let left = SLEEPERS_PER_STEP
     for (const name of this.#stale) {
@@ -192,10 +192,10 @@ export class Replicas extends Part implements LocalReplicas {
     if (reported !== undefined)
       report(this.context, name, { clusterId, run, ...recovery, ...reported, assignment, claim })
     if (placement !== undefined) this.#publishPlacement(replica, placement)
-    // The report may have made this successor replace its database within this step. The replica then has another name.
+    // Stop if the replica was just renamed. That happens when the report above makes a successor (`NAME.next`) replace the old database.
     if (!this.#replicas.has(name)) return
     for (const effect of effects) this.context.emit(effect)
-    // The successor name is free again, so the next successor may start on this node.
+    // Once the rename is complete, `NAME.next` is free again. So check whether another successor is waiting to start on this node.
     if (before.takesName && !replica.takesName) this.onRecord(saved)
   }
 

@@ -9,7 +9,7 @@ import type { RosterChanges } from '../network/roster/roster-changes.js'
 
 /** How long a request may take. */
 const LIMIT_MS = 15_000
-/** How long live members have to send their memory, or its next page, before the network is recovered. */
+/** How long a network recovery waits for the live members to send the next page of their acceptor state. */
 const SURVIVORS_MS = 3_000
 
 interface Components {
@@ -19,7 +19,7 @@ interface Components {
   readonly rosterChanges: Pick<RosterChanges, 'propose' | 'advancedAtMs'>
 }
 
-/** The outcome of a timeout is unknown, because other nodes may have received the request. */
+/** The error for a request that timed out. Its code is `OUTCOME_UNKNOWN`, because other nodes may have received the request. */
 const timeout = (what: string, hint: string): DbClusterError =>
   new DbClusterError('OUTCOME_UNKNOWN', `${what} within ${LIMIT_MS} ms; the change may still take effect`, { hint })
 
@@ -53,7 +53,7 @@ export function* forgetting(
   if (!context.admitted) return context.notAdmitted('forget nodes')
   const untilMs = context.nowMs + LIMIT_MS
   while (context.isMember(peerId)) {
-    // Extend the time limit while the copy of the acceptors' memory makes progress. It is slow with many databases.
+    // Extend the time limit as long as copying the acceptors' state makes progress, because that copy is slow with many databases.
     if (context.nowMs >= Math.max(untilMs, rosterChanges.advancedAtMs + LIMIT_MS))
       return timeout(
         `no majority of the network agreed to forget ${node}`,

@@ -10,12 +10,12 @@ import { wake } from '../replica/waking.js'
 
 /*
  * Recovery of a database that has permanently lost its majority. Only an operator starts it. The surviving replica with the
- * newest log continues as a cluster of one. This begins a new lineage, which excludes all other replicas.
+ * newest log continues as a cluster of one. This begins a new lineage of the cluster, in which the other old replicas cannot take part.
  */
 
 /** How long nodes may take to report their replicas. */
 const SURVEY_MS = 4_000
-/** Time limit of the whole recovery, until the chosen replica serves alone. */
+/** The time limit of the whole recovery, which ends when the chosen replica serves requests as a cluster of one. */
 const LIMIT_MS = 29_000
 
 export function* recovering(
@@ -29,7 +29,7 @@ export function* recovering(
   const about = { name, clusterId: record.decree.clusterId, recoverId }
   const placed = effectiveReplicas(record).map(({ peerId }) => peerId)
   const silent = new Set(placed.filter((peerId) => context.isLive(peerId)))
-  /** Sorted, with the best replica for the recovery first. */
+  /** The replicas that were reported so far. The best replica for the recovery comes first. */
   let survivors: readonly Survivor[] = []
   while (silent.size > 0 && context.nowMs < nowMs + SURVEY_MS) {
     for (const peerId of silent) context.send(peerId, { type: 'DATABASE_RECOVER_ASK', ...about })
@@ -52,7 +52,7 @@ export function* recovering(
     chosen: chosen?.peerId ?? null,
   }
   if (!confirmed || chosen === undefined) return { details: { ...details, recovered: false } }
-  // Continue a recovery in progress. Otherwise take a number that no earlier attempt has used, even one whose replica was lost.
+  // Reuse the number of a recovery in progress. Otherwise take a number above those of all earlier attempts, including attempts whose replica was lost.
   const recovery = chosen.recovering ?? latestRecovery(context.usable(name) ?? record) + 1
   context.send(chosen.peerId, { type: 'DATABASE_RECOVER_DO', ...about, recovery })
   while (recoveryOf(context.usable(name) ?? record) < recovery) {
@@ -69,15 +69,15 @@ export function* recovering(
 
 const recoveryOf = ({ placement }: DatabaseRecord): number => placement?.recovery ?? 0
 
-/** The number of the last recovery that was ordered, even if it failed. */
+/** The number of the latest recovery that an operator started, even if it failed. */
 const latestRecovery = (record: DatabaseRecord): number =>
   Math.max(recoveryOf(record), ...Object.values(record.replicas).map(({ value }) => value.recovery ?? 0))
 
-/** A replica that is already recovering comes first, so that no second one starts. The others follow in Raft's order: by term, then by index. */
+/** Sorts the newest log first, by term and then index. But a replica that is already recovering precedes all, so that no second recovery starts. */
 const byAmount = (a: Survivor, b: Survivor): number =>
   (b.recovering ?? 0) - (a.recovering ?? 0) || b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex
 
-/** Reports the state of the replica here to the node that the operator asked. */
+/** Reports the state of this node's replica to the node that handles the operator's recovery request. */
 export const onSurveyed = (
   hosting: Pick<Hosting, 'context' | 'health' | 'replicas'>,
   { question, answer: view }: HostAnswer<'surveyReplica'>,
@@ -88,11 +88,11 @@ export const onSurveyed = (
   const { stopped } = ownReplica(hosting, name)
   const record = context.usable(name)
   const ordered = replica?.recovering ?? 0
-  // A recovery that is in the placement has finished.
+  // Report a recovery as running only until the placement has its number, which shows that it has finished.
   const recovering = record !== undefined && ordered > recoveryOf(record) ? { recovering: ordered } : undefined
   const isSilent = (view ?? stopped ?? recovering) === undefined
-  // The replica was evicted without a leader, so it has no stop record. Wake it to learn where its log ends. The other node
-  // repeats its request.
+  // Wake the replica to learn where its log ends. That position was not recorded, because the replica was evicted while it had no leader.
+  // No response is needed now, because the other node repeats its request.
   if (isSilent && replica?.phase === 'asleep') return replicas.update(name, wake)
   const isWaking = replica?.failures === 0 && context.nowMs < (replica.wakingSinceMs ?? -SURVEY_MS) + SURVEY_MS / 2
   if (isSilent && isWaking) return
@@ -117,8 +117,8 @@ const unusableReplica = (replica: Replica | undefined): string | undefined => {
 }
 
 /**
- * Restarts the local replica as a cluster of one, at an operator's request. The stored recovery number does not prove that this
- * was done already: rqlited may have failed, or the node may have stopped, before the restart.
+ * Restarts the local replica as a cluster of one, at an operator's request. It does so even if the replica has already saved this recovery number,
+ * because rqlited may have failed, or the node may have stopped, between the save and the restart.
  */
 export const onRecover = (
   pass: ReconcileContext,
@@ -130,11 +130,11 @@ export const onRecover = (
   if (record === undefined || reason !== undefined)
     return pass.log('warn', 'A database is not recovered from this replica', { recovery, reason })
   pass.log('warn', 'An operator recovers a database from this replica alone', { recovery })
-  // Begin a new run, so that reports about the previous run do not put the replica to sleep.
+  // Start a new run (awake period), so that reports about the previous run do not put the replica to sleep.
   const run = 1 + Math.max(saved.run, ...Object.values(record.replicas).map(({ value }) => runOf(value)))
   pass.save({ run, asleep: false })
   const recovering = Math.max(recovery, saved.recovery ?? 0)
-  // Keep the gate closed until the new lineage is on disk. Otherwise an acknowledged write could be lost.
+  // Hold requests at the gate until the recovery is recorded on disk. Otherwise an acknowledged write could be lost.
   const closed = { isOpen: false, closing: undefined, end: undefined }
   pass.become({ phase: 'up', process: 'down', actAtMs: 0, recovering, ...closed })
   pass.emit({ type: 'closeGate', name: saved.name })

@@ -12,17 +12,17 @@ import type { Replica } from '../replica/replica.js'
 import { wake } from '../replica/waking.js'
 import { UrgencyQueue } from './urgency-queue.js'
 
-/** How many databases one step examines after a change of the network. This many take a few milliseconds. */
+/** How many databases are examined in one batch after a change in the network. A batch of this size takes a few milliseconds. */
 const EXAMINED_PER_STEP = 200
-/** Interval between attempts to wake a database that gets no place. */
+/** The interval between attempts to wake a database while its nodes have no room for another awake replica. */
 const WAKE_AGAIN_MS = 1_000
-/** A node begins one repair for every 8 of its places. Each repair takes a place on four nodes, so repairs fill at most half of all places. */
+/** A node runs one repair per 8 replicas that it may keep awake. A repair needs four awake replicas, so repairs use at most half of that capacity. */
 const PLACES_PER_REPAIR = 8
 /** The pauses before a database is woken again, if its repair made no progress. */
 const PAUSES_MS = { firstMs: 30_000, maxMs: 3_600_000 } as const
-/** This node publishes its progress at most this often. */
+/** The minimum interval between two reports of this node's repair progress. */
 const PUBLISH_MS = 1_000
-/** How long this node keeps publishing the number of finished repairs after the last one. */
+/** How long this node keeps publishing the number of finished repairs after its queue has become empty. */
 const DONE_KEPT_MS = 60_000
 
 const FAILED = 'an attempt changed nothing: the node of the leader logs "A failed node is not replaced" with the reason'
@@ -31,10 +31,10 @@ const FAILED = 'an attempt changed nothing: the node of the leader logs "A faile
 interface Job {
   need: RepairNeed
   state: 'waiting' | 'running' | 'stuck'
-  /** The database's members when the job began. `members` has those of the last examination. */
+  /** The database's Raft members when the job began. In contrast, `members` is updated each time the database is examined. */
   readonly firstMembers: string
   members: string
-  /** How often the database was woken since its members or the network last changed. */
+  /** How many times the database was woken since the last change of its members or of the network. */
   wakes: number
   retryAtMs: number
 }
@@ -47,14 +47,14 @@ type Components = Pick<Hosting, 'replicas' | 'health'>
  * databases when the condition of a node changes. A waiting database needs no timer.
  */
 export class RepairQueue extends Part {
-  /** What this node publishes; undefined when there is nothing to report. Moves are not counted. */
+  /** The repair progress that this node publishes, without moves. Undefined when there is nothing to report. */
   progress: RepairProgress | undefined
   readonly #view: Components & { readonly context: CoreContext }
   readonly #jobs = new Map<string, Job>()
   readonly #waiting = new UrgencyQueue()
-  /** The databases that the queue has woken. Each holds one of the limited repair slots until the given time. */
+  /** The databases that the queue has woken. Each occupies one of the limited repair slots, and the value is the time when that slot expires. */
   readonly #woken = new Map<string, number>()
-  /** The urgency of each awake database that can be repaired, whichever node has its job. */
+  /** The urgency of each awake database that can be repaired, even if another node is responsible for the repair. */
   readonly #awake = new Map<string, number>()
   /** The databases to examine. The value is true if the cause is a change of the network. */
   readonly #stale = new Map<string, boolean>()
@@ -62,7 +62,7 @@ export class RepairQueue extends Part {
   #conditions = ''
   #room = ''
   #examineAtMs = 0
-  /** Attempts that this node led at the last tick. */
+  /** The number of repairs that this node was running as Raft leader at the last tick. */
   #leading = 0
   #done = 0
   #publishAtMs = Number.POSITIVE_INFINITY
@@ -89,8 +89,8 @@ export class RepairQueue extends Part {
   }
 
   /**
-   * Marks databases for examination. A change in a node's condition affects all of them. A change in its free room affects only
-   * stuck and awake ones.
+   * Marks databases for examination when a node has changed. If the node's condition has changed, all databases are marked.
+   * If only its ability to take new replicas has changed, only awake databases and those with a stuck repair are marked.
    */
   #watchNetwork(): void {
     const { context, replicas } = this.#view
@@ -109,7 +109,7 @@ export class RepairQueue extends Part {
     this.#room = room
   }
 
-  /** @returns whether all are examined, so that the most urgent one is known */
+  /** Examines one batch of the marked databases. @returns true if none is left, so that the most urgent repair is known */
   #examineStale(): boolean {
     if (this.context.nowMs < this.#examineAtMs) return false
     let left = EXAMINED_PER_STEP
@@ -125,7 +125,7 @@ export class RepairQueue extends Part {
     return true
   }
 
-  /** Brings the job of a database up to date. */
+  /** Creates, updates or ends the repair job of a database. */
   #examine(name: string, hasNetworkChanged: boolean): void {
     const { context, replicas } = this.#view
     const record = context.usable(name)
@@ -135,7 +135,7 @@ export class RepairQueue extends Part {
     this.#awake.delete(name)
     if (need !== undefined && isAwake) this.#hurry(replica, need, hasNetworkChanged)
     const known = this.#jobs.get(name)
-    // The node of a new replica does not take over a job in which only the removal is left.
+    // Take no job for an awake database that only needs a voter removed. Otherwise the new replica's node would take over a nearly finished repair.
     const isOwn = need?.owner === context.self.peerId && !(isAwake && need.hasSurplus)
     if (record === undefined || need === undefined || !(isOwn || (known?.state === 'running' && isAwake)))
       return this.#end(name, need === undefined ? record : undefined)
@@ -178,7 +178,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** @param whole the database's record, if the database needs nothing more from this node */
+  /** Removes the repair job of a database. @param whole the database's record; given only if the database needs nothing more from this node */
   #end(name: string, whole: DatabaseRecord | undefined): void {
     const job = this.#jobs.get(name)
     if (job === undefined) return
@@ -188,7 +188,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Gives each freed repair slot to the most urgent awake database that this node leads. @returns whether any was waiting for a slot */
+  /** Gives each freed repair slot to the most urgent awake database that this node leads. @returns whether any database was waiting for a slot */
   #serveAwake(): boolean {
     const { replicas } = this.#view
     const watched = [...this.#awake].map(([name, urgency]) => ({ name, urgency, watch: replicas.get(name)?.watch }))
@@ -205,7 +205,7 @@ export class RepairQueue extends Part {
     while (this.#woken.size < limit) {
       const name = this.#waiting.first
       if (name === undefined) return
-      // The last node with room may have filled up since the database was queued.
+      // Examine the database again, because the last node with room for a replica may have filled up since the database was queued.
       this.#examine(name, false)
       const job = this.#jobs.get(name)
       if (job?.state !== 'waiting') continue
@@ -238,7 +238,7 @@ export class RepairQueue extends Part {
   }
 }
 
-/** Whether a node has no repair that it could work on. */
+/** Whether a node has no waiting or running repair. Stuck repairs do not count. */
 export const isIdle = (progress: RepairProgress | undefined): boolean =>
   progress === undefined || progress.waiting + progress.running === 0
 

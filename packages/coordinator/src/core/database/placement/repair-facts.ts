@@ -14,7 +14,7 @@ export interface NetworkView {
 /** The peer id in a Raft id, which has the form `peerId.incarnation.random`. */
 export const peerOfRaftId = (raftId: string): string => raftId.split('.')[0] ?? ''
 
-/** The condition of each voter, as far as this node knows. @param raftIds the voters in Raft's configuration; by default the placed ones */
+/** The condition of each voter, as far as this node knows. @param raftIds the voters in Raft's configuration; by default those in the metadata */
 export const standingsOf = (
   view: NetworkView,
   record: DatabaseRecord,
@@ -26,10 +26,10 @@ export const standingsOf = (
     const peerId = peerOfRaftId(raftId)
     const reported = replicas[peerId]?.value
     const state = reported?.clusterId === decree.clusterId ? reported : undefined
-    // A report without an address is about the replica in the decree.
+    // If the node's report has no address, it describes the replica that the node got when the database was created.
     const subject = state && (state.address ?? decree.replicas.find((replica) => replica.peerId === peerId))
     const status = subject?.raftId === raftId ? state?.status : undefined
-    // A voter enters the placement only after its node has reported it. If the node now reports another replica, the voter was replaced.
+    // A voter in the placement was replaced if its node reports another replica. That report is newer: a voter is placed only after it was reported.
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
     const barsPorts = status === 'lost' && state?.former !== undefined
     const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(view, raftId)
@@ -38,7 +38,7 @@ export const standingsOf = (
   })
   const move = pendingMove(record)
   if (move === undefined || !view.context.isMember(move.to) || nodeCondition(view, move.to) !== 'sound') return voters
-  // The new replica on the target may have replaced a different voter. Then the moving replica must stay.
+  // Keep the moving replica if the target has joined and no voter is surplus, because the new replica has then replaced a different voter.
   if (voters.some(({ peerId }) => peerId === move.to) && voters.length <= wantedReplicas(record)) return voters
   return voters.map((voter) =>
     voter.peerId === move.from && voter.condition === 'sound'
@@ -47,7 +47,7 @@ export const standingsOf = (
   )
 }
 
-/** The target of a move, if that is the only change that the voters need. */
+/** The node to which a replica is being moved. Undefined if there is no move, or if the database also needs another change of its voters. */
 export const moveTarget = (voters: readonly VoterStanding[], wanted: number): string | undefined => {
   const needsMore = voters.some(
     ({ condition, movesTo }) => condition === 'dead' || (condition === 'leaving' && !movesTo),
@@ -69,7 +69,7 @@ export const candidates = (
   })
 }
 
-/** The voters' nodes that are up, sorted by peer id. The first one acts when the leader's node cannot. */
+/** The sorted peer ids of the nodes that have a voter and are up. The first of these nodes acts when the leader's node cannot. */
 export const nodesUp = (voters: readonly VoterStanding[]): readonly string[] => {
   const up = voters.filter(({ condition }) => condition === 'sound' || condition === 'leaving')
   return up.map(({ peerId }) => peerId).sort()
@@ -78,7 +78,7 @@ export const nodesUp = (voters: readonly VoterStanding[]): readonly string[] => 
 const conditionOf = (view: NetworkView, raftId: string): VoterCondition => {
   const { members } = view.context
   const isKnown = members.some((member) => raftId.startsWith(`${member.peerId}.${member.incarnation}.`))
-  // A node that lost its store, or was forgotten and came back, does not know this replica any more.
+  // The voter is dead if its node lost its store or was removed from the roster. Even if that node is back, it no longer knows this replica.
   return isKnown ? nodeCondition(view, peerOfRaftId(raftId)) : 'dead'
 }
 

@@ -5,12 +5,12 @@ import { refusalOf } from './refusal.js'
 import { candidates, majorsOf, moveTarget, type NetworkView, nodesUp, standingsOf } from './repair-facts.js'
 import { planRepair, type VoterStanding } from './repair-plan.js'
 
-/** Urgencies of databases that have all their replicas. A database that lacks a replica has a lower number, and goes first. */
+/** The urgency of a move and of a drain. A database that lacks a replica gets a lower number, so it is repaired first. */
 const URGENCY = { move: 1_000, drain: 1_001 } as const
 
-/** A database whose members must change. Every node with a replica derives it from the metadata. */
+/** Describes why the Raft members of a database must change. Every node with a replica computes this from the metadata. */
 export interface RepairNeed {
-  /** Lower numbers go first. Databases are ordered by how many more losses they can survive, then by their live replicas. */
+  /** Lower numbers are repaired first. The order is by how many more replicas a database can afford to lose, then by how many are up. */
   readonly urgency: number
   /** The database is healthy, and the balancer or an operator is moving one of its replicas. */
   readonly isMove: boolean
@@ -18,11 +18,11 @@ export interface RepairNeed {
   readonly hasSurplus: boolean
   /** The node that wakes the database and reports the progress of the repair. */
   readonly owner: string | undefined
-  /** Why no attempt can succeed now. */
+  /** Why the repair cannot succeed now. Undefined if nothing is known to prevent it. */
   readonly obstacle: string | undefined
 }
 
-/** What a database needs; undefined if its members are as they should be. */
+/** The repair that a database needs. Undefined if its Raft members need no change. */
 export const needOf = (view: NetworkView, record: DatabaseRecord): RepairNeed | undefined => {
   const voters = standingsOf(view, record)
   const wanted = wantedReplicas(record)
@@ -54,7 +54,7 @@ const whyNoNewcomer = (
   if (majors.length > 1) return `the replicas run rqlite ${majors.join(' and ')}: upgrade rqlite on all their nodes`
   const refusals = candidates(context, voters, wantedReplicas(record)).map((peerId) => {
     const major = context.table.node(peerId)?.info.value.rqliteMajor ?? majors[0]
-    // A node needs no free room if it replaces its own lost replica, or if it is already starting the new one.
+    // Skip the capacity check for a node that replaces its own lost replica, or that is already starting the new replica.
     const isHere =
       voters.some((voter) => voter.peerId === peerId) || record.replicas[peerId]?.value.status === 'starting'
     const refusal = majors.every((own) => own === major) ? refusalOf(context, peerId, !isHere) : `runs rqlite ${major}`

@@ -15,7 +15,7 @@ export interface VoterStanding extends Candidate {
   readonly condition: VoterCondition
   /** Whether the voter's node reports that the replica serves all committed writes. */
   readonly caughtUp: boolean
-  /** The replica is lost, and blocks several Raft ports that it has used. Its node may have no port for a new replica until it is removed. */
+  /** Whether the replica is lost and blocks several Raft ports that it used. Until this voter is removed, its node may have no port for a new replica. */
   readonly barsPorts?: boolean
   /** The node to which the replica is being moved. */
   readonly movesTo?: string
@@ -24,11 +24,11 @@ export interface VoterStanding extends Candidate {
 /** The input of `planRepair`. */
 export interface RepairFacts {
   readonly voters: readonly VoterStanding[]
-  /** Replicas wanted. */
+  /** The number of replicas that the database should have. */
   readonly wanted: number
-  /** The voter that leads. */
+  /** The Raft id of the leader. */
   readonly leaderRaftId?: string | undefined
-  /** The voter on the node that decides. */
+  /** The Raft id of the voter on the node that plans the repair. */
   readonly ownRaftId: string
   /** Whether a new replica is running and reachable, but not a voter yet. */
   readonly newcomerReady: boolean
@@ -37,7 +37,7 @@ export interface RepairFacts {
 /** The next step of a repair. The node plans a step only after Raft has committed the previous one. */
 export type RepairMove =
   | { readonly kind: 'nothing' }
-  /** A newcomer must be found before anything else. */
+  /** A node for a new replica must be found first. */
   | { readonly kind: 'seek' }
   | { readonly kind: 'remove'; readonly raftId: string; readonly why: 'dead' | 'leaving' | 'surplus' }
   | { readonly kind: 'join' }
@@ -45,7 +45,7 @@ export type RepairMove =
   | { readonly kind: 'wait' }
 
 /**
- * Decides the next step. A dead voter is removed when the new replica is up, but before it joins, so the same live voters form
+ * Decides the next step of a repair. A dead voter is removed after the new replica has started and before it joins, so the same live voters form
  * the quorum all the time. A live voter is removed only after the new replica has caught up.
  */
 export const planRepair = (facts: RepairFacts): RepairMove => {
@@ -62,16 +62,16 @@ export const planRepair = (facts: RepairFacts): RepairMove => {
 }
 
 /**
- * Whether this voter, whose node is dead, still leads a cluster of two. Then a third replica must join first. A leader that
- * removes itself may stop before the follower has that entry. Neither could win an election then: the old leader is no longer a
- * member, and the follower's log is behind.
+ * Whether this voter leads a cluster of two, although its node counts as dead. If so, a third replica must join before the leader is removed.
+ * Otherwise the leader might stop before the follower has the log entry of the removal. Then neither could win an election:
+ * the old leader is no longer a member, and the follower's log is behind.
  */
 const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStanding | undefined): boolean =>
   voters.length === 2 && voter !== undefined && voter.raftId === leaderRaftId
 
 /**
  * Removes a dead voter, or waits while too many other voters are still starting. The rqlited of a dead node may still run and be
- * part of the quorum. Without it, the leader could depend on a starting replica whose new address it does not know.
+ * part of the quorum. After its removal, the leader might need a starting replica for the quorum, without knowing that replica's new address.
  */
 const removalOf = (dead: VoterStanding, voters: readonly VoterStanding[]): RepairMove => {
   const stay = voters.filter((voter) => voter !== dead)
@@ -92,21 +92,21 @@ const surplusMove = ({ voters, ownRaftId }: RepairFacts, dead: readonly VoterSta
   )
   const [goes, ...stay] = order
   if (goes === undefined) return { kind: 'nothing' }
-  // A replica that does not serve yet may still request to join, and would be a voter again after its removal.
+  // Do not remove a replica that is still starting, because it may still send a join request, which would make it a voter again.
   if (!goes.caughtUp) return { kind: 'wait' }
   const serving = stay.filter((voter) => voter.caughtUp && voter.condition !== 'away').length
-  // The remaining voters form the quorum at once. More than half of them must be up and have all the data.
+  // Wait until a majority of the remaining voters is up and has all data, because they must form the quorum. In a move or drain, wait for all.
   if (serving <= stay.length / 2 || (goes.condition === 'leaving' && serving < stay.length)) return { kind: 'wait' }
   return { kind: 'remove', raftId: goes.raftId, why: goes.condition === 'leaving' ? 'leaving' : 'surplus' }
 }
 
-/** Order of removal: leaving voters, then missed ones. The leader's own replica comes last. */
+/** The order of removal: leaving voters, then unreachable ones, then healthy ones. The leader's own replica comes last in its group. */
 const rank = ({ raftId, condition }: VoterStanding, ownRaftId: string): number => {
   if (condition === 'leaving') return raftId === ownRaftId ? 1 : 0
   if (condition === 'away') return 2
   return raftId === ownRaftId ? 4 : 3
 }
 
-/** An order that all nodes agree on. */
+/** Compares voters by Raft id, so that all nodes sort them in the same order. */
 export const byId = (a: { readonly raftId: string }, b: { readonly raftId: string }): number =>
   compareText(a.raftId, b.raftId)
