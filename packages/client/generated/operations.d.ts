@@ -159,9 +159,9 @@ export interface Options {
     readonly scope?: "read" | "write" | "admin" | undefined
     /** A label for people. At most 128 characters. */
     readonly name?: string | undefined
-    /** The key opens only this database, which must exist, and ends when it is deleted. @default all databases of the app */
+    /** Limits the key to this database, which must exist. Deleting the database revokes the key. @default all databases of the app */
     readonly database?: string | undefined
-    /** In place of `database`: the key opens every database that has one of these names, now or later. At most 1000. */
+    /** An alternative to `database`: the key gives access to every database that has one of these names, now or later. At most 1000. */
     readonly databases?: ReadonlyArray<string> | undefined
     /** Whether the key may create databases. @default true for the scopes `write` and `admin`, except with `database` */
     readonly mayCreate?: boolean | undefined
@@ -171,7 +171,7 @@ export interface Options {
   readonly createToken: {
     /** @default 'read' */
     readonly scope?: "read" | "write" | undefined
-    /** From a second to a day. The token does not outlast the credential that makes it. @default 15 minutes */
+    /** The token's lifetime, from a second to a day. The token expires no later than the credential that creates it. @default 15 minutes */
     readonly expiresInSeconds?: number | undefined
   }
   readonly listKeys: {
@@ -252,7 +252,7 @@ export interface Options {
     readonly before?: string | undefined
     /** The name of the new database. The SDK's default is the name that was backed up. */
     readonly as?: string | undefined
-    /** The backup takes the place of a database that has tables. @default false */
+    /** Whether the restore may replace a database that has tables. @default false */
     readonly replace?: boolean | undefined
     /** The id of the earlier network that made the backup. @default this network, or any other if it has no backup with a table */
     readonly network?: string | undefined
@@ -341,7 +341,7 @@ export interface Results {
     readonly nextCursor?: string | null
     /** @deprecated Use `nextCursor`. */ readonly next_cursor?: string | null
     readonly databases: ReadonlyArray<BackupSummary>
-    /** Only between nodes, in place of the databases: why the responding node cannot back up some of them. */
+    /** The databases that the responding node cannot back up, with the reasons. Sent only between nodes, instead of `databases`. */
     readonly failing?: ReadonlyArray<{
       readonly database: string
       readonly reason: string
@@ -399,46 +399,46 @@ export interface TableSchema {
   readonly type: "table" | "view"
 }
 
-/** A table, index, view or trigger whose definition differs. */
+/** A table, index, view or trigger that differs between two schemas. */
 export interface SchemaChange {
   readonly type: "table" | "index" | "view" | "trigger"
   readonly name: string
-  /** `added`: only `database` has it. `removed`: only `from` has it. */
+  /** `added` means that the object exists only in `database`, and `removed` that it exists only in `from`. */
   readonly change: "added" | "removed" | "changed"
-  /** The definition, with a line for each column. Each begins with `+` (only in `database`), `-` (only in `from`), or a space. */
+  /** The CREATE statement, with a line for each column. Each line begins with `+` (only in `database`), `-` (only in `from`), or a space. */
   readonly lines: ReadonlyArray<string>
 }
 
-/** How one schema differs from another. Comments, spaces, and the case and quotes of names do not count. */
+/** The differences between two schemas. The comparison ignores comments, whitespace, and the case and quoting of names. */
 export interface SchemaDiff {
-  /** Tables first, and then by name. Empty: the schemas are the same. */
+  /** The differences, with tables first, and then sorted by name. Empty if the schemas are the same. */
   readonly changes: ReadonlyArray<SchemaChange>
 }
 
-/** An API key as its administrators see it: neither secret nor hash. */
+/** An API key as its administrators see it, without the secret and the hash. */
 export interface KeyInfo {
   /** The part between `dbc_` and the secret. */
   readonly id: string
-  /** Absent: it has none. */
+  /** The key's label, if it has a label. */
   readonly name?: string
-  /** The database with which it ends. Absent: it outlasts its databases. */
+  /** Deleting this database revokes the key. Absent if the key stays valid after its databases are deleted. */
   readonly database?: string
-  /** Empty for a key that only configurations know. */
+  /** The key's app. Empty for a key that is defined only in configuration files. */
   readonly app: string
   readonly scope: "read" | "write" | "admin" | null
-  /** Null: all of the app's. */
+  /** The databases that the key may access. Null means all databases of the app. */
   readonly databases: ReadonlyArray<string> | null
   readonly mayCreate: boolean
   /** @deprecated Use `mayCreate`. */ readonly may_create: boolean
-  /** RFC 3339; null: never. */
+  /** The expiry time (RFC 3339). Null if the key never expires. */
   readonly expiresAt: string | null
   /** @deprecated Use `expiresAt`. */ readonly expires_at: string | null
-  /** RFC 3339; null for a key that only configurations know. */
+  /** The creation time (RFC 3339). Null for a key that is defined only in configuration files. */
   readonly createdAt: string | null
   /** @deprecated Use `createdAt`. */ readonly created_at: string | null
   readonly createdBy: string
   /** @deprecated Use `createdBy`. */ readonly created_by: string
-  /** Also true if it has ended with its database. */
+  /** True if the key was revoked, either directly or by the deletion of its database. */
   readonly revoked: boolean
 }
 
@@ -575,7 +575,7 @@ export interface DeleteResult {
   readonly deleted: true
   /** The valid keys whose lists have the name. They can open the next database of this name. Absent: there are none. */
   readonly keys?: ReadonlyArray<{
-    /** Absent: it has none. */
+    /** The key's label, if it has a label. */
     readonly name?: string
     /** The part between `dbc_` and the secret. */
     readonly id: string
@@ -952,28 +952,28 @@ export interface ReplicaMap {
   readonly nodes: ReadonlyArray<NodeReplicas>
 }
 
-/** What the credential of a request stands for. */
+/** The identity and the permissions of a request's credential. */
 export interface WhoamiResult {
   readonly app: string
   /** What a credential may do; each scope includes those before it. */
   readonly scope: "read" | "write" | "admin"
   /** `key:` and the id of the API key, or the subject of the token. */
   readonly subject: string
-  /** Null: all of the app's. */
+  /** The databases that the credential may access. Null means all databases of the app. */
   readonly databases: ReadonlyArray<string> | null
   readonly mayCreate: boolean
   /** @deprecated Use `mayCreate`. */ readonly may_create: boolean
-  /** It proves possession of the cluster key. */
+  /** Whether the credential proves that the caller has the cluster key. */
   readonly operator: boolean
 }
 
 /** A short-lived token for one database. */
 export interface TokenInfo {
-  /** A secret. Send it as you would send an API key. */
+  /** The token, which is a secret. Send it as you would send an API key. */
   readonly token: string
   readonly database: string
   readonly scope: "read" | "write"
-  /** RFC 3339. */
+  /** The expiry time (RFC 3339). */
   readonly expiresAt: string
   /** @deprecated Use `expiresAt`. */ readonly expires_at: string
 }
@@ -1037,18 +1037,18 @@ export interface BackupSummary {
   readonly last: BackupInfo | null
 }
 
-/** The state that a restore would give. */
+/** The state of a database that a restore would produce. */
 export interface RestorePreview {
-  /** RFC 3339: when the database held it. */
+  /** The time at which the database had this state (RFC 3339). */
   readonly time: string
   readonly generation: number
-  /** That generation was deleted or replaced, or its network is gone. */
+  /** True if this generation of the database was deleted or replaced, or if its network is gone. */
   readonly hasEnded: boolean
   /** @deprecated Use `hasEnded`. */ readonly has_ended: boolean
-  /** The database has had no write since then. False also where that is not known. */
+  /** True only if the database is known to have had no write since `time`. */
   readonly isPresent: boolean
   /** @deprecated Use `isPresent`. */ readonly is_present: boolean
-  /** How the state differs from the requested moment. */
+  /** Explains how this state differs from the state at the requested time. */
   readonly notes: ReadonlyArray<string>
 }
 

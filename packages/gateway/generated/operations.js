@@ -7,26 +7,30 @@ const TableSchema = { name: { type: "string" }, columns: { type: "array", items:
 const SchemaChange = {
   type: { type: "string", enum: ["table", "index", "view", "trigger"] },
   name: { type: "string" },
-  change: { type: "string", enum: ["added", "removed", "changed"], description: "`added`: only `database` has it. `removed`: only `from` has it." },
-  lines: { type: "array", items: { type: "string" }, description: "The definition, with a line for each column. Each begins with `+` (only in `database`), `-` (only in `from`), or a space." },
+  change: { type: "string", enum: ["added", "removed", "changed"], description: "`added` means that the object exists only in `database`, and `removed` that it exists only in `from`." },
+  lines: { type: "array", items: { type: "string" }, description: "The CREATE statement, with a line for each column. Each line begins with `+` (only in `database`), `-` (only in `from`), or a space." },
 }
 
 const SchemaDiff = {
-  changes: { type: "array", items: { type: "object", properties: SchemaChange, required: ["type", "name", "change", "lines"] }, description: "Tables first, and then by name. Empty: the schemas are the same." },
+  changes: {
+    type: "array",
+    items: { type: "object", properties: SchemaChange, required: ["type", "name", "change", "lines"] },
+    description: "The differences, with tables first, and then sorted by name. Empty if the schemas are the same.",
+  },
 }
 
 const KeyInfo = {
   id: { type: "string", description: "The part between `dbc_` and the secret." },
-  name: { type: "string", description: "Absent: it has none." },
-  database: { type: "string", description: "The database with which it ends. Absent: it outlasts its databases." },
-  app: { type: "string", description: "Empty for a key that only configurations know." },
+  name: { type: "string", description: "The key's label, if it has a label." },
+  database: { type: "string", description: "Deleting this database revokes the key. Absent if the key stays valid after its databases are deleted." },
+  app: { type: "string", description: "The key's app. Empty for a key that is defined only in configuration files." },
   scope: { type: ["string", "null"], enum: ["read", "write", "admin", null], description: "What a credential may do; each scope includes those before it." },
-  databases: { type: ["array", "null"], items: { type: "string" }, description: "Null: all of the app's." },
+  databases: { type: ["array", "null"], items: { type: "string" }, description: "The databases that the key may access. Null means all databases of the app." },
   may_create: { type: "boolean" },
-  expires_at: { type: ["string", "null"], format: "date-time", description: "RFC 3339; null: never." },
-  created_at: { type: ["string", "null"], format: "date-time", description: "RFC 3339; null for a key that only configurations know." },
+  expires_at: { type: ["string", "null"], format: "date-time", description: "The expiry time (RFC 3339). Null if the key never expires." },
+  created_at: { type: ["string", "null"], format: "date-time", description: "The creation time (RFC 3339). Null for a key that is defined only in configuration files." },
   created_by: { type: "string" },
-  revoked: { type: "boolean", description: "Also true if it has ended with its database." },
+  revoked: { type: "boolean", description: "True if the key was revoked, either directly or by the deletion of its database." },
 }
 
 const CreateResult = {
@@ -108,7 +112,11 @@ const DeleteResult = {
   deleted: { type: "boolean", const: true },
   keys: {
     type: "array",
-    items: { type: "object", properties: { name: { type: "string", description: "Absent: it has none." }, id: { type: "string", description: "The part between `dbc_` and the secret." } }, required: ["id"] },
+    items: {
+      type: "object",
+      properties: { name: { type: "string", description: "The key's label, if it has a label." }, id: { type: "string", description: "The part between `dbc_` and the secret." } },
+      required: ["id"],
+    },
     description: "The valid keys whose lists have the name. They can open the next database of this name. Absent: there are none.",
   },
 }
@@ -352,16 +360,16 @@ const WhoamiResult = {
   app: { type: "string" },
   scope: { type: "string", enum: ["read", "write", "admin"], description: "What a credential may do; each scope includes those before it." },
   subject: { type: "string", description: "`key:` and the id of the API key, or the subject of the token." },
-  databases: { type: ["array", "null"], items: { type: "string" }, description: "Null: all of the app's." },
+  databases: { type: ["array", "null"], items: { type: "string" }, description: "The databases that the credential may access. Null means all databases of the app." },
   may_create: { type: "boolean" },
-  operator: { type: "boolean", description: "It proves possession of the cluster key." },
+  operator: { type: "boolean", description: "Whether the credential proves that the caller has the cluster key." },
 }
 
 const TokenInfo = {
-  token: { type: "string", description: "A secret. Send it as you would send an API key." },
+  token: { type: "string", description: "The token, which is a secret. Send it as you would send an API key." },
   database: { type: "string" },
   scope: { type: "string", enum: ["read", "write"] },
-  expires_at: { type: "string", format: "date-time", description: "RFC 3339." },
+  expires_at: { type: "string", format: "date-time", description: "The expiry time (RFC 3339)." },
 }
 
 const JobInfo = {
@@ -397,11 +405,11 @@ const BackupSummary = {
 }
 
 const RestorePreview = {
-  time: { type: "string", description: "RFC 3339: when the database held it." },
+  time: { type: "string", description: "The time at which the database had this state (RFC 3339)." },
   generation: { type: "integer" },
-  has_ended: { type: "boolean", description: "That generation was deleted or replaced, or its network is gone." },
-  is_present: { type: "boolean", description: "The database has had no write since then. False also where that is not known." },
-  notes: { type: "array", items: { type: "string" }, description: "How the state differs from the requested moment." },
+  has_ended: { type: "boolean", description: "True if this generation of the database was deleted or replaced, or if its network is gone." },
+  is_present: { type: "boolean", description: "True only if the database is known to have had no write since `time`." },
+  notes: { type: "array", items: { type: "string" }, description: "Explains how this state differs from the state at the requested time." },
 }
 
 const HistoryEntry = {
@@ -656,13 +664,12 @@ export const DECLARED = {
     output: { type: "object", properties: { tables: { type: "array", items: { type: "object", properties: TableSchema, required: ["name", "columns", "sql", "type"] } } }, required: ["tables"] },
   },
   diff: {
-    summary: "Shows how the schema of a database differs from that of another one",
-    description: "It wakes neither.",
+    summary: "Shows how the schemas of two databases differ, without waking either database",
     input: {
       type: "object",
       properties: {
         database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
-        from: { type: "string", maxLength: 256, description: "The database to compare it with, such as its source." },
+        from: { type: "string", maxLength: 256, description: "The database to compare with, such as the source of a copy." },
       },
       required: ["database", "from"],
       additionalProperties: false,
@@ -1013,7 +1020,7 @@ export const DECLARED = {
     output: { type: "object", properties: WhoamiResult, required: ["app", "scope", "subject", "databases", "may_create", "operator"] },
   },
   createKey: {
-    summary: "Makes an API key known, by the hash of its secret",
+    summary: "Registers an API key by the hash of its secret",
     description: "The secret stays with the caller.",
     input: {
       type: "object",
@@ -1021,13 +1028,13 @@ export const DECLARED = {
         hash: { pattern: "^sha256:[0-9a-f]{64}$", type: "string", title: "\"sha256:\" and the SHA-256 of the secret, as 64 lower-case hex digits" },
         scope: { type: "string", enum: ["read", "write", "admin"], description: "What the key may do. The SDK's default is `write`." },
         name: { minLength: 1, maxLength: 128, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$", description: "A label for people.", type: "string", title: "a label for people, without control characters" },
-        endsWith: { type: "string", maxLength: 256, description: "The key opens only this database, which must exist, and ends when it is deleted. Default: all databases of the app." },
-        app: { type: "string", maxLength: 32, description: "Another app than the credential's own; for operators." },
+        endsWith: { type: "string", maxLength: 256, description: "Limits the key to this database, which must exist. Deleting the database revokes the key. Default: all databases of the app." },
+        app: { type: "string", maxLength: 32, description: "Lets an operator create the key for an app other than the credential's own." },
         databases: {
           maxItems: 1000,
           type: "array",
           items: { minLength: 1, maxLength: 64, type: "string" },
-          description: "In place of `database`: the key opens every database that has one of these names, now or later.",
+          description: "An alternative to `database`: the key gives access to every database that has one of these names, now or later.",
         },
         mayCreate: { type: "boolean", description: "Whether the key may create databases. Default: true for the scopes `write` and `admin`, except with `database`." },
         expiresAtMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "Default: never." },
@@ -1042,14 +1049,14 @@ export const DECLARED = {
     },
   },
   createToken: {
-    summary: "Makes a short-lived token for one database",
-    description: "The token ends with the database, and with the key that makes it.",
+    summary: "Creates a short-lived token for one database",
+    description: "The token is valid only while the database exists and the key that created it is valid.",
     input: {
       type: "object",
       properties: {
         database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
         scope: { type: "string", enum: ["read", "write"], default: "read" },
-        lifeMs: { type: "integer", description: "From a second to a day. The token does not outlast the credential that makes it. Default: 15 minutes." },
+        lifeMs: { type: "integer", description: "The token's lifetime, from a second to a day. The token expires no later than the credential that creates it. Default: 15 minutes." },
       },
       required: ["database"],
       additionalProperties: false,
@@ -1057,7 +1064,7 @@ export const DECLARED = {
     output: { type: "object", properties: TokenInfo, required: ["token", "database", "scope", "expires_at"] },
   },
   listKeys: {
-    summary: "Lists the API keys of this app, also revoked ones, without their hashes",
+    summary: "Lists the API keys of this app, including revoked keys, without their hashes",
     input: {
       type: "object",
       properties: {
@@ -1073,7 +1080,7 @@ export const DECLARED = {
     },
   },
   revokeKey: {
-    summary: "Ends an API key for good, on every node and gateway",
+    summary: "Revokes an API key permanently, on every node and gateway",
     input: {
       type: "object",
       properties: { id: { pattern: "^[A-Za-z0-9]{1,64}$", type: "string", title: "the id of an API key: the part between \"dbc_\" and the next \"_\"" } },
@@ -1223,7 +1230,8 @@ export const DECLARED = {
     },
   },
   backupsOf: {
-    summary: "Lists all backups of a database, also of a deleted one; the oldest state first",
+    summary: "Lists all backups of a database, even if it was deleted",
+    description: "The oldest state comes first.",
     input: {
       type: "object",
       properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
@@ -1233,7 +1241,7 @@ export const DECLARED = {
     output: { type: "object", properties: { backups: { type: "array", items: { type: "object", properties: BackupInfo, required: ["taken_at", "stored_bytes", "generation"] } } }, required: ["backups"] },
   },
   backup: {
-    summary: "Begins to copy a database into the backup store, unless its last backup holds the same",
+    summary: "Starts a job that copies a database into the backup store, unless the last backup has the same data",
     input: {
       type: "object",
       properties: {
@@ -1247,7 +1255,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   checkBackups: {
-    summary: "Begins to read all backups of a database, and to open the last one",
+    summary: "Starts a job that reads all backups of a database, and opens the latest backup",
     input: {
       type: "object",
       properties: {
@@ -1261,8 +1269,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   previewRestore: {
-    summary: "Shows the state that a restore would give",
-    description: "It changes nothing.",
+    summary: "Shows which state of the database a restore would produce, without changing anything",
     input: {
       type: "object",
       properties: {
@@ -1281,7 +1288,7 @@ export const DECLARED = {
     output: { type: "object", properties: RestorePreview, required: ["time", "generation", "has_ended", "is_present", "notes"] },
   },
   restore: {
-    summary: "Begins to make a database from a backup and the history since then",
+    summary: "Starts a job that creates a database from a backup and the history of later writes",
     input: {
       type: "object",
       properties: {
@@ -1291,7 +1298,7 @@ export const DECLARED = {
         atMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "What the database held at this time. Default: a branch: the present. A restore: the last backup, if the database is awake." },
         before: { type: "string", maxLength: 64, description: "In place of a time: the state just before the write at this position, such as `1.0.5812`." },
         as: { type: "string", maxLength: 256, description: "The name of the new database. The SDK's default is the name that was backed up." },
-        replace: { type: "boolean", default: false, description: "The backup takes the place of a database that has tables." },
+        replace: { type: "boolean", default: false, description: "Whether the restore may replace a database that has tables." },
         network: {
           type: "string",
           pattern: "^[0-9a-f]{32}$",
