@@ -13,6 +13,8 @@ export class Upload {
   readonly #hashes = new Map<number, string>()
   readonly #received = new Set<number>()
   #bytes = 0
+  /** The highest offset of any part. */
+  #lastAt = 0
   /** The size of the file. Undefined until the last part has arrived. */
   #size: number | undefined
   #onComplete: (path: string) => void = () => undefined
@@ -46,15 +48,26 @@ export class Upload {
       throw new DbClusterError('CONFLICT', `this import has other bytes from byte ${at} on already`, {
         hint: 'choose a new id for each file',
       })
+    if (bytes.length < LIMITS.partBytes) this.#size ??= at + bytes.length
+    this.#lastAt = Math.max(this.#lastAt, at)
+    if (this.#size !== undefined && this.#lastAt > this.#size)
+      throw new DbClusterError(
+        'INVALID_REQUEST',
+        `the file ends at byte ${this.#size}, but has a part at byte ${this.#lastAt}`,
+        {
+          hint: `begin a new import, and give each part but the last ${LIMITS.partBytes} bytes`,
+        },
+      )
     this.#hashes.set(at, hash)
     if (this.#received.has(at)) return
     await checkFreeSpace(dirname(this.#path), bytes.length)
     const handle = await this.#handle
-    await handle.write(bytes, 0, bytes.length, at)
+    // When the disk fills up, a write stores only some of its bytes, and the next write reports the error.
+    for (let done = 0; done < bytes.length; )
+      done += (await handle.write(bytes, done, bytes.length - done, at + done)).bytesWritten
     if (this.#received.has(at)) return
     this.#received.add(at)
     this.#bytes += bytes.length
-    if (bytes.length < LIMITS.partBytes) this.#size = at + bytes.length
     if (this.#bytes === this.#size) this.#onComplete(this.#path)
   }
 
