@@ -41,7 +41,13 @@ export class AuditTrail {
     if (code !== undefined && REFUSALS.has(code)) return this.#refused(call, action ?? 'access', code)
     if (action === undefined || (response.ok && 'job' in (response.result as object))) return
     const key = response.ok ? (response.result as { readonly key?: { readonly id: string } }).key?.id : undefined
-    this.#log.record({ ...aboutCall(call), action, outcome: code === undefined ? 'done' : 'failed', code, key })
+    this.#log.record({
+      ...aboutCall(call),
+      action,
+      outcome: code === undefined ? 'done' : 'failed',
+      code,
+      ...(key && { key }),
+    })
   }
 
   /** Records the creation of a database, or the failed attempt. */

@@ -83,3 +83,9 @@ test('a credential that may not create databases finds what is there and makes n
   }
   expect(world.ensured).toEqual([])
 })
+
+test('the audit log names the key of a revocation that has failed', async () => {
+  const [world, { key }] = [worldOf(), await worldOf().result<{ key: KeyInfo }>(create())]
+  await world.ask({ op: 'revokeKey', id: key.id })
+  expect(world.audited).toMatchObject([{ action: 'revokeKey', outcome: 'failed', key: key.id }])
+})
