@@ -98,6 +98,10 @@ export const IRREGULAR: { readonly [O in OperationsWith<'http'>]?: EndpointInit<
     }),
     responseTypes: [EVENTS_TYPE],
   },
+  // CBOR sorts the keys of an object. This restores the documented order.
+  schema: {
+    respond: ({ tables }) => ({ tables: tables.map(({ name, columns, sql, type }) => ({ name, columns, sql, type })) }),
+  },
   createTable: definition,
   dropTable: definition,
   open: {
@@ -105,4 +109,4 @@ export const IRREGULAR: { readonly [O in OperationsWith<'http'>]?: EndpointInit<
     respond: ({ created, clusterId }) => ({ created, cluster_id: clusterId }),
   },
   readPart: { output: BytesOutput, responseTypes: [BYTES_TYPE], respond: ({ bytes }) => bytes },
-} satisfies { [O in Irregular]: EndpointInit<O> & { output: TSchema } }
+} satisfies { [O in Irregular]: EndpointInit<O> & { output: TSchema } } & { schema: EndpointInit<'schema'> }
