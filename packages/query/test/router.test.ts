@@ -459,7 +459,7 @@ describe('a database that lost its majority', () => {
   ])('is waited for where %s', async (_why, connected, leaderless) => {
     const { ask, failedAttempts, elect } = lost(connected, leaderless)
     const answer = ask(WRITE)
-    const pause = () => new Promise(setImmediate)
+    const pause = () => new Promise((resolve) => setImmediate(resolve))
     while (failedAttempts.length < 2) expect(await Promise.race([answer, pause()])).toBeUndefined()
     elect()
     expect(await answer).toMatchObject({ ok: true })
