@@ -132,7 +132,7 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
     network: {
       status: (options) => caller.send({ op: 'networkStatus' }, options),
       overview: (options) => caller.send({ op: 'overview' }, options),
-      map: (options = {}) => caller.send({ op: 'replicaMap', ...selectionOf(options) }, options, LIST_OPTIONS),
+      map: async (options = {}) => caller.send({ op: 'replicaMap', ...selectionOf(options) }, options, LIST_OPTIONS),
       activity: (period, options) => caller.send({ op: 'activity', period }, options),
     },
     whoami: (options) => caller.send({ op: 'whoami' }, options),

@@ -186,7 +186,10 @@ export class Database {
 
   /** Tables and views. */
   async schema(options: PeekOptions = {}): Promise<{ readonly tables: readonly TableSchema[] }> {
-    return this.#caller.send({ op: 'schema', database: this.name }, options)
+    return this.#caller.send(
+      { op: 'schema', database: this.name },
+      options.peek ? ({ ...options, peek: true } as PeekOptions) : options,
+    )
   }
 
   /** How its schema differs from that of the database `from`, such as its source. It wakes neither. */

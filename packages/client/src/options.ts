@@ -19,7 +19,8 @@ const FORMS: Partial<Record<FieldForm, (value: never, options: Given) => unknown
   before: checkBefore,
   key: idempotencyKeyOf,
   ifSet: (value: unknown) => value || undefined,
-  ifTrue: (value: unknown) => (value ? true : undefined),
+  // The value is not converted, because the text 'false' would become true.
+  ifTrue: (value: unknown) => value || undefined,
   ifFalse: (value: unknown) => (value === false ? false : undefined),
 }
 

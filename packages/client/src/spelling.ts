@@ -24,7 +24,7 @@ export const withCamelCase = <T>(result: unknown): T => {
 
 /** Settings as the nodes spell them. If a setting has both names, camel case wins. An unknown name stays, so the nodes refuse it. */
 export const toNodeSettings = (change: SettingsChange): SettingsChange => {
-  if (typeof change !== 'object') return change
+  if (typeof change !== 'object' || Array.isArray(change)) return change
   const options = optionNames('changeSettings', {})
   const others = Object.entries({ ...change }).filter(([name]) => !Object.hasOwn(options, name))
   return { ...Object.fromEntries(others), ...fieldsFrom('changeSettings', { ...change }) }

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
+import { requestOf } from '../src/http/endpoints.js'
 import {
   type Client,
   createClient,
@@ -228,4 +229,14 @@ test('a refused option leaves a transaction open', async () => {
   const transaction = db.begin()
   await expect(transaction.commit({ timeout: 5 } as never)).rejects.toMatchObject({ code: 'INVALID_REQUEST' })
   expect(transaction.isOver).toBe(false)
+})
+
+test("the text 'false' does not switch an option on", async () => {
+  await expect(db.history({ values: 'false' as never })).rejects.toBe(SENT)
+  expect(sent).toMatchObject([{ values: 'false' }])
+})
+
+test.each([[true], [[]]])('the settings %j reach the gateway, which refuses them', async (settings) => {
+  await expect(client.databases.create('a', { settings: settings as never })).rejects.toBe(SENT)
+  expect(JSON.parse(requestOf(sent[0] as Operation).body as string).settings).toEqual(settings)
 })

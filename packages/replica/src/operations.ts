@@ -16,7 +16,6 @@ import { type ReadSource, read } from './reads/read.js'
 import { sizeLimitOf } from './restrictions.js'
 import { writeResult } from './results.js'
 import { Transactions } from './transactions/transactions.js'
-import { checkWithoutForeignKeys } from './writes/without-foreign-keys.js'
 import { writeOnce } from './writes/write-once.js'
 
 /** An operation on the rows or the schema of a database, with its checked statements. */
@@ -118,7 +117,6 @@ export class Operations {
 
 const write = async (execution: Execution, { operation, statements }: DataRequest): Promise<object> => {
   const program = programOf(operation, statements)
-  if (!program.foreignKeys) checkWithoutForeignKeys(statements)
   const { outcomes, isReplayed } = await writeOnce(
     program.foreignKeys ? execution : withoutForeignKeys(execution),
     program,

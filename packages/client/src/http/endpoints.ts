@@ -47,7 +47,8 @@ const toHttp = (table: FieldTable, input: Json): Json => {
     const { http = name, form, fields } = table[name] ?? {}
     const convert = form && FORMS[form]
     if (form === 'statement') Object.assign(sent, plain(value as WireStatement))
-    else if (fields && value) sent[http] = toHttp(fields, value as Json)
+    else if (fields && value && typeof value === 'object' && !Array.isArray(value))
+      sent[http] = toHttp(fields, value as Json)
     else sent[http] = convert ? convert(value as never) : value
   }
   return sent

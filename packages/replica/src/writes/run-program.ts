@@ -10,6 +10,7 @@ import { tryGuesses, tryProgram } from '../trials/try-program.js'
 import type { LockMode } from '../write-lock.js'
 import { commitProgram } from './commit-program.js'
 import { schemaToKeep, withExactCodes } from './exact-codes.js'
+import { checkWithoutForeignKeys } from './without-foreign-keys.js'
 
 /**
  * Runs a write on the leader's node. Every write goes through these stages:
@@ -30,6 +31,7 @@ export const runProgram = async (execution: Execution, program: Program): Promis
 
   // An open transaction only needs the commit. It already holds the write lock, and each statement was rewritten and tried when it arrived.
   if (program.version !== undefined) return commitProgram(execution, program, limited)
+  if (!program.foreignKeys) checkWithoutForeignKeys(statements)
 
   // 1. Try. Run a possibly slow write on a private view first, because rqlited cannot cancel a write.
   if (await needsTrial(execution, statements)) {
