@@ -8,13 +8,13 @@ export const sizeLimitOf = (
   record: DatabaseRecord | undefined,
 ): number => settingsOf(record).maxSizeBytes ?? maxSizeBytes
 
-/** @throws DbClusterError `DATABASE_READ_ONLY` */
+/** Throws if the database is set to read-only. @throws DbClusterError `DATABASE_READ_ONLY` */
 export const checkWritable = (record: DatabaseRecord | undefined): void => {
   const error = refusalIfReadOnly(record)
   if (error !== undefined) throw error
 }
 
-/** @throws DbClusterError `DATABASE_PROTECTED` */
+/** Throws if the database is protected against deletion and replacement. @throws DbClusterError `DATABASE_PROTECTED` */
 export const checkUnprotected = (record: DatabaseRecord): void => {
   const error = refusalIfProtected(record)
   if (error !== undefined) throw error

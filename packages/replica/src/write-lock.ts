@@ -24,7 +24,7 @@ export class WriteLock {
   #isExclusive = false
   readonly #waitLimitMs: number
 
-  /** @param waitLimitMs @default 5,000 */
+  /** Creates a free lock. @param waitLimitMs how long `acquire` waits before it fails. @default 5,000 */
   constructor(waitLimitMs = WAIT_LIMIT_MS) {
     this.#waitLimitMs = waitLimitMs
   }
@@ -35,6 +35,7 @@ export class WriteLock {
   }
 
   /**
+   * Waits for the lock, and takes it.
    * @returns an idempotent function that releases the lock
    * @throws DbClusterError `SQLITE_BUSY` after {@link WAIT_LIMIT_MS}; `TIMEOUT`, `CANCELLED`
    */
@@ -62,7 +63,7 @@ export class WriteLock {
         end()
         this.#waiters.splice(this.#waiters.indexOf(waiter), 1)
         reject(error)
-        // The next waiters may now be able to share the lock with its current holders.
+        // Check the queue again. If the removed waiter wanted the lock exclusively, it may have blocked waiters that can share the lock.
         this.#admitWaiters()
       }
       const admit = (): void => {

@@ -27,7 +27,7 @@ export const eachDatabase = async <T extends { readonly error?: DbClusterError }
       onOutcome(outcome)
     }
   }
-  // Report a failure if the process exits before all databases are done, as it does when its output pipe is closed (invariant I15).
+  // The process may exit early, for example when its output pipe is closed. Report that as a failure, because work is left undone (invariant I15).
   const onExit = (): void => {
     const done = outcomes.filter(Boolean).length
     if (done === names.length) return

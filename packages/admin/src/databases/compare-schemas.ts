@@ -38,7 +38,7 @@ const folded = (name: string): string => name.replace(/[A-Z]+/g, (letters) => le
 const byName = (definitions: readonly Definition[]): ReadonlyMap<string, Definition> =>
   new Map(definitions.map((one) => [`${one.type} ${folded(one.name)}`, one]))
 
-/** The tokens of one line. */
+/** The tokens of one line of a CREATE statement, as {@link partsOf} splits it. */
 interface Part {
   readonly tokens: readonly Token[]
   /** Whether the line defines a column or a constraint of a table. */

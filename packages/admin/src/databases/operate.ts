@@ -46,7 +46,7 @@ const notUp = (cause: DbClusterError): DbClusterError =>
     cause,
   })
 
-/** Stores on this node an invitation to join the network. @throws DbClusterError `NOT_ADMITTED`, `CONFLICT`, `OVERLOADED` */
+/** Registers an invitation that lets a machine join the network through this node. @throws DbClusterError `NOT_ADMITTED`, `CONFLICT`, `OVERLOADED` */
 export const invite = async (
   { inviter }: Pick<AdminComponents, 'inviter'>,
   _context: RequestContext,

@@ -2,7 +2,7 @@ import type { ErrorBody } from '@dbcluster/protocol'
 import type { BodyOptions } from './body.js'
 import type { HttpRequest, HttpResponse } from './request.js'
 
-/** What a guard passes to the handler of a request that it admitted. */
+/** The data that a {@link Guard} passes to the route's handler after it has accepted a request. */
 export interface Admission extends BodyOptions {
   readonly credential: string
 }
@@ -24,14 +24,14 @@ interface RouteBase {
 /** A route that needs no credential. */
 export interface PublicRoute extends RouteBase {
   readonly guard?: undefined
-  /** @throws DbClusterError */
+  /** Responds to a request. @throws DbClusterError */
   handle(request: HttpRequest): Promise<HttpResponse>
 }
 
 /** A route that needs a credential. */
 export interface GuardedRoute extends RouteBase {
   readonly guard: Guard
-  /** @throws DbClusterError */
+  /** Responds to a request that the guard has accepted. @throws DbClusterError */
   handle(request: HttpRequest, admission: Admission): Promise<HttpResponse>
 }
 

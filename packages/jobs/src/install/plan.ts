@@ -20,17 +20,17 @@ import { checkUnprotected, checkWritable, databaseFull } from '@dbcluster/replic
 export interface InstallRequest {
   readonly kind: 'import' | 'restore' | 'branch' | 'promote' | 'create'
   readonly target: string
-  /** The database that the file comes from. Absent for an import, and for a sign-up without a template. */
+  /** The database that the file comes from. Absent for an import, and for the kind `create` without a template database. */
   readonly source?: string
   /** Whether the install may replace a database that has tables. */
   readonly replace: boolean
   /** The time at which a new branch expires. */
   readonly expiresAtMs?: number | undefined
-  /** The settings that the caller gives to a branch or a sign-up. They override inherited settings. */
+  /** The settings that the caller requests, for the kinds `branch` and `create`. They override inherited settings. */
   readonly settings?: SettingValues
-  /** Identifies the sign-up that creates the database. */
+  /** Identifies a sign-up (a request of the kind `create`), so that a repeat of the same request is recognized. */
   readonly signUp?: Decree['signUp']
-  /** Whether the source belongs to an earlier network. */
+  /** Whether this restore reads the backups of a network that the caller has named (`--network ID`). */
   readonly isFromNetwork?: boolean
 }
 
@@ -38,7 +38,7 @@ export interface InstallRequest {
 export interface SourceFacts {
   readonly settings?: SettingValues | undefined
   readonly foreignKeys?: boolean | undefined
-  /** The bytes of the pages in use. */
+  /** The total size of the SQLite pages that are in use. */
   readonly usedBytes?: number
 }
 
@@ -50,7 +50,7 @@ export interface Situation {
   readonly source: SourceFacts
   /** The database that currently has the target name, if any. */
   readonly target: DatabaseRecord | undefined
-  /** Whether the target has tables; absent if unknown. The install checks again when it seals the target against new tables. */
+  /** Whether the target has tables; absent if unknown. This may become outdated, so the install checks again before it replaces the target. */
   readonly hasTables?: boolean
   /** The target's generation when the request arrived; 0 if the target did not exist. */
   readonly seenGeneration: number
@@ -62,7 +62,7 @@ export interface Situation {
 
 /** How a file becomes a database. */
 export interface InstallPlan {
-  /** What the new database may replace: any database without tables, or the generations up to this number. */
+  /** Which database of the target name may be replaced. `empty` allows one without tables. A number allows any generation up to that number. */
   readonly replaces: 'empty' | number
   /** Whether the new database enforces foreign keys. If undefined, the node's configuration decides. */
   readonly foreignKeys: boolean | undefined
@@ -75,7 +75,7 @@ type Rule = (situation: Situation) => boolean
 
 const isCopy = ({ kind }: InstallRequest): boolean => kind === 'branch' || kind === 'create'
 const isItself: Rule = ({ request }) => request.source === request.target
-/** A restore brings back the source's settings, unless a user has configured the target, or the restore replaces a different database. */
+/** Whether this is a restore that copies the source's settings. It does not if the target has its own, or is another database being replaced. */
 const ifRestored: Rule = (situation) => {
   const { request, target } = situation
   if (request.kind !== 'restore') return false
@@ -134,7 +134,7 @@ const planCreation = (situation: Situation): InstallPlan['replaces'] => {
     throw notFound(request.target, 'a promotion replaces a database; a branch makes a new one')
   checkMayCreate({ principal: caller }, request.target)
   checkQuota(caller.app, quota)
-  // If permitted, plan to replace an empty database, because any request may create one under this name while the job runs.
+  // The target does not exist yet, but a query may create it as an empty database while the job runs. Plan to replace that, if the caller may.
   return mayFill(situation) ? 'empty' : 0
 }
 
@@ -143,7 +143,7 @@ const planReplacement = ({ request, caller, seenGeneration }: Situation, target:
   authorize(caller, OPERATIONS.delete.scope, request.target)
   checkUnprotected(target)
   checkWritable(target)
-  // An application's request may recreate a deleted database during its restore. That is no conflict, so let the restore replace the new database.
+  // While a deleted database is being restored, a query may create a new one with its name. That is no conflict: the restore replaces the new one.
   const isCreatedByRequest = seenGeneration === 0 && seed === undefined
   if (generation !== seenGeneration && !isCreatedByRequest) throw changedMeanwhile(request)
   return generation
@@ -163,8 +163,8 @@ const planFilling = (situation: Situation, target: DatabaseRecord): 'empty' => {
 }
 
 /**
- * Whether the request may replace an empty database, which applications create just by opening a name. The caller needs the scope `write`,
- * or `admin` if the new database expires. A sign-up never replaces an empty database, which may belong to another customer.
+ * Whether the request may replace an empty database. Such databases arise when an application merely opens a name. The caller needs the scope
+ * `write`, or `admin` if the new database expires. The kind `create` may never replace one, because it may belong to another customer.
  */
 const mayFill = ({ caller, request }: Situation): boolean =>
   request.kind !== 'create' && scopeCovers(caller.scope, request.expiresAtMs === undefined ? 'write' : 'admin')
@@ -178,7 +178,8 @@ const firstSettings = (situation: Situation): SettingValues => {
   if (request.kind === 'branch' && request.source !== undefined) settings[BRANCH_OF] = request.source
   if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
     settings[RESTORED_FROM] = request.source
-  // An expiry does not carry over to a new Raft cluster. So copy the expiry into the new settings, unless `replace` overwrites the target.
+  // Copy the expiry explicitly, because a stored expiry applies to only one Raft cluster, and the install creates a new cluster.
+  // A database that overwrites the target through `replace` inherits no expiry.
   const inherited = request.replace && target !== undefined ? undefined : (kept.expires_at ?? expires_at)
   const expiry = request.expiresAtMs ?? (Number(inherited) > nowMs ? inherited : undefined)
   return expiry === undefined ? settings : { ...settings, expires_at: expiry }
@@ -209,7 +210,7 @@ const checkSize = (situation: Situation, settings: SettingValues): void => {
   throw databaseFull(internalName(caller.app, request.target), limitBytes, cause, howToMakeRoom(situation))
 }
 
-/** The hint for a file that is too large. It says where the limit is set, because the target database may not exist yet. */
+/** Tells the user how to raise the size limit for a file that is too large. If the target does not exist yet, the limit is set elsewhere. */
 const howToMakeRoom = ({ request, caller, source, target }: Situation): string => {
   const raise = (database: string): string => howToChange(internalName(caller.app, database), 'max_size=SIZE')
   if (request.settings?.max_size !== undefined) return 'Ask for a larger max_size'
@@ -224,7 +225,7 @@ const changedMeanwhile = ({ kind, target }: InstallRequest): DbClusterError =>
     hint: 'this job has changed nothing. `dbcluster jobs` shows the others; repeat it if you still want it',
   })
 
-/** The error for a sign-up whose name belongs to another database. */
+/** The error for a request to create a database (a sign-up) under a name that is already taken. */
 export const nameTaken = (database: string): DbClusterError =>
   new DbClusterError(
     'CONFLICT',

@@ -3,10 +3,10 @@ import type { Proof } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../components.js'
 import type { RunningReplica } from './running-replica.js'
 
-/** The number of possible versions. The version that the leader sends with a follower's lease has 31 bits. */
+/** File versions are computed modulo this number, because the lease that a leader sends to a follower has 31 bits for the version. */
 const VERSIONS = 2 ** 31
 
-/** Reads the data version and the proof of writes from the file of a running replica. */
+/** Reads what identifies the content of a running replica's file: the data version, and the checksum over all writes (the proof). */
 export class FileVersions {
   readonly #reader: DatabaseComponents['reader']
   /** The last version for which {@link isPastState} was true. */
@@ -30,8 +30,8 @@ export class FileVersions {
   }
 
   /**
-   * Whether the file holds a state that the database really had at some time. False if the file's proof of writes cannot be read.
-   * True if the file cannot be opened at all, because the read that follows then fails and reports the cause.
+   * Whether the file has skipped no write. It may still lack the newest writes. Returns false if the file's checksum (the proof) is unreadable.
+   * Returns true if the file cannot be opened at all, so that the caller's own read fails and reports the cause.
    */
   isPastState(replica: RunningReplica, file: DatabaseFile): boolean {
     let version: number | undefined

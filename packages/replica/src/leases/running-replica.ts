@@ -6,17 +6,17 @@ import type { ReadLease } from './read-lease.js'
 
 /** An rqlited that does not report its status within this time counts as unavailable. */
 const POLL_LIMIT_MS = 2_000
-/** If the replica takes longer than this to apply its log, another replica serves the read. The next read checks again. */
+/** How long a read waits for a newly started replica to apply its log. After that, another replica serves the read. The next read waits again. */
 const CATCH_UP_LIMIT_MS = 2_000
 /** The time limit of a read through Raft. After a timeout, the next caller starts a new read. */
 const BARRIER_LIMIT_MS = 10_000
 /** How long a status report of rqlited counts as recent. */
 const RECENT_MS = 100
 
-/** What rqlited reported about Raft. Times are by `monotonicMs`. */
+/** A Raft status report from rqlited. */
 export interface View {
   readonly raft: RaftView
-  /** When the node requested this report. */
+  /** When the node requested this report, on the `monotonicMs` clock. */
   readonly requestedAtMs: number
 }
 
@@ -28,7 +28,7 @@ export class RunningReplica {
   #fileRenewedMs = 0
   #view: View | undefined
   #polling: Promise<View> | undefined
-  /** The read through Raft that is running, and the next one. New callers share the next one, because their read must start after their call. */
+  /** The running and the queued read of {@link readBarrier}. New callers wait for the queued read, because the running one began before their call. */
   #barrier: Promise<unknown> | undefined
   #nextBarrier: Promise<void> | undefined
   #hasCaughtUp = false
@@ -85,7 +85,10 @@ export class RunningReplica {
     if ((this.#view?.raft.term ?? 0) < (this.hosted.leadership?.term ?? 0)) this.forget()
   }
 
-  /** The file for the reads that a write needs. Calls {@link renewFile} regularly, because a write with an unknown outcome may be applied late. */
+  /**
+   * Returns the file for lookups that prepare a write, such as reading the schema. Calls {@link renewFile} at most once per {@link RECENT_MS},
+   * because an earlier write with an unknown outcome may have changed the file meanwhile.
+   */
   writerFile(): DatabaseFile {
     const nowMs = monotonicMs()
     if (nowMs - this.#fileRenewedMs < RECENT_MS) return this.#file
@@ -111,7 +114,7 @@ export class RunningReplica {
     return raft
   }
 
-  /** A lease for `strong` reads that arrived before this call. @throws DbClusterError as {@link readBarrier} does; `TIMEOUT` */
+  /** Proves leadership, and returns a lease for `strong` reads that already wait. @throws DbClusterError as {@link readBarrier} does; `TIMEOUT` */
   async provenLease(deadline: Deadline): Promise<ReadLease> {
     const untilMs = monotonicMs()
     await deadline.wait(this.readBarrier())
@@ -128,7 +131,7 @@ export class RunningReplica {
     })
   }
 
-  /** Creates a new file object, which makes the reader check the file again. Call it when a commit or a Raft snapshot may have changed the file. */
+  /** Clones the `file` object, so that the reader checks the file again. Call it when a commit or Raft snapshot may have changed the file. */
   renewFile(): DatabaseFile {
     this.#file = { ...this.#file }
     return this.#file
@@ -145,8 +148,8 @@ export class RunningReplica {
   }
 
   /**
-   * Sends a read through Raft that starts after this call. It proves that this replica leads and has applied every acknowledged
-   * write. Callers that wait at the same time share one read.
+   * Proves that this replica leads and has applied every acknowledged write, by sending a read through Raft. Concurrent callers share
+   * one read, but never a read that began before their call.
    * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, or any other error of the read
    */
   async readBarrier(): Promise<void> {
@@ -163,7 +166,7 @@ export class RunningReplica {
   async #recentView(): Promise<View> {
     const oldestMs = monotonicMs() - RECENT_MS
     let view = this.#view
-    // A poll in progress may have started too early. In that case the loop polls once more.
+    // Loop, because `#poll` may return the result of a request that began before `oldestMs`.
     while (view === undefined || view.requestedAtMs <= oldestMs) view = await this.#poll()
     return view
   }
@@ -199,7 +202,7 @@ export class RunningReplica {
     return this.#nextBarrier
   }
 
-  /** Uses the proof of writes to check that the file lacks no write, because a committed write may have failed on this machine alone. */
+  /** Verifies the file's checksum over all writes (the proof). This detects a committed write that failed only on this machine. */
   async #settle(view?: RaftView): Promise<void> {
     await this.hosted.proof?.settle(view).catch((thrown: unknown) => Promise.reject(this.#unavailable(thrown)))
   }

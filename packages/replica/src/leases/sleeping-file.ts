@@ -11,8 +11,8 @@ export interface SleepingLease extends ReadLease {
 }
 
 /**
- * Gets a lease on the file of a sleeping database, without waking it. A majority of the replicas first confirms that the database sleeps,
- * so the lease serves every consistency. Only `none` needs no confirmation.
+ * Gets a lease on the file of a sleeping database, without waking it. A majority of the replicas must confirm that the database sleeps,
+ * which makes the file fresh enough for any read. Reads with the consistency `none` can skip that confirmation.
  * @returns undefined if the database is awake or waking, if the local replica had not applied its whole log, or if no majority confirms
  */
 export const sleepingLease = async (
@@ -31,7 +31,7 @@ export const sleepingLease = async (
   return leaseOnStopped(components, name, { stopped: proven, untilMs })
 }
 
-/** Returns a lease on the file of a stopped replica; undefined if its directory has changed since the stop that `stopped` describes. */
+/** Returns a lease on the file of a stopped replica. Returns undefined if `stopped` no longer matches the replica's current stop record. */
 export const leaseOnStopped = async (
   { coordinator, replicas }: Components,
   name: string,
@@ -46,6 +46,6 @@ export const leaseOnStopped = async (
   return { role: 'asleep', file, term: stopped.lastTerm, untilMs, stopped }
 }
 
-/** Whether two records describe the same stop. That detects a directory that was emptied, or replaced by an older copy. */
+/** Whether two records describe the same shutdown of a replica. They differ if its directory was emptied, or replaced by an older copy. */
 const isSame = (a: StopRecord | undefined, b: StopRecord): boolean =>
   a?.clusterId === b.clusterId && a.run === b.run && a.lastIndex === b.lastIndex && a.lastTerm === b.lastTerm

@@ -3,7 +3,7 @@ import { otherDefinitionsIn, otherTriggersIn, type SchemaRow, shortageIn } from 
 
 /** How many random bytes a statement gets in its first attempt. The number is small, because most statements change few rows. */
 const FIRST_BYTES = 1024
-/** The limit for the random bytes that all statements of a request together get while their real need is unknown. */
+/** Caps the estimates of {@link RetryHints.guess}. The statements of a request share this many random bytes. */
 const GUESS_MAX_BYTES = 2 * 1024 * 1024
 
 /**
@@ -11,12 +11,12 @@ const GUESS_MAX_BYTES = 2 * 1024 * 1024
  * have changed a trigger or table. A wrong guess fails equally on all replicas, and its error message contains the right value.
  */
 export class RetryHints {
-  /** How many rows need random values. A statement can have several sets of such rows, and the key is the number of the set. */
+  /** How many rows need random values, as reported by failed attempts. A statement can have several row sets, so the key is the id of the set. */
   readonly randomNeeds = new Map<number, number>()
-  /** The estimate of random bytes for sets of rows that are not in `randomNeeds`. It never shrinks, so a statement that succeeded once succeeds again. */
+  /** How many random bytes to supply where `randomNeeds` has no row count. It never shrinks, so a retry cannot break a statement that had enough. */
   randomGuessBytes = 0
   triggers: readonly SchemaRow[] | undefined
-  /** The schema rows of the table whose column the statement alters, and of that table's indexes and triggers. */
+  /** For a statement that alters a column: the `sqlite_schema` rows of the table, its indexes and its triggers. */
   definitions: readonly SchemaRow[] | undefined
 
   /** Stores the hint that an error message contains. @returns whether there was a new hint */
@@ -38,7 +38,8 @@ export class RetryHints {
   }
 
   /**
-   * Raises this statement's estimate of random bytes with each failure in the request, so that the request does not need one attempt per statement.
+   * Estimates how many random bytes this statement needs. The estimate grows with each wrong guess in the request, even for another statement.
+   * Otherwise each statement with too few bytes would cost a retry of its own.
    * @param statements the number of statements in the request that need random values
    */
   guess(failures: number, statements: number): void {

@@ -4,7 +4,7 @@ import { FIRST_STATE, type RewriteState } from '../rewrite/rewriter.js'
 
 /** The size limit for all writes of one transaction. It equals the limit of a request, because the commit sends the writes as one request. */
 const BYTES_MAX = LIMITS.requestMaxBytes
-/** The estimated memory of a statement or savepoint, without its texts. */
+/** The estimated memory overhead of one statement or savepoint. Its SQL, arguments or name are counted separately. */
 const ENTRY_BYTES = 256
 /** The estimated memory per table in a savepoint's copy of the schema. */
 const TABLE_BYTES = 64
@@ -20,7 +20,7 @@ export interface JournalLimits {
 /** The running totals of the writes so far. */
 interface Totals {
   readonly state: RewriteState
-  /** One write for each SQL verb used so far. They are kept because the verbs decide which size limit applies to the database. */
+  /** One sample write for each SQL verb (INSERT, DELETE, ...) used so far. `limitTogether` needs the verbs to choose the database's size limit. */
   readonly kinds: readonly CheckedStatement[]
   /** The size of the writes as the caller gave them. `heldBytes` is their size after the rewrite. */
   readonly givenBytes: number
@@ -32,7 +32,7 @@ interface Savepoint {
   /** The number of writes before the savepoint. */
   readonly writes: number
   readonly totals: Totals
-  /** The memory of this savepoint and all earlier ones. */
+  /** The estimated memory use of this savepoint plus all savepoints before it. */
   readonly bytes: number
 }
 
@@ -67,7 +67,7 @@ export class Journal {
     this.#checkBytes(bytesOf(writes))
   }
 
-  /** @param state the rewriter's state after these writes. @throws DbClusterError `OVERLOADED` */
+  /** Appends writes to the journal. @param state the rewriter's state after these writes. @throws DbClusterError `OVERLOADED` */
   add(writes: readonly CheckedStatement[], state: RewriteState): void {
     const { kinds, givenBytes, heldBytes } = this.#totals
     for (const write of writes) this.#writes.push(write)
@@ -80,7 +80,7 @@ export class Journal {
     if (writes.length > 0) this.#hold()
   }
 
-  /** @throws DbClusterError `REQUEST_TOO_LARGE`, `OVERLOADED` */
+  /** Adds a savepoint after the writes recorded so far. @throws DbClusterError `REQUEST_TOO_LARGE`, `OVERLOADED` */
   savepoint(name: string): void {
     const [totals, last] = [this.#totals, this.#savepoints.at(-1)]
     const tables = totals.state.schema === last?.totals.state.schema ? 0 : (totals.state.schema?.size ?? 0)
@@ -98,7 +98,7 @@ export class Journal {
     return depth
   }
 
-  /** Applies ROLLBACK TO, which undoes later writes but keeps the savepoint, or RELEASE, which keeps the writes. @returns the undone writes */
+  /** Rolls back to the savepoint at `depth`, or releases it. A rollback keeps the savepoint itself. @returns the writes that a rollback has undone */
   leave(depth: number, kind: 'rollbackTo' | 'release'): readonly CheckedStatement[] {
     const { writes, totals } = this.#savepoints[depth] as Savepoint
     this.#savepoints.length = kind === 'rollbackTo' ? depth + 1 : depth

@@ -48,7 +48,7 @@ export interface Progress {
 /** What the open transactions of a node share. */
 export interface OpenTransactionComponents {
   readonly gates: Pick<QueryGates, 'enterAsleep' | 'wantedMs'>
-  /** Rewrites reads for the version of SQLite that runs private views. */
+  /** Rewrites reads for private views, whose SQLite version may differ from rqlited's. */
   readonly viewDialect: Dialect
   /** Reserves memory from the app's quota, and returns a function that frees it. @throws DbClusterError `OVERLOADED` */
   readonly hold: (bytes: number) => () => void
@@ -71,17 +71,17 @@ export class OpenTransaction {
   readonly #journal: Journal
   readonly #view: TransactionView
   readonly #trust: ViewTrust
-  /** Stops counting this transaction as a request at the database's gate, so that the database can sleep. */
+  /** Tells the database's gate that this transaction has ended. Until then, the gate counts it as a running request, which prevents sleep. */
   readonly #leave: () => void
   /** Releases the write lock. */
   #unlock: (() => void) | undefined
   /** Detects changes by other writers. Undefined before the transaction's first statement. */
   #unchanged: UnchangedData | undefined
   #hasEnded = false
-  /** The objects that record how long the current request's statements run. They are kept here because planning a statement again would lose them. */
+  /** Maps each statement of the current request to the object that records its run time. Statements are planned again here, which drops that object. */
   #ownTimes = new WeakMap<Statement, OwnTime | undefined>()
 
-  /** @param foreignKeys false suspends the database's foreign keys for this transaction */
+  /** Begins a transaction. @param foreignKeys pass false to turn foreign keys off for this transaction */
   constructor(components: OpenTransactionComponents, execution: Execution, foreignKeys: boolean) {
     const { database, clusterId, limits } = execution
     this.database = database
@@ -149,7 +149,7 @@ export class OpenTransaction {
   async #commit(execution: Execution): Promise<void> {
     const [{ writes }, { version }] = [this.#journal, this.#view]
     if (writes.length === 0) {
-      // Confirm through Raft that this replica was the leader, because the transaction's reads relied only on a lease, which depends on clocks.
+      // There is nothing to commit. Still confirm through Raft that this replica leads: the reads relied on a lease, and leases depend on clocks.
       if (this.#unchanged !== undefined) await this.database.leaseForWrite('strong', execution.deadline)
       return
     }
@@ -173,7 +173,7 @@ export class OpenTransaction {
     }
   }
 
-  /** @throws DbClusterError if a statement is refused, with its index in `statements`. No statement has run in that case */
+  /** Runs statements, and records the writes in the journal. @throws DbClusterError with the index of a refused statement. No statement has run then */
   async #runTogether(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
     const temporaries = new TemporaryTables(execution.planner, this.#journal.writes)
     const added = planStatements(temporaries, statements).map((one, at) =>
@@ -218,7 +218,7 @@ export class OpenTransaction {
     this.#unchanged.onLease()
   }
 
-  /** Runs the statements on the private view first, even if rqlited must supply the results, because that proves that they finish in time. */
+  /** Runs the statements on the private view, which shows that they finish in time. If its results are unreliable, runs them again without it. */
   async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<OpenAttempt> {
     const view = this.#view
     const viewed = await view.run(execution, sent)
@@ -229,7 +229,7 @@ export class OpenTransaction {
     return attempt
   }
 
-  /** Runs the statements without the private view. The node must then supply random values for reads too, so it retries a read that got too few. */
+  /** Runs the statements without the private view. Here reads get pre-generated random values, as writes do. A read that got too few is retried. */
   async #attemptWithoutView(execution: Execution, rewriter: Rewriter): Promise<OpenAttempt> {
     const [view, { writes: earlier }, { hasWriteLock }] = [this.#view, this.#journal, this]
     for (let attempts = 1; ; attempts += 1) {
@@ -265,7 +265,7 @@ const isGuessingRead = (one?: CheckedStatement): boolean => one !== undefined &&
 const defersForeignKeys = ({ plan }: CheckedStatement): boolean =>
   plan.verb === 'PRAGMA' && /defer_foreign_keys/i.test(plan.sql)
 
-/** Returns the error if it refuses only one statement, so that the transaction can continue. @throws DbClusterError any other error */
+/** Returns `thrown` as an error if only a statement was refused, which leaves the transaction open. @throws DbClusterError any other error */
 const refusalOf = (thrown: unknown): DbClusterError => {
   const error = toDbClusterError(thrown)
   if (!isStatementRefusal(error)) throw error

@@ -14,7 +14,7 @@ const OUTCOMES: Readonly<Record<Phase, OutcomeResult['outcome']>> = {
   inDoubt: 'unknown',
 }
 
-/** The reasons why a request's transaction name matches no open transaction. An error reports the reason in `details.fate`. */
+/** The message and hint for each reason why a request finds no open transaction. The error carries the key in `details.fate`. */
 const FATES = {
   renamed: [
     'this name of the transaction was used already',
@@ -35,9 +35,9 @@ const FATES = {
 export class TransactionState {
   readonly clusterId: string
   #phase: Phase = 'open'
-  /** The names used by the transaction's final requests. There are two if the last statements and the commit came separately. */
+  /** The transaction names in the latest requests (each response assigns a new name). A commit sent in two requests has two names. */
   #lastNames: readonly string[] = []
-  /** Lets callers wait for the commit. It is set from the first request of the commit until the result is known. */
+  /** Lets callers wait for the commit. It is set when the commit begins or is announced ({@link announcesCommit}), and cleared when it ends. */
   #commit: { readonly done: Promise<void>; readonly resolve: () => void } | undefined
   #isCommitting = false
 
@@ -45,7 +45,7 @@ export class TransactionState {
     this.clusterId = clusterId
   }
 
-  /** Records that a request has started. @param name the name that the transaction had until now */
+  /** Records that a request has started. @param name the transaction name in this request. Each response assigns a new name */
   onRequest(name: string, operation: InteractOperation): void {
     this.#isCommitting = operation.end === 'commit'
     const announced = onlyEnds(operation) ? this.#lastNames : []
@@ -58,7 +58,7 @@ export class TransactionState {
     this.#commit = { done, resolve }
   }
 
-  /** Records the phase after a request, or after an idle transaction has expired. @param idleName the name that the idle transaction had */
+  /** Sets the phase when a request ends or the transaction expires. @param idleName the transaction's latest name, if it expired while idle */
   settle(phase: Phase, idleName?: string): void {
     this.#phase = phase
     if (phase === 'open') this.#lastNames = []
@@ -68,7 +68,7 @@ export class TransactionState {
     this.#commit = undefined
   }
 
-  /** Whether the request with this transaction name was the first step of a two-step commit, and the second step has not arrived. */
+  /** Whether the request that used `name` has announced a commit ({@link announcesCommit}), and the commit itself has not arrived yet. */
   awaitsCommit(name: string): boolean {
     return this.#commit !== undefined && !this.#isCommitting && this.#lastNames.includes(name)
   }
@@ -80,7 +80,7 @@ export class TransactionState {
   }
 
   /**
-   * Answers a request whose transaction name was already used. A repeated commit or rollback gets the same response again.
+   * Answers a request with an outdated transaction name (each response assigns a new one). A repeated commit or rollback succeeds again.
    * @throws DbClusterError `TRANSACTION_NOT_FOUND`; `OUTCOME_UNKNOWN` while a commit may be applied
    */
   async answerAgain(name: string, operation: InteractOperation, deadline: Deadline): Promise<InteractResult> {
@@ -100,11 +100,11 @@ export class TransactionState {
 export const onlyEnds = ({ statements, end }: InteractOperation): boolean =>
   end !== undefined && statements.length === 0
 
-/** Whether a request is the first step of a two-step commit (`commitInSteps`). That step carries the transaction's last statements. */
+/** Whether a request carries the transaction's last statements. `commitInSteps` sends these first, and then the commit as a separate request. */
 export const announcesCommit = ({ transaction, immediate, end }: InteractOperation): boolean =>
   transaction !== undefined && immediate === false && end === undefined
 
-/** The error for a name that no open transaction has. */
+/** The error for a request that names no open transaction. `fate` is the reason. */
 export const notFound = (fate: keyof typeof FATES): DbClusterError => {
   const [message, hint] = FATES[fate]
   return new DbClusterError('TRANSACTION_NOT_FOUND', message, { hint, details: { fate } })

@@ -16,12 +16,12 @@ const BEGIN_WRITE: RqliteStatement = { sql: 'BEGIN IMMEDIATE' }
 /** A plain BEGIN takes no lock, so it fails only if a transaction is already open. */
 const BEGIN: RqliteStatement = { sql: 'BEGIN' }
 const ROLLBACK: RqliteStatement = { sql: 'ROLLBACK' }
-/** The first statements of each request. */
+/** The statements that {@link withForeignKeysOff} puts before those of its caller. */
 const BEFORE = [...CLEAR_NOTES, { sql: 'PRAGMA foreign_keys=OFF' }]
 
 /**
- * Sends statements with foreign keys off. They must include their own BEGIN and COMMIT or ROLLBACK, because SQLite cannot change the setting in
- * a transaction. The request is one Raft log entry, so no other write runs in between, and every replica restores its previous setting.
+ * Turns foreign keys off, runs the statements, and restores the setting. All of it is one Raft log entry, so no other write runs in between.
+ * The statements must include their own BEGIN and COMMIT or ROLLBACK, because SQLite cannot switch foreign keys inside a transaction.
  * @param commit absent if the statements are only tried and then rolled back
  * @returns a result for each statement. Later statements still run after a failure
  */
@@ -47,8 +47,8 @@ export const tryWithoutForeignKeys = async (
   execution: Execution,
   statements: readonly RqliteStatement[],
 ): Promise<readonly RqliteResult[]> => {
-  // Put a BEGIN before each statement to prevent an autocommit, because rqlite continues even after a failure has ended the transaction.
-  // While the transaction is still open, the BEGIN fails without effect.
+  // Put a BEGIN before each statement. If a failure ends the transaction, rqlite still runs the remaining statements, and without a BEGIN
+  // they would be committed. While the transaction is open, the extra BEGIN fails harmlessly.
   const guarded = statements.flatMap((statement) => [BEGIN, statement])
   const [, ...all] = await withForeignKeysOff(execution, [BEGIN_WRITE, ...guarded, ROLLBACK])
   const results = all.filter((_, at) => at % 2 === 1)
@@ -59,9 +59,10 @@ export const tryWithoutForeignKeys = async (
 /**
  * Commits a transaction with foreign keys off. Migration tools need this to rebuild a table, because DROP TABLE would otherwise delete
  * the child rows. All statements are sent as one SQL string, so execution stops at the first failure.
+ * SQLite does not report which statement failed. To find it, `setClock` stores a different timestamp in the connection before each statement.
+ * A rollback does not undo that, so the last stored timestamp identifies the failed statement.
  * @param check a query that comes first, and fails if the transaction must not run
- * @returns the outcomes up to the first failure. SQLite does not report which statement failed, so each statement first sets the clock
- * that triggers read to a different time. The clock survives the rollback, so its value identifies the failed statement
+ * @returns the outcomes up to the first failure
  */
 export const runWithoutForeignKeys = async (
   execution: Execution,
@@ -74,7 +75,8 @@ export const runWithoutForeignKeys = async (
   // The SQL string must begin with a write, because rqlite runs only the last statement of a string that begins with a read.
   let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
   const keys = storeKeys(statements)
-  // Reset the last rowid, because it is stored with the idempotency key. A rowid left by an earlier request would differ on a restarted replica.
+  // Reset `last_insert_rowid()`, which is stored with the idempotency key and so must be equal on all replicas. Without the reset, it could
+  // still have a value from an earlier request, which a restarted replica has lost.
   if (keys.length > 0) text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
   const note = countNoter(statements)
   const positions = statements.map((statement, at): StatementPosition => {
@@ -122,13 +124,13 @@ const outcomesOf = (
   })
 }
 
-/** An SQL expression for `changes()` that fails if the count differs from the count in the trial. */
+/** Returns SQL that evaluates to `changes()`. That SQL fails if the count differs from `changed`, the statement's row count in its trial. */
 const changesOf = (changed: number | undefined): string =>
   changed === undefined
     ? 'changes()'
     : `CASE changes() WHEN ${changed} THEN ${changed} ELSE json_extract('{}','${DIFFERS_MARKER}') END`
 
-/** @throws DbClusterError `SQL_FORBIDDEN` if a statement returns rows, because a transaction with foreign keys off cannot deliver them */
+/** Refuses statements that return rows, because {@link runWithoutForeignKeys} cannot deliver rows. @throws DbClusterError `SQL_FORBIDDEN` */
 export const checkWithoutForeignKeys = (statements: readonly CheckedStatement[]): void => {
   if (!statements.some(({ plan }) => isRead(plan) || plan.returning)) return
   throw new DbClusterError('SQL_FORBIDDEN', 'a transaction without foreign keys gives no rows', {

@@ -14,14 +14,14 @@ export interface Position {
   readonly node: Node
   /** The first word of the declared type of a generated column. */
   readonly type?: string
-  /** The table of a conflict target, in lower case. */
+  /** For the kind `target`: the name of the table that the upsert writes to, in lower case. */
   readonly table?: string
 }
 
 /** Whether the expressions belong to an index. If so, a rewrite must keep the index usable for queries. */
 export const isIndexed = ({ kind }: Position): boolean => kind === 'index' || kind === 'unique'
 
-/** The parts of a statement that contain expressions. Each conflict target is listed separately from the statement around it. */
+/** Lists the parts of a statement that contain expressions. The keys in an upsert's `ON CONFLICT (...)` get entries of their own. */
 export const positionsOf = (tree: Tree): readonly Position[] => {
   const { root } = tree
   if (root.kind === 'createView') return [{ kind: 'view', node: root }]

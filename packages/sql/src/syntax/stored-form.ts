@@ -9,7 +9,7 @@ import { significantTokens, tokenAt } from '../lexer.js'
 const OPENING = '/*dbcluster '
 const MARK = /^\/\*dbcluster (\d{1,9}) (.*)\*\/$/s
 
-/** Prefixes a generated piece with the comment that records the replaced text. The piece must not end with white space. */
+/** Prefixes generated SQL (`piece`) with an SQL comment that records the original text (`replaced`). `piece` must not end with white space. */
 export const storedPiece = (piece: string, replaced: string): string =>
   `${OPENING}${significantTokens(piece).length} ${replaced.replace(/[\\/]/g, '\\$&')}*/${piece}`
 

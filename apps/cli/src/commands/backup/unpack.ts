@@ -12,7 +12,7 @@ import { onWarnings } from '../../terminal/warnings.js'
 const COPIES_PROGRAM = fileURLToPath(new URL('./copies.js', import.meta.url))
 
 /**
- * Converts a backup to a plain SQLite file. As in an export, column defaults and triggers have the SQL text that the user wrote.
+ * Converts a backup to a plain SQLite file. Like an export, it restores the user's SQL in column defaults and triggers that a node has rewritten.
  * @throws DbClusterError `CONFLICT` when the file exists, `FILE_INVALID`, `KEY_MISSING`, `KEY_INVALID`, `DISK_FULL`
  */
 export const unpackBackup = async (

@@ -79,7 +79,7 @@ const awakeMaxOf = ({ maxAwake, maxDatabases }: NodeConfig['database']): number 
 const FILES_PER_DATABASE = 40
 const FILES_BESIDE = 500
 
-/** Checks the limit of open files. Node.js raises the soft limit to the hard limit, both here and in a node. */
+/** Checks the limit of open files. Only the hard limit matters, because every Node.js process raises its soft limit to the hard limit. */
 export const checkFileDescriptors = (config: NodeConfig | undefined): Finding => {
   const limit = systemReport().userLimits?.open_files?.soft
   if (limit === undefined || config === undefined)

@@ -8,9 +8,9 @@ import type { Hosting } from '../replica/reconcile-context.js'
 import type { Moves } from './moves.js'
 import { type BalancingMove, fillOf, nextMove, searchKey } from './next-move.js'
 
-/** The network must be stable for this many intervals before the first move, so that a rolling restart causes no moves. */
+/** The network must be stable for this many checks in a row before the first move, so that a rolling restart causes no moves. */
 const CALM_INTERVALS = 10
-/** A search that found no move is repeated after this many intervals, even if no node has changed, because a database may have been busy. */
+/** For how many check intervals the result "nothing to move" is cached. It must expire, because the search may have skipped a busy database. */
 const SEARCH_AGAIN_INTERVALS = 100
 /** The longest pause after moves that failed. */
 const PAUSE_MAX_MS = 3_600_000
@@ -31,8 +31,8 @@ export class Balancer extends Part {
   #epoch: number | undefined
   #move: BalancingMove | undefined
   /**
-   * Set if the last search found no move that spreads a database over more zones or hosts. `isEven` means that it found no move at all.
-   * This cached result is valid until `untilMs`, or until the possible target nodes (`key`) change.
+   * Caches the finding that no database can be spread over more zones or hosts. If `isEven` is true, no move would balance the load either.
+   * The cache expires at `untilMs`, or when `key` changes. `key` lists the nodes that could receive a replica.
    */
   #known: { readonly key: string; readonly untilMs: number; readonly isEven: boolean } | undefined
   readonly #failed = new Set<string>()
@@ -58,7 +58,7 @@ export class Balancer extends Part {
     context.isDue(this.#checkAtMs)
     this.#calmChecks = this.#isCalm() ? this.#calmChecks + 1 : 0
     this.#epoch = context.roster?.epoch
-    // Drop the cached search result, because a repair may have put several replicas of a database in one zone or on one host.
+    // Drop the cached search result while the network is unstable. A repair may now put two replicas in one zone or on one host, which needs a move.
     if (this.#calmChecks === 0) this.#known = undefined
     if (this.#calmChecks < CALM_INTERVALS) this.#state = undefined
     else if (this.#state === undefined) this.#state = this.#search() && 'waiting'
@@ -88,7 +88,7 @@ export class Balancer extends Part {
     })
   }
 
-  /** Searches for the next move. A negative result is cached until the nodes change, because a search may visit all local replicas. */
+  /** Searches for the next move. The result "nothing to move" is cached in `#known`, because a search may visit all local replicas. */
   #search(): BalancingMove | undefined {
     const { nowMs, config } = this.context
     const key = searchKey(this.context)

@@ -52,7 +52,8 @@ export function* recovering(
     chosen: chosen?.peerId ?? null,
   }
   if (!confirmed || chosen === undefined) return { details: { ...details, recovered: false } }
-  // Reuse the number of a recovery in progress. Otherwise take a number above those of all earlier attempts, including attempts whose replica was lost.
+  // Recoveries are numbered. If the chosen replica is already recovering, keep its number. Otherwise take the next unused number.
+  // An earlier attempt has used up its number even if its replica was lost.
   const recovery = chosen.recovering ?? latestRecovery(context.usable(name) ?? record) + 1
   context.send(chosen.peerId, { type: 'DATABASE_RECOVER_DO', ...about, recovery })
   while (recoveryOf(context.usable(name) ?? record) < recovery) {
@@ -73,7 +74,7 @@ const recoveryOf = ({ placement }: DatabaseRecord): number => placement?.recover
 const latestRecovery = (record: DatabaseRecord): number =>
   Math.max(recoveryOf(record), ...Object.values(record.replicas).map(({ value }) => value.recovery ?? 0))
 
-/** Sorts the newest log first, by term and then index. But a replica that is already recovering precedes all, so that no second recovery starts. */
+/** Sorts the best replica first. One that is already recovering wins, so that no second recovery starts. Otherwise the newest log wins. */
 const byAmount = (a: Survivor, b: Survivor): number =>
   (b.recovering ?? 0) - (a.recovering ?? 0) || b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex
 
@@ -88,11 +89,11 @@ export const onSurveyed = (
   const { stopped } = ownReplica(hosting, name)
   const record = context.usable(name)
   const ordered = replica?.recovering ?? 0
-  // Report a recovery as running only until the placement has its number, which shows that it has finished.
+  // Report the recovery only while it is unfinished. It has finished once `placement.recovery` reaches `ordered`, the number of the recovery.
   const recovering = record !== undefined && ordered > recoveryOf(record) ? { recovering: ordered } : undefined
   const isSilent = (view ?? stopped ?? recovering) === undefined
-  // Wake the replica to learn where its log ends. That position was not recorded, because the replica was evicted while it had no leader.
-  // No response is needed now, because the other node repeats its request.
+  // Wake the replica to learn its last log index. A replica that was forced to sleep while it had no leader has not recorded that index.
+  // Send no response yet: the asking node repeats its request.
   if (isSilent && replica?.phase === 'asleep') return replicas.update(name, wake)
   const isWaking = replica?.failures === 0 && context.nowMs < (replica.wakingSinceMs ?? -SURVEY_MS) + SURVEY_MS / 2
   if (isSilent && isWaking) return
@@ -117,8 +118,8 @@ const unusableReplica = (replica: Replica | undefined): string | undefined => {
 }
 
 /**
- * Restarts the local replica as a cluster of one, at an operator's request. It does so even if the replica has already saved this recovery number,
- * because rqlited may have failed, or the node may have stopped, between the save and the restart.
+ * Restarts the local replica as a cluster of one, at an operator's request. A recovery that is already saved on disk is not skipped,
+ * because the restart may never have happened: rqlited may have failed, or the node may have stopped.
  */
 export const onRecover = (
   pass: ReconcileContext,

@@ -16,7 +16,10 @@ import { UrgencyQueue } from './urgency-queue.js'
 const EXAMINED_PER_STEP = 200
 /** The interval between attempts to wake a database while its nodes have no room for another awake replica. */
 const WAKE_AGAIN_MS = 1_000
-/** A node runs one repair per 8 replicas that it may keep awake. A repair needs four awake replicas, so repairs use at most half of that capacity. */
+/**
+ * A node may run one repair for every 8 replicas that `max_awake` allows. Each repair keeps 4 replicas awake across the network
+ * (3 members and the new one), so repairs use at most half of the capacity.
+ */
 const PLACES_PER_REPAIR = 8
 /** The pauses before a database is woken again, if its repair made no progress. */
 const PAUSES_MS = { firstMs: 30_000, maxMs: 3_600_000 } as const
@@ -31,7 +34,7 @@ const FAILED = 'an attempt changed nothing: the node of the leader logs "A faile
 interface Job {
   need: RepairNeed
   state: 'waiting' | 'running' | 'stuck'
-  /** The database's Raft members when the job began. In contrast, `members` is updated each time the database is examined. */
+  /** The database's Raft members when the job began. The repair counts as done only if they have changed when the job ends. */
   readonly firstMembers: string
   members: string
   /** How many times the database was woken since the last change of its members or of the network. */
@@ -42,21 +45,21 @@ interface Job {
 type Components = Pick<Hosting, 'replicas' | 'health'>
 
 /**
- * The queue of this node's repairs, drains and moves, with the most endangered database first. The queue only decides when to
- * wake a sleeping database; the leader's node then repairs it. The queue examines a database when its record changes, and all
- * databases when the condition of a node changes. A waiting database needs no timer.
+ * Queues this node's repairs, drains and moves, with the most endangered database first. The queue only decides when to wake a sleeping
+ * database; the leader's node then repairs it. Waiting databases need no timers, because the queue reacts to changes: it examines a database
+ * when its record changes, and all databases when a node goes down, returns or drains.
  */
 export class RepairQueue extends Part {
-  /** The repair progress that this node publishes, without moves. Undefined when there is nothing to report. */
+  /** The repair progress that this node publishes. Moves of healthy replicas are not counted. Undefined when there is nothing to report. */
   progress: RepairProgress | undefined
   readonly #view: Components & { readonly context: CoreContext }
   readonly #jobs = new Map<string, Job>()
   readonly #waiting = new UrgencyQueue()
-  /** The databases that the queue has woken. Each occupies one of the limited repair slots, and the value is the time when that slot expires. */
+  /** The databases that the queue has woken for a repair. Their number is limited. The value is the time when the attempt is given up. */
   readonly #woken = new Map<string, number>()
   /** The urgency of each awake database that can be repaired, even if another node is responsible for the repair. */
   readonly #awake = new Map<string, number>()
-  /** The databases to examine. The value is true if the cause is a change of the network. */
+  /** The databases that must be examined again. The value is true if a node has changed, and false if only the database's record has. */
   readonly #stale = new Map<string, boolean>()
   readonly #deadlines = new Deadlines()
   #conditions = ''
@@ -89,7 +92,7 @@ export class RepairQueue extends Part {
   }
 
   /**
-   * Marks databases for examination when a node has changed. If the node's condition has changed, all databases are marked.
+   * Marks databases for examination when a node has changed. If a node goes down, returns or drains, all databases are marked.
    * If only its ability to take new replicas has changed, only awake databases and those with a stuck repair are marked.
    */
   #watchNetwork(): void {
@@ -109,7 +112,7 @@ export class RepairQueue extends Part {
     this.#room = room
   }
 
-  /** Examines one batch of the marked databases. @returns true if none is left, so that the most urgent repair is known */
+  /** Examines one batch of the databases in `#stale`. @returns whether all are examined. Only then can the most urgent repair be chosen */
   #examineStale(): boolean {
     if (this.context.nowMs < this.#examineAtMs) return false
     let left = EXAMINED_PER_STEP
@@ -135,7 +138,8 @@ export class RepairQueue extends Part {
     this.#awake.delete(name)
     if (need !== undefined && isAwake) this.#hurry(replica, need, hasNetworkChanged)
     const known = this.#jobs.get(name)
-    // Take no job for an awake database that only needs a voter removed. Otherwise the new replica's node would take over a nearly finished repair.
+    // Start no job if the database is awake and has a surplus voter: its repair is finished except for removing that voter.
+    // By then `need.owner` may be the node of the new replica, which should not take the repair over.
     const isOwn = need?.owner === context.self.peerId && !(isAwake && need.hasSurplus)
     if (record === undefined || need === undefined || !(isOwn || (known?.state === 'running' && isAwake)))
       return this.#end(name, need === undefined ? record : undefined)
@@ -178,7 +182,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Removes the repair job of a database. @param whole the database's record; given only if the database needs nothing more from this node */
+  /** Removes the repair job of a database. @param whole the database's record if no repair is needed any more; undefined if the job is only dropped */
   #end(name: string, whole: DatabaseRecord | undefined): void {
     const job = this.#jobs.get(name)
     if (job === undefined) return
@@ -188,7 +192,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Gives each freed repair slot to the most urgent awake database that this node leads. @returns whether any database was waiting for a slot */
+  /** When repairs led by this node end, prompts as many waiting awake databases to start theirs, most urgent first. @returns whether any were waiting */
   #serveAwake(): boolean {
     const { replicas } = this.#view
     const watched = [...this.#awake].map(([name, urgency]) => ({ name, urgency, watch: replicas.get(name)?.watch }))

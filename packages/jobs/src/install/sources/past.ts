@@ -66,8 +66,8 @@ export const fromPast = async (
       plan.copy.stored?.network,
     )
   }
-  // Select the copy by its exact time, because the other node sees only its own quarantine.
-  // If the plan has a message for the user, add one millisecond, so that the other node's plan gets that message too.
+  // Request the copy by its exact time. The other node sees only its own quarantine, and might otherwise choose a different copy.
+  // An exact match produces no notes for the user. So if this plan has notes, add 1 ms, and the other node produces them too.
   const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
   return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
     .result as TransferStatus
@@ -98,7 +98,8 @@ const findPast = async (
   const before = positionOf(node, operation)
   if (network !== undefined && firstGenerationOf(context.principal, database) !== undefined)
     throw notOwnPast(database, 'read the backups of a network')
-  // Upload the latest writes before listing the backups, so that the history has no gap before a backup image that is being taken right now.
+  // Upload the latest writes first, and list the backups afterwards. Otherwise a backup that is being taken right now could be ahead of
+  // the uploaded history, which would look like a gap.
   const shipped = network === undefined ? await shipLastWrites(node, context, database) : undefined
   const copies =
     network === undefined
@@ -128,7 +129,8 @@ const findPast = async (
 const reaches = ({ copy, replay, notes }: RestorePlan, end: HistoryPosition, { atMs, before }: Moment): boolean => {
   const { generation, position, image } = copy.info
   if (before !== undefined || generation !== end.generation || position?.recovery !== end.recovery) return false
-  // Reads add log entries too, so a longer log does not prove a later write. If no time was given, empty `notes` mean that no write follows.
+  // A backup can have all writes even if the log is longer, because reads add log entries too. If the caller gave no time,
+  // the plan warns of later writes in `notes`. So empty `notes` mean that there are none.
   if (replay === undefined)
     return position.index >= end.index || (image === true && atMs === undefined && notes.length === 0)
   const { segments, lastIndex } = replay.chain
@@ -136,7 +138,7 @@ const reaches = ({ copy, replay, notes }: RestorePlan, end: HistoryPosition, { a
   return lastIndex >= end.index && segments.every((segment) => (lastWriteOf(segment)?.throughMs ?? 0) <= untilMs)
 }
 
-/** @throws DbClusterError `INVALID_VALUE`, `INVALID_REQUEST`, `BACKUPS_OFF` */
+/** Parses and checks the history position in `before`, if there is one. @throws DbClusterError `INVALID_VALUE`, `INVALID_REQUEST`, `BACKUPS_OFF` */
 const positionOf = (node: PastComponents, { atMs, before }: Moment): HistoryPosition | undefined => {
   if (before === undefined) return undefined
   const position = parsePosition(before, 'before')
@@ -148,7 +150,7 @@ const positionOf = (node: PastComponents, { atMs, before }: Moment): HistoryPosi
   return position
 }
 
-/** The database's generation if it is awake; otherwise undefined. No replica is asked, so a slow response cannot change what is restored. */
+/** Returns the database's generation if it is awake. This uses only local knowledge, so that a slow replica cannot affect what is restored. */
 const servingGeneration = ({ coordinator, network }: PastComponents, name: string): number | undefined => {
   const record = coordinator.database(name)
   if (record === undefined) return undefined
@@ -164,7 +166,10 @@ const createsTable = (record: HistoryRecord): boolean =>
     ({ outcome }) => outcome === 'applied' || outcome === 'unknown',
   )
 
-/** Lists an earlier network's backups without the flag `empty`. With the flag, a restore would skip an empty database for a deleted predecessor. */
+/**
+ * Lists a database's backups in the given network, and removes their `empty` flag. A restore skips backups with that flag,
+ * so it would bring back an older, deleted database of the same name instead of the empty one.
+ */
 const ofNetwork = async (
   { backups }: PastComponents,
   { deadline }: RequestContext,

@@ -28,7 +28,7 @@ export interface Replaced {
 /** The lowest backup priority. A replica gets it if its state is unknown, or if its file may have missed a write. */
 const LAST_RANK = 15
 
-/** Reads the state of a replica before its removal. Undefined unless its database was deleted or replaced. */
+/** Reads the state of a replica before its removal. Returns undefined if only this replica is removed, and the database lives on. */
 export const lastStateOf = async (
   directory: string,
   hosted: Hosted | undefined,
@@ -41,7 +41,7 @@ export const lastStateOf = async (
   const order = hosted === undefined ? await orderAsleep(directory) : orderAwake(view)
   const own = hosted?.raftId ?? (await readMember(directory))?.raftId
   const at = own === undefined ? -1 : order.indexOf(own)
-  // Use the applied index, not the end of the log: the file of an rqlited that has just started contains only its snapshot.
+  // Record the applied index, because the file may be behind the log. Right after rqlited starts, the file contains only the last snapshot.
   const applied = view && { appliedIndex: Math.max(view.fsmIndex, view.snapshotIndex) }
   return { generation, rank: at < 0 ? LAST_RANK : at, ...applied, ...(settings && { settings }) }
 }

@@ -16,7 +16,7 @@ import { noRoom } from '../room-watch.js'
 /** The retry intervals while the receiving replica is not listening yet. */
 const TRY_AGAIN = { shortestMs: 10, longestMs: 200 } as const
 const PART_BYTES = 1024 * 1024
-/** This many bytes at the start of a file are not throttled, so that small files do not wait. So few bytes cannot delay other work. */
+/** The first bytes of a file are not throttled, so that small files do not wait. This amount is too small to delay other work. */
 const UNPACED_BYTES = 4 * PART_BYTES
 /** How often received data is synced. One large sync at the end would block the writes of other databases. */
 const SYNC_MS = 100
@@ -45,7 +45,7 @@ export interface AwaitedSeed {
   readonly file: string
   /** Called when the whole file is written, before the sender gets the response. */
   readonly keep: () => Promise<void>
-  /** The receiver's own throttle, because the sender does not know how busy this node is. */
+  /** Throttles the receiving side. The sender's throttle is not enough, because the sender does not know how busy this node is. */
   readonly pace: SeedPace
   readonly signal: AbortSignal
 }
@@ -109,7 +109,7 @@ const write = async (request: IncomingMessage, { file: to, pace, signal }: Await
   const sync = async (): Promise<void> => {
     for await (const _ of ticks(SYNC_MS, undefined, { signal: written.signal })) await file.datasync()
   }
-  // Remember disk errors, because the kernel reports them only once. Ignore other errors: the last sync may find the file already closed.
+  // Keep a disk error to throw it below, because the kernel reports it only once. Ignore other errors, such as a sync after the file was closed.
   const syncing = sync().catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'EIO' || error.code === 'ENOSPC') return error
     return undefined
@@ -151,8 +151,8 @@ export const sendSeed = async (spec: ReplicaSpec, seed: SentSeed): Promise<void>
 }
 
 /**
- * The sender stops after this many refused uploads in a row: the replica then has the file, and its rqlited owns the port.
- * One refusal is not enough, because a cancelled start of the replica can also cause it.
+ * After this many refused uploads in a row, the sender assumes that the replica has the file, and that rqlited now listens on the port.
+ * One refusal does not prove that, because a replica also refuses when its start is cancelled.
  */
 const REFUSALS = 2
 

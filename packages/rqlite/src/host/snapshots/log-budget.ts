@@ -8,20 +8,20 @@ import { rewriteRaftLog } from '../../internals/rewrite-raft-log.js'
 import { snapshotIndexOnDisk } from '../../internals/voters-on-disk.js'
 
 /**
- * How many entries the log keeps after a snapshot, so that members can catch up after a short outage. This is rqlited's default, but must be
- * passed explicitly: rqlited derives the value from the threshold for automatic snapshots, and keeps the whole log if they are off.
+ * How many entries the log keeps after a snapshot, so that members can catch up after a short outage. The value equals rqlited's default.
+ * It must still be passed, because that default depends on automatic snapshots. With those turned off, rqlited would keep the whole log.
  */
 export const TRAILING_ENTRIES = 10_240
 
 /** The log file of a sleeping replica is shrunk only if it is larger than both this size and the database. */
 const ASLEEP_BYTES = 1024 * 1024
 
-/** The most read-only entries that a log may keep when it is shrunk. They are kept only so that the archived history has no gap. */
+/** `freeLog` keeps unarchived entries that are only reads, so that the history has no gap. With more than this many, it does not shrink the log. */
 const ASLEEP_READS_MAX = 500
 
 /** The size limits of a Raft log. */
 export interface LogLimits {
-  /** See `SnapshotPolicy`. */
+  /** How many bytes the log keeps after a snapshot. `SnapshotPolicy` describes this limit and `heldBytes`. */
   readonly logBytes: number
   readonly heldBytes: number
   /** The entries after this index must be kept until the history has archived them. Undefined if no entries are needed. */
@@ -30,7 +30,7 @@ export interface LogLimits {
 
 /** How many Raft log entries to keep at the next snapshot. */
 export interface LogBudget {
-  /** Entries kept so that lagging members can catch up. They are also a margin for entries that arrive before the log is truncated. */
+  /** Entries kept so that lagging members can catch up. They are also a safety margin, because the log may grow before the snapshot truncates it. */
   readonly trailingEntries: number
   /** Additional entries that are kept because the history has not archived them yet. */
   readonly heldEntries: number
@@ -39,8 +39,8 @@ export interface LogBudget {
 }
 
 /**
- * Converts the byte limits into numbers of entries, using the average entry size. If the newest entries are above average, the log stays too
- * large, and the next snapshots shorten it further.
+ * Converts the byte limits into numbers of entries, using the average entry size. If the newest entries are larger than the average,
+ * too many are kept. Later snapshots correct that.
  */
 export const logBudget = async (directory: string, limits: LogLimits): Promise<LogBudget> => {
   // Ignore read errors, because a log that changes during the read may seem damaged. The next poll reads the log again.
@@ -58,7 +58,7 @@ export const logBudget = async (directory: string, limits: LogLimits): Promise<L
   }
 }
 
-/** How many entries to keep until the history archives them. Their size is also capped at the free disk space, because new writes matter more. */
+/** How many unarchived entries to keep for the history. They must fit both `heldBytes` and the free disk space, because new writes have priority. */
 const heldEntriesOf = async (directory: string, limits: LogLimits, entryBytes: number): Promise<number> => {
   const { heldAfter, heldBytes } = limits
   if (heldAfter === undefined) return 0
@@ -84,7 +84,7 @@ export const freeLog = async (directory: string, heldAfter: number | undefined):
   if (entries.length === 0) await rewriteRaftLog(directory, heldAfter + 1)
 }
 
-/** A log may be as large as its database. Up to that size, sending entries to a lagging member is cheaper than sending the whole database. */
+/** Returns the log's size limit: the database's size, or `atLeast` if larger. Beyond it, a lagging member is cheaper to update from a snapshot. */
 const allowedBytes = async (directory: string, atLeast: number): Promise<number> => {
   const database = await stat(replicaFiles(directory).database).catch(() => undefined)
   return Math.max(atLeast, database?.size ?? 0)

@@ -13,11 +13,11 @@ export interface SnapshotPolicy {
   /** A snapshot is due after this many new log entries, even if they changed nothing. @default 8_192 */
   readonly entries: number
   /**
-   * How many bytes the log keeps after a snapshot. If the database is larger, its size is the limit instead. A snapshot is due at twice the limit.
+   * The size to which a snapshot cuts the log. A larger database raises this limit to its own size. A snapshot is due at twice the limit.
    * @default 8 MiB
    */
   readonly logBytes?: number
-  /** How many additional bytes the log may keep for entries that are protected by `ReplicaLogs.hold`. @default 1 GiB */
+  /** How many additional bytes the log may use for entries that the history has not archived yet (see `ReplicaLogs.hold`). @default 1 GiB */
   readonly heldBytes?: number
 }
 
@@ -31,10 +31,10 @@ export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
 
 /** Only every sixth check requests rqlited's status, which costs more than reading the size of a file. */
 const LOOKS_PER_STATUS = 6
-/** Each failed snapshot doubles the pause before the retry, up to this many check intervals, because the cause (such as a long read) may persist. */
+/** The longest pause after a failed snapshot, in check intervals. The pause doubles with each failure, because a cause like a long read may persist. */
 const MOST_LOOKS_SKIPPED = 32
 
-/** Open private views can postpone a snapshot at most `looks` times, and only until the WAL reaches `walTimes * walBytes`. */
+/** A snapshot waits while private views are open. It is forced after `looks` checks, or when the WAL reaches `walTimes * walBytes`. */
 const POSTPONED_MAX = { walTimes: 16, looks: 60 } as const
 
 /** Whether a snapshot succeeded, or `postponed` if private views prevented the attempt. */
@@ -47,11 +47,11 @@ export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly restsAt?: () => number | undefined
   /** Checks that the replica's file has missed no write, and starts a rebuild if it has. Never rejects. @default no check */
   readonly prove?: () => Promise<boolean>
-  /** Returns the index after which the history still needs the log entries. @default it needs none */
+  /** Returns a log index. The entries after it must be kept, because the history still needs them. @default it needs none */
   readonly heldAfter?: () => number | undefined
   /** Takes a snapshot. @param isRequired whether to take the snapshot even if that invalidates open private views */
   readonly take: (isRequired: boolean) => Promise<SnapshotOutcome>
-  /** Syncs a snapshot that the leader has sent. It never rejects. */
+  /** Flushes a snapshot to disk if the replica has received one from the leader. Never rejects. */
   readonly syncReceived: () => Promise<unknown>
   readonly signal: AbortSignal
 }
@@ -62,12 +62,12 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
   let skip = 0
   let failures = 0
   let postponed = 0
-  /** The state of an idle replica at the last check. No further check is needed while it stays the same. */
+  /** The values of `restsAt` and `heldAfter` at the last check, if the replica was idle. Checks are skipped until they change. */
   let checked: string | undefined
   for (let look = 1; ; look += 1) {
     try {
-      // Busy replicas get jitter, so that they do not all take a snapshot at once. Idle replicas align their timers, so that the
-      // node wakes only once.
+      // Busy replicas pause for a random time, so that they do not all take a snapshot at once. Idle replicas pause until a multiple of `lookMs`,
+      // so that their timers fire together and wake the node process only once.
       const share = checked === undefined ? 0.8 + 0.4 * Math.random() : 1.5 - ((performance.now() / lookMs + 0.5) % 1)
       await pause(lookMs * share, undefined, { signal, ref: false })
     } catch {
@@ -95,7 +95,7 @@ const isDue = async (
   { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
-  // If the last snapshot is unconfirmed, take another. Only a successful snapshot shows that rqlited has finished the previous attempt.
+  // A marker file means that the last snapshot may be unfinished. Take another, because only its success proves that the last one has ended.
   if (isMarked(directory)) return true
   const held = await bytesOf(replicaFiles(directory).wal)
   if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)
