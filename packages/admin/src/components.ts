@@ -33,13 +33,13 @@ export interface AdminComponents extends DatabaseComponents {
   readonly sizes: Pick<ReplicaSizes, 'of'>
   /** Replicas in this node's quarantine whose databases were deleted or replaced, the oldest first. */
   readonly removedReplicas: Pick<RemovedReplicas, 'list'>
-  /** Lists this node's whole quarantine. If undefined, the status of a drained node omits the quarantine. */
+  /** Lists all removed replicas that this node still keeps in quarantine. If undefined, a drained node does not report them in its status. */
   readonly remains: Pick<Remains, 'list'> | undefined
   /** Copies a replica at an exact Raft index, and replays archived writes. Undefined if the node cannot read the log of its rqlited. */
   readonly logs: Pick<ReplicaLogs, 'takeImage' | 'replay'> | undefined
   /** The SQLite version of this node's rqlited. A restore warns if the history was written with another version. */
   readonly sqliteVersion: string | undefined
-  /** Undefined if the node has no store for backups. */
+  /** Manages the backups. Undefined if the node has no backup store. */
   readonly backups: Backups | undefined
   /** Answers requests for usage, health and capacity. */
   readonly monitor: Answers

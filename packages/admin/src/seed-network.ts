@@ -1,8 +1,9 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
 /*
- * How many of the 32 hex digits of a seed's id come from the id of the backup's network, when a database is restored under its own name.
- * The decree contains the seed's id, so it records the origin of the data without a new field, which older nodes would refuse.
+ * The length of the network prefix in the id of a seed file, which has 32 hex digits. When a database is restored under its own name,
+ * this prefix records which network made the backup. The seed id is used for this because it is already part of the database's metadata.
+ * A separate field would be refused by older nodes.
  */
 const NETWORK_CHARS = 12
 

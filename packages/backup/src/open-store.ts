@@ -17,7 +17,7 @@ export type StoreSettings = { readonly directory: string } | { readonly s3: Buck
 
 /** What a node needs to open the backup store. */
 export interface StoreComponents {
-  /** Resolves to undefined if the file does not exist. */
+  /** Reads a secret from a file. Resolves to undefined if the file does not exist. */
   readonly readSecretFile: (path: string, logger: Logger) => Promise<string | undefined>
   readonly logger: Logger
 }

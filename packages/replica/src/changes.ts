@@ -1,17 +1,17 @@
 /** Notifies live queries when the data of a replica may have changed, or when a read lease on the replica may have ended. */
 export class Changes {
-  /** True after a failed write, which rqlited may still apply. A live query clears the flag, and reads through Raft to wait for that write. */
+  /** Whether rqlited may still apply a write that returned an error. If so, the next live query clears this flag and first reads through Raft. */
   isUnsettled = false
   /** Counts the writes of this node that may have changed a row or the schema. */
   effects = 0
-  /** The number of writes that wait for rqlited's response. It includes writes whose callers have given up, although those hold no lock. */
+  /** The number of writes that await rqlited's response. A write still counts after its caller has given up and released the write lock. */
   openWrites = 0
   /** The last time (from `monotonicMs`) at which a write ended with an unknown outcome. */
   unknownAtMs = Number.NEGATIVE_INFINITY
   readonly #listeners = new Set<() => void>()
   #count = 0
 
-  /** The number of announcements so far. */
+  /** How often `announce` has been called. */
   get count(): number {
     return this.#count
   }
@@ -21,7 +21,7 @@ export class Changes {
     for (const listener of this.#listeners) listener()
   }
 
-  /** @returns a function that stops listening */
+  /** Calls `listener` at each `announce`. @returns a function that removes the listener */
   listen(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => void this.#listeners.delete(listener)

@@ -2,7 +2,7 @@ import { peerOfRaftId } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
-/** Identifies a database's Raft cluster between two recoveries. `recovery` counts how often an operator has recovered it from a single replica. */
+/** Identifies a database's Raft cluster. `recovery` counts how often an operator has rebuilt it from one replica. Each time, a new lineage begins. */
 export interface Lineage {
   readonly clusterId: string
   readonly recovery: number

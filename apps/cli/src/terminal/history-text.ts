@@ -75,7 +75,7 @@ const resultOf = ({ outcome, rows, error }: HistoryEntry): string => {
   }
 }
 
-/** Matches white space, which can be collapsed. Group 1 matches what must stay unchanged: strings, quoted names and line comments. */
+/** Used to collapse white space in SQL. Matches either white space, or (in group 1) a string, quoted name or line comment that must stay intact. */
 const QUOTED_OR_SPACE = /('[^']*'|"[^"]*"|`[^`]*`|--[^\n]*\n?)|[ \t\r\n]+/g
 
 const statementOf = ({ sql, args }: HistoryEntry): string => {

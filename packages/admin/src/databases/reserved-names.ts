@@ -18,8 +18,8 @@ interface Components {
 }
 
 /**
- * The database names that this node reserves until they are restored from a lost network. A reservation stores the name's last generation,
- * and ends when the metadata shows a later generation. So a finished restore ends the reservation without an extra message.
+ * Reserves the names of databases that are waiting to be restored from the backups of a lost network. Each reservation stores the name's
+ * current generation, and holds until the metadata shows a higher one. A restore raises the generation, so it ends the reservation automatically.
  */
 export class ReservedNames {
   readonly #components: Components

@@ -2,11 +2,11 @@ import { UNDO } from '@dbcluster/replica'
 import type { CommandStatement } from '@dbcluster/rqlite'
 import { APPLICATION_ID_TABLE, isRead, originalDefinition, planStatement, splitStatements } from '@dbcluster/sql'
 
-/** Matches the statements that a node adds to a request, other than queries. Callers cannot send any of them. */
+/** Matches the internal statements that a node adds to a request. Callers may not send these. Internal reads are filtered out by `onlyReads`. */
 const OWN = new RegExp(
   `^(?:BEGIN|COMMIT|ROLLBACK|PRAGMA (?:(?:temp\\.)?journal_size_limit|application_id|foreign_keys)=|CREATE TEMP TABLE |CREATE TABLE ${APPLICATION_ID_TABLE}\\(|CREATE \\w+ IF NOT EXISTS _dbcluster_|(?:REPLACE INTO|INSERT INTO|DELETE FROM) (?:temp\\.)?_dbcluster_)`,
 )
-/** In a text with several statements, this PRAGMA precedes each statement of the caller. */
+/** When the node joins several statements into one SQL text, it puts this PRAGMA before each statement that came from the caller. */
 const CLOCK = /^PRAGMA journal_size_limit=/
 const SETS_APPLICATION_ID = `DROP TABLE IF EXISTS ${APPLICATION_ID_TABLE}`
 /** Matches statements that may either read or write, and so must be parsed. For all others, the first word shows whether they write. */
@@ -14,7 +14,8 @@ const MAY_READ = /^(?:WITH|PRAGMA)\b/i
 const READS = /^(?:SELECT|VALUES|EXPLAIN)\b/i
 
 /**
- * Finds the callers' writes in a log entry that has no note (the SQL comment that lists them), by removing the statements that the node added.
+ * Extracts the callers' writes from a Raft log entry, by removing the statements that the node added.
+ * This is the fallback for entries without a note, which is an SQL comment that lists the callers' writes.
  * DDL is returned in its original text, and other writes as the node rewrote them. For a trial, which commits nothing, the result is empty.
  */
 export const unnotedWrites = (statements: readonly CommandStatement[]): readonly CommandStatement[] => {
@@ -25,7 +26,7 @@ export const unnotedWrites = (statements: readonly CommandStatement[]): readonly
   return statements.flatMap(({ args }, at) => writesAmong(texts[at] ?? []).map((sql) => ({ sql, args })))
 }
 
-/** The caller's writes in one SQL text. Statements directly after a caller's write are skipped: the node added them to recreate triggers or indexes. */
+/** Picks the caller's writes from one SQL text. After each write, skips to the next `CLOCK`, past the node's SQL for recreating triggers or indexes. */
 const writesAmong = (parts: readonly string[]): readonly string[] => {
   const writes: string[] = []
   let isExpected = true

@@ -8,8 +8,8 @@ import { keysOfApp } from './create-key.js'
 type Components = Pick<StoreComponents, 'coordinator'>
 
 /**
- * Restores the API keys of a lost network. A key that ends with its database stays inactive until that database is restored.
- * Such a key identifies its database by a generation number, and those numbers restart at 1 in this network.
+ * Restores the API keys from the backup of a lost network. A key that is tied to one database's lifetime stays inactive until that database is
+ * restored. The key refers to a generation number, and generations restart at 1 in this network, so the old number could match the wrong database.
  * @throws DbClusterError `NOT_ADMITTED`
  */
 export const restoreKeys = async (
@@ -28,14 +28,14 @@ export const restoreKeys = async (
   })
   for (const { id, grant, revoked, without = [] } of keys) {
     deadline.check()
-    // A revoked key must not be valid even for a moment, so it is restored without its permissions.
+    // Restore a revoked key as a bare id without permissions. Restoring it fully and then revoking it would make it valid for a moment.
     if (revoked) await coordinator.ask({ kind: 'putKey', id })
     else if (grant !== undefined) await coordinator.ask({ kind: 'putKey', id, grant: here(grant) })
     for (const database of without) await coordinator.ask({ kind: 'putKey', id, without: database })
   }
 }
 
-/** Activates the keys that waited for this database's restore from a lost network. @param name an internal name */
+/** Activates the API keys that `restoreKeys` left inactive until this database was restored. @param name the database's name with its app prefix */
 export const resumeKeys = async (node: Components, name: string, network: string): Promise<void> => {
   const { coordinator } = node
   const record = coordinator.database(name)

@@ -11,13 +11,13 @@ export interface RestoreOptions extends BackupOptions, OptionsOf<'restore'> {}
 type PreviewOptions = OptionsOf<'previewRestore'> & CallOptions
 
 /**
- * The backups of an app's databases. The lists show each database that exists or has a backup, with its newest backup. All methods need
+ * Manages the backups of an app's databases. A listing has each database that exists or has a backup, and shows its newest backup. All methods need
  * an `admin` key, and throw `BACKUP_STORE_FAILED` when the store fails.
  */
 export interface ClientBackups extends DatabaseList<BackupSummary, BackupListRequest> {
   /** Lists all backups of a database, even if it is deleted. The backup with the oldest data comes first. */
   of(name: string, options?: CallOptions): Promise<readonly BackupInfo[]>
-  /** Backs a database up now. The result has `backup` and `isNew`. */
+  /** Backs up a database now. The result identifies the backup in `backup`. `isNew` is false if the previous backup already had the same data. */
   create(name: string, options?: BackupOptions): Promise<JobStatus>
   /**
    * Restores a database from a backup and the writes archived after it. The result has the restored state (`reached`), the `backup` used, and

@@ -35,7 +35,7 @@ export class Upload {
     })
   }
 
-  /** @throws DbClusterError `INVALID_REQUEST`, `REQUEST_TOO_LARGE`, `DISK_FULL`, `CONFLICT` */
+  /** Stores one part of the file at byte offset `at`. @throws DbClusterError `INVALID_REQUEST`, `REQUEST_TOO_LARGE`, `DISK_FULL`, `CONFLICT` */
   async write(at: number, bytes: Uint8Array): Promise<void> {
     if (at % LIMITS.partBytes !== 0 || !(bytes instanceof Uint8Array) || bytes.length > LIMITS.partBytes) {
       throw new DbClusterError('INVALID_REQUEST', `a part that begins at byte ${at} is not one of this file`, {
@@ -62,7 +62,7 @@ export class Upload {
     if (this.#received.has(at)) return
     await checkFreeSpace(dirname(this.#path), bytes.length)
     const handle = await this.#handle
-    // When the disk fills up, a write stores only some of its bytes, and the next write reports the error.
+    // Loop until all bytes are written. When the disk fills up, one write succeeds partly, and only the next write reports the error.
     for (let done = 0; done < bytes.length; )
       done += (await handle.write(bytes, done, bytes.length - done, at + done)).bytesWritten
     if (this.#received.has(at)) return

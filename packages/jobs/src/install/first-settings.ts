@@ -4,7 +4,7 @@ import { DbClusterError, OPERATIONS, type SettingValues, type SignUp } from '@db
 import type { RequestContext } from '@dbcluster/replica'
 
 /**
- * Converts the labels and settings for a new database to their stored form. To give any, the caller needs the scope of `changeSettings`.
+ * Converts a new database's labels and settings to their stored form. If there are any, the caller must be authorized for `changeSettings`.
  * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`, `UPGRADE_REQUIRED`
  */
 export const readFirstSettings = (
@@ -12,7 +12,7 @@ export const readFirstSettings = (
   { labels = {}, settings = {} }: Pick<SignUp, 'labels' | 'settings'>,
   node: Pick<AdminComponents, 'coordinator' | 'nowMs'>,
 ): SettingValues => {
-  // Check that all nodes know these settings, because a sign-up may be forwarded to an older node, which refuses unknown setting names.
+  // Check that all nodes know these settings. The request may be forwarded to a node with an older release, which would refuse unknown names.
   requireSettings(node.coordinator, Object.keys(settings))
   const change = Object.entries(readChange({ ...settings, labels }, {}, node.nowMs()))
   const values = Object.fromEntries(change.flatMap(([key, value]) => (value === null ? [] : [[key, value]])))

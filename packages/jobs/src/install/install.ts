@@ -33,12 +33,12 @@ export type InstallComponents = UnreservedComponents &
   JobListComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
 
-/** If an app may create this many more databases, the quota check skips other nodes' jobs. No network can run so many jobs for one app. */
+/** With quota left for this many databases, there is no need to count an app's jobs on other nodes. An app can never run that many jobs. */
 const AMPLE_QUOTA = 2_500
 
 /**
- * Creates a database from a file, for an import, a restore, a branch, a promotion or a sign-up.
- * The new cluster starts beside the old one, and a single vote switches the name to it. Nothing changes before that vote.
+ * Creates a database from a SQLite file. Imports, restores, branches, promotions of branches, and sign-ups from a template all use this class.
+ * If the database exists, its new Raft cluster starts beside the old one. Nothing changes until the network votes to switch to the new cluster.
  */
 export class Install {
   readonly #node: InstallComponents
@@ -102,7 +102,7 @@ export class Install {
 
   /**
    * Plans the install again, now that the file's size and settings are known, and asks the network to create the database.
-   * @param intend stores the messages that the user gets if this node stops after the network has voted for the new database
+   * @param intend saves messages for the user in advance. They are shown if the database is created, but this node stops before the job ends
    * @returns messages for the user about steps that failed after the creation
    */
   async #install(
@@ -145,7 +145,7 @@ export class Install {
     return backups?.withFirstImage({ database: this.#name, seed, file }, make) ?? make()
   }
 
-  /** The setting that names the source of a copy. An erasure of the source uses it to list the copies. */
+  /** For a copy, returns the setting that records the source database. When the source is erased, this setting is used to list its copies. */
   #copyOfSetting(): SettingValues {
     const { source, target } = this.#request
     const isCopy = source !== undefined && source !== target
@@ -158,7 +158,7 @@ export class Install {
     if (source !== target) await checkUnreserved(this.#node, this.#context, target)
   }
 
-  /** @param jobs the jobs that count against the quota */
+  /** Checks that the install is allowed, and returns its plan. @param jobs the jobs that count against the app's quota of databases */
   #plan(known: Partial<Situation> = {}, jobs: readonly JobInfo[] = this.#node.jobs.all()): InstallPlan {
     const { coordinator, maxSizeBytes, nowMs } = this.#node
     checkLife(this.#context.principal, (name) => coordinator.record(name))
@@ -175,7 +175,7 @@ export class Install {
     })
   }
 
-  /** Plans the install of the fetched file. If the file is too large, plans again without its idempotency keys, which the size limit excludes. */
+  /** Plans the install of the fetched file. Idempotency keys do not count toward the size limit, so if the file is too large, subtracts their size. */
   async #planFile(
     source: Fetched & { readonly file: string; readonly usedBytes: number },
     jobs: readonly JobInfo[],
@@ -190,7 +190,7 @@ export class Install {
     }
   }
 
-  /** The jobs on all nodes that have priority for the remaining quota: older jobs, and jobs that are already replicating. */
+  /** Lists the app's jobs, on any node, that may use its quota of databases before job `id`: those that are older or already replicating. */
   async #jobsAhead(id: string): Promise<readonly JobInfo[]> {
     const { coordinator } = this.#node
     const { limit, used } = quotaOf(this.#node, this.#name, [])
@@ -203,7 +203,8 @@ export class Install {
   }
 
   /**
-   * Rebuilds indexes on computed values in rqlited. If another SQLite computed an index entry differently, rqlited could not change that row.
+   * Rebuilds the indexes on computed values. The SQLite that wrote the file may have computed different values than rqlited's SQLite does.
+   * Without the rebuild, rqlited could not change the affected rows.
    * @returns a message for the user for each index that could not be rebuilt. Such a failure does not fail the import
    */
   async #reindex(indexes: readonly string[]): Promise<readonly string[]> {
@@ -239,7 +240,7 @@ const reindexOf = (index: string): string => `REINDEX main.${quoteIdentifier(ind
 const withNotes = (result: Stage, more: readonly string[]): Stage =>
   more.length === 0 ? result : { ...result, notes: [...(result.notes ?? []), ...more] }
 
-/** Messages that list the steps that follow the database's creation. An interrupted job never resumes, so the user must then do these steps. */
+/** Returns the messages to show if the job is interrupted after creating the database. Jobs never resume, so the user must do the remaining steps. */
 const leftUndone = (name: string, indexes: readonly string[], later: SettingValues): readonly string[] => [
   ...indexes.map(
     (index) => `The job was interrupted. Run ${reindexOf(index)}, because rqlited's SQLite may compute other entries`,
@@ -250,7 +251,7 @@ const leftUndone = (name: string, indexes: readonly string[], later: SettingValu
   ),
 ]
 
-/** Splits off the setting that must wait until after the creation: a `hibernation_timeout` of 0, for which nodes may lack a place to stay awake. */
+/** Splits settings into those applied at creation and afterwards. Only `hibernation_timeout: 0` (never sleep) waits, as full nodes may refuse it. */
 const splitSettings = (settings: SettingValues): Record<'first' | 'later', SettingValues> => {
   const { hibernation_timeout, ...first } = settings
   return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }

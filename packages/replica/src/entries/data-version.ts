@@ -6,7 +6,7 @@ import type { CheckedStatement } from '../check-statements.js'
 import type { StatementOutcome } from '../results.js'
 
 /**
- * The upper bound of a data version: a random number that each write request replaces. An open transaction commits only if the version
+ * The upper bound for data versions. The data version is a random number that each write replaces. An open transaction commits only if the version
  * has not changed since the transaction began. A follower answers reads only if its file has the version named in its lease from the leader.
  *
  * The version is stored in the file header as `application_id` (https://sqlite.org/pragma.html#pragma_application_id).
@@ -14,7 +14,7 @@ import type { StatementOutcome } from '../results.js'
  */
 const VERSION_MAX = 2 ** 31
 
-/** Returns a random data version. It avoids small numbers and four-letter codes, which an import would mistake for the user's `application_id`. */
+/** Returns a random data version to store as `application_id`. It is never small or a four-letter code: imports treat those as set by the user. */
 export const newVersion = (): number => {
   const version = randomInt(2 ** 24, VERSION_MAX)
   const text = String.fromCharCode(version >> 24, (version >> 16) & 0xff, (version >> 8) & 0xff, version & 0xff)

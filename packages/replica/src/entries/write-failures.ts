@@ -4,11 +4,12 @@ import type { StatementPlan } from '@dbcluster/sql'
 import { CLEAR_NOTES, countNoter, NOTES, TEMPORARY } from './counts.js'
 
 /*
- * Outside a transaction, each write records in a temporary table whether it succeeded, because rqlite continues after a failure that later SQL
- * cannot see. The records go into the entry's proof, a checksum of its effects. So a replica on which other writes failed gets a different proof.
+ * Outside a transaction, rqlite continues after a failed write, and later SQL cannot see the failure. So each write records its outcome
+ * in a temporary table. These outcomes go into the proof, a checksum that replicas compare.
+ * If a write fails on only some replicas, their proofs therefore differ from the others.
  */
 
-/** A write marks its success by storing a number in this otherwise unused setting. A PRAGMA is used because an insert would alter `changes()`. */
+/** After a write succeeds, a number (its success mark) is stored in this unused setting. Storing it in a table would overwrite `changes()`. */
 const MARK = 'PRAGMA temp.journal_size_limit='
 const READ_MARK = "(SELECT journal_size_limit FROM temp.pragma_journal_size_limit('temp'))"
 
@@ -19,7 +20,7 @@ const NO_CHANGES = `DELETE FROM ${NOTES} WHERE 0`
 export class WriteFailures {
   /** The first statement of the request. */
   readonly start: RqliteStatement = { sql: [...CLEAR_NOTES.map(({ sql }) => sql), NO_CHANGES].join(';') }
-  /** The success marks of this request are numbered from this random value, so that a mark left by an earlier request does not match. */
+  /** Write `at` signals success by storing the number `#firstMark + at`. The base is random, so a number left by another request does not match. */
   readonly #firstMark = randomInt(1, 2 ** 40)
   readonly #note: ReturnType<typeof countNoter>
   readonly #count: number
@@ -31,21 +32,22 @@ export class WriteFailures {
     this.#count = statements.length
   }
 
-  /** An SQL expression that is 0 if all writes have succeeded. It includes the row counts of failed writes, because `OR FAIL` keeps changed rows. */
+  /** An SQL checksum of the failed writes, or 0 if none failed. It covers their row counts, because a write with `OR FAIL` can be partly applied. */
   get expression(): string {
     const each = `iif(id=at+${this.#firstMark},(at+1)*(at+7)*7919%1000003+1,-changes)`
     return `(SELECT coalesce(sum(${each}),0)FROM ${NOTES} WHERE at<${this.#count})-${this.#expected}`
   }
 
   /**
-   * Appends the PRAGMA that sets the success mark to a write. If the write fails, the PRAGMA does not run.
-   * @param returnsRows whether the request returns rows. If so, a harmless write is put first, or rqlite would run only the text's last statement
+   * Returns the SQL of a write, followed by a PRAGMA that records its success. If the write fails, the PRAGMA does not run.
+   * @param returnsRows whether the request returns rows. In such a request, rqlite might run only the last statement of the SQL text.
+   * To prevent that, the text then begins with a harmless write
    */
   marked(at: number, sql: string, returnsRows: boolean): string {
     return `${returnsRows ? `${TEMPORARY.sql};` : ''}${sql};${MARK}${this.#firstMark + at}`
   }
 
-  /** The SQL that resets `changes()` before a write that runs as a query. Such a write cannot set a success mark, so 0 changed rows count as failure. */
+  /** Returns SQL that resets `changes()` before a write that rqlite runs as a query. For such a write, `changes() > 0` is the only sign of success. */
   beforeQuery(at: number): readonly string[] {
     return at > this.#note.lastUse ? [NO_CHANGES] : []
   }

@@ -39,7 +39,7 @@ export interface ForwardOptions {
   readonly operation?: Operation
   /** The time limit for the response. @default what is left of the request's time */
   readonly timeoutMs?: number
-  /** The local follower's view of elections. If set, the request fails once the other node is silent and no longer leads. @default the request waits */
+  /** If set, the request fails once this object reports that the target node is unresponsive and no longer the leader. @default the request waits */
   readonly leadership?: Leadership | undefined
   /** Whether the request fails as soon as the other node is silent, which means that it does not even answer probes. @default false */
   readonly endsAtSilence?: boolean
@@ -93,7 +93,7 @@ const fellSilent = (): DbClusterError =>
     details: { outcome: 'unknown' },
   })
 
-/** Sends a request to other nodes in parallel, and returns the responses that arrive in time. A forwarded request is not forwarded again. */
+/** Sends a request to other nodes in parallel, and returns the timely responses. Sends nothing if another node forwarded the request here. */
 export const peerAnswers = async <T>(
   network: QueryNetwork,
   peerIds: readonly string[],
@@ -112,12 +112,12 @@ export const peerAnswers = async <T>(
       answers.set(peerId, result as T)
       return false
     } catch (error) {
-      // Leave this node out of the answers. It is unreachable or slow, or its metadata for the database differs.
+      // Omit the peer from the answers. It is unreachable or slow, or it has different metadata for the database.
       return toDbClusterError(error).code === 'TIMEOUT'
     }
   }
   const late = await Promise.all(peerIds.map(isLate))
-  // If all nodes timed out, this node has probably stalled. Retry once, so that a healthy database is not reported as unavailable.
+  // If every peer timed out, the local node probably stalled. Retry once, so that a healthy database is not reported as unavailable.
   if (options.timeoutMs === undefined && late.every(Boolean)) await Promise.all(peerIds.map(isLate))
   return answers
 }

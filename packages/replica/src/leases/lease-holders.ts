@@ -3,7 +3,7 @@ import { LEASE_MS } from './read-lease.js'
 
 /** Another process of this node that reads files under leases. */
 export interface LeaseHolder {
-  /** Resolves when the process will start no more reads of this file. That also covers leases that it has requested but not yet received. */
+  /** Revokes the process's leases on a file, including any that are still on their way. Resolves once the process starts no more reads of the file. */
   revoke(path: string): Promise<unknown>
 }
 
@@ -22,8 +22,9 @@ export class LeaseHolders {
   }
 
   /**
-   * Revokes all leases. If a process does not respond, waits until its lease expires. That is safe: it sees the revocation before any renewal.
-   * @returns a promise that resolves when no earlier lease is in use; undefined if there is nothing to wait for
+   * Revokes all leases on the file. If a process does not respond, this method waits until that process's lease expires.
+   * The process cannot extend its lease meanwhile, because it receives the revocation before any renewal.
+   * @returns a promise that resolves when no revoked lease is in use any more; undefined if there is nothing to wait for
    */
   revoke(): Promise<unknown> | undefined {
     const held = [...this.#holders].map((holder) => holder.revoke(this.#path))
@@ -48,7 +49,7 @@ const returnedOrExpired = (revoked: Promise<unknown>): Promise<void> =>
     revoked.then(returned, () => undefined)
   })
 
-/** Calls `call` at `atMs` and never before, although a timer of Node.js can fire a millisecond early. @returns a function that cancels the call */
+/** Runs `call` at `atMs`. Unlike a plain Node.js timer, it never fires a millisecond early. @returns a function that cancels the call */
 const callAt = (atMs: number, call: () => void): (() => void) => {
   let timer: NodeJS.Timeout | undefined
   const check = (): void => {

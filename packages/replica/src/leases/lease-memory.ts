@@ -8,12 +8,13 @@ import type { LeaseConfig } from './core/types.js'
 export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs'> {
   /** @deprecated Not used: all nodes take leases. */
   readonly confirmed: readonly string[]
-  /** Writes the lease period to disk if no period is stored yet. The node calls it with an empty list, before its first lease message. */
+  /** Writes the lease period to disk, unless one is stored already. The node calls this before its first lease message. The argument is ignored. */
   storeConfirmed(confirmed: readonly string[]): void
 }
 
 /**
- * Reads the stored lease period. Call it as soon as the node's previous process has surely ended: the wait for its leases to expire starts here.
+ * Reads the stored lease period, and computes when all leases from before the node's restart will have expired (`startsAtMs`).
+ * That wait is counted from this call, so make the call as soon as the node's previous process has certainly ended.
  * @param periodMs how long the response to one heartbeat keeps lease promises valid
  */
 export const openLeaseMemory = async (file: string, periodMs: number, logger: Logger): Promise<LeaseMemory> => {
@@ -24,7 +25,7 @@ export const openLeaseMemory = async (file: string, periodMs: number, logger: Lo
       logger.warn('Could not store the period of the leases', { file, error: toDbClusterError(error).message }),
     )
   if (storedMs > 0 && storedMs < periodMs) await store()
-  // Create a missing file only when leases are first used, because a dormant node must not change its data directory.
+  // Do not create the file until leases are used. A node that is too new for its network (dormant) must leave its data directory unchanged.
   const storeConfirmed = (): void => {
     if (storedMs === 0) void store()
   }
@@ -39,6 +40,6 @@ const readLongestPeriodMs = async (file: string): Promise<number> => {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return 0
   }
-  // The file is damaged. Assume the longest period of any profile, which is safe and only delays the start.
+  // The file is damaged, so assume the longest lease period of all timing profiles. That is safe, and only delays the first lease.
   return TIMING_PROFILES.wan.electionMs
 }

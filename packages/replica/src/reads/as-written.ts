@@ -17,8 +17,8 @@ export const asWritten = (rows: RowsResult['rows']): RowsResult['rows'] =>
   rows.map((row) => row.map((value) => (typeof value === 'string' ? decodeDefault(originalDefinition(value)) : value)))
 
 /**
- * Rewrites reads of the catalog so that they omit the node's own tables, and expressions such as `length(sql)` see the user's original DDL.
- * @returns undefined if the source cannot give the schema
+ * Rewrites queries on SQLite's catalog to hide the node's internal tables. The queries also see the user's original DDL, even in `length(sql)`.
+ * @returns undefined if the schema cannot be read from `source`
  */
 export const withCatalogAsWritten = async (
   source: ReadSource,

@@ -10,7 +10,7 @@ const PASSES_MAX = 8
 /** Matches DDL that can make later statements more expensive than the current schema suggests. */
 const ADDS_COST = /^(?:ALTER|DROP|PRAGMA\s+defer)|\b(?:trigger|references)\b/i
 
-/** Describes where a write can cause extra work through triggers or foreign keys. Table names are in lower case. */
+/** The facts about a schema's triggers and foreign keys that affect the cost of a write. Table names are in lower case. */
 interface Effects {
   readonly withTriggers: ReadonlySet<string>
   /** Tables that a foreign key refers to. */
@@ -30,7 +30,7 @@ interface Effects {
 export const needsTrial = async (execution: Execution, statements: readonly CheckedStatement[]): Promise<boolean> => {
   const { foreignKeys, reader } = execution
   if (reader.views === undefined) return false
-  // If the request also reads, a trial must show that the rows fit the result limits before any write is applied.
+  // A request that mixes reads and writes needs a trial. A result that is too large must be detected before any write is applied.
   if (statements.some(({ plan, assert }) => plan.kind === 'read' && !plan.explain && assert !== true)) return true
   const plans = statements.map(({ plan }) => plan)
   const changedAt = plans.findIndex(({ kind, sql }) => kind === 'ddl' && ADDS_COST.test(sql))
@@ -41,7 +41,7 @@ export const needsTrial = async (execution: Execution, statements: readonly Chec
   const unclear = plans.filter((_, at) => costs[at] !== 'lookups')
   if (unclear.some(({ kind, recursive }) => recursive || kind === 'ddl')) return true
   const found = await effects.shapes[foreignKeys ? 'withKeys' : 'withoutKeys'].of(execution, unclear)
-  // An `INSERT … SELECT` before another costly statement needs a trial, because it can double the size of a table that is scanned next.
+  // An `INSERT … SELECT` can double the size of a table. So require a trial if a later statement may scan a table.
   const grows = unclear
     .slice(0, -1)
     .some((plan, at) => plan.isInsert && found[at] === 'pass' && HAS_QUERY.test(plan.sql))
@@ -66,7 +66,8 @@ const plainCost = (plan: StatementPlan, effects: Effects, foreignKeys: boolean):
   }
   if (effects.withTriggers.has(table) || HAS_QUERY.test(sql)) return 'unbounded'
   if (isParent && (!isInsert || effects.insertsSearch || /\b(?:replace|update)\b/i.test(sql))) return 'unbounded'
-  // Many rows can be slow: once a row lacks its parent, SQLite searches for the children of each later row. Each `(` is counted as about one row.
+  // A large insert can be slow if the table is both parent and child of foreign keys. Once one row violates a foreign key,
+  // SQLite searches for the child rows of every further row. The number of `(` in the SQL estimates the number of rows.
   if (isParent && effects.children.has(table) && sql.split('(', PASSES_MAX + 3).length > PASSES_MAX + 2)
     return 'unbounded'
   return isInsert ? 'lookups' : 'pass'

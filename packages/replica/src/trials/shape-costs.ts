@@ -7,17 +7,17 @@ import { inspect } from './open-view.js'
 /** The worst-case cost of a statement, for any arguments and data: a few index lookups, one scan of its tables (`pass`), or more. */
 export type Cost = 'lookups' | 'pass' | 'unbounded'
 
-/** The most entries and characters in one database's cache of shapes. A shape is a statement's SQL without its literals. */
+/** The size limits of one database's cost cache, in entries and in characters of SQL. */
 const KEPT_MAX = 500
 const KEPT_MAX_CHARS = 256 * 1024
-/** A request is not analyzed if it has more uncached statements than this, or a longer statement. It gets a trial on a private view instead. */
+/** Limits on the number and length of uncached statements to analyze per request. A request that exceeds either limit always gets a trial run. */
 const NEW_SHAPES_MAX = 32
 const SHAPE_MAX_CHARS = 16 * 1024
 /** A statement that calls more triggers and foreign key actions than this needs a trial, because nested triggers multiply the cost. */
 const CALLS_MAX = 8
-/** Matches SQL that may have several loops, not counting its triggers. A false match in a string literal only costs an extra check. */
+/** Matches SQL that contains a query or join, and so may run nested loops. A false match inside a string literal only causes an extra check. */
 export const HAS_QUERY = /\bselect\b|^with\b|^update\b.*\bfrom\b|\bin\b\s*[^\s(]/is
-/** Opcodes that make the cost impossible to estimate, because they hide how loops are nested, or let one loop repeat the rows of another. */
+/** SQLite opcodes that prevent a cost estimate. With them, the bytecode does not show how loops are nested or how often a row is visited. */
 const INDIRECT = /^(?:InitCoroutine|Gosub|OpenDup|OpenAutoindex)$/
 
 /** Estimates the costs of statements from their bytecode, and caches them for one schema. */
@@ -26,7 +26,7 @@ export class ShapeCosts {
   /** Caches costs by plan object, to avoid tokenizing a statement again. This works because the planner returns the same object for the same SQL. */
   readonly #byPlan = new WeakMap<StatementPlan, Cost>()
 
-  /** @throws DbClusterError `NOT_LEADER`, `TIMEOUT` */
+  /** Returns the worst-case cost of each statement. @throws DbClusterError `NOT_LEADER`, `TIMEOUT` */
   async of(execution: Execution, plans: readonly StatementPlan[]): Promise<readonly Cost[]> {
     const unknown = plans.filter((plan) => !this.#byPlan.has(plan))
     if (unknown.length > 0) await this.#learn(execution, [...new Set(unknown)])
@@ -69,7 +69,7 @@ const shapeOf = (plan: StatementPlan): string => {
   return shape + sql.slice(from)
 }
 
-/** @param clock the virtual table from which triggers read the time. A loop over this table is ignored, because it has only one row */
+/** Estimates a statement's cost from its bytecode. @param clock the virtual table that gives triggers the time. Scanning its single row is free */
 const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Cost => {
   if (routines.some((routine) => routine.some(({ opcode }) => INDIRECT.test(opcode)))) return 'unbounded'
   const calls = routines.flat().filter(({ opcode }) => opcode === 'Program').length
@@ -77,7 +77,7 @@ const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Co
     calls > CALLS_MAX
       ? 'unbounded'
       : costOfLoops(routines, (_, { source }) => source?.opcode === 'VOpen' && source.p4 === clock)
-  // A trigger's routine has the trigger's name in `p4` of its first instruction. A foreign key action has no name there.
+  // Detect a plain DELETE that calls only foreign key actions, and no triggers. Only a trigger has a name in operand `p4` of its first instruction.
   const onlyCascades =
     /^DELETE/i.test(shape) && !HAS_QUERY.test(shape) && routines.slice(1).every(([first]) => !first?.p4)
   // Count all index searches of a cascading delete as one scan, because the cascade deletes each row only once.

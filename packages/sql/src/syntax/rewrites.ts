@@ -20,7 +20,7 @@ export const joined = (items: readonly (TokenRange | Template)[], separator = ',
 
 interface Rewrite extends TokenRange {
   readonly template: Template
-  /** The sequence number. Only rewrites with a lower number apply to the token ranges in this template. */
+  /** The position of this rewrite in the order of `add` calls. Only rewrites that were added before it can be nested inside it. */
   readonly order: number
 }
 
@@ -82,8 +82,8 @@ export class Rewrites {
   }
 
   /**
-   * Writes a rewrite in its reversible form. One copy of each operand stays as the user wrote it. The generated text between the
-   * operands is marked with `storedPiece`.
+   * Returns the SQL of a rewrite in a form from which the original can be restored. Each operand (a token range of the original) appears once
+   * as the user wrote it. `storedPiece` marks the generated text between the operands, and records which original text it replaces.
    */
   #stored({ from, end, template, order }: Rewrite): string {
     const operands = template

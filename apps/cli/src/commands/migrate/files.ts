@@ -7,7 +7,7 @@ import { formatBytes } from '../../terminal/units.js'
 /** The migrations of a folder. */
 export interface MigrationFolder {
   readonly migrations: Migrations
-  /** SQL files that are not applied: rollback scripts, files that the migration tool omits, and files in other subfolders. */
+  /** SQL files that are not applied: rollback scripts, files that the migration tool omits, and files whose paths do not match `MIGRATION`. */
   readonly skipped: readonly string[]
 }
 
@@ -25,7 +25,7 @@ const LAYOUT_HINT = 'name the folder that has files such as 0001_create_users.sq
 
 /**
  * Reads and checks the migrations of a folder.
- * @param directory where the command was typed
+ * @param directory the working directory, against which the folder's path (`given`) is resolved
  * @throws DbClusterError `INVALID_REQUEST` if the folder cannot be read or has no migrations; `FILE_INVALID`
  */
 export const readMigrationFolder = async (directory: string, given: string): Promise<MigrationFolder> => {
@@ -69,7 +69,7 @@ export const readMigrationFolder = async (directory: string, given: string): Pro
   throw new DbClusterError('INVALID_REQUEST', `${given} has no migrations`, { hint: LAYOUT_HINT })
 }
 
-/** Refuses a folder with migrations that are programs. Skipping them is unsafe, because later files may depend on them. */
+/** Throws if a migration is written in a language such as Go or Python. It cannot just be skipped, because later SQL files may depend on it. */
 const refusePrograms = (paths: readonly string[]): void => {
   const program = paths.find((path) => PROGRAM.test(path))
   if (program === undefined) return

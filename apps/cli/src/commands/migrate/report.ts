@@ -8,9 +8,9 @@ import type { Outcome } from './each.js'
 /** The result of one `dbcluster migrate` command. */
 export interface Run {
   readonly outcomes: readonly Outcome[]
-  /** The databases that the command did not try to migrate, either after too many failures or for the reason in `unfinished`. */
+  /** The databases that were skipped because the command stopped early. Either too many databases failed, or `unfinished` gives the reason. */
   readonly notTried: readonly string[]
-  /** If set, the reason why newly created databases may still lack migrations. */
+  /** Set if the command may have missed databases that were created while it ran. The text tells the user why. */
   readonly unfinished?: string
 }
 
@@ -27,10 +27,10 @@ export const outcomeLine = ({ database, applied, recorded }: Outcome): string | 
   return parts.length === 0 ? undefined : `${database}: ${parts.join('; ')}`
 }
 
-/** Whether the command has applied or recorded a migration in the database. */
+/** Whether the command changed the database, either by running a migration or by recording one as done without running it. */
 export const hasChanged = ({ applied, recorded }: Outcome): boolean => applied.length + recorded.length > 0
 
-/** Whether `--status` or `--dry-run` found migrations that still have to be applied or recorded in the database. */
+/** Whether `--status` or `--dry-run` found migrations that the database still has to run, or to record as done without running them. */
 export const isBehind = ({ status, error }: Outcome): boolean =>
   error === undefined && status !== undefined && status.pending.length + status.toRecord.length > 0
 

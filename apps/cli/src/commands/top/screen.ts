@@ -81,7 +81,7 @@ export class TopScreen {
     const [head = 'Measuring', , ...rows] = this.#rates ? describeRates(sortRates(this.#rates, this.#sort), layout) : []
     const keys = `Sorted by ${this.#sort}. Keys: ${SORTS.map((sort) => `${sort[0]} ${sort}`).join(', ')}, q quit`
     const lines = [head, keys, this.#problem, ...rows].slice(0, height)
-    // Move to the next line before clearing the rest of the screen. After a full line, the cursor is on the last character and would erase it.
+    // Move to the next line before clearing the rest. After a full-width line, the cursor stays on the last character, which the clear would erase.
     const rest = lines.length < height ? `\r\n${CLEAR_BELOW}` : ''
     this.#output.write(`${HOME}${lines.map((line) => `${CLEAR_LINE}${cutTo(line, width)}`).join('\r\n')}${rest}`)
   }

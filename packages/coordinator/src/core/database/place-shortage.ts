@@ -3,7 +3,7 @@ import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 
 /*
- * Error messages for nodes that have too few places. A replica needs a place to be awake, and each node has `database.max_awake` places.
+ * Error messages for nodes that have reached `database.max_awake`, their limit on running replicas. Each running replica uses one "place".
  */
 
 export const PLACES_HINT =
@@ -17,7 +17,7 @@ export const allPlacesTaken = (context: CoreContext, peerIds: readonly string[])
   return `all places for awake databases are in use on ${nodes.join(', ')}`
 }
 
-/** Refuses `hibernation_timeout: 0` if databases that never sleep would then use more than half of `max_awake` on a node of this database. */
+/** Returns an error if a database may not get `hibernation_timeout: 0`. Databases that never sleep may use at most half of a node's `max_awake`. */
 export const refusalToStayAwake = (context: CoreContext, record: DatabaseRecord): DbClusterError | undefined => {
   if (staysAwake(record)) return undefined
   const others = context.table.databases().filter((other) => staysAwake(other) && other.name !== record.name)

@@ -6,7 +6,7 @@ import type { Tally } from '../network/consensus/proposal.js'
 export interface Repair {
   readonly repairId: string
   /**
-   * - `asking`: this node collects offers
+   * - `asking`: this node asks other nodes whether they can host the new replica (the newcomer)
    * - `starting`: the chosen node starts the newcomer's rqlited
    * - `shortening`: the newcomer is reachable, and the leader truncates its log
    * - `joining`: the newcomer joins, after any dead voter has been removed
@@ -32,11 +32,11 @@ export interface Watch {
   /** The time at which this node next polls Raft. */
   readonly pollAtMs: number
   readonly isPolling?: boolean
-  /** While a voter is being removed, this node makes no other change to the members before this time. */
+  /** The time until which this node waits for a voter's removal to finish. Meanwhile, it starts no other membership change. */
   readonly removingUntilMs: number
-  /** The Raft id of the voter that this node removed last. The node does not wait for that voter to reappear. */
+  /** The Raft id of the voter that this node removed last. Other missing voters get time to rejoin, but this one is known to be gone. */
   readonly removed?: string
-  /** The time since which a member of the placement has been missing from Raft's voters, although the member's node is live. */
+  /** When this node first saw that a replica on a live node was missing from Raft's voters. The replica may just be rejoining with a new address. */
   readonly absentSinceMs?: number | undefined
   /** The time since which the local rqlited has known no leader. */
   readonly leaderlessSinceMs?: number | undefined
@@ -47,11 +47,11 @@ export interface Watch {
   /** Whether the database has had no leader for so long that this node has logged it as unavailable. */
   readonly isUnavailable: boolean
   readonly repair?: Repair | undefined
-  /** Whether the repair must wait, because this node already leads `replacementsAtOnce` attempts. */
+  /** Whether the repair must wait, because this node already runs the maximum number of concurrent repairs (`replacementsAtOnce`). */
   readonly awaitsSlot?: boolean
   /** The number of consecutive repair attempts that ended because the best node for the new replica was busy. */
   readonly busyTries?: number
-  /** The time since which this node, as the leader, has waited for a moment without queries to remove its own replica. */
+  /** When this node first tried to remove its own replica, which is the leader. That removal waits for a moment without queries. */
   readonly handoverSinceMs?: number | undefined
   /** Set if the replica has woken from sleep. If it woke for a repair, `sleep` tracks the attempts to put the database back to sleep. */
   readonly woken?: { readonly atMs: number; readonly sleep?: { readonly triesLeft: number; readonly atMs?: number } }

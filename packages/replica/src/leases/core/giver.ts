@@ -1,11 +1,11 @@
 import { type Emit, isOfLineage, type LeaseConfig, type MessageOf, type Sender } from './types.js'
 
-/** A lease holder gets only this fraction of the time for which the giver keeps its lease promises, because the holder's clock may run slower. */
+/** The holder of a lease may use only this fraction of the promised time. The rest is a safety margin, because the holder's clock may be slow. */
 const CLOCK_SHARE = 0.98
-/** If a holder has missed more recalls than this, the giver stops repeating them. Instead, a new epoch ends all lease promises to that holder. */
+/** The limit on unconfirmed recalls per lease holder. Beyond it, this node stops resending them, and ends all its promises to that holder. */
 const MISSED_RECALLS_MAX = 64
 
-/** The support for one holder process: this node's lease promises to that process are valid until `untilMs`. Heartbeats extend that time. */
+/** Tracks how long this node's lease promises to one holder process are valid. Heartbeats from that process extend `untilMs`. */
 interface Support {
   readonly peerId: string
   readonly epoch: string
@@ -26,11 +26,11 @@ interface Given {
 export class Giver {
   readonly #config: LeaseConfig
   readonly #emit: Emit
-  /** The {@link Support} for each lease holder, keyed by the id of the holder's process run. */
+  /** The {@link Support} for each lease holder. The key is the holder's run id, which changes when the holder restarts. */
   readonly #supports = new Map<string, Support>()
   /** The lease promises that this node has given, keyed by database name and then by lease id. */
   readonly #given = new Map<string, Map<string, Given>>()
-  /** The lease promises that are not sent yet. Each waits until the conflicting promises, which name another writer, have ended. */
+  /** The queue of lease promises to send. Each promise names who may write, and waits here until all promises that name someone else have ended. */
   readonly #unsent = new Set<Given>()
   #epochs = 0
 
@@ -50,7 +50,7 @@ export class Giver {
       if (nowMs - atMs > periodMs / 4)
         this.#emit({ type: 'send', to: from.peerId, message: { type: 'recall', name, id } })
     const [oldest] = support.recalls.values()
-    // Do not renew expired lease promises while a recall is unconfirmed, because this node may already treat the recalled promise as ended.
+    // Do not renew expired promises until the holder has confirmed every recall. A renewal could revive a promise that this node treats as ended.
     if (oldest !== undefined && nowMs >= support.untilMs) return
     support.untilMs = Math.max(support.untilMs, (oldest?.atMs ?? nowMs) + periodMs)
     const untilMs = sentAtMs + CLOCK_SHARE * (support.untilMs - nowMs)
@@ -58,12 +58,13 @@ export class Giver {
     this.#emit({ type: 'send', to: from.peerId, message })
   }
 
-  /** Recalls conflicting lease promises, so the latest request wins. Nodes ask only with a reason, such as leading the database or seeing it asleep. */
+  /** Handles a lease request: queues a promise for the sender, and recalls the promises that conflict with it. */
   onRequest(from: Sender, request: MessageOf<'request'> & { readonly version?: number }, nowMs: number): void {
     const { name, id, writer, version } = request
     const support = this.#supportOf(from, nowMs)
     if (support.recalls.has(id)) return
-    // Also recall the promise for the sender's earlier lease, just to free memory. That lease has ended, since a node has one lease per database.
+    // The latest request wins, because a node asks only with good reason: for example, it leads the database or sees it asleep.
+    // A node has only one lease per database, so the sender's previous lease has ended. Recall that promise too, to free its memory.
     const isReplaced = (other: Given): boolean => other.support.peerId === from.peerId && other.id !== id
     this.#recall(name, nowMs, (other) => other.writer !== writer || isReplaced(other))
     const given: Given = { name, id, writer, version, support }
@@ -76,7 +77,7 @@ export class Giver {
     this.#forget(name, id)
   }
 
-  /** Recalls the lease promises for all other lineages of the database. The lineage changes when a database is replaced or recovered. */
+  /** Recalls a database's lease promises, except those for `lineage`. A database gets a new lineage when it is replaced or recovered. */
   keepOnly(name: string, lineage: string, nowMs: number): void {
     this.#recall(name, nowMs, ({ writer }) => !isOfLineage(writer, lineage))
   }
@@ -91,7 +92,7 @@ export class Giver {
     return this.#mayBeInUse(name, nowMs, isGrant)
   }
 
-  /** Sends each queued lease promise, unless a promise for another writer may still be in use. */
+  /** Sends the queued lease promises. A promise stays queued while a conflicting one, which names a different writer, may still be in use. */
   sendDue(nowMs: number): void {
     for (const given of this.#unsent) {
       const { name, id, writer, version, support } = given

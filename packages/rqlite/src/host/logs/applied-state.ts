@@ -17,7 +17,7 @@ export interface AppliedState {
 
 /**
  * Finds how far a replica has applied its log. The log alone does not show this, because an isolated leader appends entries that are never
- * committed. So this requests rqlited's status. That is much slower than reading the log, so `last` is reused while the log has not grown.
+ * committed. The function therefore asks rqlited for its status. That is slow, so the previous result (`last`) is reused until the log grows.
  * @returns undefined when rqlited does not answer
  */
 export const appliedStateOf = async (
@@ -31,7 +31,7 @@ export const appliedStateOf = async (
   const view = await viewOf(process.client)
   if (view === undefined) return undefined
   return LiveRaftLog.read(spec.directory, async (log) => {
-    // rqlited's applied index covers only commands. Advance it over Raft's internal entries that are committed, because they change no data.
+    // rqlited's applied index ignores Raft's internal entries. They change no data, so count them as applied once they are committed.
     let [appliedIndex, term] = [view.fsmIndex, 0]
     for await (const entry of log.entries(appliedIndex)) {
       const isNext = entry.index === appliedIndex + 1 && entry.index <= view.commitIndex && !entry.isCommand

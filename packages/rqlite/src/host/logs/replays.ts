@@ -18,7 +18,7 @@ const REPLAYS = 'replays'
 const RUNNING_MAX = 2
 const WAITING_MAX = 64
 
-/** A replay aborts if the free disk space falls below `FLOORS * roomFloorBytes`. At `roomFloorBytes`, the host would stop its replicas. */
+/** A replay aborts when free disk space falls below this multiple of `roomFloorBytes`, the threshold at which the host stops its replicas. */
 const FLOORS = 4
 
 /** The options of {@link Replays}. */

@@ -26,7 +26,7 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
   const { snapshots, hasOwnSnapshots, signal } = tools
   const [{ file }, subject] = [hosted, subjectOf(hosted)]
   const { directory, client } = subject
-  // After a membership change, as in a new database, Raft refuses snapshots until the log has a new command. So add one with a read through Raft.
+  // Raft refuses a snapshot if no command has followed the last membership change, as in a new database. A read through Raft logs such a command.
   if (await snapshots.isRefused(subject))
     await client
       .readThroughRaft({ timeoutMs: VIEW_LIMIT_MS, signal })
@@ -35,10 +35,10 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
   if (!(await snapshots.takeAmidWrites(subject))) return undefined
 
   const snapshot = await newestSnapshotName(directory)
-  // A snapshot from the leader appears on disk before it replaces the SQLite file, so check that it has been applied.
+  // Check that the snapshot has been applied. A snapshot received from the leader appears on disk before rqlited loads it into the SQLite file.
   if (snapshot === undefined || ((await viewOf(client))?.fsmIndex ?? 0) < snapshot.index) return undefined
   const before = await statOf(file)
-  // Give up if the file is newer than the snapshot. rqlited has then begun an automatic snapshot, which changes the file before it is listed.
+  // Give up if the SQLite file changed after the snapshot. That means that rqlited has begun another snapshot, which is not visible on disk yet.
   if (before === undefined || (hasOwnSnapshots && before.mtimeMs > snapshot.takenAtMs)) return undefined
   let isExact = false
   try {
@@ -46,7 +46,8 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
     await pipeline(source, createWriteStream(to, { mode: 0o600 }), { signal })
     const after = await statOf(file)
     const isSameFile = after?.ino === before.ino && after.mtimeNs === before.mtimeNs
-    // Also check that the file has missed no write, because a snapshot that cannot be rolled back may not have had this check yet.
+    // The copy is exact if neither the file nor the snapshot changed meanwhile, and `prove` confirms that the file has missed no write.
+    // The snapshot alone is no such proof: if it cannot be rolled back, it stays on disk even without passing that check.
     isExact = isSameFile && (await newestSnapshotName(directory))?.index === snapshot.index && (await hosted.prove())
     return isExact ? snapshot.index : undefined
   } finally {

@@ -22,7 +22,7 @@ export interface Preparation {
 
 /**
  * Prepares a replica's directory for a start.
- * @returns how to start the replica, or the reason why its data counts as lost. In that case, the directory is left unchanged
+ * @returns how to start the replica. If its data is lost, returns the reason instead, and leaves the directory unchanged
  * @throws DbClusterError `RQLITED_REFUSED` if a power cut may have damaged the snapshot, and there is no fallback copy
  */
 export const prepareStart = async (
@@ -38,13 +38,14 @@ export const prepareStart = async (
   await checkAfterPowerCut(directory, logger)
   reservePorts()
   const stopped = await readStopRecord(directory)
-  // Keep the SQLite file as a fallback in case a power cut damages the next snapshot. If this fails, that snapshot makes a copy instead.
+  // Keep the SQLite file as a fallback in case a power cut damages the next snapshot. Ignore errors: the fallback can also be copied later.
   if (stopped !== undefined) await keepSleepingFile(directory, stopped.lastIndex).catch(() => undefined)
-  // Remove the stop record now, because it becomes outdated once rqlited writes to the log. `marks.count` also syncs this removal to disk.
+  // The stop record says where the log ends, so remove it before rqlited appends to the log. `marks.count` below syncs the removal to disk.
   await removeStopRecord(directory)
   await marks.count(name, member)
   await syncReceived(directory)
-  // Sync or roll back an unsynced snapshot before a recovery. The recovery changes the voters in the snapshot, and a later rollback would undo that.
+  // A recovery rewrites the list of voters in the latest snapshot. So first sync or roll back any snapshot that is not safely on disk.
+  // A rollback after the recovery would bring the old voters back.
   if (start.kind === 'recover') await stopStrays().then(() => settleSnapshot(directory, logger))
   const self = { id: assignment.raftId, address: hostAndPort(assignment.host, assignment.raftPort) }
   const recovery = await prepareLineage(directory, { start, recovery: request.recovery ?? 0, self, stopStrays })

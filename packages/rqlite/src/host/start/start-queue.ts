@@ -5,7 +5,7 @@ import { createSpareTime } from './spare-time.js'
 /** Two starts run at once even on one processor: while one waits for the disk, the other can compute. */
 const LEAST_AT_ONCE = 2
 
-/** A start that waits in the queue. */
+/** A request to start a replica. */
 export interface StartTicket {
   readonly name: string
   /** Whether the database already serves requests without this replica. If so, the start waits a while for the machine to become idle. */
@@ -45,7 +45,7 @@ export class StartQueue {
   readonly #hasTime: () => boolean
   /** The queued starts. The set needs no size limit, because each local replica has at most one start at a time. */
   readonly #waiting = new Set<Waiting>()
-  /** The apps that were admitted since the queue was last empty, the most recent one last. */
+  /** The apps that have started a replica since the queue was last empty, least recent first. This order lets the apps take turns. */
   #served: readonly string[] = []
   #going = 0
 

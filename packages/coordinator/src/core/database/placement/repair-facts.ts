@@ -26,10 +26,11 @@ export const standingsOf = (
     const peerId = peerOfRaftId(raftId)
     const reported = replicas[peerId]?.value
     const state = reported?.clusterId === decree.clusterId ? reported : undefined
-    // If the node's report has no address, it describes the replica that the node got when the database was created.
+    // Find the replica that the node's report is about. A report without an address is about the replica assigned at the database's creation.
     const subject = state && (state.address ?? decree.replicas.find((replica) => replica.peerId === peerId))
     const status = subject?.raftId === raftId ? state?.status : undefined
-    // A voter in the placement was replaced if its node reports another replica. That report is newer: a voter is placed only after it was reported.
+    // If the voter's node now reports a different replica, the voter has been replaced. That report cannot be the outdated one,
+    // because a voter enters the placement only after its node has reported it.
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
     const barsPorts = status === 'lost' && state?.former !== undefined
     const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(view, raftId)
@@ -38,7 +39,7 @@ export const standingsOf = (
   })
   const move = pendingMove(record)
   if (move === undefined || !view.context.isMember(move.to) || nodeCondition(view, move.to) !== 'sound') return voters
-  // Keep the moving replica if the target has joined and no voter is surplus, because the new replica has then replaced a different voter.
+  // Ignore the move if the target node has joined and there are not too many voters. The target has then replaced some other voter.
   if (voters.some(({ peerId }) => peerId === move.to) && voters.length <= wantedReplicas(record)) return voters
   return voters.map((voter) =>
     voter.peerId === move.from && voter.condition === 'sound'
@@ -69,7 +70,7 @@ export const candidates = (
   })
 }
 
-/** The sorted peer ids of the nodes that have a voter and are up. The first of these nodes acts when the leader's node cannot. */
+/** The sorted peer ids of the voters' nodes that are up. If the leader's node is dead, the first node in this list carries out the repair. */
 export const nodesUp = (voters: readonly VoterStanding[]): readonly string[] => {
   const up = voters.filter(({ condition }) => condition === 'sound' || condition === 'leaving')
   return up.map(({ peerId }) => peerId).sort()

@@ -2,6 +2,7 @@ import { compareText } from '@dbcluster/protocol'
 import { type Candidate, worstPlacedFirst } from './spread.js'
 
 /**
+ * The health of a voter:
  * - `sound`: the voter's node is healthy.
  * - `away`: the node does not answer, but does not count as dead yet.
  * - `leaving`: the node is healthy, but it is being drained or the replica is being moved.
@@ -15,7 +16,7 @@ export interface VoterStanding extends Candidate {
   readonly condition: VoterCondition
   /** Whether the voter's node reports that the replica serves all committed writes. */
   readonly caughtUp: boolean
-  /** Whether the replica is lost and blocks several Raft ports that it used. Until this voter is removed, its node may have no port for a new replica. */
+  /** Whether the replica is lost, but its old Raft ports stay reserved until it is removed. Its node may then lack a free port for a replacement. */
   readonly barsPorts?: boolean
   /** The node to which the replica is being moved. */
   readonly movesTo?: string
@@ -45,8 +46,8 @@ export type RepairMove =
   | { readonly kind: 'wait' }
 
 /**
- * Decides the next step of a repair. A dead voter is removed after the new replica has started and before it joins, so the same live voters form
- * the quorum all the time. A live voter is removed only after the new replica has caught up.
+ * Decides the next step of a repair. To replace a dead voter, the order is: start the new replica, remove the dead voter, let the new one join.
+ * That way, the same live voters form the quorum throughout. A live voter is removed only after the new replica has caught up.
  */
 export const planRepair = (facts: RepairFacts): RepairMove => {
   const { voters, wanted, newcomerReady } = facts
@@ -62,7 +63,7 @@ export const planRepair = (facts: RepairFacts): RepairMove => {
 }
 
 /**
- * Whether this voter leads a cluster of two, although its node counts as dead. If so, a third replica must join before the leader is removed.
+ * Whether a voter leads a cluster of two. Even if its node counts as dead, such a leader is removed only after a third replica has joined.
  * Otherwise the leader might stop before the follower has the log entry of the removal. Then neither could win an election:
  * the old leader is no longer a member, and the follower's log is behind.
  */
@@ -70,8 +71,9 @@ const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStandi
   voters.length === 2 && voter !== undefined && voter.raftId === leaderRaftId
 
 /**
- * Removes a dead voter, or waits while too many other voters are still starting. The rqlited of a dead node may still run and be
- * part of the quorum. After its removal, the leader might need a starting replica for the quorum, without knowing that replica's new address.
+ * Plans the removal of a dead voter, but waits if at least half of the other voters are still starting.
+ * The reason is that a dead node's rqlited may still be running and voting. Without that vote, the leader might need a starting replica
+ * for its quorum, but may not know that replica's new address yet.
  */
 const removalOf = (dead: VoterStanding, voters: readonly VoterStanding[]): RepairMove => {
   const stay = voters.filter((voter) => voter !== dead)
@@ -95,7 +97,7 @@ const surplusMove = ({ voters, ownRaftId }: RepairFacts, dead: readonly VoterSta
   // Do not remove a replica that is still starting, because it may still send a join request, which would make it a voter again.
   if (!goes.caughtUp) return { kind: 'wait' }
   const serving = stay.filter((voter) => voter.caughtUp && voter.condition !== 'away').length
-  // Wait until a majority of the remaining voters is up and has all data, because they must form the quorum. In a move or drain, wait for all.
+  // The remaining voters must form the quorum, so wait until most of them are up and caught up. A move or drain waits for all of them.
   if (serving <= stay.length / 2 || (goes.condition === 'leaving' && serving < stay.length)) return { kind: 'wait' }
   return { kind: 'remove', raftId: goes.raftId, why: goes.condition === 'leaving' ? 'leaving' : 'surplus' }
 }
