@@ -22,7 +22,7 @@ export interface LoadedCopy extends ImportReport {
   readonly rows: number
   /** Indexes that rqlited must rebuild, because its SQLite may compute their entries differently. Absent if there are none. */
   readonly computedIndexes?: readonly string[]
-  /** The size of dbcluster's own tables, such as the table of idempotency keys. Set only with `withHidden`. */
+  /** The size of dbcluster's internal tables, such as that of idempotency keys. Set only if `countCopy` is called with `withHidden`. */
   readonly hiddenBytes?: number
 }
 

@@ -34,7 +34,7 @@ import type { RetryHints } from './rewrite/retry-hints.js'
 export interface CheckedStatement extends Timed {
   readonly plan: StatementPlan
   readonly args?: SqlArgs | undefined
-  /** Whether the statement is an assertion: a read that returns no rows, and fails the transaction unless its first value is true. */
+  /** Whether this read is an assertion, which fails the transaction unless the first value it selects is true. The caller gets no rows from it. */
   readonly assert?: boolean
   /** Whether the result must include the column types. */
   readonly types?: boolean
@@ -46,7 +46,7 @@ export interface CheckedStatement extends Timed {
   readonly check?: string | undefined
   /** Statements that run after this one, in the same transaction, to recreate triggers or indexes. */
   readonly after?: readonly string[] | undefined
-  /** The SQL to run instead on an empty copy of the schema. Set for DDL statements that SQLite itself does not support. */
+  /** For ALTER COLUMN, which SQLite lacks: SQL that makes the same change in the empty schema copy that is used to predict result columns. */
   readonly onCopy?: readonly string[] | undefined
   /** The transaction fails if the statement leaves the database larger than this. */
   readonly ceilingBytes?: number | undefined
@@ -54,9 +54,9 @@ export interface CheckedStatement extends Timed {
   readonly writtenSql?: string
   /** The write as the caller sent it, before the node rewrote it. The history shows this form. @default this statement */
   readonly given?: Pick<CheckedStatement, 'plan' | 'args'>
-  /** The error to report if the statement cannot run in its batch or on a private view. The other statements still run. */
+  /** Set if the node has refused this statement. It is skipped and reports this error, while the rest of its batch or trial still runs. */
   readonly refusal?: DbClusterError
-  /** The size of the random values that the node has generated for the statement's rows. The statement fails if it needs more values. */
+  /** How many random bytes the node generated in advance for the statement's rows. The statement fails if it needs more. */
   readonly drawnBytes?: number
   /** True if the node rewrote later statements of the batch on the assumption that this statement succeeds. */
   readonly isReliedOn?: boolean
@@ -66,7 +66,7 @@ export interface CheckedStatement extends Timed {
   readonly changed?: number | undefined
   /** The idempotency key of the request that contains the statement. */
   readonly key?: WriteKey | undefined
-  /** Returns the statement's time, random bytes and retry hints, which are the same at each call. @default the current time and new random bytes */
+  /** Gives every run of the statement the same time, random bytes and hints from failed attempts. @default the current time and new random bytes */
   readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'> & { readonly hints?: RetryHints }
 }
 
@@ -149,19 +149,18 @@ const checkExport = ({ format, table }: Extract<DataOperation, { readonly op: 'e
   )
 }
 
-/** Plans statements in their order. */
 interface Planning {
   plan(sql: string): TransactionPlan
 }
 
-/** Plans statements that commit one by one. */
+/** Returns a planner for statements that run outside a transaction. */
 const alone = (planner: SqlPlanner): Planning => ({ plan: (sql) => ({ plan: planner.plan(sql) }) })
 
 /** Plans the statements of a batch or transaction. @throws DbClusterError with the `statementIndex` of the first invalid statement */
 export const planStatements = (planner: Planning, statements: readonly Statement[]): readonly CheckedStatement[] =>
   statements.map((statement, index) => plannedAt(planner, statement, index))
 
-/** Plans one statement of a batch. After a syntax error it plans the placeholder `SELECT 1`, so the other statements run, as after any SQL error. */
+/** Plans one statement of a batch. A syntax error must fail only that statement, so it becomes a placeholder that carries the error. */
 const plannedInBatch = (planner: SqlPlanner, statement: Statement, index: number): CheckedStatement => {
   try {
     return plannedAt(alone(planner), statement, index)

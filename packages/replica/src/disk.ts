@@ -5,7 +5,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 /** Disk space that must stay free, because a node stops its replicas when its disk is full. */
 const RESERVE_BYTES = 256 * 1024 * 1024
 
-/** @throws DbClusterError `DISK_FULL` unless `neededBytes` and a reserve fit on the disk of this directory */
+/** Checks that the directory's disk has room for `neededBytes` plus a reserve. @throws DbClusterError `DISK_FULL` */
 export const checkFreeSpace = async (directory: string, neededBytes: number): Promise<void> => {
   const freeBytes = await freeBytesOf(directory)
   if (freeBytes >= neededBytes + RESERVE_BYTES) return
@@ -16,7 +16,7 @@ export const checkFreeSpace = async (directory: string, neededBytes: number): Pr
   )
 }
 
-/** @throws DbClusterError `REQUEST_TOO_LARGE` if a file is larger than the node's limit for imports */
+/** Checks that a file is within the node's size limit for imports. @throws DbClusterError `REQUEST_TOO_LARGE` */
 export const checkImportSize = (bytes: number, maxBytes: number): void => {
   if (bytes <= maxBytes) return
   throw new DbClusterError(

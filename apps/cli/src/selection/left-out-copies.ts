@@ -13,14 +13,14 @@ export const noteCopies = async (
   if (filters.copies === true || filters.match?.some(isPattern) !== true) return
   const known = new Set(selected)
   const others = (await namesOf({ ...filters, copies: true })).filter((name) => !known.has(name))
-  // List again without copies, so that a database that was created meanwhile is not mistaken for a copy.
+  // `others` may include ordinary databases that were created just now. List the ordinary databases again to filter those out.
   const own = new Set(others.length === 0 ? [] : await namesOf(filters))
   const copies = others.filter((name) => !own.has(name))
   if (copies.length > 0)
     process.stderr.write(`Left out as restored copies, which --copies selects: ${listed(copies)}\n`)
 }
 
-/** Lists names with `replicaMap`, the cheapest operation that covers all apps. @param isOwn whether to strip the app from each name */
+/** Lists database names through `replicaMap`, the cheapest request that covers all apps. @param isOwn whether to remove each name's app prefix */
 export const namesInMap =
   (ask: AskNetwork, isOwn: boolean): NamesOf =>
   async (filters) => {

@@ -7,11 +7,11 @@ export interface PastCopy {
   readonly network?: string | undefined
 }
 
-/** The first generation of a database that a credential may access. Undefined if it may access all generations, even those of other networks. */
+/** The oldest generation of a database whose backups a credential may access. Undefined means all backups, even those made by other networks. */
 export const firstGenerationOf = ({ life, since }: Principal, database: string): number | undefined =>
   life ?? (since !== undefined && Object.hasOwn(since, database) ? since[database] : undefined)
 
-/** Returns a filter that accepts only the copies that a credential may read. It rejects those of other owners of the same database name. */
+/** Returns a filter for the backups and other copies that a credential may read. A reused database name can have copies from other owners. */
 export const ownPastOf = (
   { coordinator }: { readonly coordinator: Pick<Coordinator, 'record' | 'roster'> },
   principal: Principal,
@@ -19,7 +19,7 @@ export const ownPastOf = (
 ): ((copy: PastCopy) => boolean) => {
   const first = firstGenerationOf(principal, database)
   if (first === undefined) return () => true
-  // If the credential ends with its database, reject generations that this node does not know yet: they may belong to the name's next owner.
+  // A credential with `life` expires when its database is deleted. Deny it generations newer than this node knows, as they may have a new owner.
   const known = coordinator.record(internalName(principal.app, database))?.decree.generation ?? 0
   const last = principal.life === undefined ? Number.POSITIVE_INFINITY : known
   const own = coordinator.roster?.networkId

@@ -30,7 +30,7 @@ export const ensureDatabase = async (
   }
 }
 
-/** @throws DbClusterError `DATABASE_NOT_FOUND` when the credential may not create databases */
+/** Checks that the credential may create databases. @throws DbClusterError `DATABASE_NOT_FOUND` if it may not */
 export const checkMayCreate = ({ principal }: Pick<RequestContext, 'principal'>, database: string): void => {
   if (principal.mayCreate !== false) return
   throw notFound(database, 'the credential may not create it: use one that may, once')
@@ -40,8 +40,9 @@ export const checkMayCreate = ({ principal }: Pick<RequestContext, 'principal'>,
 export type Quota = Readonly<Record<'limit' | 'used', number>>
 
 /**
- * The quota of the app that creates `name`. Concurrent requests can exceed it, because a database created on first access counts only once it exists.
- * @param jobs each running job that creates another database counts as one database
+ * Returns the database quota of the app that owns `name`. Concurrent requests can exceed the limit, because a database that a query is
+ * still creating is not counted.
+ * @param jobs the databases that these jobs are still creating count as used, except for `name` itself
  */
 export const quotaOf = ({ coordinator, admission }: QuotaComponents, name: string, jobs: readonly JobInfo[]): Quota => {
   const { app } = splitInternalName(name)
@@ -58,7 +59,7 @@ export const quotaOf = ({ coordinator, admission }: QuotaComponents, name: strin
   return { limit: admission.databasesPerApp, used: count + new Set(pending).size }
 }
 
-/** @throws DbClusterError `QUOTA_EXCEEDED` if the app has reached its limit of databases */
+/** Checks that the app may have one more database. @throws DbClusterError `QUOTA_EXCEEDED` */
 export const checkQuota = (app: string, { limit, used }: Quota): void => {
   if (limit === 0 || used < limit) return
   throw new DbClusterError('QUOTA_EXCEEDED', `the app ${app} has ${limit} databases, which is its limit`, {

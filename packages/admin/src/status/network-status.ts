@@ -44,7 +44,7 @@ export const networkStatus = (
       ...(info?.draining === true && forOperator ? { leaving: databasesOn(coordinator, peerId) } : {}),
     }
   })
-  // Count only the repairs of nodes that are up, because they take over the repairs of a node that is down.
+  // Ignore the repairs reported by nodes that are down, because the other nodes take those repairs over.
   const up = nodes.filter(({ health }) => health !== 'unhealthy')
   const [first, ...others] = up.flatMap(({ peer_id }) => infos.get(peer_id)?.repairs ?? [])
   if (coordinator.upgradeWait !== undefined) return { nodes, level, waiting: coordinator.upgradeWait }

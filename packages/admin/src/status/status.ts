@@ -40,7 +40,7 @@ interface StatusComponents
   readonly databases: LocalDatabases
 }
 
-/** How the status is polled after a database wakes. Polling is needed because the replicas report that they are up some milliseconds apart. */
+/** How often to poll the status of a database that is still `waking`. Its replicas do not all become ready at the same moment. */
 const SETTLE = { polls: 40, pauseMs: 50 } as const
 /** Time limit for other nodes to report all their replicas, with their sizes on disk. */
 const INVENTORY_WITHIN_MS = 5_000
@@ -70,7 +70,7 @@ export const databaseStatus = async (
     const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
     if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
     const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
-    // Fall back to the status in the metadata if the node responded but listed no replica. That can happen when it knows a newer placement.
+    // A node with a newer placement may respond without listing its replica. In that case, take the replica's status from the metadata.
     const known = answers.has(peerId) ? { status: toldCondition(record, peerId) } : {}
     return { ...unreachableReplica(peerId), ...assigned, ...known, ...reported }
   })
@@ -145,7 +145,7 @@ export const inventory = async (
     request.names === undefined
       ? await selectionFor(network, context.principal, request).read(coordinator)
       : { items: request.names.flatMap((name) => coordinator.database(name) ?? []), paged: {} }
-  // Send the names, because other nodes might select different databases from their metadata. If the names exceed one page, let each node select.
+  // Tell the other nodes which databases to report, because their metadata may differ from ours. If the list is too long, send only the app.
   const names = isPage && records.length <= LIMITS.databasesPerPage ? records.map(({ name }) => name) : undefined
   const operation = names ? { op: request.op, names } : { op: request.op, ...(request.app && { app: request.app }) }
   const holders = new Set(records.flatMap(holdersOf))

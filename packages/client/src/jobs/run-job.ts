@@ -30,13 +30,13 @@ export interface JobOptions {
 /** Settings of a backup, a restore, a branch, a promotion or a purge. */
 export interface BackupOptions extends JobOptions, Pick<CallOptions, 'requestId'> {}
 
-/** The names of {@link JobOptions}. */
+/** The keys of {@link JobOptions}, for `checkOptions`. Each value lists names that a caller might use by mistake for that option. */
 export const JOB_OPTIONS: OptionNames<JobOptions> = {
   job: 'idempotencyKey',
   onProgress: '',
   signal: '',
 }
-/** The names of {@link BackupOptions}. */
+/** The keys of {@link BackupOptions}, for `checkOptions`. */
 const BACKUP_OPTIONS: OptionNames<BackupOptions> = { ...JOB_OPTIONS, requestId: '' }
 
 /** Sends the file of a job. Calls `onLastPart` before it sends the last part. */
@@ -75,7 +75,7 @@ export const runJob = async (
   const { signal, onProgress } = options
   let status = await beginJob(ask, operation, options)
   const { transfer, job } = status
-  // Ignore a failure of this request, because the node ends the job a minute later anyway.
+  // Tells the node to end the job. A failure is ignored, because the node ends the job by itself a minute later.
   const end = (): Promise<unknown> => ask<'endTransfer'>({ op: 'endTransfer', transfer }).catch(() => undefined)
   let mayComplete = send === undefined ? mayChange(operation.op) : status.phase !== 'receiving'
   try {
@@ -104,8 +104,9 @@ export const runJob = async (
 }
 
 /**
- * Starts a job. The request has a job id, so that the transport can retry it. If an older server refuses a generated id, the client retries without it.
- * An abort does not interrupt the request, because only the response names the node on which to cancel the job. Nodes respond within a second.
+ * Starts a job. The request carries a job id, which makes retries safe. If an older server rejects ids, the request is sent again without one,
+ * unless the caller chose the id. `signal` does not interrupt a request that was sent, because the client needs the response to know
+ * on which node to cancel the job. That response comes within a second.
  */
 export const beginJob = async (
   ask: AskNodes,
@@ -132,8 +133,8 @@ export const beginJob = async (
 }
 
 /**
- * Asks the nodes for the status of a job. Returns undefined if the status cannot be determined.
- * @param last the error of the last request. It is thrown again if that request was refused and no node has the job
+ * Asks the nodes for the status of a job, after a request about that job has failed. Returns undefined if the status cannot be determined.
+ * @param last the error of the failed request. It is rethrown if a node refused that request and no node knows the job
  * @throws DbClusterError when the job has failed
  */
 const lookUp = async (
@@ -148,7 +149,7 @@ const lookUp = async (
     known?.error?.code === 'CANCELLED' &&
     last instanceof Error &&
     (last as DbClusterError).code !== 'TRANSFER_NOT_FOUND'
-  // The outcome is still unknown if the failure may belong to another attempt, because an unreachable node may be running the same job.
+  // A retried job can have attempts on several nodes. If the failed attempt may not be ours, ours could still be running on an unreachable node.
   if (known?.error !== undefined && list?.unreachable.length !== 0 && known.status.transfer !== transfer)
     return undefined
   if (known?.error !== undefined) throw isOwnEnd ? last : fromErrorBody(known.error)

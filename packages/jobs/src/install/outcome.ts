@@ -13,7 +13,7 @@ import type { Intent, Stage } from '../work.js'
 type Records = Pick<Coordinator, 'record'>
 type Install = Pick<JobInfo, 'app' | 'job' | 'database'>
 
-/** How long a node waits for the network's vote on an install that the node is not proposing itself. */
+/** How long {@link awaitDecision} waits for the nodes to finish voting on the creation of a database. */
 const DECISION_WITHIN_MS = 2 * 60_000
 const POLL_MS = 100
 
@@ -35,7 +35,7 @@ export const isInstalled = (record: DatabaseRecord | undefined, seed: string): b
   record?.established === true && hasSeed(record, seed)
 
 /**
- * Waits for the end of any vote on the job's database. This node may have begun a vote before a restart, or another node during a retry.
+ * Waits while the nodes vote on creating the job's database. An earlier attempt of the job, on any node, may have started such a vote.
  * @returns whether the database was created from the job's file
  * @throws DbClusterError `OUTCOME_UNKNOWN`
  */

@@ -95,7 +95,7 @@ const checkErasable = ({ coordinator, network }: EraseComponents, { name, databa
   )
 }
 
-/** Refuses a retry if the name has been reused. The first attempt may have succeeded unseen, and another customer may now own the name. */
+/** Refuses a retried erasure if the database name has been reused. The first attempt may have succeeded, so this may be a new owner's database. */
 const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: Subject): void => {
   const record = coordinator.database(name)
   if (record === undefined || lifeOf(record) === 1) return
@@ -105,7 +105,7 @@ const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: S
   )
 }
 
-/** Refuses the erasure while a job copies from or to the database. Otherwise the report would miss the copy, or a restore would bring rows back. */
+/** Refuses the erasure while a job copies from or to the database. Such a job could create an unreported copy, or bring erased rows back. */
 const checkUnused = async (node: EraseComponents, context: RequestContext, database: string): Promise<void> => {
   const other = (await runningJobsOfApp(node, context)).find(
     (job) => isJobActive(job) && (job.source === database || (job.source !== undefined && job.database === database)),
@@ -122,7 +122,7 @@ const erase = async (node: EraseComponents, subject: Subject, job: JobContext): 
   const keys = keysNaming(node, app, database)
   const takeOut = (some: readonly KeyNaming[]) =>
     Promise.all(some.map(({ recordId: id }) => coordinator.ask({ kind: 'putKey', id, without: database })))
-  // First remove the name from the API keys that stay valid after the deletion. Otherwise a request with such a key would recreate the database.
+  // Some API keys stay valid after the database is deleted. Revoke their access to it first, so that their requests cannot recreate it.
   await takeOut(keys.filter(({ outlasts }) => outlasts))
   const generation = await endGeneration(node, name)
   const pending = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId)

@@ -33,7 +33,7 @@ export interface CountNoter {
   readonly lastUse: number
 }
 
-/** @param statements all statements of the request */
+/** Creates the {@link CountNoter} for a request. Pass all statements of the request. */
 export const countNoter = (statements: readonly { readonly plan: StatementPlan }[]): CountNoter => {
   const lastUse = statements.findLastIndex(({ plan }) => firstCallOf(plan.sql, ['changes']) !== undefined)
   const note = (at: number, changes = 'changes()', id = 'last_insert_rowid()'): readonly string[] => [
@@ -43,6 +43,9 @@ export const countNoter = (statements: readonly { readonly plan: StatementPlan }
   return Object.assign(note, { lastUse })
 }
 
-/** Returns SQL that sets `changes()` back to the recorded count n, by replacing a spare row n times. Recording the count had set it to 1. */
+/**
+ * Returns SQL that restores `changes()` for later statements, because the INSERT that records a row count sets `changes()` to 1.
+ * The SQL overwrites the unused row `spare` as many times as the recorded count says.
+ */
 const restoreChanges = (at: number, spare: number): string =>
   `REPLACE INTO ${NOTES} WITH n(i) AS (SELECT changes FROM ${NOTES} WHERE at = ${at} UNION ALL SELECT i - 1 FROM n WHERE i > 1) SELECT ${spare}, 0, 0 FROM n WHERE i > 0`

@@ -14,23 +14,23 @@ export const WRONG_GUESS = 'WRONG_GUESS'
 /** The position of a caller's statement in a request to rqlited. */
 export interface StatementPosition {
   readonly statement: CheckedStatement
-  /** The index of the SQL text that contains the statement. */
+  /** A request to rqlited is a list of SQL strings. This is the index of the string that contains the statement. */
   readonly at: number
   /** The statement as it is sent. */
   readonly sql: string
-  /** The offset of `sql` in the text. @default its first occurrence */
+  /** The offset of `sql` within the request's SQL string at index `at`. @default its first occurrence */
   readonly start?: number
 }
 
 /** Describes the callers' statements in a request to rqlited. The methods are called only if the node keeps a history. */
 export interface SentWrites {
-  /** The subject of the caller's credential. For a group of requests, a list with the subject of each statement. */
+  /** Who sent the statements, as named by the credential's subject. If several requests share a commit, this lists the sender of each statement. */
   readonly callers: string | readonly string[]
   /** Whether the statements are applied as one transaction. */
   readonly isAtomic: boolean
   /** The position of each statement, including reads. */
   positions(): readonly StatementPosition[]
-  /** The outcome of each statement, possibly without rows. A transaction's list ends at its failure. @throws DbClusterError `OUTCOME_UNKNOWN` */
+  /** Parses each statement's outcome, stopping at a transaction's first failure. Rows may be omitted. @throws DbClusterError `OUTCOME_UNKNOWN` */
   outcomes(results: readonly RqliteResult[]): readonly StatementOutcome[]
 }
 
@@ -46,9 +46,9 @@ export const notedWrites = (
     const { sql: text, params = [] } = statements[at] as RqliteStatement
     const before = start ?? (text === sql ? 0 : text.indexOf(sql))
     const { plan, args = [] } = statement.given ?? statement
-    // Count no arguments for a SELECT. Here it can only be the failing placeholder for a write that cannot run.
+    // Reads were skipped above, so a SELECT here stands in for a write that cannot run. It only raises an error, and takes no arguments.
     const count = sql.startsWith('SELECT ') ? 0 : plan.parameters.count
-    // If the node added parameters for random values, the caller's named parameters now have other numbers than in the original SQL.
+    // Adding parameters for random values shifts the positions of named parameters. The sent arguments then no longer fit the caller's SQL.
     const isRenumbered = (statement.drawnBytes ?? 0) > 0 && !Array.isArray(args)
     writes.push({
       at,
@@ -75,7 +75,7 @@ export const entryOutcome = (
     // The error can be ignored here, because the sender of the request gets the same error when it reads the results.
     return undefined
   }
-  // If a fault of this replica failed the data version check, the outcome is unknown, because the check may have passed on other replicas.
+  // A local fault, such as a disk error, stopped the request at its initial check of the data version. Other replicas may have applied it.
   if (outcomes.length === 0 && answer.some(({ error }) => error && isReplicaFault(error.code))) return undefined
   const results: (number | string)[] = []
   let isRolledBack = sent.isAtomic && outcomes.length < positions.length
@@ -88,7 +88,7 @@ export const entryOutcome = (
   return isRolledBack ? { results, isRolledBack } : { results }
 }
 
-/** The outcome of a request that failed as a whole. It is known only for a deferred foreign key violation, which always rolls back. */
+/** Returns the outcome of a request that threw `error`. A deferred foreign key violation always rolls back. Other errors leave it unknown. */
 export const failedOutcome = (error: unknown): EntryOutcome | undefined =>
   isDbClusterError(error) && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY'
     ? { results: [], isRolledBack: true }

@@ -3,14 +3,14 @@ import type { Held } from './core/holder.js'
 import { areSameVoters, type Basis, writerOf } from './core/types.js'
 import { noLease, type StandingLeases } from './standing-leases.js'
 
-/** The time limit for getting the writer's lease, in lease periods. Recalling other leases takes at most one. After a timeout, the router retries. */
+/** How many lease periods a node waits for the writer's lease before the router must retry. Recalling other nodes' leases takes up to one period. */
 const CLAIM_PERIODS = 3
 /** The longest wait for a lease after a commit. The limit is generous, because a timeout leaves the client with an unknown outcome. */
 const FENCE_LIMIT_MS = 10_000
 /** The backoff between a follower's lease requests, while the leader's node grants no lease. */
 const FOLLOWER_PAUSES = { firstMs: 50, maxMs: 1_000 } as const
 
-/** The role in which a replica holds its lease. Each role has its own proof that the file has every acknowledged write. */
+/** The role in which a replica holds its lease. The role decides how the node verifies that its file has every acknowledged write. */
 export type Role = 'leader' | 'follower' | 'asleep'
 
 /** The members of a database's Raft cluster. */
@@ -30,13 +30,13 @@ export interface Leader {
 }
 
 /**
- * The standing lease of this node on one database. The node first collects lease promises from the voters, which keep other writers out.
- * Then it checks once that its file has all earlier writes. After that, it reads the file without asking other nodes.
+ * This node's lease on one database, which lets it read the SQLite file without asking other nodes. To get the lease, the node has a
+ * majority of the voters promise to let no other node write. It then checks once that its file has all acknowledged writes.
  */
 export class DatabaseLease {
   readonly #leases: StandingLeases
   readonly #name: string
-  /** A node has only one lease on a database, so callers that need different leases must run one after the other. */
+  /** Serializes the attempts to acquire a lease, because a node can hold only one lease per database. */
   readonly #mutex = new Mutex()
   #mutexUsers = 0
   #claim: Promise<void> | undefined
@@ -66,7 +66,7 @@ export class DatabaseLease {
     return this.#writes === 0 && this.basis('leader') !== undefined
   }
 
-  /** Says how long the lease in this role is valid. Undefined unless the file is known to have every acknowledged write. */
+  /** Returns how long the lease stays valid. Undefined unless this node holds it in `role`, and has verified that its file is up to date. */
   basis(role: Role): Basis | undefined {
     return this.#held(role) && this.#leases.basis(this.#name)
   }
@@ -81,8 +81,8 @@ export class DatabaseLease {
   }
 
   /**
-   * Requests a follower's lease, without waiting. A later call makes the lease usable if the local file has the version that the leader granted.
-   * @param versionHere returns the version of the local file, or undefined
+   * Requests a read lease from the leader's node, without waiting. Call it again to activate the lease once the file has the leader's data version.
+   * @param versionHere returns the data version of the local file, or undefined
    */
   follow(grantor: string, members: Members, versionHere: () => number | undefined): void {
     const held = this.#leases.held(this.#name)
@@ -95,13 +95,14 @@ export class DatabaseLease {
     if (this.#mutexUsers > 0 || nowMs < this.#requestAtMs) return
     this.#requestAtMs = nowMs + backoffMs(this.#refusals, FOLLOWER_PAUSES)
     this.#refusals += 1
-    // Drop the lease and request a new one, because the file may never show the granted version: a write with an unknown outcome may have replaced it.
+    // The lease is for a data version that the file does not have, so request a new lease. Waiting for that version could take forever,
+    // because a write with an unknown outcome may already have replaced it.
     if (held !== undefined) this.end()
     this.#leases.dispatch({ type: 'wanted', name: this.#name, terms: { grantor, ...termsOf(members, grantor) } })
   }
 
   /**
-   * Gets a lease on the file of a sleeping database in two calls. The first requests the lease, and a later one checks the file while holding it.
+   * Gets a read lease on a sleeping database. Call it twice: the first call requests the lease, and the second verifies the file under that lease.
    * @param prove verifies that the database sleeps and that the file has every write. It returns undefined if it cannot verify both
    */
   async sleep<Proof extends Members>(prove: () => Promise<Proof | undefined>): Promise<Proof | undefined> {
@@ -132,8 +133,8 @@ export class DatabaseLease {
   }
 
   /**
-   * Resolves when a committed write may be acknowledged. If this node has lost the writer's lease during the commit, it takes the lease again.
-   * That ends the leases of other nodes that checked their files before the commit, and so may lack the write.
+   * Resolves when a committed write may be acknowledged. If this node lost the writer's lease during the commit, other nodes may now hold
+   * read leases on files that lack the write. This node then takes the writer's lease again, which ends those read leases.
    * @param members returns the members that the local replica reports now
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
@@ -143,15 +144,15 @@ export class DatabaseLease {
   }
 
   /**
-   * Ends the leases of all nodes. Call it before each change of voters, so that no lease outlives two changes. Leases rely on overlapping
-   * majorities, and the majorities of two configurations are sure to overlap only if the configurations differ by one voter.
+   * Ends the leases of all nodes. Call it before each change of voters. A lease is safe only while the majority that granted it overlaps
+   * every current majority. That still holds after one voter is added or removed, but may not hold after a second change.
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
   async endEverywhere(members: Members): Promise<void> {
     await this.#fence(members, `${this.#leases.config.run} at ${this.#leases.nowMs()}`)
   }
 
-  /** Ends the lease of this node, and gives the lease promises back to the voters. */
+  /** Ends this node's lease, and releases the voters from their promise to let no other node write. */
   end(): void {
     this.#leases.dispatch({ type: 'released', name: this.#name })
   }
@@ -170,7 +171,7 @@ export class DatabaseLease {
       const members = await leader.members()
       if (!this.#leases.reachesMajority(members.voters)) throw noLease(this.#name)
       const id = await this.#leases.acquire(this.#name, termsOf(members, peerId), untilMs)
-      // Check the file only for a new lease. An unchanged id means that the lease was only suspended while heartbeat responses were missing.
+      // Verify the file only if the lease is new. The same id means that the old lease has resumed after a gap in the heartbeats.
       if (id !== this.#checked?.id && areSameVoters(await leader.prove(), members.voters))
         this.#checked = { id, role: 'leader' }
     }

@@ -20,7 +20,7 @@ export const readThroughRqlited = (
 ): Promise<readonly RowsOutcome[]> =>
   checked === undefined ? readPlain(execution, statements) : readExact(execution, checked)
 
-/** Runs the node's own reads unchanged. They need no rewrite for exact values, because they return only texts, which rqlite does not convert. */
+/** Runs the node's internal reads without rewriting them. That is safe because they return only text, which rqlite passes on unchanged. */
 const readPlain = async (execution: Execution, statements: readonly ReadStatement[]): Promise<RowsOutcome[]> => {
   return (await query(execution, statements)).map(({ error, columns, rows }) =>
     error === undefined ? { columns, rows } : { error: withoutIndex(error) },
@@ -28,8 +28,8 @@ const readPlain = async (execution: Execution, statements: readonly ReadStatemen
 }
 
 /**
- * Runs a client's reads. rqlited runs each one separately, so this function compares the data version before and after to check they saw one state.
- * It also reads the schema again at the end, to check that the predicted columns were right.
+ * Runs a client's reads. rqlited runs them one by one, so a write could come in between. To detect that, this function reads the data version
+ * before and after them. It does the same with the schema, from which it has predicted the result columns.
  */
 const readExact = async (execution: Execution, checked: readonly CheckedStatement[]): Promise<RowsOutcome[]> => {
   const [texts] = await query(execution, [SCHEMA_TEXTS])
@@ -59,7 +59,7 @@ const readExact = async (execution: Execution, checked: readonly CheckedStatemen
   })
 }
 
-/** Rewrites a statement for rqlited. If rqlited cannot run it, throws a retryable error, because the node may soon read the file itself again. */
+/** Rewrites a read for rqlited. SQL that rqlited does not support gets a retryable error, because a retry may be able to read the file directly. */
 const forRqlited = ({ dialect }: Execution, statement: CheckedStatement): CheckedStatement => {
   try {
     return dialect.rewrite(statement)

@@ -8,10 +8,10 @@ const LOCK_WAIT_MS = 600_000
 
 /** Caches what writes have looked up in the schema of one database. The cache is emptied when SQLite's `schema_version` changes. */
 export class SchemaCache {
-  /** Keeps looked-up columns valid until the commit. A write that returns rows takes a shared lock; a write that can change columns, an exclusive one. */
+  /** Stops columns from changing between a lookup and the commit. Writes that return rows share this lock. ALTER and DROP take it exclusively. */
   readonly lock = new WriteLock(LOCK_WAIT_MS)
   readonly #answers = new Map<string, Promise<unknown>>()
-  /** The file object of the last check. Each commit creates a new object, so the schema version is read only once between two commits. */
+  /** The `file` last passed to {@link check}. Each commit creates a new object, so the same object means that the schema has not changed. */
   #checkedFile: DatabaseFile | undefined
   #version: string | undefined
 

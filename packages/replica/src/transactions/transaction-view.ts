@@ -17,23 +17,23 @@ export interface Viewed extends Pick<ViewResult, 'isEstimate' | 'isInTransaction
 
 const CONTROLS = { savepoint: 'SAVEPOINT', release: 'RELEASE', rollbackTo: 'ROLLBACK TO' } as const
 
-/** Keeps a private view that shows the database with the journal's writes applied. If the reader has no views, the methods return undefined. */
+/** The private view of an open transaction: the database plus the uncommitted writes. Its methods return undefined if views are unsupported. */
 export class TransactionView {
   /** The data version that the transaction relies on. It is read at the first statement. */
   version: number | undefined
   readonly #journal: Journal
   #view: PrivateView | undefined
   #isClosed = false
-  /** Whether the view has writes that are not in the journal. */
+  /** Whether the view has writes that the transaction has not yet added to its journal, the list of writes to commit. */
   #isAhead = false
-  /** Whether `changes()` and `last_insert_rowid()` on the view refer to an undone write. They would then differ at the commit, which omits that write. */
+  /** Whether a rolled-back write may have set the view's `changes()` or `last_insert_rowid()`. The commit would then compute other values. */
   #hasUndone = false
 
   constructor(journal: Journal) {
     this.#journal = journal
   }
 
-  /** @throws DbClusterError as {@link openView} does */
+  /** Opens the private view. @throws DbClusterError as {@link openView} does */
   async open(execution: Execution): Promise<void> {
     this.#view = await openView(execution, () => this.#replaySteps())
     if (this.#isClosed) this.close()

@@ -8,12 +8,15 @@ import { noteOwnTime, noteOwnTimes, type Timed } from '../own-time.js'
 import { fileInUse } from '../reads/read.js'
 import { missingIndex } from './missing-index.js'
 
-/** The fraction of the request's remaining time that a private view gets. The rest is left for the faster rqlited, or for finding a missing index. */
+/**
+ * The fraction of the request's remaining time that SQL may run on a private view. The rest is for the real run in rqlited, which is faster.
+ * After a timeout, the rest is used to look for a missing index to name in the error.
+ */
 const TIME_SHARE = 0.8
 
 /** The steps to run on a private view, with their options. */
 interface ViewRun extends Pick<ViewJob, 'steps' | 'stopsAtFailure'>, Partial<Pick<ViewJob, 'limits'>> {
-  /** For each step, the statement for which the execution time is recorded. @default the steps are not timed */
+  /** The statements to charge the execution times to, one for each step. @default the steps are not timed */
   readonly timed?: readonly Timed[]
 }
 
@@ -45,7 +48,7 @@ export const runOnView = async (
   }
 }
 
-/** Whether rqlited must confirm a failure on a private view: the database seems sealed for an import, or a newer SQLite may accept the syntax. */
+/** Whether rqlited might not give the view's error. That applies to an import's ban on new tables, and to syntax errors if its SQLite is newer. */
 const isForRqlited = ({ dialect }: Execution, message: string): boolean =>
   mentionsSeal(message) ||
   (message.endsWith('syntax error') && isOlder(VIEW_ENGINE.version, dialect.engine().version ?? '0'))

@@ -17,14 +17,19 @@ export const tryProgram = async (rewriter: Rewriter): Promise<readonly Statement
   const { execution, options } = rewriter
   const outcomes = await runTrial(rewriter)
   if (outcomes === undefined || options.atomicity === 'batch' || firstFailure(outcomes) === undefined) return undefined
-  // Report a missing table or column now, or a migration could add it while the write waits for the lock, and the write would run without a trial.
+  // If a single statement failed on a missing table or column, report that error and do not send the statement.
+  // Otherwise a migration could add what is missing in the meantime, and the statement would run with its duration untested.
   if (options.atomicity === 'single') return outcomes.some(isForOtherSchema) ? outcomes : undefined
-  // Do not send the transaction, because the statements after the failure had no trial. Read through Raft to confirm that the error is not stale.
+  // The transaction failed in the trial. Report the failure without sending it to rqlited, because its remaining statements are untested.
+  // First read through Raft, to confirm that the failure was not caused by stale data.
   await execution.database.leaseForWrite('strong', execution.deadline)
   return forCaller(rewriter, outcomes)
 }
 
-/** Corrects the rewriter's assumptions, such as row counts, in a trial, because a batch cannot be retried. @returns the statements to send */
+/**
+ * Runs a batch on a private view to correct the rewriter's guesses, such as how many rows need random values.
+ * The guesses must be right before the commit, because a batch cannot be retried. @returns the statements to send
+ */
 export const tryGuesses = async (rewriter: Rewriter): Promise<readonly CheckedStatement[]> => {
   if ((await runTrial(rewriter)) === undefined) rewriter.guessHigh()
   return rewriter.rewrite()
@@ -53,7 +58,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
   return undefined
 }
 
-/** Reports only the first new failure to the rewriter, because that failure may have caused the later ones. @returns whether a failure was new */
+/** Lets the rewriter learn from one failure only, because the first may have caused the rest. @returns whether it learned anything new */
 const learns = (
   rewriter: Rewriter,
   sent: readonly CheckedStatement[],

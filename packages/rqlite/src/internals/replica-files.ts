@@ -22,13 +22,13 @@ export interface ReplicaFiles {
   readonly removed: string
   /** Counts the launches of this replica. */
   readonly launch: string
-  /** The lineage of the directory: how often its cluster was recovered from a single replica. */
+  /** The file that counts how often the replica's cluster was recovered from a single replica. */
   readonly history: string
   /** Exists while a requested recovery is not complete. */
   readonly recover: string
-  /** Exists during a snapshot, and stays if the snapshot's success is unconfirmed. */
+  /** A marker file that is created before a snapshot, and removed once the snapshot is known to have succeeded. */
   readonly snapshotOpen: string
-  /** Exists from the start of a snapshot until its sync. Records the machine's boot id, and the fallback to restore after a power cut. */
+  /** A marker file for a snapshot that is not yet synced to disk. It holds the boot id, to detect a power cut, and names the state to go back to. */
   readonly snapshotUnsynced: string
   /** Names the newest snapshot that is synced. */
   readonly snapshotSynced: string
@@ -94,8 +94,8 @@ export const removeFile = async (path: string): Promise<void> => {
 }
 
 /**
- * Reads a small JSON file; undefined if it is missing or invalid. The read is synchronous, because a start reads a dozen such
- * files. In the thread pool, each read would wait four times for a processor, which is slow while many replicas start.
+ * Reads a small JSON file. Returns undefined if it is missing or invalid. The read is synchronous for speed: each replica reads a dozen
+ * such files at its start, and an asynchronous read needs four trips through the thread pool, which are slow while many replicas start.
  * @throws the read error if the process is out of file descriptors or memory; see {@link absent}
  */
 export const readJsonFile = async (path: string): Promise<unknown> => {

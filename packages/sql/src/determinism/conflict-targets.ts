@@ -11,9 +11,9 @@ import type { KnownSchema } from './known-schema.js'
 import type { SchemaRow } from './schema-row.js'
 
 /*
- * SQLite finds the index of an upsert by comparing expressions. But an index may be stored in a rewritten form, which depends on
- * the release and the rqlited that created it. So this code compares a conflict target with the original text of each index, and
- * replaces the target with the stored form of the matching index.
+ * SQLite finds an upsert's index by comparing the ON CONFLICT target with each index's expressions. That fails if dbcluster rewrote those
+ * expressions when it created the index. The rewrite cannot simply be repeated on the target, because it varies by release and rqlited.
+ * So this code finds the index by its original text, and copies the index's stored expressions into the target.
  */
 
 /** The key of a CREATE INDEX, or the conflict target of an upsert. Both are a list of terms in parentheses with an optional WHERE clause. */
@@ -57,7 +57,7 @@ const uniqueIndexes = ({ definitions = [] }: KnownSchema, table: string, isRewri
 
 const isUnique = (sql: string): boolean => /unique/i.test(sql) && new Source(sql).keyword(1) === 'UNIQUE'
 
-/** Returns a function that finds the index of a conflict target. An index without a WHERE clause matches a target with any WHERE clause. */
+/** Returns a function that finds the index that an ON CONFLICT target refers to. The WHERE clauses must match only if the index has one. */
 const finder = (indexes: readonly SchemaRow[]): ((target: Target) => SchemaRow | undefined) => {
   const byKey = new Map(
     indexes.flatMap((index) => {

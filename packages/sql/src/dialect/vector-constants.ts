@@ -16,7 +16,7 @@ const KINDS = /^(?:case|cast|literal|operation|parameter|parentheses|type)$/
 
 /**
  * Replaces a `vector32()` call that has a constant argument with the resulting bytes. CREATE and ALTER statements keep the call,
- * because a node at compatibility level 4 (release 0.4) could not store the rewritten DDL again.
+ * because nodes sometimes recreate a stored definition, such as a trigger, and release 0.4 (level 4) could not recreate the rewritten form.
  * @returns false if this replacement does not apply to the call
  * @throws DbClusterError `SQL_ERROR` if the value is not a valid vector; `SQL_TOO_LARGE`
  */
@@ -33,7 +33,7 @@ export const foldVector = (statement: Statement, call: Expression): boolean => {
     return isConstant ? undefined : 'skip'
   })
   if (!isConstant) return false
-  // Count the worst case against the work limit: each operation may copy all bytes of `zeroblob()`, and each `json_array()` may double them.
+  // Charge the worst-case cost to the statement's work limit. Each token may copy all `zeroblob()` bytes, and each `json_array()` may double them.
   if (zeros > 0) spend(statement, zeros * (operand.end - operand.from) * 2 ** arrays)
   const expression = expressionWithArguments(statement, call, operand)
   if (expression === undefined) return true

@@ -20,7 +20,7 @@ import { RestoreQueue } from './restore-queue.js'
 
 /** How many restores run at the same time. This is half of a node's limit for concurrent jobs. */
 const AT_ONCE = 8
-/** The minimum time between two polls for the databases that applications wait for. Also the retry delay when no job slot is free. */
+/** How often, at most, to ask the node which databases applications are waiting for. Also the retry delay when no job slot is free. */
 const POLL_MS = 500
 /** How many times a restore is retried while the node has no free job slot. The retries take about 10 minutes. */
 const SLOT_POLLS_MAX = 1_200
@@ -51,7 +51,7 @@ type Failures = Record<'missing' | 'taken', string[]>
  * @returns whether every database has been restored from its backup
  */
 export const restoreAll = async ({ ask }: OperatorLine, { network, at }: RestoreAllOptions): Promise<boolean> => {
-  // List the running jobs before the restored databases, so that a restore that ends between the two requests is in at least one list.
+  // Fetch the running restores first, and the finished ones second. In the other order, a restore that ends in between would be in neither list.
   const running = await runningRestores(ask)
   const found = await ask({ op: 'restoreNetwork', ...(network === undefined ? {} : { network }) })
   printStart(found, at)
@@ -59,7 +59,7 @@ export const restoreAll = async ({ ask }: OperatorLine, { network, at }: Restore
   const { missing, taken } = await untilInterrupted((signal) =>
     restoreEach(found.databases, { ask, source, running, signal }),
   )
-  // Ignore a failure to release the names, because a reservation has no effect on a database that is restored or has tables.
+  // Release the reserved names that other databases already use. A failure is harmless, because a reservation never blocks a database with tables.
   await ask({ op: 'reservations', release: taken }).catch(() => undefined)
   if (taken.length > 0)
     process.stderr.write(
@@ -112,7 +112,7 @@ const restoreEach = async (all: readonly Database[], run: Run): Promise<Failures
   const next = async (): Promise<Database | undefined> => {
     if (performance.now() >= nextPollMs) {
       nextPollMs = performance.now() + POLL_MS
-      // A failure is harmless, because the response only changes the order of the restores.
+      // Move the databases that applications are waiting for to the front. Ignore a failure, because only the order depends on this request.
       polled = ask({ op: 'reservations' }).then(
         ({ requested }) => queue.prefer(requested),
         () => undefined,
@@ -163,7 +163,7 @@ const restoreOne = async (
   const text = done === undefined ? 'is restored already' : `holds what it held ${describeRestored(done)}`
   const notes = done?.notes ?? []
   const { replication_factor: factor } = restored ?? (await run.ask<'status'>({ op: 'status', database }, app))
-  // Keep a higher factor if an earlier command restored the database, because an operator may have added replicas since then.
+  // Do not lower the replication factor of a database that a previous run restored, because an operator may have raised it since.
   if (factor === wanted || (restored !== undefined && factor > wanted)) return { text, notes }
   return run.ask({ op: 'setReplication', database, replicationFactor: wanted }, app).then(
     () => ({ text, notes }),

@@ -12,8 +12,8 @@ const MAX_MOVES = 100
 type Components = Pick<Hosting, 'replicas' | 'health'>
 
 /**
- * Tracks the replicas that are moving away from this node. This node publishes the target node in the replica's state, and the leader's node
- * then replaces the replica through Raft. The target stays in the record afterwards, so that the balancer does not undo the move.
+ * Tracks the replicas that are moving away from this node. To start a move, this node writes the destination into the database's record.
+ * The leader's node then replaces the replica through Raft. The destination stays in the record, so that the balancer does not undo the move.
  */
 export class Moves extends Part {
   readonly #view: Components & { readonly context: CoreContext }

@@ -16,19 +16,19 @@ import type { Repair } from '../replica/watch.js'
  */
 
 /**
- * The time limit of each phase. The limits are generous, because no caller waits for a replacement. The limit of `shortening` is
- * the time after which truncating the Raft log is no faster than sending the whole log to the newcomer.
+ * The time limit of each phase of a replacement. The limits are generous, because no caller is waiting. The phase `shortening` truncates
+ * the Raft log, so that the new replica catches up faster. Waiting longer than its limit would save no time.
  */
 const PHASE_MS = { asking: 4_000, starting: 25_000, shortening: 5_000, joining: 30_000 } as const
 /** How often the leader's node repeats its request to the newcomer's node, in case a message is lost. */
 const AGAIN_MS = 1_000
-/** The shortest pause between two attempts to reach a newcomer. The pause grows to an eighth of the repair's duration, up to `AGAIN_MS`. */
+/** The shortest pause between two attempts to connect to the new replica. The pause grows as the repair goes on, up to `AGAIN_MS`. */
 const DIAL_MS = 25
-/** The pause before offers are requested again, if a busy node would spread the replicas better than any offer. Nodes are busy only briefly. */
+/** The pause before asking again for a host for the new replica, if the best-placed node has declined as busy. Nodes are busy only briefly. */
 const BUSY_PAUSE_MS = 200
 const BUSY_TRIES = 25
 const RETRY_MS = { firstMs: 2_000, maxMs: 60_000 } as const
-/** While attempts keep failing for the same reason, the node warns once in this many attempts, which is every ten minutes. */
+/** If a replacement keeps failing for the same reason, only every tenth failure logs a warning. That is about one warning in ten minutes. */
 const LOG_EVERY = 10
 
 /** Begins a replacement: asks other nodes whether they can host a new replica. */
@@ -50,7 +50,7 @@ export const seekNewcomer = (pass: ReconcileContext, { voters, wanted }: RepairF
       asked: asked.map((peerId) => context.labelOf(peerId)),
     })
   const { name, clusterId } = saved
-  // Use `emit`, which sends only after the placement is published. Otherwise a node could offer an address that the placement already uses.
+  // Unlike `send`, `emit` delays the message until the placement is published. The receivers need the placement to offer an unused address.
   for (const to of asked)
     pass.emit({ type: 'send', to, message: { type: 'NODE_REPLACEMENT_NEEDED', name, clusterId, repairId, record } })
 }
@@ -142,11 +142,11 @@ export const continueRepair = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Abandons the replacement. A newcomer that may already be joining is not cancelled, because the next poll of Raft's voters finds it. */
+/** Abandons the replacement. If the new replica may already be joining, it keeps running. The next poll shows whether it became a voter. */
 export const abandonRepair = (pass: ReconcileContext, reason: string): void => {
   const { repair } = pass.replica.watch
   if (repair === undefined) return
-  // Cancel a newcomer that was not asked to join yet. Otherwise it would occupy a place to stay awake until the database wakes again.
+  // Cancel the new replica unless it was asked to join. Otherwise it would count against its node's `max_awake` until the database wakes again.
   if (repair.newcomer !== undefined && repair.phase !== 'joining') cancel(pass, repair.newcomer)
   pass.log('info', 'A replacement was cancelled', { reason })
   pass.watch({ repair: undefined })

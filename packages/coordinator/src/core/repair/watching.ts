@@ -31,13 +31,13 @@ const START_POLL_MS = 500
 const ANSWER_MS = 15_000
 /** A database counts as unavailable after this time without a leader, because any election would have ended by then. */
 const UNAVAILABLE_MS = 10_000
-/** How long an active member may be missing from Raft's configuration. A change of address removes a member for about one round trip. */
+/** How long to wait for an active replica to reappear among Raft's voters. rqlited removes a voter for about one round trip to change its address. */
 const ABSENT_MS = 1_000
-/** How long a starting member may be missing from Raft's configuration. rqlited tries to join for this long (see `joinLimitMs`). */
+/** How long to wait for a starting replica to reappear among Raft's voters. rqlited tries to join for this long (see `joinLimitMs`). */
 const STARTING_MS = 12_000
 /** The pause before the leader's node tries again to remove its own replica, after running queries have prevented the removal. */
 const HANDOVER_PAUSE_MS = 1_000
-/** After this time, a drain removes the leader's replica even while queries run. By then, any earlier transaction has ended. */
+/** How long a node that is being drained lets queries delay the removal of its leader replica. This lets running transactions finish. */
 const HANDOVER_MS = 60_000
 
 /** Polls the Raft state of the local rqlited periodically, while the replica is awake. */
@@ -50,20 +50,21 @@ export const pollRaft = (pass: ReconcileContext): boolean => {
     pass.become({ watch: UNWATCHED })
     return true
   }
-  // Do not poll while the database falls asleep. A read through Raft adds a log entry, which replicas that already sleep would lack.
+  // Do not poll while the database falls asleep. A poll can add an entry to the Raft log, and replicas that have stopped would miss that entry.
   const fallsAsleep = phase === 'stopping' || closing !== undefined
   if (process === 'down' || fallsAsleep || !pass.isDue(watch.pollAtMs)) return false
-  // Read through Raft only if the last poll showed this replica as leader. Without a leader that read fails, and only a plain poll shows why.
+  // While a new replica joins, confirm each poll with a read through Raft, but only if this replica was the leader at the last poll.
+  // Without a leader that read fails, so the poll would not even report that the leader is missing.
   poll(pass, watch.repair?.phase === 'joining' && watch.leads === true)
   return true
 }
 
-/** Handles the result of a poll of the local rqlited. If `question.prove` is set, the poll read through Raft, so the result is committed. */
+/** Handles a poll of the local rqlited's Raft state. `question.prove` means that a read through Raft has confirmed the state as committed. */
 export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: HostAnswer<'lookAtRaft'>): void => {
   const { record, context, saved, nowMs } = pass
   const isBusy = pass.replica.watch.repair !== undefined
   const isComingUp = view === undefined && pass.replica.process === 'starting'
-  // Poll more often while there is a surplus voter. The leader may remove itself, and the next leader must then publish the new placement.
+  // Poll more often while there are too many voters. If the leader removes itself, this node may take over and must publish the new placement.
   const mayLeadSoon = record !== undefined && pass.placed.length > wantedReplicas(record)
   const pauseMs = Math.min(
     context.config.repairLookMs,
@@ -74,13 +75,14 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   pass.watch({ pollAtMs: isBusy ? nowMs + BUSY_POLL_MS : nextMs, leads: view?.isLeader === true })
   pass.watch({ isPolling: false, awaitsSlot: false, ...(view && { dataBytes: view.dataBytes }) })
   if (record === undefined || view === undefined) return
-  // A response from rqlited proves that its directory has the final name. Do not wait until the replica serves, which needs a majority.
+  // A replica that replaces a database has its directory renamed before rqlited starts. rqlited has responded, so the rename is done.
+  // Record that now, because the replica may not become ready until a majority is up.
   pass.become({ takesName: false })
-  // Ignore the voters of the local replica if it is obsolete, because an operator has recovered the database from another replica.
+  // Stop if an operator has recovered the database from another replica. This replica's list of voters is then obsolete.
   if ((saved.recovery ?? 0) < (record.placement?.recovery ?? 0)) return
   noteLeader(pass, view)
-  // Wait until rqlited is ready, because only then does this node learn the replica's recovery number. A placement published
-  // without that number would mark the replica as obsolete.
+  // Publish no placement before rqlited is ready. Only then does `saved.recovery` say how often the cluster has been recovered.
+  // A placement with the wrong count would make this replica look obsolete.
   if (pass.replica.process !== 'ready') return
   confirmPlacement(pass, view)
   if (isFleetingAbsence(pass, view)) return pass.watch({ pollAtMs: nowMs + BUSY_POLL_MS })
@@ -94,7 +96,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const placement = newPlacement(pass, view, wanted)
   const action = nextAction(pass, facts)
   const leftovers = leftoversOf(pass, voters)
-  // Confirm the view with a read through Raft only if there is something to do, because that read adds a log entry.
+  // Stop if there is nothing to do. Acting requires a second poll that reads through Raft, and each such read adds a log entry.
   if (action === undefined && placement === undefined && leftovers.length === 0) return
   if (!question.prove) return poll(pass, true, question.wanted)
   pass.placement = placement
@@ -158,8 +160,8 @@ const noteLeader = (pass: ReconcileContext, view: RaftSeen): void => {
 }
 
 /**
- * Whether a member of the placement may be only briefly absent from the voters. To change a member's address, rqlited removes the
- * member and adds it again. A placement copied in between would make that member's node discard its data (invariant I5).
+ * Whether a replica is missing from Raft's voters, but may soon be back. rqlited changes a voter's address by removing and re-adding the voter.
+ * If this node published the voters in between, the missing replica's node would discard its data (invariant I5).
  */
 const isFleetingAbsence = (pass: ReconcileContext, view: RaftSeen): boolean => {
   const { context, nowMs, replica } = pass
@@ -184,7 +186,7 @@ const mayAct = ({ context }: ReconcileContext, view: RaftSeen, voters: readonly 
 }
 
 /**
- * Builds a placement from Raft's voters. The epoch is the last log index at the poll, so it is never below the index of Raft's configuration.
+ * Builds a placement from Raft's voters. Its epoch (version) is Raft's last log index, which is at least the index of the last change of voters.
  * @returns undefined if the placement has not changed, or if this node does not know the address of a voter
  */
 const newPlacement = (

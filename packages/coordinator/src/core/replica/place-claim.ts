@@ -5,7 +5,7 @@ import type { ReconcileContext } from './reconcile-context.js'
 import { keepsPlaceFor } from './repair-wake.js'
 import { isRecovering, runOf } from './replica.js'
 
-/** The wake cost of a database grows by 1 for every 25 MiB, because rqlite 8 rewrites the whole file at each start. */
+/** Each 25 MiB of data adds 1 to a replica's `wakeCost`. Large databases wake slowly, because rqlite 8 rewrites the whole file at each start. */
 const WAKE_COST_BYTES = 25 * 1024 * 1024
 /** Caps the wake cost, so that even the largest database is evicted when nobody uses it. */
 const WAKE_COST_MAX = 8
@@ -14,40 +14,40 @@ const WAKE_COST_MAX = 8
 export interface Claim {
   readonly app: string
   /**
-   * - `waiting`: the replica has no place to stay awake
-   * - `incomplete`: the database cannot serve, because too few of its other replicas have places
-   * - `stalled`: the database has enough places, but no leader
-   * - `starting`: the database has enough places, but does not serve yet
+   * - `waiting`: the replica waits for a place (the node's permission to run an rqlited)
+   * - `incomplete`: the replica has a place, but too few other replicas have one for the database to serve
+   * - `stalled`: enough replicas have places, but the database has no leader
+   * - `starting`: enough replicas have places, but the database does not serve yet
    * - `serving`: a majority of the replicas is ready
    * - `leaving`: the replica's process is stopping
    */
   readonly state: 'waiting' | 'incomplete' | 'stalled' | 'starting' | 'serving' | 'leaving'
   /** Whether the replica goes to the front of the queue. True for a newcomer to a cluster, and for a replica that an operator recovers. */
   readonly isUrgent: boolean
-  /** Whether the replica may use the place to stay awake that the node reserves for repairs. */
+  /** Whether the replica may use the part of the node's capacity (`database.max_awake`) that is reserved for repairs. */
   readonly isForRepair: boolean
   /** Whether the replica is exempt from eviction. */
   readonly isPinned: boolean
   /**
-   * Whether this replica can take a place to stay awake without risking a deadlock. True if the database then has enough places to
-   * serve, or if its replicas on all nodes with a lower peer id have places.
+   * Whether starting this replica cannot cause a deadlock, in which partly started databases fill the nodes and wait for each other.
+   * True if the database can serve once this replica runs, or if none of its replicas is still waiting on a node with a lower peer id.
    */
   readonly isInOrder: boolean
-  /** How many replicas on other nodes have a place to stay awake: none (`new`), too few to serve (`needed`), or enough (`spare`). */
+  /** How many of the database's other replicas are allowed to run: none (`new`), too few to serve (`needed`), or enough to serve (`spare`). */
   readonly demand: 'needed' | 'spare' | 'new'
-  /** `starting` if any replica of the database is still starting. Otherwise `waiting` if another replica waits for a place to stay awake. */
+  /** Why the database is not fully awake: a replica is still `starting`, or else a replica on another node is `waiting` for permission to run. */
   readonly laggard: 'waiting' | 'starting' | undefined
   /** The relative cost of waking the replica again: 1 for a small database, at most `WAKE_COST_MAX`. */
   readonly wakeCost: number
 }
 
-/** Describes a replica for the eviction policy. Returns undefined if the replica neither has a place to stay awake nor waits for one. */
+/** Describes a replica for the eviction policy. Returns undefined if the replica neither holds nor wants permission to run its rqlited. */
 export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   const { replica, saved, record, hosting } = pass
   if (!replica.hasPlace && !wantsPlace(pass)) return undefined
   const isUrgent = saved.role !== undefined || isRecovering(replica)
   const run = replica.wish?.run ?? saved.run
-  // In a newly established cluster, treat a replica without a report as `starting`, because all replicas are known to be running.
+  // In a database's first awake period, assume `starting` for a replica that has reported no state. The creation has started all replicas.
   const unreported =
     record !== undefined && run === 1 ? { clusterId: saved.clusterId, status: 'starting' as const } : undefined
   const peers = peersOf(pass).map(({ peerId }) => ({ peerId, state: pass.stateOf(peerId) ?? unreported }))
@@ -73,7 +73,7 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   }
 }
 
-/** Whether the replica would start now if the node gave it a place to stay awake. */
+/** Whether the replica would start now if the node allowed one more rqlited to run. */
 export const wantsPlace = (pass: ReconcileContext): boolean => {
   const { replica, context, nowMs } = pass
   return replica.phase === 'asleep'
@@ -82,9 +82,9 @@ export const wantsPlace = (pass: ReconcileContext): boolean => {
 }
 
 /**
- * Whether a new database (a successor) must wait until the empty database that it replaces is sealed against new tables. Sealing
- * needs the empty database awake, so the successor must not take a place to stay awake before then. The node of the successor's
- * first replica does the sealing. The other nodes wait for the first status report of that replica.
+ * Whether this replica must delay its start, because its database replaces an empty one that is not yet sealed against new tables.
+ * The empty database must wake to be sealed, and an early start could use up the node's capacity for awake replicas.
+ * The node of the new database's first replica does the sealing. The other nodes wait until that replica reports a status.
  */
 export const awaitsSeal = (pass: ReconcileContext): boolean => {
   const { known, context, hosting } = pass
@@ -103,7 +103,7 @@ export const peersOf = ({ known, record, others, context, hosting }: ReconcileCo
     ({ peerId }) => peerId !== context.self.peerId && context.isLive(peerId) && !hosting.health.misses(peerId),
   )
 
-/** Whether a replica's reported state shows that it has a place to stay awake, in the awake period `run` or a later one. */
+/** Whether a replica has reported that it is allowed to run its rqlited. Reports from awake periods before number `run` do not count. */
 export const hasPlace = (state: ReplicaState | undefined, run: number): boolean =>
   (state?.status === 'active' || state?.status === 'starting') && state.waits !== true && runOf(state) >= run
 

@@ -4,12 +4,12 @@ import type { ReconcileContext } from './reconcile-context.js'
 import { wake, wakeFor } from './waking.js'
 
 /*
- * How a replica gets a place, which is the node's permission to run an rqlited. A sleeping replica stays asleep while it waits, so its
- * file remains readable, and the wake can be cancelled when no query needs it any more. A replica waits in the phase `up` instead if it
- * is new, or if its database is awake on other nodes.
+ * A replica needs a place (the node's permission to run an rqlited) before it starts. A sleeping replica waits for its place in the
+ * phase `asleep`. That keeps its file readable, and lets the node cancel the wake if no query needs it any more.
+ * Two kinds of replica wait in the phase `up`: new ones, and those whose database is already awake on other nodes.
  */
 
-/** Drops an outdated wake request, or takes a place to stay awake if plenty are free. A replica that still needs a place is queued later. */
+/** Drops an outdated wake request. Otherwise lets the replica run without queuing, if the node is well below its limit of awake replicas. */
 export const seekPlace = (pass: ReconcileContext): boolean => {
   const { wish } = pass.replica
   if (wish !== undefined && (wish.run <= pass.saved.run || pass.isDue(wish.untilMs))) {
@@ -21,7 +21,7 @@ export const seekPlace = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Gives the replica a place to stay awake, and wakes the replica if a wake request is pending. */
+/** Gives the replica permission to run its rqlited, and wakes the replica if a wake request is pending. */
 export const occupy = (pass: ReconcileContext): void => {
   const { phase, wish, failures } = pass.replica
   pass.become({ hasPlace: true })
@@ -31,8 +31,8 @@ export const occupy = (pass: ReconcileContext): void => {
 }
 
 /**
- * Reports whether a replica of a new database has a place to stay awake. The bootstrapping replica always reports, because the others
- * wait for it. The others report only if some replica lacks a place, so that the node that proposed the creation allows more time.
+ * During a creation, tells the other nodes whether this replica may run or must wait for capacity. A reported wait gives the creation more time.
+ * The replica that bootstraps the cluster always reports, because the others start after it. The others report only if some replica must wait.
  */
 export const reportWait = (pass: ReconcileContext): boolean => {
   const { replica, known, context } = pass
@@ -46,7 +46,7 @@ export const reportWait = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Whether this replica of a new database must wait for the bootstrapping replica. Started earlier, rqlited would fail to join and give up. */
+/** Whether this replica must wait for the replica that bootstraps the new cluster. An rqlited that starts too early fails to join, and gives up. */
 export const awaitsBootstrap = (pass: ReconcileContext): boolean => {
   const first = bootstrapperOf(pass)
   if (first === undefined || first === pass.context.self.peerId) return false
@@ -57,7 +57,7 @@ export const awaitsBootstrap = (pass: ReconcileContext): boolean => {
 const bootstrapperOf = ({ known }: ReconcileContext): string | undefined =>
   known?.established === false ? known.decree.replicas[0]?.peerId : undefined
 
-/** Wakes a database if its own `hibernation_timeout` is 0, or if it replaces another database and its directory is not renamed yet. */
+/** Wakes a database whose `hibernation_timeout` is 0. Also wakes one that has just replaced another, so that its directory gets the final name. */
 export const keepAwake = (pass: ReconcileContext): boolean => {
   const { phase, wish, takesName } = pass.replica
   if (phase !== 'asleep' || wish !== undefined || !pass.hosting.sync.synced) return false

@@ -42,7 +42,7 @@ export class LaunchMarks {
     return `its directory is a copy from its launch ${inside.launch}, before the last one, ${outside.launch}`
   }
 
-  /** Increments the launch count. Only the copy inside the replica's directory is synced, because an outdated outer copy does no harm. */
+  /** Increments the launch count inside and outside the replica's directory. The outside copy needs no fsync, because it is allowed to lag. */
   async count(name: string, { clusterId, raftId }: Member): Promise<void> {
     const outside = asMark(await readMarkedFile(this.#outside(name)))
     const same = outside?.clusterId === clusterId && outside.raftId === raftId
@@ -53,7 +53,7 @@ export class LaunchMarks {
     await replaceMarkedFile(this.#outside(name), mark)
   }
 
-  /** Deletes the outer copy of the launch count after a replica was removed. */
+  /** Deletes the launch count that is kept outside the replica's directory. Call it after the replica is removed. */
   async forget(name: string): Promise<void> {
     await removeFile(this.#outside(name))
   }

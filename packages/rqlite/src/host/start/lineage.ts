@@ -8,7 +8,7 @@ import { isOfMember } from './start-of.js'
 /** The input of {@link prepareLineage}. */
 export interface LineageRequest {
   readonly start: ReplicaStart
-  /** For a new replica, the recovery number of the cluster that it joins. For a recovery, the number that the cluster will have afterwards. */
+  /** How often the cluster has been recovered from a single replica. If this start is itself a recovery, the count includes it. */
   readonly recovery: number
   /** The replica itself. */
   readonly self: RaftPeer
@@ -17,11 +17,11 @@ export interface LineageRequest {
 }
 
 /**
- * Records a replica's lineage (its recovery number) before a start. Each recovery of a cluster begins a new lineage. A new replica takes the
- * lineage of the cluster that it joins, and an existing member keeps its lineage.
+ * Stores a replica's recovery number before a start. The number counts how often its cluster was recovered from a single replica.
+ * A new replica takes the number of the cluster that it joins. An existing member keeps its own.
  *
- * A recovery first stores the request, and counts as done once the replica is the only voter on disk. So a crash leaves either
- * the old lineage or the new one.
+ * A recovery first saves the new number as pending, and then makes this replica the only voter on disk. The pending number takes effect
+ * only after that second step, so the number matches the voters even after a crash.
  * @returns the recovery number with which rqlited starts
  */
 export const prepareLineage = async (directory: string, request: LineageRequest): Promise<number> => {

@@ -8,8 +8,8 @@ export const isOfMember = ({ kind }: ReplicaStart): boolean =>
   kind === 'restart' || kind === 'rejoin' || kind === 'recover'
 
 /**
- * Decides how to start a replica, from the request and the state of its directory. A member restarts. An interrupted first start
- * is repeated; rqlited accepts that even if the cluster already lists the replica.
+ * Decides how to start a replica, from the request and the state of its directory. A replica that already belongs to its cluster restarts.
+ * If its bootstrap or join was interrupted, it repeats that step. rqlited allows this even if the cluster already lists the replica.
  * @returns undefined if the replica should have Raft state, but has none
  */
 export const startOf = async (
