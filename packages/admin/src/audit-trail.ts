@@ -69,7 +69,7 @@ export class AuditTrail {
   }
 }
 
-/** Returns an operation's audit action. `reservations` is audited only if it releases names, and not as a poll or a step of `restoreNetwork`. */
+/** The action to log for an operation, if any. `reservations` is logged only if it releases names: other calls are polls or part of `restoreNetwork`. */
 const actionOf = (operation: Operation): AuditAction | undefined => {
   if (operation.op !== 'reservations') return OPERATIONS[operation.op].audit
   return operation.release?.length ? 'releaseNames' : undefined
@@ -103,7 +103,7 @@ export const aboutCall = ({ from, request, principal }: Call): About => {
 /** Database names in the audit log are truncated to this length. Only invalid names are longer. */
 const DATABASE_MAX_CHARS = 80
 
-/** Settings changes and released names are truncated to this length in the log. A change is not validated yet, so it may have many labels. */
+/** The log truncates a settings change or a list of released names to this length. Invalid changes are logged too, and may have very many labels. */
 const CHANGE_MAX_CHARS = 1_500
 /** The order in which settings are logged. Labels come last, so that truncating a long entry removes only labels. */
 const LABELS_LAST = [...SETTING_NAMES.filter((name) => name !== 'labels'), 'labels']

@@ -32,7 +32,7 @@ export const listJobs = async (
 ): Promise<JobList> => {
   const { principal, hops } = context
   const { job, state, limit = LIMITS.jobsListedDefault } = operation
-  // Listing needs the `admin` scope, because it reveals job ids. With an id, any credential for the database can cancel the job.
+  // Listing needs the `admin` scope, because it reveals job ids. Anyone with a job's id and any credential for its database can cancel the job.
   if (job === undefined) authorize(principal, 'admin')
   const members = hops > 0 ? [] : (coordinator.roster?.members ?? [])
   const others = members.map(({ peerId }) => peerId).filter((peerId) => peerId !== network.peerId)
@@ -46,7 +46,7 @@ export const listJobs = async (
   return { jobs: all.sort(inListOrder).slice(0, limit), unreachable: others.filter((peerId) => !answers.has(peerId)) }
 }
 
-/** The running jobs of the caller's app on all nodes, for the node's own checks. It uses a new deadline, because the request may have ended. */
+/** Lists the app's running jobs on all nodes, for internal use. It sets its own deadline, because the caller's request may already have ended. */
 export const runningJobsOfApp = async (
   node: JobListComponents,
   context: RequestContext,

@@ -48,7 +48,7 @@ export const serveJob = async (
   }
 }
 
-/** @throws DbClusterError `TRANSFER_NOT_FOUND` if the job or its file is gone, or if the principal may not access the job */
+/** Returns a job of this node. @throws DbClusterError `TRANSFER_NOT_FOUND` if the job or its file is gone, or if the principal may not access it */
 const findJob = (jobs: JobRunner, { principal }: RequestContext, transfer: string): Job => {
   const job = jobs.get({ app: principal.app, job: jobOfTransfer(transfer) })
   const hasLostFile = job?.info.kind === 'export' && job.info.state === 'done' && !job.isActive

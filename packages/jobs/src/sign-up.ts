@@ -31,8 +31,8 @@ type Components = JobComponents & SignUpKeyComponents & { readonly jobs: JobRunn
 const POLL_MS = 100
 
 /**
- * Creates a database with an install job, and waits for the job. The database's metadata stores a hash of the sign-up request.
- * So every node recognises a repeated sign-up while the database exists, even if the job's node is gone.
+ * Serves a sign-up: a request to create a database, optionally from a template. It starts an install job, and waits for the job.
+ * The database's record stores a hash of the request. So while the database exists, any node recognises a repeat, even if the job's node is gone.
  * @throws DbClusterError `CONFLICT`, `OUTCOME_UNKNOWN`, `DATABASE_NOT_FOUND` if the template is missing, or any error of the install job
  */
 export const signUp = async (
@@ -47,13 +47,13 @@ export const signUp = async (
   } catch (thrown) {
     const { code, message, hint, details } = toDbClusterError(thrown)
     if (details?.job === undefined) throw thrown
-    // Remove the job's id from the error, so that the client may retry the sign-up with a new job.
+    // Remove the job's id, because it marks the error as the job's final outcome. The client may retry a sign-up, which starts a new job.
     const { job: _, ...rest } = details
     throw new DbClusterError(code, message, { hint, details: rest, cause: thrown })
   }
 }
 
-/** Serves one sign-up request, on the node that the client reached or on a node that has the template database. */
+/** Serves one request to create a database. It runs on the node that the client reached, or on a node that has the template database. */
 class SignUpRequest {
   readonly #node: Components
   readonly #context: RequestContext
@@ -71,7 +71,7 @@ class SignUpRequest {
     if (source !== undefined) authorize(context.principal, 'read', source)
     if (operation.key !== undefined) checkManagesKeys(context.principal)
     const settings = readFirstSettings(context, operation, node)
-    // The hash omits the expiry, because callers recompute it for each call.
+    // Hash the request to recognise repeats. Leave `expires_at` out, because a caller may compute a new expiry time for each repeat.
     const { expires_at: _, ...lasting } = settings
     const text = canonicalText([this.#name, source ?? null, owner ?? null, lasting])
     this.#mark = { digest: createHash('sha256').update(text).digest('hex').slice(0, 32), call }
@@ -93,7 +93,7 @@ class SignUpRequest {
     return fromPresent(node, context, from, (source) => this.#make(source))
   }
 
-  /** Refreshes the record, because this node may have missed a deletion. An empty change of settings fetches the record from a majority. */
+  /** Fetches the database's record from a majority, because this node may have missed a deletion. A `changeSettings` that changes nothing does that. */
   async #catchUp(): Promise<void> {
     const { coordinator } = this.#node
     const known = coordinator.database(this.#name)
@@ -104,7 +104,7 @@ class SignUpRequest {
     })
   }
 
-  /** The current database of this name, if any. @throws DbClusterError `CONFLICT` if a late retry would recreate a deleted database */
+  /** Returns the database's record, if it exists. @throws DbClusterError `CONFLICT` if this call already created it and it was deleted since */
   #record(): DatabaseRecord | undefined {
     const record = this.#node.coordinator.record(this.#name)
     if (record?.established !== true) return undefined
@@ -129,7 +129,7 @@ class SignUpRequest {
     return this.#resultOf(record)
   }
 
-  /** Whether a connected node is already installing a database of this name. A second job on this node would fail. */
+  /** Whether another connected node is already creating this database. If so, this node must wait, because its own job would fail. */
   #isMadeElsewhere(): boolean {
     const { coordinator, network } = this.#node
     const record = coordinator.record(this.#name)
@@ -137,7 +137,7 @@ class SignUpRequest {
     return network.connectedPeers().includes(record.decree.replicas[0]?.peerId ?? '')
   }
 
-  /** Starts the job, or joins the running job of an earlier attempt. Polling its status prevents the runner from cancelling it as idle. */
+  /** Starts the install job, or joins that of an earlier attempt, and polls until it ends. Without the polls, the job would be cancelled as idle. */
   async #runJob(source: Source): Promise<void> {
     const { jobs } = this.#node
     const { principal, deadline } = this.#context
@@ -159,7 +159,7 @@ class SignUpRequest {
     })
   }
 
-  /** @throws DbClusterError `CONFLICT` */
+  /** Builds the response once the database exists. @throws DbClusterError `CONFLICT` if a request with other parameters created the database */
   async #resultOf({ decree }: DatabaseRecord): Promise<CreateResult> {
     const { database } = this.#operation
     if (decree.signUp?.digest !== this.#mark.digest) throw nameTaken(database)

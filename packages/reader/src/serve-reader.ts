@@ -54,7 +54,8 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
     const response = read(job)
     if (performance.now() - startedMs <= SLOW_READ_MS) return response
     isBehindSlowRead = true
-    // Stop skipping reads after the current batch. The channel handles a batch synchronously, so the microtask runs only after the batch.
+    // Skip the remaining reads that arrived together with this slow one, so that the pool can give them to another process.
+    // The channel handles those reads synchronously, so this microtask resets the flag only after the last of them.
     queueMicrotask(() => {
       isBehindSlowRead = false
     })

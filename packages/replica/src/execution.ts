@@ -11,7 +11,7 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   readonly dialect: Dialect
   readonly database: LocalDatabase
   readonly clusterId: string
-  /** The subject of the request's credential, for the history. */
+  /** Who sent the request: the subject of its credential. The history records it with each write. */
   readonly caller: string
   /** Whether foreign keys are enforced. This is the setting from the database's creation, unless this transaction turns them off. */
   readonly foreignKeys: boolean
@@ -19,10 +19,10 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   readonly suspendsForeignKeys?: boolean
   /** The network's level, which says which messages and storage formats all members support. */
   readonly level: number
-  /** Absent if the database has no size limit, or if the request only reads. */
+  /** The size limit that writes must respect. Absent if the database has no limit, or if the request only reads. */
   readonly sizeLimit?: SizeLimit
   readonly deadline: Deadline
-  /** The statements of the request. The execution records in each statement how long it ran. */
+  /** The statements of the request. The run time of each statement is recorded in these objects. */
   readonly timed: readonly Timed[]
   /** Waits for one of the caller's slots in the `FairScheduler`. @returns a function that frees the slot */
   takeSlot(): Promise<() => void>

@@ -1,8 +1,8 @@
 import type { Principal } from '@dbcluster/protocol'
 
-/** The number of slots for concurrent requests that the active callers share. It is large enough to keep rqlited busy. */
+/** How many requests run at once when several callers compete. Each request takes one slot. The number is large enough to keep rqlited busy. */
 export const SLOTS = 16
-/** A running request loses its slot after this time, so that a slow read or a wait for a quorum does not block other requests. */
+/** After this time, a request frees its slot but keeps running. So a slow read or a wait for a quorum does not block other requests. */
 const BUSY_MS = 500
 /** A caller counts as active for this long after its last request. */
 const PRESENT_MS = 1_000
@@ -24,7 +24,7 @@ export class FairScheduler {
   readonly #busy = new Set<Slot>()
   /** The queue of waiting requests for each caller. The first caller in the map gets the next free slot. */
   readonly #waiting = new Map<string, Set<() => void>>()
-  /** The caller and time of the latest request. `#lastOther` has the same for the latest request of a different caller. */
+  /** `#last` is the latest request. `#lastOther` is the latest request of any other caller. Together they show whether a caller is alone. */
   #last: Slot | undefined
   #lastOther: Slot | undefined
   #timer: NodeJS.Timeout | undefined
@@ -59,7 +59,7 @@ export class FairScheduler {
   #mayStart(caller: string): boolean {
     if (this.#waiting.has(caller)) return false
     if (this.#busy.size < SLOTS && this.#waiting.size === 0) return true
-    // Start at once if the caller uses less than its share of the slots, even if another caller took all slots while it was the only caller.
+    // A caller below its fair share starts at once, even if no slot is free. Another caller may have taken all slots while it had no competition.
     const busy = Array.from(this.#busy, (slot) => slot.caller)
     const callers = new Set([...busy, ...this.#waiting.keys(), caller]).size
     return busy.filter((other) => other === caller).length < Math.floor(SLOTS / callers)

@@ -72,7 +72,7 @@ export class Operations {
     this.transactions.close()
   }
 
-  /** @param fallback if given, rqlited answers the reads that the file cannot answer */
+  /** Answers a read from the replica's SQLite file. @param fallback if given, it is used to ask rqlited when the file cannot answer */
   async #read(request: DataRequest, operation: ReadOperation, fallback?: Execution): Promise<unknown> {
     const { record, statements, deadline, principal } = request
     const { reader, limits } = this.#components

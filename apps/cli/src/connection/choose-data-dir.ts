@@ -47,7 +47,7 @@ export const chooseDataDir = async (
   })
 }
 
-/** Returns the data directory of the first running node. If all are stopped, it uses the first node, so that the later error names a directory. */
+/** Returns the data directory of the first running node. If none runs, returns that of the first node, so that the connection error can name it. */
 const runningNode = async ({ nodes }: ClusterFile): Promise<string> => {
   const dataDirs = nodes.map(({ data_dir }) => data_dir)
   for (const dataDir of dataDirs) if ((await ownerOf(dataDir)) !== undefined) return dataDir

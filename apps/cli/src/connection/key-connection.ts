@@ -23,7 +23,7 @@ export interface ProcessInit extends Environment {
 
 export type ConnectionInit = ConnectionOptions & ProcessInit
 
-/** Sends one operation to the network. An operator passes `app`; a gateway takes the app from the credential. */
+/** Sends one operation to the network. `app` applies only to an operator's connection to a node. A gateway takes the app from the credential. */
 export type AskNetwork = <O extends OperationName>(
   operation: OperationOf<O>,
   app?: string,
@@ -33,7 +33,7 @@ const TIMEOUT_MS = 30_000
 
 /**
  * Runs `task` with a connection to the network. With `url`, it connects to a gateway. Otherwise it connects to a local node as an operator.
- * @param init `needs` describes the required credential for an error message. With `app`, a gateway refuses the credentials of other apps
+ * @param init `needs` names the required credential in the error for a missing one. If `app` is set, the credential must belong to that app
  * @throws DbClusterError `CONFIG_INVALID`, `KEY_MISSING`, `NODE_UNREACHABLE`
  */
 export const withNetwork = async <T>(
@@ -54,7 +54,7 @@ export const withNetwork = async <T>(
   }
 }
 
-/** @throws DbClusterError `CONFIG_INVALID` if DBCLUSTER_API_KEY is not set */
+/** Returns the credential for a gateway. @throws DbClusterError `CONFIG_INVALID` if DBCLUSTER_API_KEY is not set */
 export const requireCredential = (credential: string | undefined, what: string): string => {
   if (credential !== undefined && credential !== '') return credential
   throw new DbClusterError('CONFIG_INVALID', `a gateway needs ${what}`, {

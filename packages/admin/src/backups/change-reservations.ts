@@ -10,7 +10,7 @@ export interface ReservationComponents extends Pick<AdminComponents, 'coordinato
 
 /**
  * Reserves or releases database names on all nodes, because any node can create a database.
- * An empty change only returns the reserved names that callers have tried to use.
+ * Without `reserve` and `release`, it changes nothing, and only reports which reserved names clients have tried to use.
  * @throws DbClusterError `INSUFFICIENT_NODES` if a node is down when reserving; `OUTCOME_UNKNOWN` if a node has not confirmed the change
  */
 export const changeReservations = async (

@@ -42,7 +42,7 @@ export const restorableOnceRemoved = async (
   const { deadline, hops } = context
   const spareMs = Math.max(deadline.leftMs() - REMOVAL_WITHIN_MS, deadline.leftMs() / 2)
   for (;;) {
-    // Read the record before the search, because the search may miss a replica that is removed while it runs.
+    // Read the record before calling `find`. A record read afterwards could show a replica as removed although `find` ran too early to see it.
     const record = node.coordinator.record(internalName(context.principal.app, database))
     const found = await find(node, context, database)
     const isFirstOwn = record?.decree.generation === firstGenerationOf(context.principal, database) && !record?.deleted
@@ -68,8 +68,8 @@ const isBeingRemoved = (
 }
 
 /**
- * The nodes whose last report is about a replica of the previous database with this name. A node without a replica of the new database
- * is included only while the store lacks the final backup, because such a node never updates its report.
+ * The nodes that may still hold a replica of the replaced database, according to their entries in `record.replicas`.
+ * A node with no replica of the new database never updates its entry. So it counts only while the final backup is missing (`awaitsLastCopy`).
  */
 const formerHolders = (record: DatabaseRecord, awaitsLastCopy: boolean): readonly string[] =>
   Object.entries(record.replicas)

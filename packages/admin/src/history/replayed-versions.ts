@@ -1,4 +1,7 @@
-/** Finds the data versions (see `entries/data-version.ts` in `@dbcluster/replica`) in a history. Keep old SQL patterns: stored entries contain them. */
+/**
+ * Finds the data versions that history entries set and expect, by matching the SQL of `entries/data-version.ts` in `@dbcluster/replica`.
+ * If that SQL changes, keep the old patterns here too, because stored entries still contain the old SQL.
+ */
 import { open } from 'node:fs/promises'
 import type { HistoryRecord } from '@dbcluster/protocol'
 import { decodeCommand, type ReplayEntry } from '@dbcluster/rqlite'
@@ -31,7 +34,8 @@ export async function* withVersions(records: AsyncIterable<HistoryRecord>): Asyn
 }
 
 /**
- * Repairs the data version in a backup image. Release 0.3.0 stored 0 for a sleeping database, so this writes the version that the next commit expects.
+ * Repairs a backup image whose data version is 0, which release 0.3.0 stored when it backed up a sleeping database.
+ * It sets the version that the next commit in the history expects, so that this commit succeeds in a replay.
  * @param records the history after the image
  * @returns warnings for the user
  */
@@ -61,8 +65,8 @@ interface Check {
 }
 
 /**
- * Finds a commit that expects a data version that no earlier record has set. That version must be the one of the backup image.
- * The search ends at the first write that certainly took effect. A commit with a known outcome is preferred.
+ * Infers the data version of the backup image. If a commit expects a version that no record before it has set, the image had that version.
+ * The search prefers a commit whose outcome is known. It ends at the first write that certainly took effect, because that replaced the version.
  */
 const firstCheck = async (records: AsyncIterable<HistoryRecord>): Promise<Check | undefined> => {
   const later = new Set<number>()

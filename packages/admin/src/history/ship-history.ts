@@ -17,7 +17,7 @@ import type { StoreComponents } from '../components.js'
 const SHIP_WITHIN_MS = 5_000
 
 /**
- * Asks a node whose replica has every write to send the database's last writes to the backup store. It wakes no database.
+ * Sends a database's last writes to the backup store, without waking the database. A node whose replica has every write does the upload.
  * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`, `BACKUP_STORE_FAILED`
  */
 export const shipHistory = (
@@ -65,7 +65,7 @@ export const shipLastWrites = async (
   )
 }
 
-/** Like {@link shipLastWrites}, for deleted and replaced databases of this name whose newest copies are in quarantine. */
+/** Sends the last writes of deleted or replaced databases to the backup store. The writes come from those `copies` that are in a quarantine. */
 export const shipQuarantined = async (
   node: StoreComponents,
   context: RequestContext,

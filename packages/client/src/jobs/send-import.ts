@@ -9,7 +9,7 @@ import { JOB_OPTIONS, type JobOptions, runJob } from './run-job.js'
 
 /** How many parts the client sends at once. The node keeps them in memory. */
 const PARTS_AT_ONCE = 2
-/** The interval of keep-alive requests while a slow source fills a part. They are needed because a node cancels a job after a minute of silence. */
+/** How often the client sends a keep-alive request while it reads a slow source. A node cancels a job that gets no request for a minute. */
 const KEEP_ALIVE_MS = 20_000
 
 /** Options to send, watch or cancel an import. */

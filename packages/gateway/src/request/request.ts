@@ -6,7 +6,7 @@ export type RequestHeaders = Pick<Headers, 'get'>
 /** Calls the listener if the client disconnects before it has the response. Returns a function that stops listening. */
 export type OnDisconnect = (listener: () => void) => () => void
 
-/** A request as guards and handlers see it, whether it came through Hono or through the shortcut that bypasses Hono. */
+/** A request as guards and handlers see it. It has the same form whether the web framework (Hono) routed it or the fast path did. */
 export interface HttpRequest {
   readonly requestId: string
   readonly method: string
@@ -33,7 +33,7 @@ export interface HttpResponse {
   readonly headers: Readonly<Record<string, string>>
   /** If the body is a stream, each chunk is sent as soon as it is produced. */
   readonly body: string | Uint8Array | ReadableStream<Uint8Array>
-  /** Whether the client may retry the request if this response is dropped. @default the setting of the route */
+  /** Whether the request is safe to repeat if the gateway drops this response because too many are unread. @default the setting of the route */
   readonly isRepeatable?: boolean
 }
 

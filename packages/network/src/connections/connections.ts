@@ -28,12 +28,12 @@ export interface ConnectionsParts {
   readonly disconnected: Listeners<[peerId: string]>
 }
 
-/** The connections of the running host, by peer. On a node, a peer counts as connected once both sides have proven that they are members. */
+/** Tracks this process's libp2p connections by peer. On a node, a peer counts as connected once both sides have proven that they are members. */
 export class Connections {
   /** Undefined while the host is stopped. */
   libp2p: Libp2p | undefined
   readonly #parts: ConnectionsParts
-  /** The sorted ids of the connected peers. They are cached, because every request reads them, and libp2p would encode each id again. */
+  /** The sorted ids of the connected peers. Every request reads them, so they are cached: asking libp2p would convert each id to a string again. */
   #peers: readonly string[] = []
 
   constructor(parts: ConnectionsParts) {
@@ -58,7 +58,8 @@ export class Connections {
   }
 
   /**
-   * @param patience `shared` allows one dial timeout in total; `each` multiplies the timeout by the number of known addresses
+   * Returns an open connection to the peer, and dials the peer if there is none.
+   * @param patience with `shared`, all addresses share one dial timeout. With `each`, the timeout is multiplied by the number of addresses
    * @throws if the peer cannot be reached at any known address before the timeout
    */
   async connect(peerId: string, patience: Patience = 'shared'): Promise<Connection> {

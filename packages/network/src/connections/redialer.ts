@@ -85,9 +85,9 @@ export class Redialer {
     if (wanted === undefined || !this.#running || wanted.dialling || connections.isConnected(peerId)) return
     clearTimeout(wanted.timer)
     wanted.dialling = true
-    // Every second dial gives each address its own timeout. libp2p tries the addresses in order, so an old address that drops packets
-    // could use up a shared timeout. The other dials share one timeout and so end sooner, which lets them reconnect quickly
-    // when a peer returns to its first address.
+    // Alternate between a short timeout (`shared`) and a long one (`each`). libp2p tries a peer's addresses in order.
+    // The long timeout lets it reach the later addresses even if an outdated address drops packets.
+    // The short timeout ends a dial sooner, so the next dial quickly finds a peer that is back at its first address.
     connections
       .connect(peerId, wanted.failures % 2 === 1 ? 'each' : 'shared')
       .catch((error: unknown) => this.#failed(peerId, wanted, error))

@@ -17,7 +17,7 @@ import { PeerMap } from '../peers/peer-map.js'
 import type { Protocols } from './protocols.js'
 import type { Requests } from './requests.js'
 
-/** Every node answers this protocol, for members and for applications. */
+/** The libp2p protocol for health checks. Every node answers it, whether the check comes from another node or from an application. */
 const HEALTH_PROTOCOL = '/dbcluster/health/1'
 const NOTHING = new Uint8Array(0)
 
@@ -47,7 +47,7 @@ export class HealthChecker {
   readonly #parts: HealthCheckerParts
   readonly #peers: PeerMap<Checked>
   readonly #madeAtMs = performance.now()
-  /** How late this process's own timer has fired recently. Health checks get a longer timeout after such delays. */
+  /** How late this process's timers have fired recently. Such delays extend the timeout of health checks, so that peers are not blamed for them. */
   readonly #ownDelay = new RecentDelay()
   #timer: NodeJS.Timeout | undefined
 

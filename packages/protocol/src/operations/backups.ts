@@ -35,7 +35,7 @@ export interface BackupOperations {
     output: TransferStatus
   }
 
-  /** Starts a job that reads all backups of a database, and opens the latest backup. */
+  /** Starts a job that verifies the backups of a database. It reads all of them, and opens the latest one as a database. */
   checkBackups: {
     traits: { scope: 'admin'; repeatable: true; http: 'POST /v1/transfers/check' }
     input: JobInput
@@ -87,9 +87,9 @@ export interface BackupOperations {
  */
 type EarlierNetwork = RandomId
 
-/** Selects from the list of backups. Filters by labels and by status select only databases that exist. */
+/** The filters for the list of backups. A filter by label or by status never matches a deleted database. */
 export interface BackupListRequest extends ListRequest {
-  /** False: only deleted databases. True: only the others. @default both @level 3 @guess deleted */
+  /** If true, lists only existing databases. If false, lists only deleted databases. @default both @level 3 @guess deleted */
   readonly exists?: boolean
 }
 
@@ -100,10 +100,10 @@ export interface ReservationsChange {
   readonly release?: 'all' | ReservedNames
 }
 
-/** @maxItems LIMITS.reservedNames */
+/** A list of full database names, such as `myapp_users`. @maxItems LIMITS.reservedNames */
 type ReservedNames = ShortText[]
 
-/** The reserved names after a change. */
+/** The result of reserving or releasing database names. */
 export interface Reservations {
   /** The reserved names that a caller has tried to use. */
   readonly requested: readonly string[]
@@ -128,7 +128,7 @@ export interface RestorePreview {
 export interface RestoredNetwork {
   /** Id of the network that is gone. */
   readonly network: string
-  /** The time at which the network's record was backed up (RFC 3339). */
+  /** When the lost network last backed up its list of databases and API keys (RFC 3339). */
   readonly taken_at: string
   /** The number of the lost network's API keys, including revoked keys. Valid keys stay valid, and revoked keys stay revoked. */
   readonly keys: number

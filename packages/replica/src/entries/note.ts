@@ -10,14 +10,14 @@ export const SHOWN_SQL_MAX_CHARS = 4_000
 /** One {@link Note} stores at most this many characters of original SQL. The history shows the remaining statements in their rewritten form. */
 const TEXTS_MAX_CHARS = 64 * 1024
 
-/** Matches the PRAGMAs that end each write request. They can safely carry the note: SQLite never stores their text, and callers cannot send them. */
+/** Matches the PRAGMA that ends a write request. The note is appended to it, because SQLite never stores its text and callers cannot send it. */
 const CARRIER = 'PRAGMA (?:application_id=\\d+|foreign_keys=(?:ON|OFF))'
 const WITHOUT_NOTE = new RegExp(`^${CARRIER}$`)
 const WITH_NOTE = new RegExp(`^${CARRIER} /\\*dbcluster1 ([\\w-]+)\\*/$`)
 
 /** The position and the origin of one write statement in a request to rqlited. */
 export interface NotedWrite {
-  /** The index of the SQL text that contains the write. */
+  /** A request to rqlited is a list of SQL texts. This is the index of the text that contains the write. */
   readonly at: number
   /** The number of characters before the write in its SQL text. */
   readonly before: number
@@ -26,7 +26,7 @@ export interface NotedWrite {
   readonly caller: string
   /** The caller's original SQL, if the node has rewritten it. A text longer than {@link SHOWN_SQL_MAX_CHARS} was truncated. */
   readonly written: string | undefined
-  /** How many arguments at the start of the list came from the caller. -1 if the arguments match only the rewritten SQL. */
+  /** How many of the statement's arguments are the caller's. They come first. -1 if the rewrite has renumbered or removed arguments. */
   readonly argumentCount: number
 }
 
@@ -39,7 +39,10 @@ export interface Note {
   readonly writes: readonly NotedWrite[]
 }
 
-/** Run-length encoding of `count` similar writes that are `step` statements apart. `caller` and `text` are list indexes; a `text` of -1 means none. */
+/**
+ * Run-length encoding of `count` writes that differ only in their position: each is `step` statements after the previous write.
+ * `caller` and `text` are indexes into `callers` and `texts` of {@link Stored}. `text` is -1 if no original SQL is stored.
+ */
 type Run = [count: number, step: number, before: number, after: number, caller: number, text: number, args: number]
 type Stored = [id: string, isGroup: 0 | 1, callers: string[], texts: string[], runs: Run[]]
 
@@ -96,7 +99,7 @@ const pack = ({ id, isGroup, writes }: Note): Stored => {
   return [id, isGroup ? 1 : 0, [...callers.keys()], [...texts.keys()], runs]
 }
 
-/** @throws Error if the note does not fit the statements */
+/** Decodes a stored note. @throws Error if the note is malformed, or refers to a statement that the request does not have */
 const unpack = ([id, isGroup, callers, texts, runs]: Stored, statements: readonly unknown[]): Note => {
   if (![id, ...callers, ...texts].every((text) => typeof text === 'string')) throw new TypeError('not a text')
   const writes: NotedWrite[] = []
@@ -105,7 +108,7 @@ const unpack = ([id, isGroup, callers, texts, runs]: Stored, statements: readonl
     for (let made = 0; made < count; made += 1) {
       at += step
       const caller = callers[callerAt]
-      // A repeat with step 0 is invalid, because two writes in the same SQL text cannot have the same offsets.
+      // Reject a run of several writes with a `step` of 0, because they would all be at the same position in the same SQL text.
       const isRepeated = step === 0 && made > 0
       if (caller === undefined || statements[at] === undefined || isRepeated) throw new RangeError('no such place')
       writes.push({ at, before, after, caller, written: texts[text], argumentCount })

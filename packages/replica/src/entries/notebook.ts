@@ -7,7 +7,7 @@ import { noteIdIn, withNote } from './note.js'
 import { entryOutcome, failedOutcome, notedWrites, type SentWrites } from './sent-writes.js'
 import { UNDO } from './write-units.js'
 
-/** The estimated memory of one outcome without its results, and of each result. */
+/** Estimates of memory use: a remembered outcome takes OUTCOME_BYTES, plus RESULT_BYTES for each statement result in it. */
 const OUTCOME_BYTES = 256
 const RESULT_BYTES = 8
 /** {@link Notebook.annotate} yields to the event loop after this much work, so that other requests can run. It yields only between entries. */
@@ -31,7 +31,7 @@ export class Notebook {
   /** A random prefix, so that ids are unique across nodes and restarts. */
   readonly #idPrefix = randomBytes(9).toString('base64url')
   #count = 0
-  /** The requests that wait for rqlited's response. The map is bounded, because each request has a waiting caller, and the node limits those. */
+  /** The requests that wait for rqlited's response, by note id. The map needs no size limit, because the node limits its concurrent requests. */
   readonly #pending = new Map<string, Promise<unknown>>()
   #newer = new Map<string, EntryOutcome>()
   #older = new Map<string, EntryOutcome>()
@@ -42,7 +42,7 @@ export class Notebook {
     this.#waitMaxMs = waitMaxMs
   }
 
-  /** Adds the note that names the callers to a request, and sends the request. @returns the promise that `execute` returns */
+  /** Appends a note (an SQL comment that names the callers) to a request, and sends it with `execute`. @returns the promise of `execute` */
   send(statements: readonly RqliteStatement[], sent: SentWrites, execute: Execute): Promise<readonly RqliteResult[]> {
     this.#count += 1
     const id = `${this.#idPrefix}${this.#count.toString(36)}`
@@ -102,8 +102,9 @@ export class Notebook {
 }
 
 /**
- * Whether an entry is a trial: a transaction whose last statement always fails. A replay can skip it, because it changes only the connection's
- * last rowid and the clock that triggers read. Later entries never rely on those two values, because a restart of rqlited also resets them.
+ * Whether an entry is a trial: a transaction whose last statement fails on purpose, to roll it back. A replay can skip a trial.
+ * Only two effects survive the rollback: the connection's last rowid, and the clock value that triggers read.
+ * Later entries never rely on either value, because a restart of rqlited resets both.
  */
 const isTrial = ({ isTransaction, statements }: DecodedCommand): boolean =>
   isTransaction && statements.at(-1)?.sql === UNDO.sql

@@ -7,9 +7,9 @@ import { explainMarker, tooLarge, withoutIndex } from '../failures.js'
 import type { HeldLease } from '../leases/read-lease.js'
 import { noteOwnTimes } from '../own-time.js'
 
-/** Statements that only read. They see the database at one moment, and share the limits of one result. */
+/** A list of read-only statements. They all see the same snapshot, and the limits on rows and bytes apply to their results together. */
 export interface Reads extends Pick<ReadsJob, 'statements' | 'stopsAtFailure' | 'schema'> {
-  /** The same statements as the client sent them. Absent for the node's own reads. */
+  /** The client's statements from which `statements` were made. Their run times are recorded here. Absent for the node's own reads. */
   readonly checked?: readonly CheckedStatement[]
 }
 
@@ -21,7 +21,7 @@ export type ReadSource = (reads: Reads) => Promise<readonly RowsOutcome[] | unde
 
 /** The reader, the result limits and the deadline for a read. */
 export interface ReadContext {
-  /** Each method may decline a read by returning undefined. */
+  /** Runs statements on the SQLite file. A method returns undefined if this reader cannot serve the read. */
   readonly reader: {
     read(task: ReadJob, caller: Caller, times: number[]): Promise<JsonRows | undefined>
     readTogether?: DatabaseComponents['reader']['readTogether']
@@ -95,7 +95,7 @@ const failedRead = (
     case 'bytes':
       throw tooLarge(`more than ${bytesMax} bytes, the limit (sql.max_result_size of the node)`, false)
     case 'killed':
-      // Do not report OVERLOADED: the router would retry, and each attempt would kill two more reader processes.
+      // The read has killed its reader process. Use an error that the router does not retry, because each retry would kill two more processes.
       throw new DbClusterError('RESULT_TOO_LARGE', `the read needs more memory than a reader may have: ${message}`, {
         hint: 'read fewer rows at a time, and compute smaller values',
       })

@@ -42,19 +42,18 @@ import { RetryHints } from './retry-hints.js'
 
 const NOTHING_KNOWN: KnownSchema = new Map()
 
-/** The size limit of a rewritten statement. It is higher than the caller's limit, because each row of an `INSERT` may get extra values. */
+/** The size limit of a rewritten statement. It exceeds the limit for a caller's SQL, because the rewrite may add values to each row of an `INSERT`. */
 const limits = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
 
-/** The limit for all random values of a request, which become part of its entry in the Raft log. */
+/** The most bytes of random values that the node generates for one request. The values are stored in the request's Raft log entry. */
 const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
 
-/** The error codes for SQL that rqlited's SQLite cannot compile or compute. In a batch, only that statement fails, as with SQLite's own errors. */
+/** If rewriting a statement fails with one of these codes, the rest of its batch still runs. They mean that rqlited's SQLite cannot run the SQL. */
 const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
 
-/** DDL statements that can change the columns of `SELECT *`, and that can fail on the real rows although they succeed on an empty copy. */
+/** Matches DDL that can change the columns of `SELECT *`. Such DDL may succeed on an empty copy of the schema, yet fail on the real rows. */
 const MAY_FAIL_ON_ROWS = /^(?:ALTER|DROP) TABLE$/
 
-/** How statements are sent. */
 interface WriteOptions {
   readonly atomicity: Atomicity
   /** Present if the statements continue an open transaction. */
@@ -62,26 +61,26 @@ interface WriteOptions {
     readonly state: RewriteState
     /** The schema that the transaction began with. */
     readonly schema: () => Promise<KnownSchema>
-    /** The dialect for the transaction's reads, which run only on its private view. */
+    /** The dialect with which the transaction's reads are rewritten. They need their own, because they run on a private view and not on rqlited. */
     readonly readDialect: Dialect
   }
 }
 
 /** What the rewriter must remember about a transaction's earlier statements to rewrite the later ones. */
 export interface RewriteState {
-  /** The schema after the earlier statements; undefined until a statement needs the schema. */
+  /** The schema as the transaction's statements so far have left it. Undefined until a statement needs the schema. */
   readonly schema: KnownSchema | undefined
   readonly past: ConnectionPast
   readonly hasWrites: boolean
   /** Whether the database has one of the node's internal tables, which reads must hide. */
   readonly hides: boolean
-  /** How many bytes of random values the statements have got so far. */
+  /** How many bytes of random values the rewriter has generated for the transaction so far. */
   readonly drawn: number
 }
 
 export const FIRST_STATE: RewriteState = { schema: undefined, past: NO_PAST, hasWrites: false, hides: false, drawn: 0 }
 
-/** The limit of attempts per request. Each retry corrects a wrong assumption of the rewrite. A few usually suffice for thousands of random values. */
+/** The most attempts per request. Each retry corrects a wrong guess of the rewriter. Even thousands of random values usually need only a few. */
 export const ATTEMPTS_MAX = 100
 
 /** Whether the rewrite of this statement assumes something, such as a row count. If the assumption is wrong, this or a later statement fails. */
@@ -93,13 +92,13 @@ export class Rewriter {
   readonly execution: Execution
   readonly statements: readonly CheckedStatement[]
   readonly options: WriteOptions
-  /** The retry hints by statement index. Most statements never need any. */
+  /** What failed attempts have revealed about each statement, such as its row count. Indexed like `statements`. Most statements need no hints. */
   readonly #hints: RetryHints[] = []
   /** The indexes of the batch's DDL statements that are known to fail. */
   readonly #failing = new Set<number>()
   #failures = 0
   #state = FIRST_STATE
-  /** How many statements got random values for their rows at the last rewrite. */
+  /** How many statements needed random values in the previous call of `rewrite`. They share the budget of random bytes in the next call. */
   #drawing: number | undefined
 
   constructor(execution: Execution, statements: readonly CheckedStatement[], options: WriteOptions) {
@@ -108,7 +107,7 @@ export class Rewriter {
     this.options = options
   }
 
-  /** @returns whether the failure of a statement has shown how to rewrite it better */
+  /** Stores what a statement's error reveals for the next rewrite, such as the real row count. @returns whether the error revealed something new */
   learn(index: number, error: DbClusterError): boolean {
     const isNew = this.#hintsOf(index).learn(error)
     if (isNew) this.#failures += 1
@@ -122,7 +121,7 @@ export class Rewriter {
     return isNew
   }
 
-  /** Makes later rewrites supply as many random values as allowed, wherever the needed number is unknown. */
+  /** Makes later rewrites generate the largest allowed guess of random values for each statement whose row count is unknown. */
   guessHigh(): void {
     this.#failures = Number.POSITIVE_INFINITY
   }
@@ -137,7 +136,7 @@ export class Rewriter {
 
   /**
    * Returns the rewritten form of each statement of the request.
-   * @param way with `withoutView`, the reads of an open transaction are rewritten for rqlited, as in a single request, not for the private view
+   * @param way `withoutView` prepares the reads of an open transaction to run on rqlited. By default, they are prepared for its private view
    * @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex`
    */
   async rewrite(way?: 'withoutView'): Promise<readonly CheckedStatement[]> {
@@ -149,7 +148,7 @@ export class Rewriter {
     const hasWrites = first.hasWrites || statements.some(({ plan }) => !isRead(plan))
     const readDialect = way === undefined ? earlier?.readDialect : undefined
     const staysOnView = ({ plan }: CheckedStatement): boolean => readDialect !== undefined && isRead(plan)
-    // A read must be deterministic only in a transaction with writes, because there its failure would roll the writes back.
+    // Make reads deterministic if their transaction also writes. Otherwise a read could fail on just one replica, and roll the writes back there.
     const fixesReads = transaction && hasWrites
     const isFixed = ({ plan }: CheckedStatement): boolean =>
       fixesReads || !isRead(plan) || (hasWrites && callsUuid(plan))
@@ -215,7 +214,7 @@ export class Rewriter {
         ? alterColumn(plan, { schema, dialect, limits, definitions, triggers, usedChars })
         : undefined
       if (altered !== undefined) {
-        // changes() no longer refers to the caller's last write, because the statements that alter the column overwrite its value.
+        // Record that SQLite's changes() no longer reports the caller's last write. The node's own statements that alter the column overwrite it.
         past = { ...past, changes: false }
         usedChars = altered.usedChars
       }
@@ -275,11 +274,11 @@ export class Rewriter {
 /** Whether a statement calls uuid(). rqlited lacks that function, so the node must supply the values even for a read. */
 const callsUuid = ({ sql }: StatementPlan): boolean => MAY_BE_RANDOM.test(sql) && calledFunctions(sql).includes('uuid')
 
-/** Whether a statement may need retry hints. Most writes need none. `INSERT … SELECT` may, because it can omit a column with a random default. */
+/** Whether the rewriter may have to guess for this statement, which is rare. `INSERT … SELECT` counts, because it can use a random column default. */
 const mayDraw = ({ kind, isInsert, computed, sql }: StatementPlan): boolean =>
   kind === 'ddl' || (isInsert && computed.length > 0) || MAY_BE_RANDOM.test(sql)
 
-/** Whether a DDL statement changes or removes column defaults whose values the node adds to INSERT statements. */
+/** Whether DDL changes or drops a column default that the node computes itself. The node writes such values into each INSERT. */
 const movesDefaults = ({ verb }: StatementPlan, before: KnownSchema, after = before): boolean => {
   const listOf = (schema: KnownSchema): string =>
     JSON.stringify([...schema].flatMap(([name, { defaults }]) => (defaults.length === 0 ? [] : [name, defaults])))

@@ -22,21 +22,24 @@ import {
   TransactionState,
 } from './transaction-state.js'
 
-/** The limits for a node's open transactions and for the bytes of their writes. An app gets half, and a database a quarter ({@link Shares}). */
+/** The most open transactions on a node, and the most bytes of their writes. One app may use half of each limit, and one database a quarter. */
 const OPEN_MAX = 2_000
 const BYTES_MAX = 256 * 1024 * 1024
 /** A transaction without a request for this long is rolled back. */
 const IDLE_MS = 10_000
 /** The shorter idle limit that applies while other writers wait for the transaction. */
 const IDLE_WANTED_MS = 2_000
-/** How long a transaction may keep its database awake while another app waits for a place to wake a database (I10 in docs/architecture.md). */
+/**
+ * A node limits its awake databases, and an open transaction keeps its database awake. So the transaction is rolled back once another app
+ * has waited this long for that database to sleep and make room (I10 in docs/architecture.md).
+ */
 const PLACE_WANTED_MS = 3_000
 /** The longest time that a transaction may stay open. */
 const OPEN_MAX_MS = 60_000
 /** How long a commit may continue after its request has timed out. */
 const COMMIT_GRACE_MS = 10_000
 
-/** How many former transaction names the node remembers, to answer repeated requests. Each response gives a transaction a new name. */
+/** Each response gives a transaction a new name. The node remembers this many outdated names, so that it can answer repeated requests. */
 const NAMES_MAX = 10_000
 
 /** An open transaction, and the resources that it holds on this node. */
@@ -45,7 +48,7 @@ interface Held {
   readonly state: TransactionState
   /** Whether the transaction has timed out and released its resources. */
   isExpired: boolean
-  /** The transaction's name and idle timer. Set only between two requests. */
+  /** The name that the next request must use, and the timer for the idle timeout. Undefined while a request runs. */
   idle: { readonly name: string; timer: NodeJS.Timeout } | undefined
   /** Releases the transaction's resources. Idempotent. */
   end(): void
@@ -57,7 +60,7 @@ interface Held {
  */
 export class Transactions {
   readonly #components: Omit<OpenTransactionComponents, 'hold'>
-  /** The state of each transaction, keyed by its former names. */
+  /** Maps outdated transaction names to the transaction's state, to answer repeated requests. Each response assigns a new name. */
   readonly #states = new LruMap<TransactionState>(NAMES_MAX)
   readonly #idle = new Map<string, Held>()
   readonly #slots = new Shares(OPEN_MAX)
@@ -83,7 +86,7 @@ export class Transactions {
     if (held === undefined && this.#idle.has(transaction)) throw notFound('unknown')
     if (held === undefined) return state.answerAgain(transaction, operation, execution.deadline)
     if (operation.end !== 'commit' || !held.open.hasWriteLock) return this.#run(held, execution, operation, principal)
-    // Give the commit a later deadline than its request, so that the caller can still ask for the outcome after a timeout.
+    // Let the commit continue after its request has timed out, so that it reaches a definite outcome that the caller can look up later.
     const deadline = new Deadline(execution.deadline.leftMs() + COMMIT_GRACE_MS)
     const committing = this.#run(held, { ...execution, deadline }, operation, principal).finally(() => deadline.end())
     return execution.deadline.wait(committing).catch((error: unknown) => {
@@ -111,7 +114,7 @@ export class Transactions {
     const { open, state } = held
     const isCommit = end === 'commit'
     try {
-      // Ignore `immediate` for a read-only credential, because it has no reason to block writers.
+      // An `immediate` transaction takes the write lock at once. Skip this for a read-only credential, which has no reason to block writers.
       if (immediate === true && scope !== 'read') await open.takeWriteLock(execution)
       const { results, failure, isOver } = await open.run(execution, statements as Statement[], isCommit)
       const answer = { results, ...(failure && { failure: toErrorBody(failure) }) }
@@ -128,9 +131,9 @@ export class Transactions {
       const isUnknown = error.code === 'OUTCOME_UNKNOWN'
       if (isCommit && isUnknown) state.settle('inDoubt')
       else state.settle(isCommit && error.details?.applied === true ? 'committed' : 'rolledBack')
-      // Report a plain timeout instead of an unknown outcome if the request was no commit, because rqlited then rolls everything back.
+      // If the deadline has passed, throw a timeout instead of OUTCOME_UNKNOWN. The outcome is known: without a commit, rqlited rolls everything back.
       if (!isCommit && isUnknown) execution.deadline.check()
-      // Replace a retryable error, because the router's retry would only find that the transaction has ended, and the cause would be lost.
+      // Turn a retryable error into a final one. The transaction has ended, so a retry by the router would fail too, and would hide the real cause.
       throw transaction !== undefined && mayRetry(error, !isCommit) ? endedBy(error) : error
     } finally {
       if (held.idle === undefined) held.end()
@@ -151,7 +154,7 @@ export class Transactions {
       return free
     }
     const open = new OpenTransaction({ hold, ...this.#components }, execution, foreignKeys)
-    // This timer also fires in the middle of a request, so that a slow request cannot block other writers beyond the limit.
+    // End the transaction after OPEN_MAX_MS even if a request is running, so that a slow request cannot block other writers for longer.
     const expiry = setTimeout(() => this.#expire(held), OPEN_MAX_MS)
     const end = (): void => {
       clearTimeout(expiry)
@@ -168,7 +171,10 @@ export class Transactions {
     return held
   }
 
-  /** Resumes the idle transaction that a request names. The first name of a two-step commit can also end it, because the client knows no later name. */
+  /**
+   * Resumes the idle transaction that a request names. `commitInSteps` splits a client's commit into two requests, and the client never sees
+   * the new name that is assigned between them. So at that point, a commit or rollback without statements may still use the previous name.
+   */
   #take({ database }: Execution, state: TransactionState, operation: InteractOperation): Held | undefined {
     const { transaction = '' } = operation
     const held =

@@ -2,7 +2,8 @@ import type { ViewOutcome } from '@dbcluster/reader'
 
 /*
  * `EXPLAIN` lists the bytecode of a statement, followed by a routine for each trigger and foreign key action (https://sqlite.org/opcode.html).
- * Query plans cannot be used instead, because they omit these routines. Bytecode differs between SQLite versions, but private views use only one.
+ * `EXPLAIN QUERY PLAN` is not enough, because it omits these routines.
+ * Bytecode differs between SQLite versions. That is harmless here, because it comes from private views, which all use the same version.
  */
 
 /** One row of `EXPLAIN`. */
@@ -45,7 +46,7 @@ export const routinesOf = (explained: ViewOutcome | undefined): readonly Routine
 /** The loops of a routine, sorted by the address of their last instruction. */
 export const loopsOf = (routine: Routine): readonly Loop[] => {
   const sources = new Map(routine.filter(({ opcode }) => OPENS_TABLE.test(opcode)).map((open) => [open.p1, open]))
-  // Skip the last instruction: it jumps back from the routine's setup code, and is not a loop.
+  // Skip the last instruction. SQLite puts setup code at the end and jumps from there back to the start, which only looks like a loop.
   return routine.slice(0, -1).flatMap((last) => {
     const isOverRows = NEXT_ROW.test(last.opcode)
     if (last.p2 > last.address || !(isOverRows || OTHER_JUMP.test(last.opcode))) return []

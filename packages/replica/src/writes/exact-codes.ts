@@ -21,7 +21,7 @@ import { firstFailure, type StatementOutcome } from '../results.js'
  * and a trigger's RAISE can give any message. This module finds the exact code from the schema.
  */
 
-/** Lists each unique key as SQLite's error names it, and the triggers with RAISE. Keys are in the order that SQLite checks them: rowid, then indexes. */
+/** Selects the triggers that use RAISE, and the columns of each unique key as error messages show them. Keys come in SQLite's order of checking. */
 const KEYS_AND_TRIGGERS = {
   sql: `WITH t AS MATERIALIZED (SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0)
     SELECT 'pk', t.name || '.' || c.name, -1 FROM t, pragma_table_info(t.name) AS c
@@ -38,7 +38,7 @@ const UNIQUE = 'UNIQUE constraint failed: '
 /** The constraints of a schema, indexed by their error messages. */
 interface Constraints {
   readonly byMessage: ReadonlyMap<string, ErrorCode>
-  /** The string literals of each RAISE whose message is an expression. Newer versions of SQLite allow such messages. */
+  /** The string literals of each RAISE that computes its message, as newer SQLite versions allow. An error matches if it contains all of them. */
   readonly raisedParts: readonly (readonly string[])[]
 }
 
@@ -51,7 +51,7 @@ type SchemaTexts = RowsResult['rows']
 /** DROP TABLE counts as a change of rows, because its foreign key actions can fire the triggers of other tables. */
 const changesRows = ({ kind, verb }: StatementPlan): boolean => kind === 'write' || verb === 'DROP TABLE'
 
-/** Reads the schema in advance if a batch has ALTER or DROP after a write, because that DDL may remove the constraint that the write violated. */
+/** Reads the schema before a batch in which ALTER or DROP follows a write. If the write violates a constraint, that DDL may remove the constraint. */
 export const schemaToKeep = async (
   execution: Execution,
   statements: Program['statements'],
@@ -65,7 +65,7 @@ export const schemaToKeep = async (
 
 /**
  * Adds SQLite's extended error codes to writes that failed on a duplicate primary key or on a trigger's RAISE.
- * @param program for a batch, `schemaBefore` is the result of {@link schemaToKeep}
+ * @param program the statements that ran. For a batch, set `schemaBefore` to the result of {@link schemaToKeep}
  */
 export const withExactCodes = async (
   execution: Execution,
@@ -106,7 +106,7 @@ interface Step {
   readonly error: DbClusterError | undefined
 }
 
-/** Replays the DDL of a batch on a copy of the earlier schema, and reads the constraints that applied to each failed write. */
+/** Finds the constraints that applied to each failed write of a batch. It replays the batch's DDL on a copy of the schema from before the batch. */
 const constraintsAtEach = async (
   copy: SchemaSource,
   steps: readonly Step[],
@@ -131,7 +131,7 @@ const codeOf = (message: string, { byMessage, raisedParts }: Constraints): Error
     : undefined
 }
 
-/** @param undone the DDL statements of a failed transaction. They were rolled back, so they are replayed before the constraints are read */
+/** Reads the schema's constraints. @param undone rolled-back DDL to replay on a copy first, because it may have defined the violated constraint */
 const constraintsAfter = (execution: Execution, undone: readonly StatementPlan[]): Promise<Constraints> => {
   const load = async (): Promise<Constraints> => {
     const source = schemaAtLeader(execution, undone.length > 0)
@@ -157,7 +157,7 @@ const constraintsOf = (outcome: RowsOutcome | undefined): Constraints => {
   return { byMessage, raisedParts }
 }
 
-/** Extracts the message of each `RAISE(action, message)`. For an expression, it returns the string literals outside of parentheses. */
+/** Extracts the message of each `RAISE(action, message)` in a trigger. If a message is an expression, `parts` has its top-level string literals. */
 const raisedBy = (trigger: string): readonly { readonly parts: readonly string[]; readonly isWhole: boolean }[] => {
   const tokens = significantTokens(trigger)
   const unquoted = ({ start, end, type }: (typeof tokens)[number]): string => {

@@ -9,14 +9,14 @@ import type { StatementOutcome } from '../results.js'
 
 /** The most statements in one group. */
 const GROUP_MAX_STATEMENTS = 128
-/** The approximate limit for the SQL and arguments of a group. The last statement may exceed it. */
+/** A group takes no more statements once its SQL and arguments have reached this many characters. */
 const GROUP_MAX_CHARS = 1024 * 1024
 /** The most statements that can wait in the queue of one database. Further writes fail with `OVERLOADED`. */
 const QUEUE_MAX_STATEMENTS = 4_096
 
 /** The longest time that a commit is delayed so that the callers of the previous commit can add their next writes. */
 const RETURN_LIMIT_MS = 10
-/** Caps the exponential backoff: if waiting for more writes was useless this many times in a row, the next 2^6 = 64 groups are sent at once. */
+/** After n commits in a row have waited in vain for more writes, the next 2^n commits do not wait. This constant is the largest n. */
 const USELESS_WAITS_MAX = 6
 
 /** Sends statements as one entry of the Raft log. */
@@ -54,7 +54,7 @@ export class GroupCommit {
   /** How many of the next groups are sent at once, without waiting for more writes. */
   #waitsToSkip = 0
 
-  /** @param proves returns whether log entries must include the proof, a checksum with which replicas detect a missed write */
+  /** @param proves tells whether to add a checksum (the "proof") to each log entry. Replicas use the checksum to detect a missed write */
   constructor(commit: Commit, proves = (): boolean => false) {
     this.#commit = commit
     this.#proves = proves
@@ -158,8 +158,8 @@ export class GroupCommit {
   }
 
   /**
-   * Delays the next group briefly, because the callers of the last group often write again at once. Without the delay, the callers would split
-   * into two halves that wait for each other's commits. If most callers do not write again, the next groups skip the delay.
+   * Delays the next group briefly, so that the callers that were just answered can add their next writes to it. Otherwise busy callers would
+   * form two groups that take turns, each waiting for the other's commit. If most callers do not write again, the next groups skip the delay.
    * @param answered the size of the last group
    * @param tookMs how long the last commit took. It limits the delay, because waiting longer would cost more than another commit
    */
@@ -184,7 +184,7 @@ export class GroupCommit {
 
 const hasKey = ({ planned }: Queued): boolean => planned.key !== undefined
 
-/** Splits a group into requests in which each write succeeds or fails by itself. A write with an idempotency key needs its own transaction. */
+/** Splits a group so that its writes fail independently. Each write with an idempotency key gets its own transaction. The rest share one request. */
 const apart = (group: readonly Queued[]): readonly (readonly Queued[])[] =>
   [group.filter((one) => !hasKey(one)), ...group.filter(hasKey).map((one) => [one])].filter(({ length }) => length > 0)
 

@@ -15,7 +15,7 @@ const COLUMNS = 80
 /** Node names are truncated to this length, so that the table of nodes fits in the terminal. */
 const NAME_CHARS = 18
 
-/** Formats the result of `dbcluster capacity` for 80 columns. Shows the plan if the user requested a plan, and otherwise the current state. */
+/** Formats the result of `dbcluster capacity` for a terminal of 80 columns. Shows the capacity plan if one was requested, or else the current state. */
 export const describeCapacity = (result: CapacityResult): string => {
   const { plan, basis, silent_nodes: silent } = result
   const leftOut = `The figures leave out ${formatCount(silent.length, 'node')} that did not answer: ${silent.join(', ')}`

@@ -127,7 +127,7 @@ const print = (lines: readonly string[]): void => {
   if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`)
 }
 
-/** Polls for new writes until the process ends. After the first poll, it retries on temporary errors and throws all other errors. */
+/** Polls for new writes until the process ends. Any error in the first poll is thrown. Later polls are retried if the error is temporary. */
 const follow = async (follower: HistoryFollower, onPage: (page: HistoryPage) => void): Promise<never> => {
   onPage(await follower.poll())
   let problem: string | undefined

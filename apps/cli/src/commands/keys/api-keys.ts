@@ -100,7 +100,7 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
       // Accept a whole API key as well as its id, because an operator who finds a leaked key may have only the key itself.
       const wanted = /^dbc_([A-Za-z0-9]+)_/.exec(id)?.[1] ?? id
       const { key } = await withNetwork({ ...init, ...connection }, async (ask) => {
-        // Check that the key exists. The nodes revoke any id, so a typing error would report success and leave a leaked key valid.
+        // Check that the key exists, because the nodes also revoke unknown ids. A mistyped id would report success and leave a leaked key valid.
         const { keys: known } = configured ? { keys: [] } : await ask({ op: 'listKeys' })
         if (!configured && !known.some((one) => one.id === wanted)) throw unknownKey(wanted)
         return await ask({ op: 'revokeKey', id: wanted })

@@ -1,15 +1,15 @@
 import type { ReplicaStart } from '../../arguments/replica-spec.js'
 
-/** How long a replica keeps its whole log after a start. The history writer needs this time to find out what the backup store has. */
+/** How long a replica keeps its whole Raft log after a start. This gives the node time to find out which entries the backup store still lacks. */
 const UNKNOWN_HOLD_MS = 10 * 60_000
 
-/** Tracks each replica's hold: the index after which its log entries must be kept, until the history has archived them. Not stored on disk. */
+/** Tracks which Raft log entries each replica must keep because the history has not archived them yet. This state is only in memory. */
 export class LogHolds {
   readonly #holdsAtFirst: boolean
   readonly #holds = new Map<string, number | undefined>()
   readonly #launchedAtMs = new Map<string, number>()
 
-  /** @param holdsAtFirst whether a replica keeps all log entries until `set` is first called for it, for at most 10 minutes after its start */
+  /** @param holdsAtFirst if true, a replica keeps its whole log after it starts. That ends with its first `set`, or after 10 minutes */
   constructor(holdsAtFirst: boolean) {
     this.#holdsAtFirst = holdsAtFirst
   }
@@ -22,14 +22,14 @@ export class LogHolds {
       : undefined
   }
 
-  /** @returns whether the replica's index is new or has changed */
+  /** Makes a replica keep its log entries after `afterIndex`, or none if that is undefined. @returns whether the value is new or has changed */
   set(name: string, afterIndex: number | undefined): boolean {
     const isChange = !this.#holds.has(name) || this.#holds.get(name) !== afterIndex
     this.#holds.set(name, afterIndex)
     return isChange
   }
 
-  /** Records the start of a replica. A recovery reuses log indexes, so the replica then keeps all entries until the next `set`. */
+  /** Records a replica's start. A recovery reuses log indexes, which makes the stored index invalid. So the whole log is kept until the next `set`. */
   onLaunch(name: string, { kind }: ReplicaStart): void {
     if (kind === 'recover' && this.#holds.get(name) !== undefined) this.#holds.set(name, 0)
     this.#launchedAtMs.set(name, performance.now())

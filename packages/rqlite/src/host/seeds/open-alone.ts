@@ -27,7 +27,7 @@ export const openAlone = async (spec: ReplicaSpec, { binary, logger, processes, 
   const { directory, raftId, raftHost: host, raftPort, httpPort } = spec
   const { data, member } = replicaFiles(directory)
   await completeFirstSnapshot(directory, [{ peerId: '', raftId, host, raftPort, httpPort }])
-  // Remove the log, so that this counts as a first start.
+  // Remove the Raft log, so that the start below is treated as the first start of a new cluster.
   await rm(raftLogFile(directory))
   const first: ReplicaSpec = { ...spec, start: { kind: 'bootstrap' } }
   const alone = createReplicaProcess({ binary, spec: first })({ logger, host: processes })
