@@ -47,8 +47,8 @@ export const beginJob = async (
   const subject = { digest, ...about }
   const lookUp = (): Promise<JobList> => listJobs(node, context, { op: 'jobs', app: subject.app, job })
   const list = await lookUp()
-  // A retry is in doubt if an earlier attempt may be running on an unreachable node.
-  // For a forwarded request, the forwarding node has checked this already, and has kept `repeated` only if the retry is in doubt.
+  // A retry is "in doubt" if an earlier attempt of the same request may be running on an unreachable node.
+  // If the request was forwarded (`hops > 0`), trust `repeated`: the forwarding node sets it only for a retry that is in doubt.
   const isInDoubt = repeated && (kind === 'import' || mayChange(kind)) && (hops > 0 || list.unreachable.length > 0)
   const marked = { ...operation, digest, ...(isInDoubt && { repeated }) }
   const known = earlierAttempt(node, subject, list)
@@ -89,7 +89,7 @@ export const withGeneration = ({ coordinator }: Pick<Components, 'coordinator'>,
   return generation > 1 ? { generation, ...subject } : subject
 }
 
-/** Hashes a request, so that a retry can be recognised. Omits the expiry, which callers recompute for each call, and the optional file size. */
+/** Hashes a request to recognise its retries. Omits fields that may differ in a retry: the recomputed expiry time and the optional file size. */
 const digestOf = (operation: JobOperation): string => {
   const counts = ([field, value]: [string, unknown]): boolean =>
     field !== 'expiresAtMs' && field !== 'bytes' && value !== undefined && !(field === 'replace' && value === false)

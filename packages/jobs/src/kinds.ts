@@ -15,7 +15,7 @@ import type { JobOrder } from './work.js'
 /** The node components that the jobs of all kinds need. */
 export type JobComponents = InstallComponents & UploadComponents & PastComponents & PresentComponents & EraseComponents
 
-/** How many jobs may run at once on a node, and for one app. `hasShare` divides an app's slots among its databases. */
+/** How many jobs may run at once on a node: in total, and per app. Each database may use only a share of its app's slots (see `hasShare`). */
 interface Slots {
   readonly perNode: number
   readonly perApp: number
@@ -27,14 +27,14 @@ export interface Kind<K extends JobKind> {
   readonly slots: Slots
   readonly audit: AuditAction
   readonly firstPhase: TransferStatus['phase']
-  /** Checks the request, and calls `start` or forwards the request to the node that can do the work. */
+  /** Checks the request. Then it either starts the job here with `order.start`, or forwards the request to the node that can do the work. */
   begin(node: JobComponents, context: RequestContext, order: JobOrder<K>): Promise<TransferStatus>
 }
 
 const FILES: Slots = { perNode: 16, perApp: 4, what: 'exports and imports' }
-/** Branches get more slots, because a test suite creates a branch for each of its workers, and most branches are small. */
+/** More branch jobs than exports may run at once, because a test suite branches a database for each of its workers, and most branches are small. */
 const BRANCHES: Slots = { perNode: 64, perApp: 32, what: 'branches and sign-ups' }
-/** Erasures get more slots, because they mostly wait for other nodes. */
+/** More erasures than exports may run at once, because an erasure mostly waits for other nodes. */
 const ERASURES: Slots = { perNode: 64, perApp: 32, what: 'erasures' }
 
 /** Every kind of job. To add a kind, add a row here and a name to `JOB_KINDS`. `create` has no `begin`, because `sign-up.ts` starts it. */

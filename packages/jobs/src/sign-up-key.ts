@@ -10,7 +10,7 @@ import {
 } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 
-/** What a node needs to create the key of a sign-up. */
+/** What a node needs to create the API key for a sign-up. A sign-up is a `create` request, which makes a database and optionally a key for it. */
 export type SignUpKeyComponents = KeyComponents & { readonly audit: AuditLog }
 
 /** Checks that the requested key can be created, before the sign-up creates the database. @throws DbClusterError `INVALID_VALUE`, `QUOTA_EXCEEDED` */
@@ -27,8 +27,8 @@ export const checkKey = (node: KeyComponents, { app }: Principal, key: NonNullab
 }
 
 /**
- * Creates the API key that a sign-up requests. A repeated sign-up gets a key only if it names an `owner`, because the caller could
- * otherwise be another customer who chose the same name.
+ * Creates the API key that a sign-up requests for its database. If the database already existed, the request gets a key only if it names an
+ * `owner`. Without an owner, the caller could be another customer who chose the same database name.
  * Do not await between checking the database and this call, because the key binds to whichever database has the name at that moment.
  * @throws DbClusterError `OUTCOME_UNKNOWN` if the key fails after this request has created the database; otherwise the key's own error
  */

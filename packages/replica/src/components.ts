@@ -57,7 +57,7 @@ export interface DatabaseComponents {
   readonly transfersDirectory: string
   /** Reads the files of replicas. */
   readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'> & {
-    /** @returns undefined if rqlited has to run the reads */
+    /** Runs several reads in one call. @returns undefined if the reader cannot run them, so that rqlited has to */
     readTogether(job: ReadsJob, caller: Caller, times?: number[]): Promise<readonly ReadOutcome[] | undefined>
     /** Provides private views of databases. If undefined, writes get no trial run, and open transactions run in rqlited. */
     readonly views: FileReader['views'] | undefined

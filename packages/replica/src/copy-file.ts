@@ -17,7 +17,7 @@ export interface CopyTarget {
   /** The new file. */
   readonly to: string
   readonly signal: AbortSignal
-  /** How many files of the database's size must fit on the disk. @default 1 */
+  /** The free disk space that is required, as a multiple of the database's size. @default 1 */
   readonly files?: number
   /** Whether the copy must be exactly the state at one index of the Raft log, including the data version. @default false */
   readonly asImage?: boolean | undefined

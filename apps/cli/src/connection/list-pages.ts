@@ -2,7 +2,7 @@ import type { OperationOf } from '@dbcluster/client'
 import { eachPage, isDbClusterError, type ListRequest, type OperationResults, selects } from '@dbcluster/protocol'
 import type { AskNetwork } from './key-connection.js'
 
-/** The number of databases per page. It is limited because the nodes must measure the files of a whole page within 5 s. */
+/** The number of databases per page. A page must be small enough that the nodes can read the file sizes of all its databases within 5 s. */
 const PAGE_SIZE = 500
 
 type List = 'list' | 'inventory' | 'backups' | 'databases'

@@ -76,8 +76,9 @@ const readTime: Reader = ({ name }, value, nowMs) => {
 const READERS = { switch: (): true => true, duration: readDuration, size: readSize, time: readTime }
 
 /**
+ * Checks that `atMs` is a valid expiry time.
  * @param given the caller's text, for the error message
- * @returns `atMs` unchanged, if it is a valid expiry time
+ * @returns `atMs` unchanged
  * @throws DbClusterError `INVALID_VALUE` for a time in the past, or too far ahead
  */
 export const checkExpiry = (atMs: number, nowMs: number, given: string, name = 'expires_at'): number => {

@@ -41,7 +41,8 @@ export const createKey = async (node: KeyComponents, principal: Principal, wante
     })
   }
   checkKeyQuota(node, grant.app, keys)
-  // Reuse a record only for a key with `name` or `life`. Older clients set neither, and expect a key id that is computed from the hash alone.
+  // A new key may reuse the metadata record of an invalid key, but then its id is not computed from its hash alone, as older clients expect.
+  // So allow reuse only if the key has `name` or `life`, which older clients never set.
   const mayReuse = (grant.name ?? grant.life) !== undefined
   if (!mayReuse && keys.length >= LIMITS.keyRecordsPerApp) throw tooManyRecords(grant.app)
   const free = mayReuse ? freeRecord(node, keys, grant.owner) : undefined
@@ -59,11 +60,11 @@ export const keysOfApp = ({ coordinator }: Pick<KeyComponents, 'coordinator'>, a
 export const hasEnded = ({ coordinator }: Pick<KeyComponents, 'coordinator'>, key: KeyRecord): boolean =>
   hasKeyEnded(key, (name) => coordinator.record(name))
 
-/** Whether a key still gives access: it has neither ended nor expired. */
+/** Whether a key still gives access: it is not revoked, has not expired, and was not invalidated by the deletion of its databases. */
 export const isValid = (node: KeyComponents, key: KeyRecord): boolean =>
   !hasEnded(node, key) && node.nowMs() < (key.grant?.expiresAtMs ?? Number.POSITIVE_INFINITY)
 
-/** @throws DbClusterError `QUOTA_EXCEEDED` unless the app has room for one more key */
+/** Checks that the app may have one more valid key. @throws DbClusterError `QUOTA_EXCEEDED` */
 export const checkKeyQuota = (node: KeyComponents, app: string, keys = keysOfApp(node, app)): void => {
   if (keys.length < LIMITS.keysPerApp || keys.filter((key) => isValid(node, key)).length < LIMITS.keysPerApp) return
   throw new DbClusterError('QUOTA_EXCEEDED', `the app ${app} has ${LIMITS.keysPerApp} valid API keys already`, {
@@ -125,7 +126,7 @@ const rightsByLife = ({ coordinator }: KeyComponents, database: string, wanted: 
 const firstUndeleted = (record: DatabaseRecord | undefined): number =>
   record === undefined ? 1 : record.deleted ? record.decree.generation + 1 : lifeOf(record)
 
-/** Finds a record to reuse: that of the oldest invalid key that this node created. Undefined until the app has `endedKeysKept` invalid keys. */
+/** Finds the oldest invalid key that this node created, to reuse its record. Undefined if the app has fewer than `endedKeysKept` invalid keys. */
 const freeRecord = (
   node: KeyComponents,
   keys: readonly KeyRecord[],

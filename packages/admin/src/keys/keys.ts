@@ -60,7 +60,7 @@ export const createDatabaseKey = async (
   return describeKey(node, await createKey(node, principal, { ...key, app: principal.app, endsWith: database }))
 }
 
-/** @throws DbClusterError `FORBIDDEN` unless the principal is an admin of a whole app */
+/** Checks that the principal is an admin of a whole app, and not only of some databases. @throws DbClusterError `FORBIDDEN` */
 export const checkManagesKeys = (principal: Principal, what = 'manage API keys'): void => {
   authorize(principal, 'admin')
   if (principal.databases === undefined) return

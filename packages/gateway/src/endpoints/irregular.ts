@@ -45,7 +45,7 @@ export const ErrorOutput = Type.Object({
 /** The failure of one statement, in a response with the status 200. */
 const StatementError = Type.Omit(ErrorOutput.properties.error, ['request_id'])
 
-/** The form of the rows for each response format. Nodes may send the rows as JSON text, which the gateway copies without parsing. */
+/** The JSON layout in which the gateway asks a node for rows, for each response format. The gateway can then pass the text on without parsing it. */
 const JSON_ROWS_BY_FORMAT = { plain: 'arraysAndObjects', tagged: 'arrays' } as const
 
 /** A response that is a file or a part of a file. */
@@ -56,7 +56,7 @@ const definition = {
   respond: ({ rowsAffected }: WriteResult): Fields => ({ rows_affected: rowsAffected }),
 }
 
-/** The endpoints whose response differs from the operation's plain result. Most return SQL values, whose encoding depends on the format. */
+/** The endpoints that do not simply send the operation's result as JSON. Most return SQL values, which must be encoded in the requested format. */
 export const IRREGULAR: { readonly [O in OperationsWith<'http'>]?: EndpointInit<O> } = {
   execute: {
     output: Type.Object({ ...WriteOutput.properties, replayed }),
@@ -89,7 +89,7 @@ export const IRREGULAR: { readonly [O in OperationsWith<'http'>]?: EndpointInit<
       failure,
     }),
   },
-  // `serveWatch` writes this response.
+  // This endpoint has no `respond` function, because `serveWatch` writes its stream of events.
   watch: {
     moreFields: { peek: Type.Optional(Type.Boolean({ description: 'without effect: a live query always peeks' })) },
     output: Type.String({

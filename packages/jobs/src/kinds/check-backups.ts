@@ -83,7 +83,7 @@ const checkHistory = async (
     const subject = { network: backups.catalog().network, database: name, backups: checked, only }
     return { damaged, replayed, gaps: await backups.historyReader.gaps(subject, work.signal) }
   } catch (thrown) {
-    // Listing the history can find damage too, because it reads the first segment of each timeline. Add that damage to the report.
+    // Report damage that was found while listing the history. The listing reads the first segment of each archived Raft log, so it can fail too.
     const { code, message } = toDbClusterError(thrown)
     const last = checked.at(-1)
     if (code !== 'BACKUP_DAMAGED' || last === undefined) throw thrown

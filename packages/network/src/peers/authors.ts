@@ -1,7 +1,7 @@
 import { PeerMap } from './peer-map.js'
 import { ReplayWindow } from './replay-window.js'
 
-/** How many runs (process starts) are tracked for each author. With one more run, the messages of the oldest run are rejected as replays. */
+/** How many process runs are tracked for each author of messages. Beyond this limit, the oldest run counts as ended, and its messages are rejected. */
 const RUNS_MAX = 4
 
 interface Author {
@@ -13,9 +13,9 @@ interface Author {
 }
 
 /**
- * Detects replayed gossip, so that each message is accepted only once. Each start of an author's process begins a "run" with a new id.
- * While an author is connected, its messages must come from the run that its handshake named. Otherwise they may come from any run
- * that is not known to have ended. This method needs no clock, and the author stores no state.
+ * Detects replayed gossip messages. An "author" is the peer that created a message. Each start of its process begins a "run" with a new id.
+ * While an author is connected, only messages from the run named in its handshake are accepted. While it is disconnected, messages from any run
+ * are accepted, unless that run is known to have ended. This design needs no clock, and authors need to store nothing across restarts.
  */
 export class Authors {
   readonly #authors = new PeerMap<Author>(

@@ -14,7 +14,7 @@ import { type Description, needsColumns } from '../reads/describe.js'
 import type { StatementOutcome } from '../results.js'
 import type { PlannedStatement } from './write-units.js'
 
-/** The error text of `REFUSED`. The node sends that failing query instead of a statement that cannot run, so a transaction fails at that position. */
+/** The error text of `REFUSED`, a query that always fails. The node sends it in place of a refused statement, so that a transaction fails there. */
 const REFUSED_MARKER = 'dbcluster refused this statement'
 const REFUSED = { sql: `SELECT json_extract('{}','${REFUSED_MARKER}')` }
 
@@ -23,7 +23,7 @@ const OTHER_COLUMNS = /^table _dbc\d* has \d+ values for/
 
 /**
  * Rewrites reads and RETURNING clauses so that rqlite returns their values exactly as SQLite stores them.
- * @param descriptions the result columns of each statement. A statement without a description is only bound, by {@link plain}
+ * @param descriptions the result columns of each statement. A statement whose entry is undefined gets no exact rows; see {@link plain}
  */
 export const withExactRows = (
   statements: readonly CheckedStatement[],
@@ -37,7 +37,7 @@ export const withExactRows = (
     return statement.plan.returning ? exactWrite(statement, description) : exactRead(statement, description)
   })
 
-// The object literals below put the spread last, because V8 takes microseconds for each property after a spread.
+// For speed, the object literals below put `...statement` last. V8 needs microseconds for each property that follows a spread.
 
 /**
  * Binds a statement whose rows the node does not need. A RETURNING clause becomes `RETURNING 1`, because rqlite cannot send some values.
@@ -107,8 +107,8 @@ export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean 
 export const STAR = /(?<!\()\*/
 
 /**
- * Replaces a statement's outcome with an error if the node may have predicted the wrong columns for the statement. That happens if an earlier
- * DDL statement of the batch succeeded on the empty schema copy but failed in rqlited, because a batch continues after a failure.
+ * Reports an error for each statement of a batch whose result columns the node may have predicted wrongly. The node predicts them on an empty
+ * copy of the schema. A DDL statement can succeed on that copy but fail in rqlited. The batch then continues with an unexpected schema.
  */
 export const afterFailedDefinition = async (
   outcomes: readonly StatementOutcome[],
@@ -136,16 +136,16 @@ export const afterFailedDefinition = async (
   })
 }
 
-/** The tables and views whose columns are uncertain after a failed DDL statement: all views, and the targets of these DDL statements. */
+/** Lists the names whose columns are uncertain after a failed DDL statement: all views, and each table or view that DDL in `statements` changes. */
 const doubtfulNames = (
   statements: readonly CheckedStatement[],
   { definitions = [] }: KnownSchema,
 ): readonly string[] => {
   const plans = statements.map(({ plan }) => plan).filter(({ verb }) => /TABLE|VIEW/.test(verb))
-  // After a rename, any table name may be affected. So return the empty string, which matches all names.
+  // A rename may affect any table. Return the empty string, because the caller searches SQL texts for these names, and every text contains ''.
   if (plans.some(({ verb, sql }) => verb === 'ALTER TABLE' && /rename/i.test(sql))) return ['']
   const views = definitions.filter(({ type }) => type === 'view').map(({ name }) => name)
-  // Keep only the part before the first quote, because SQL may double the quotes within a name.
+  // Cut each name at its first quote. SQL escapes a quote by doubling it, so a search for the whole name in a SQL text could fail.
   return [...views, ...plans.map(({ target = '' }) => target)].map(
     (name) => name.toLowerCase().split(/["'`]/, 1)[0] ?? '',
   )

@@ -24,7 +24,7 @@ export const keyOf = (operation: KeyedOperation): RequestKey => {
 
 const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, HASH_CHARS)
 
-/** The content of a statement for the hash. It is the same over HTTP and libp2p, and for any order of named arguments. */
+/** Converts a statement to the form that is hashed. That form depends neither on the transport (HTTP or libp2p) nor on the order of named arguments. */
 const contentOf = ({ sql, args = [], assert = false }: Statement): unknown => [
   sql,
   assert,

@@ -13,10 +13,10 @@ const ALL_BYTES =
 
 const HIDDEN_NAMES = [...HIDDEN_TABLES, `${KEYS_TABLE}_expiry`].map((name) => `'${name}'`).join()
 const PAGES = 'SELECT pgsize FROM temp.dbstat WHERE name'
-/** Selects up to two schema pages that are exempt from the limit, because the node may add the table of idempotency keys to a full database. */
+/** Selects up to two schema pages that do not count for the limit. They let the node add its table of idempotency keys even to a full database. */
 const SCHEMA_PAGES = `${PAGES}='sqlite_schema' AND EXISTS(${PAGES}='${KEYS_TABLE}') LIMIT 2 OFFSET 1`
 
-/** Queries the size that counts for the limit: all used pages except the node's own tables. It scans those, so many idempotency keys slow it down. */
+/** Queries the size that counts for the limit: all used pages minus those of the node's hidden tables. Many idempotency keys make this query slow. */
 export const USED_BYTES = `SELECT (${ALL_BYTES}) - coalesce(sum(pgsize), 0) FROM (${PAGES} IN (${HIDDEN_NAMES}) UNION ALL SELECT * FROM (${SCHEMA_PAGES}))`
 
 /** SQLite's error message contains this text when {@link checkSize} fails. */
@@ -70,8 +70,8 @@ export const limitEach = <T extends Limited>(statements: readonly T[], limit: Si
   limit === undefined ? statements : statements.map((one) => withCeiling(one, ceilingOf([one], limit)))
 
 /**
- * Adds one size check to a transaction, after the last write. From the first temporary table on, each write gets its own check,
- * because temporary tables are dropped before the final check could count them.
+ * Adds a size check after the last write of a transaction. Once the transaction has a temporary table, each write gets its own check.
+ * A single check at the end would miss temporary tables, because they are dropped by then.
  * @param eachFrom the writes from this index on also get their own checks, so that the error names the right statement
  */
 export const limitTogether = <T extends Limited>(
@@ -128,7 +128,7 @@ const mayGrow = ({ plan }: Limited): boolean => !isRead(plan) && plan.verb !== '
 
 const deletes = ({ plan }: Limited): boolean => plan.verb === 'DELETE' || plan.verb.startsWith('DROP')
 
-/** The maximum database size after these statements. A database above its limit refuses new rows, but accepts other writes that do not grow it. */
+/** Returns the size that the database may have after these statements. If it is above its limit, inserts fail, but updates may keep its size. */
 const ceilingOf = (statements: readonly Limited[], { limitBytes, allowedBytes }: SizeLimit): number | undefined => {
   const writes = statements.filter(mayGrow)
   if (writes.length === 0) return undefined

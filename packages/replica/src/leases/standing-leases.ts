@@ -8,13 +8,13 @@ const IDLE_MS = 10_000
 const TICKS_PER_PERIOD = 8
 /** How many times per lease period a waiting node repeats its request for a lease. */
 const REQUESTS_PER_PERIOD = 4
-/** Nodes that compete for a lease back off for a random time. This is the longest first pause, as a share of a period. Each attempt doubles it. */
+/** The longest random pause before a node first retries a contested lease, as a fraction of the lease period. It doubles with each attempt. */
 const FIRST_PAUSE_SHARE = 1 / 200
 
 /** What the leases need from their node. */
 export interface StandingLeasesComponents {
   nowMs(): number
-  /** @returns a function that cancels the call */
+  /** Runs `call` after a delay. @returns a function that cancels the timer */
   callAfter(delayMs: number, call: () => void): () => void
   /** Returns a random number that is at least 0 and less than 1. */
   random(): number
@@ -23,7 +23,7 @@ export interface StandingLeasesComponents {
   send(peerId: string, packet: LeasePacket): void
   /** Revokes the leases of serving processes. @returns a promise to wait for, if a lease may still be in use. The promise never rejects */
   endReads(name: string): Promise<unknown> | undefined
-  /** The local data version, to send with a follower's lease; undefined if no follower may get a lease now. */
+  /** Returns the data version that a follower's file must have to use a lease from this node. Undefined if no follower may get a lease now. */
   versionToGrant(name: string): number | undefined
 }
 
@@ -33,7 +33,7 @@ export class StandingLeases {
   readonly #components: StandingLeasesComponents
   readonly #core: LeaseCore
   readonly #outbox = new Map<string, Message[]>()
-  /** Callbacks that run after each event. A database has at most one for its lease, and one for each write. */
+  /** Callbacks that check after each event whether a wait is over. Each database has at most one wait to get its lease, plus one per write. */
   readonly #waiters = new Set<() => void>()
   #usedAtMs = Number.NEGATIVE_INFINITY
   #isTicking = false
@@ -53,12 +53,12 @@ export class StandingLeases {
     return this.#core.holder.held(name, this.#use())
   }
 
-  /** Says how long the held lease on a database is valid; undefined if the lease may serve no read. */
+  /** Returns when this node's lease on a database expires, and which heartbeats can extend it. Undefined if the lease must not serve reads. */
   basis(name: string): Basis | undefined {
     return this.#core.holder.basis(name)
   }
 
-  /** The expiry time of each epoch. An epoch is a series of heartbeat responses from one node, which keeps that node's lease promises valid. */
+  /** Returns when each voter's lease promises expire. The keys are epochs: an epoch identifies a series of heartbeat responses from one voter. */
   supports(): Readonly<Record<string, number>> {
     this.#use()
     return this.#core.holder.supports()
@@ -136,7 +136,7 @@ export class StandingLeases {
     }
   }
 
-  /** Queues a message until the next microtask, so that the messages of one event to the same node share a packet. */
+  /** Queues a message until the next microtask, so that messages to the same node can be sent in one packet. */
   #enqueue(to: string, message: Message): void {
     if (this.#outbox.size === 0) void Promise.resolve().then(() => this.#flush())
     const messages = this.#outbox.get(to) ?? []

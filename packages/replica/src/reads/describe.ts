@@ -32,7 +32,10 @@ export const SCHEMA_TEXTS: ReadStatement = {
 /** The result limits for the node's own reads of a schema. The limits configured for clients do not apply to these reads. */
 export const SCHEMA_LIMITS = { resultRowsMax: 100_000, resultBytesMax: 32 * 1024 * 1024 }
 
-/** Whether a statement's columns must be known, because rqlite may convert its values. PRAGMA and EXPLAIN are safe: only untyped integers and texts. */
+/**
+ * Whether the node must look up a statement's result columns. It needs them for the rewrite that stops rqlite from converting values.
+ * PRAGMA and EXPLAIN need no such rewrite, because they return only integers and texts without a declared type.
+ */
 export const needsColumns = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (plan.kind === 'read' && !plan.explain && assert !== true)
 
@@ -51,7 +54,7 @@ export const onSchemaCopy =
     const schema = texts.map(([sql]) => String(sql))
     const together = await run(statements, schema)
     if (together !== undefined) return together
-    // The reader has no `readTogether`, so run each statement on its own copy of the schema.
+    // This reader cannot run several statements in one call. Run them one by one, each on a new schema copy that includes the DDL so far.
     const outcomes: RowsOutcome[] = []
     for (const statement of statements) {
       const [outcome] = (await run([statement], schema)) ?? []
@@ -62,7 +65,7 @@ export const onSchemaCopy =
     return outcomes
   }
 
-/** Prepares a DDL statement for the schema copy. The query of CREATE TABLE … AS gets `LIMIT 0`, because only its columns matter. */
+/** Prepares a DDL statement for {@link onSchemaCopy}. Adds `LIMIT 0` to `CREATE TABLE … AS SELECT`, because only the table's columns matter. */
 export const asDefinition = ({ sql, verb }: StatementPlan): ReadStatement => {
   const next =
     verb === 'CREATE TABLE'
@@ -81,7 +84,7 @@ const LARGE_COLUMNS = `SELECT name FROM (SELECT name, hidden, lower(dflt_value) 
     OR instr(d, 'zeroblob') OR instr(d, 'printf') OR instr(d, 'format') OR instr(d, 'replace')`
 
 /**
- * Finds the result columns of statements. SQLite compiles the statements that return rows, and runs the DDL statements between them.
+ * Finds the result columns of statements by compiling them. DDL statements are also run, so that later statements see their schema changes.
  * @returns a description for each plan. A DDL statement has no columns
  */
 export const describe = async (

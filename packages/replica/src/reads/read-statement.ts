@@ -3,7 +3,7 @@ import type { ReadStatement } from '@dbcluster/reader'
 import { firstCallOf, type StatementPlan, typedArguments } from '@dbcluster/sql'
 
 /**
- * Binds the arguments of a read that will run on a connection without earlier writes.
+ * Binds the arguments of a read. Refuses functions such as changes(), because the read will run on a connection that has never written.
  * @throws DbClusterError as {@link boundRead} does; `NONDETERMINISTIC_SQL` for functions that report on earlier writes
  */
 export const readStatement = (...read: Parameters<typeof boundRead>): ReadStatement => {
@@ -21,7 +21,8 @@ const boundRead = (
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
 ): ReadStatement => {
   const { sql, values: typed } = withWholeTexts(plan, typedArguments(plan, args))
-  // The reader also accepts whole numbers marked as REAL. The cast is needed because adding them to its public type would break applications.
+  // `typed` may contain whole numbers that are marked as REAL. The reader accepts them, but its public type does not list them.
+  // Use a cast, because widening that type would break applications.
   const values = typed as readonly SqlValue[]
   const written = sql === plan.sql ? undefined : { writtenSql: plan.sql }
   const { names } = plan.parameters
@@ -34,7 +35,7 @@ const boundRead = (
 
 const hasNul = (value: SqlArgument | undefined): value is string => typeof value === 'string' && value.includes('\0')
 
-/** Binds each text that contains U+0000 as bytes, and converts it back in SQL, because the reader's SQLite binding would truncate the text there. */
+/** Binds texts that contain U+0000 as bytes, and converts them back to text in SQL. The reader's SQLite driver would cut a text off at U+0000. */
 const withWholeTexts = (
   plan: StatementPlan,
   values: readonly SqlArgument[],

@@ -2,18 +2,21 @@ import { DbClusterError, successorName } from '@dbcluster/protocol'
 import { type HostedReplica, sealGuard, storeSeal } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../components.js'
 
-/** The SQL for the seal of one replica. A seal stops writes to an empty database while an import replaces it. */
+/** The SQL that sets and checks a seal. A seal is a mark that prevents new tables in an empty database while an import replaces that database. */
 export interface Seal {
   /** A query that fails if the database is sealed. It must run before each statement that creates a table. */
   readonly guard: string
   /**
-   * The statements that seal the replica's cluster.
+   * Returns the statements that write the seal into the database.
    * @throws DbClusterError `DATABASE_UNAVAILABLE` unless an import with this generation is waiting to replace the database
    */
   store(generation: number): readonly [string, string]
 }
 
-/** Builds the seal's SQL from the metadata. If the running replica belongs to a cluster that was replaced, every seal in its file stays valid. */
+/**
+ * Builds the SQL that sets and checks a replica's seal. The check ignores a seal if the metadata shows that its import was abandoned.
+ * If the replica's cluster has already been replaced, none of that cluster's seals is ignored.
+ */
 export const sealOf = (
   coordinator: Pick<DatabaseComponents['coordinator'], 'database' | 'record'>,
   name: string,

@@ -4,19 +4,22 @@ import { CHANGED_MARKER, changed, DIFFERS_MARKER } from '../entries/data-version
 import { explainFull } from '../entries/size-limit.js'
 import type { Execution } from '../execution.js'
 
-/** After rqlited and a private view have disagreed, new transactions take their results from rqlited for this long, so that a retry succeeds. */
+/** How long new transactions avoid the results of private views after a view has disagreed with rqlited. This lets the client's retry succeed. */
 const DISTRUST_MS = 60_000
 
-/** The caller's error for a statement that has succeeded in an open transaction, and then failed in its commit. */
+/** Builds the client's error for a statement that succeeded in an open transaction, but failed when the commit ran it again. */
 export const commitFailure = (execution: Execution, error: DbClusterError): DbClusterError => {
   const { database, sizeLimit } = execution
-  // Keep `OUTCOME_UNKNOWN`, because the commit is in the Raft log, although the local replica could not apply it.
+  // Pass `OUTCOME_UNKNOWN` on unchanged. The local replica could not apply the commit, but the commit is in the Raft log and may take effect.
   if (error.code === 'OUTCOME_UNKNOWN') return error
   if (error.message.includes(CHANGED_MARKER)) return changed()
   return (sizeLimit && explainFull(error, database.name, sizeLimit)) ?? differs(execution, error)
 }
 
-/** Records that a write behaved differently in rqlited and on the private view, whose SQLite versions may differ. @returns the caller's error */
+/**
+ * Handles a write that behaved differently in rqlited than on the private view. That can happen because their SQLite versions may differ.
+ * Marks the database's views as untrusted for `DISTRUST_MS`. @returns an error that tells the client to retry
+ */
 export const differs = ({ database }: Execution, cause: DbClusterError): DbClusterError => {
   database.distrustsViewsUntilMs = monotonicMs() + DISTRUST_MS
   const why = cause.message.includes(DIFFERS_MARKER) ? 'it changes another number of rows' : cause.message

@@ -4,7 +4,7 @@ import type { Execution } from '../execution.js'
 import type { LocalDatabase } from '../local-database.js'
 import { readForWrite } from '../lookups/read-for-write.js'
 
-/** After this time, a write with an unknown outcome can no longer reach the Raft log, because no request to rqlited lasts so long. */
+/** How long a write with an unknown outcome may still reach the Raft log. No request to rqlited lasts longer than this. */
 const LATE_WRITE_MS = 10 * 60_000
 
 /**
@@ -16,7 +16,7 @@ export class UnchangedData {
   readonly #effects: number
   #leader: { readonly incarnation: string; readonly term: number | undefined } | undefined
 
-  /** Create the object before the transaction's first read. */
+  /** Remembers the database's current count of changes. Call it before the transaction's first read. */
   constructor(database: LocalDatabase) {
     this.#database = database
     this.#effects = database.changes.effects
@@ -32,7 +32,7 @@ export class UnchangedData {
   async holds(execution: Execution): Promise<boolean> {
     const { effects, openWrites, unknownAtMs } = this.#database.changes
     if (effects !== this.#effects || openWrites > 0 || monotonicMs() - unknownAtMs < LATE_WRITE_MS) return false
-    // Check that the rqlited process and the Raft term are unchanged, because only then has this node counted every write.
+    // Check that the rqlited process and the Raft term are unchanged. After a restart or an election, the counters above may have missed a write.
     const replica = this.#database.requireRunning()
     const { term } = await execution.deadline.wait(replica.presentRaft())
     if (replica.hosted.incarnation !== this.#leader?.incarnation || term !== this.#leader.term) return false

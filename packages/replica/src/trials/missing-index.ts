@@ -4,11 +4,11 @@ import type { Execution } from '../execution.js'
 import { innerLoops, type Loop, loopsOf, type Routine, routinesOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
-/** At most `LOOPS_MAX` loops are examined per routine, and an error's hint suggests at most `INDEXES_MAX` indexes. */
+/** The limits on the loops to examine in the bytecode of each statement or trigger, and on the indexes to suggest in an error's hint. */
 const LOOPS_MAX = 100
 const INDEXES_MAX = 5
 
-/** Matches fast DDL statements. They run again before `EXPLAIN`, because the slow statement may depend on their schema changes. */
+/** Matches DDL that runs quickly. The node repeats such DDL before it runs `EXPLAIN` on the statement that timed out, which may depend on it. */
 const DEFINITION =
   /^(?:CREATE\s+(?:TRIGGER|VIEW|TABLE[^(]*\((?!.*\bselect\b))|ALTER\s+TABLE\b.*\b(?:ADD|RENAME)\b|DROP\s+INDEX)/is
 
@@ -19,7 +19,7 @@ const STORED_COLUMNS = `SELECT rootpage, tbl_name, coalesce(
     (SELECT json_group_array(json_array(name, type)) FROM pragma_table_xinfo(s.name) WHERE hidden <> 2))
   FROM sqlite_schema AS s WHERE rootpage > 1 AND tbl_name NOT GLOB 'sqlite_*'`
 
-/** `mask` extracts the affinity from a comparison's `p5`. An affinity of `numeric` or higher converts texts to numbers. */
+/** In SQLite's bytecode, `p5 & mask` is the type affinity of a comparison. If that is at least `numeric`, texts are converted to numbers. */
 const AFFINITY = { mask: 0x47, numeric: 0x43 } as const
 /** Declared types that give a column no numeric affinity (https://sqlite.org/datatype3.html#determination_of_column_affinity). */
 const NOT_NUMERIC = /^(?!.*INT)(?:$|.*(?:CHAR|CLOB|TEXT|BLOB))/i
@@ -32,7 +32,7 @@ export interface MissingIndex {
   readonly mistyped: string
 }
 
-/** A column that a loop filters by equality. */
+/** A column that a table scan tests for equality, as in `WHERE column = ?`. */
 interface Compared {
   readonly name: string
   /** The column as `CREATE INDEX` must list it, with its collation. */

@@ -44,7 +44,10 @@ export const commitProgram = async (
   return afterFailedDefinition(outcomes, { statements: sent, descriptions }, () => knownSchema(execution))
 }
 
-/** Whether a write may join a group commit. VACUUM may not, because a group is a transaction. Large result rows would make the whole group fail. */
+/**
+ * Whether a write may share a transaction with other callers' writes (a group commit). VACUUM may not, because it cannot run in a transaction.
+ * Nor may a write whose result could be large, because an oversized result would make the whole group fail.
+ */
 const fitsGroup = ({ atomicity, statements: [only] }: Program, description: Description | undefined): boolean => {
   if (atomicity !== 'single' || only === undefined) return false
   if (description === undefined) return only.plan.verb !== 'VACUUM'

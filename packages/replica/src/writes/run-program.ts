@@ -69,7 +69,7 @@ export const runProgram = async (execution: Execution, program: Program): Promis
   }
 }
 
-/** Chooses the mode of the schema lock. The lock keeps other writes from changing a statement's result columns between their lookup and the commit. */
+/** Chooses the mode of the schema lock. The lock keeps ALTER and DROP from changing result columns that an uncommitted write has looked up. */
 const schemaLockOf = ({ statements }: Program): LockMode | undefined => {
   if (statements.some(({ plan }) => plan.kind === 'ddl' && /^(?:ALTER|DROP (?:TABLE|VIEW))/.test(plan.verb)))
     return 'exclusive'

@@ -6,7 +6,7 @@ import type { RqliteClient } from '../client/rqlite-client.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { raftPortOf } from './raft-port.js'
 
-/** The poll intervals. They must be far below the heartbeat timeout (at least 500 ms); see `isMajorityUp`. */
+/** The poll intervals. Keep them far below Raft's heartbeat timeout (500 ms or more), because `isMajorityUp` trusts a poll only for that long. */
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const
 
 /**
@@ -20,7 +20,7 @@ export const standForElection = async (spec: ReplicaSpec, client: RqliteClient, 
   if (await canWin) await raftPortOf(spec).stand()
 }
 
-/** Starts an early election, but only on the replica with rank 0, or on the first replica of a new database. */
+/** Starts an election early if this replica is the first of those that start together (`rank` 0), or the first replica of a new database. */
 export const standIfFirst = async (
   request: { readonly rank?: number; readonly start: ReplicaStart },
   spec: ReplicaSpec,
@@ -46,7 +46,7 @@ const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boo
 /**
  * Waits until a majority of the voters is up, including this replica. Returns false if a leader may already exist, because an early
  * election would depose that leader. The replica then relies on Raft's normal election timeout.
- * A leader is ruled out only if every voter was seen down within the last heartbeat timeout.
+ * No leader can exist if every voter was still down less than one heartbeat timeout ago, because voters wait that long before an election.
  * @param options.mayDepose skips the check for a leader. A database that is created from a file needs this, because its other replicas
  *   start first. Deposing its leader is harmless, because the database serves no requests yet
  */

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 
 const AT_ONCE = 3
-/** After this time, the next replica begins to stop in parallel, because a slower stop is only waiting for a request or for the disk. */
+/** How long to wait for a replica to stop before also stopping the next one. A stop that takes longer is only waiting for a request or the disk. */
 const SLOT_MS = 500
 
 /**

@@ -72,7 +72,7 @@ export const chooseState = async (
   if (preview !== undefined) {
     const { time, generation, has_ended } = preview
     const text = `what ${source} held at ${time} (generation ${generation})`
-    // If the database still exists, request the exact time of the preview. Otherwise a hibernation or a new backup could change the result.
+    // If this generation still exists, pin the restore to the previewed time. A hibernation or a backup may store a newer state before the user confirms.
     return { text, moment: has_ended ? moment : { atMs: Date.parse(time) }, remarks: remarksOn(name, preview) }
   }
   const text =

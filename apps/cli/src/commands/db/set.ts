@@ -91,7 +91,7 @@ export const readPairs = (pairs: readonly string[]): SettingsChange => {
   return Object.fromEntries(change)
 }
 
-/** Returns the labels that have a text. It drops null values, which mean "remove this label", because a new database has no labels to remove. */
+/** Drops the labels whose value is null. Null means "remove this label", and a new database has no labels to remove. */
 export const withTexts = (labels: SettingsChange['labels']): Record<string, string> =>
   Object.fromEntries(Object.entries(labels ?? {}).flatMap(([key, text]) => (text === null ? [] : [[key, text]])))
 

@@ -93,7 +93,7 @@ export const checkPeers = async (config: NodeConfig, signal: AbortSignal): Promi
 
 const NO_PEERS: Finding = { status: 'skipped', message: 'discovery.bootstrap_peers names no other node' }
 
-/** If a peer accepts a token of this age, its clock is behind, because a token is valid only for a minute plus `auth.clock_tolerance`. */
+/** The age of an expired test token. Tokens last a minute plus `auth.clock_tolerance`, so a peer accepts this one only if its clock is behind. */
 const BEHIND_MS = 10 * 60_000
 const CENTURY_MS = 100 * 365 * 86_400_000
 
@@ -178,7 +178,8 @@ export const checkBackupStore = async ({ backup, node }: NodeConfig, signal: Abo
       ? finding
       : { ...finding, message: `${finding.message}; the node encrypts with the key ${keys[0].id}` }
   if ('directory' in backup.store) {
-    // Test the directory without the store's code, which would create folders. If another user runs this command, the node could not use them.
+    // Do not test writing through `DirectoryStore`, because it creates folders. They would belong to the user who runs this command,
+    // and a node that runs as another user could not write to them.
     const writable = await checkWritable(backup.store.directory, 'backup.directory')
     if (writable.status === 'failed') return writable
     await checkMarks(new DirectoryStore(backup.store.directory))

@@ -25,7 +25,7 @@ export interface DatabaseRates {
   readonly errors_per_second: number
   /** Rows returned plus rows changed. */
   readonly rows_per_second: number
-  /** Milliseconds spent on requests per second. Requests overlap, so this may exceed 1,000. */
+  /** The time spent on requests, in milliseconds per second. Requests overlap, so this may exceed 1,000. */
   readonly time_ms_per_second: number
   readonly data_bytes: number | null
 }
@@ -62,7 +62,7 @@ export const takeSample = async (ask: AskNetwork, filters: DatabasePageRequest):
 /** Computes the rates per second between two samples. A database gets rates of 0 if its counters cannot be compared. */
 export const ratesBetween = (before: Sample, after: Sample): Rates => {
   const seconds = (after.atMs - before.atMs) / 1_000
-  // Report rates of 0 if an unreachable node responds again, because its total counts would look like the activity of one interval.
+  // Report rates of 0 if a node is missing from `before` but present in `after`. All its past activity would seem to fall into this interval.
   const isComparable = before.silentNodes.every((peerId) => after.silentNodes.includes(peerId))
   const databases = [...after.databases].map(([name, now]): DatabaseRates => {
     const earlier = before.databases.get(name)

@@ -5,13 +5,13 @@ const PAGE_BYTES = 4_096
 
 /**
  * Writes a SQLite file without tables (https://sqlite.org/fileformat2.html#the_database_header).
- * rqlited does not open a file of 0 bytes, and starting a copy process would take far longer than writing this page.
+ * rqlited does not open a file of 0 bytes, so the file needs one page. Writing it by hand is far faster than starting a process that runs SQLite.
  */
 export const fromNothing: Source = async (to) => {
   const page = Buffer.alloc(PAGE_BYTES)
   page.write('SQLite format 3\0')
   page.writeUInt16BE(PAGE_BYTES, 16)
-  // Versions of the format, reserved bytes, and the three fixed payload fractions.
+  // Header bytes 18 to 23: the write and read versions (1, 1), the reserved bytes per page (0), and three constants that SQLite requires.
   page.set([1, 1, 0, 64, 32, 32], 18)
   // The size in pages.
   page.writeUInt32BE(1, 28)

@@ -30,18 +30,18 @@ import type { Source } from './source.js'
 /** What a node needs to copy the present state of a database. */
 export type PresentComponents = CopyComponents & JobListComponents & TargetComponents & Pick<AdminComponents, 'nowMs'>
 
-/** A copy retries for about 5 s, because no replica is known to have every write while a database falls asleep, wakes or elects a leader. */
+/** Retry for about 5 s to find a replica with every write. No such replica is known while a database falls asleep, wakes or elects a leader. */
 const ATTEMPTS_MAX = 50
 const PAUSE_MS = 100
-/** After this many attempts, the node sends a read, which wakes the database if necessary. */
+/** After this many failed attempts to find a replica with every write, the node sends a read to wake the database. */
 const ATTEMPTS_BEFORE_READ = 10
-/** The node copies a sleeping database up to this size itself. That is faster than starting a copy process, but blocks a wake meanwhile. */
+/** Up to this size, the node process copies a sleeping file itself. That is faster than starting a child process, but a wake must wait for it. */
 const SMALL_BYTES = 16 * 1024 * 1024
 /** The disk must hold two copies of the data: the file to install, which becomes rqlited's snapshot, and rqlited's database file. */
 const COPIES = 2
 
 /**
- * Uses the present state of a database as the source. The request goes to a node whose replica has every acknowledged write:
+ * Starts a job that copies the present state of a database. The request goes to a node whose replica has every acknowledged write:
  * the leader's node, or any replica's node if the database sleeps. The database wakes only if a read would wake it too.
  * @param begin starts the job, and is called on the chosen node
  * @throws DbClusterError `DATABASE_NOT_FOUND`, `DATABASE_UNAVAILABLE`; the error of `begin`
@@ -66,7 +66,8 @@ export const fromPresent = async <T>(
       const hasNoReplica = toDbClusterError(error).details?.replicas !== undefined
       if (!hasNoReplica || context.hops > 0 || attempt === ATTEMPTS_MAX || context.deadline.leftMs() < 2 * PAUSE_MS)
         throw error
-      // Wake the database with a read. If one replica was killed while falling asleep and another is down, none is known to be complete until a wake.
+      // Wake the database with a read, because sometimes only a wake can show which replica has every write.
+      // That happens if one replica was killed while it fell asleep, and another replica is down.
       if (attempt === ATTEMPTS_BEFORE_READ)
         await context.deadline.wait(hasTables(node, context, { database, record: first }).catch(() => undefined))
       await context.deadline.pause(PAUSE_MS)
@@ -110,7 +111,7 @@ const copyPresent =
     })
   }
 
-/** @returns the last Raft log index that the copy includes; undefined if the replica is starting, is stopping or no longer leads */
+/** Tries once to copy the replica. @returns the copy's last Raft log index; undefined if the replica is starting, is stopping or no longer leads */
 const copyOnce = async (node: PresentComponents, name: string, target: CopyTarget): Promise<number | undefined> => {
   const index = await copySmallSleeper(node, name, target.to)
   if (index !== undefined) return index

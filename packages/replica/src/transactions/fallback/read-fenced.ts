@@ -7,7 +7,7 @@ import { readAtLeader } from '../../lookups/read-for-write.js'
 import { asResults, readChecked } from '../../reads/answer-read.js'
 import type { StatementOutcome } from '../../results.js'
 
-/** The state of a transaction that is needed to detect writes by other clients. */
+/** What {@link readFenced} must know about a transaction to detect writes by other clients. */
 export interface Fence {
   /** The data version at the start of the transaction; undefined before its first statement. */
   readonly version: number | undefined
@@ -25,7 +25,7 @@ export interface FencedOutcome {
 const VERSION: CheckedStatement = { plan: planStatement(READ_VERSION) }
 
 /**
- * Runs the reads of a transaction that has not written, on the replica's file.
+ * Runs a transaction's reads on the replica's file. Use it only while the transaction has not written.
  * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` if other clients have written since the transaction began; any error of {@link readAtLeader}
  */
 export const readFenced = async (
@@ -35,7 +35,8 @@ export const readFenced = async (
 ): Promise<FencedOutcome> => {
   if (version === undefined) return readWithVersion(execution, 'strong', reads)
   const read = await readWithVersion(execution, 'weak', reads)
-  // Read the version again through Raft, which waits for a running batch. A batch changes the version last, so the first read may have missed it.
+  // Read the version again through Raft, which waits until any running batch has ended. A batch changes the version only at its end,
+  // so the read above may have seen some of the batch's writes together with the old version.
   const latest = hasWriteLock ? read : await readWithVersion(execution, 'strong', [])
   if (read.version !== version || latest.version !== version) throw changed()
   return read

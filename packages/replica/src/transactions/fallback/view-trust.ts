@@ -9,11 +9,11 @@ import type { Viewed } from '../transaction-view.js'
 
 /** Decides for one transaction whether its private view gives the same results as rqlited would. */
 export class ViewTrust {
-  /** Whether the private view is no longer trusted once the transaction has written, because its rows may differ from those of rqlited. */
+  /** Whether writes may leave different rows on the view than in rqlited. If so, the view's results are rejected from the first write on. */
   #isLost: boolean
   /** Whether the last digits of floating-point numbers may differ between the view and rqlited. */
   #doubtsDigits = false
-  /** Whether a write may have picked other rows among ties on the view than in rqlited, because their SQLite versions can use different query plans. */
+  /** Whether a write may pick different rows on the view than in rqlited. Different SQLite versions can order rows with equal sort keys differently. */
   #doubtsRows = false
 
   constructor({ database }: Execution) {
@@ -39,7 +39,7 @@ export class ViewTrust {
     if (plans.length > 0 && dialect.mayNotCompile(plans, schema ?? (await knownSchema(execution)))) return false
     const showsRows = sent.some(({ plan }) => plan.returning || isRead(plan))
     if (!(this.#doubtsRows && showsRows) && !(this.#doubtsDigits && showsFraction(viewed))) return true
-    // Accept the doubtful results only if rqlited cannot run the statements, for example because a read calls a function that rqlited lacks.
+    // The view's results may differ from rqlited's. Accept them only if rqlited cannot run the statements, for example because it lacks a function.
     return rewriter.rewrite('withoutView').then(
       () => false,
       () => true,

@@ -13,7 +13,7 @@ export interface PurgeInit {
 }
 
 /**
- * Deletes quarantined directories that are older than the retention, now and then periodically.
+ * Deletes quarantined directories that are older than `retentionMs`. It does so immediately, and again at regular intervals.
  * @returns a function that stops the timer
  */
 export const keepQuarantinePurged = (dataDir: string, init: PurgeInit): (() => void) => {
@@ -25,8 +25,8 @@ export const keepQuarantinePurged = (dataDir: string, init: PurgeInit): (() => v
 }
 
 /**
- * Opens the metadata store. If the disk is full, this purges expired directories from the quarantine and tries again. Otherwise a
- * node with a full disk could never start, and so never purge them.
+ * Opens the metadata store. If the disk is full, this deletes expired directories from the quarantine and tries again.
+ * The regular purge cannot help here, because it runs only on a node that has started.
  * @throws what `open` throws
  */
 export const openWithRoom = async <T>(open: () => Promise<T>, dataDir: string, init: PurgeInit): Promise<T> => {

@@ -23,7 +23,7 @@ export interface SeedsInit extends Omit<LoneStart, 'signal'> {
 export interface SeedPreparation {
   /** Stops any process that still uses the replica's directory. */
   readonly stopStrays: () => Promise<void>
-  /** Called before the file is copied or sent. That can take minutes, so the caller can let other replicas start meanwhile. */
+  /** Called before the seed file is copied or sent, which can take minutes. The callback can let other replicas start in the meantime. */
   readonly onWait: () => void
   /** Aborts the preparation. The next attempt starts from the beginning. */
   readonly signal: AbortSignal
@@ -94,7 +94,7 @@ export class Seeds {
       throw error
     }
     if (start.kind === 'join') return { kind: 'restart' }
-    // The first replica needs the addresses of the voters to stand for election.
+    // Return the addresses of all voters. The first replica polls them, and starts an election as soon as a majority is up.
     const voters = replicas.map(({ raftId: id, host, raftPort }) => ({ id, address: hostAndPort(host, raftPort) }))
     return { kind: 'restart', voters }
   }
