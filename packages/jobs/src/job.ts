@@ -24,7 +24,7 @@ export class Job {
   ended: Promise<void> = Promise.resolve()
   /** Whether a caller has received the job's status, and so expects the job to exist. */
   isKnown = false
-  /** Whether the caller has sent `endTransfer`. The job then appears only in the list of jobs. */
+  /** Whether the caller has ended the job with `endTransfer`. The job is still listed, but further transfer requests for it fail. */
   isDismissed = false
   readonly #directory: string
   /** Each job has its own throttle, so a caller that sends too many requests delays only itself. */
@@ -36,7 +36,7 @@ export class Job {
   #upload: Promise<Upload | undefined> = Promise.resolve(undefined)
   #touchedAtMs = performance.now()
 
-  /** @param quietMs the time since the last request to a database of this node */
+  /** @param quietMs returns how long this node's databases have been idle. The job slows its file transfer while they are in use */
   constructor(record: JobRecord, directory: string, quietMs: () => number) {
     this.record = record
     this.#directory = directory
@@ -51,7 +51,7 @@ export class Job {
     return { ...info, status: { transfer: info.status.transfer, job: info.job, ...this.#stage() } }
   }
 
-  /** Whether the job holds a slot and disk space: it is running, or its file waits for download. */
+  /** Whether the job is running, or its file waits for download. Such a job uses disk space, and counts toward the limit of concurrent jobs. */
   get isActive(): boolean {
     return this.record.info.state === 'running' || this.#download !== undefined
   }
@@ -156,7 +156,7 @@ export class Job {
     this.#download = undefined
   }
 
-  /** Ignores errors, because a leftover file must not fail a successful job. The node removes leftovers at its next start. */
+  /** Deletes the job's files. Errors are ignored, so that they cannot fail a successful job. The node removes leftovers at its next start. */
   #removeFiles(): Promise<void> {
     return rm(this.#directory, { recursive: true, force: true }).catch(() => undefined)
   }

@@ -27,9 +27,9 @@ import type { Intent, Stage, Work } from './work.js'
 export const STATUS_WAIT_MS = 1_000
 /** If a job's caller sends no request for this long, the runner cancels the job and deletes its files. */
 export const IDLE_MS = 60_000
-/** How many times per idle period the runner checks for idle jobs. */
+/** The runner looks for abandoned jobs this many times within `IDLE_MS`. */
 const IDLE_POLLS = 12
-/** The records of ended jobs are kept for a day. If an app or the node exceeds its count, the oldest records are deleted earlier. */
+/** The records of ended jobs are kept for a day. If there are more than `perApp` or `perNode` records, the oldest are deleted sooner. */
 const KEPT = { ms: 24 * 3_600_000, perApp: 256, perNode: 10_000 } as const
 /** The errors that nodes and clients retry. If a job's first response is such an error, the runner forgets the job, so the retry can reuse its id. */
 const RETRIED_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NOT_LEADER', 'NO_LEADER', 'DATABASE_UNAVAILABLE'])
@@ -47,14 +47,14 @@ export interface JobRunnerInit {
   nowMs(): number
   /** Time since the last request to a database of this node. */
   quietMs(): number
-  /** @default 60_000 */
+  /** A job is cancelled if its caller sends no request for this long. @default 60_000 */
   readonly idleMs?: number
 }
 
 /** The fields that identify the job of a request. */
 export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest' | 'generation'>
 
-/** Describes the caller of a job: the fields for the audit log, and the part of the app (a database, or the admins) whose slot the job uses. */
+/** Who started a job, for the audit log. `part` says whose limit of concurrent jobs applies within the app: one database's, or the admins'. */
 type JobCaller = Omit<JobRecord['audit'], 'action'> & Pick<Holder, 'part'>
 
 /** Admits, runs and cancels the jobs of a node. Each job's outcome is stored and written to the audit log once. */
@@ -120,7 +120,7 @@ export class JobRunner {
     return [...this.#jobs.values()].map(({ info }) => info)
   }
 
-  /** Cancels a database's jobs up to a generation, and deletes their files. Also deletes their records, because messages in them may quote rows. */
+  /** Cancels the jobs of an erased database (`generation` and older), and deletes their files and records. A record's messages may contain row data. */
   async erase({
     app,
     database,
@@ -136,7 +136,7 @@ export class JobRunner {
     }
   }
 
-  /** Marks the node as stopping. Call it before the coordinator stops, so that jobs do not mistake the coordinator's errors for a lost vote. */
+  /** Tells the jobs that the node is stopping. Call it before the coordinator stops, or jobs would take its shutdown errors for a rejection by vote. */
   drain(): void {
     this.#stopping.abort(interrupted())
   }
@@ -188,7 +188,7 @@ export class JobRunner {
 
   async #fail(job: Job, cause: DbClusterError): Promise<void> {
     const { info } = job
-    // Store no outcome while the node stops, because other nodes may still complete the work. This node determines the outcome after its restart.
+    // The node is stopping, but other nodes may still complete the change that the job began. So store no outcome until after the restart.
     if (this.#stopping.signal.aborted && job.record.intent !== undefined)
       return job.refuse(info.kind === 'erase' ? cause : undecided(info))
     if (!job.isKnown && RETRIED_CODES.has(cause.code)) {
@@ -203,7 +203,8 @@ export class JobRunner {
   #unexpected({ info, record }: Job, { message, stack, cause }: DbClusterError): ErrorBody {
     const about = { job: info.job, request_id: record.audit.requestId, error: message, stack }
     this.#init.logger.error('A job failed unexpectedly', about)
-    // A shortage error invites a retry, so do not return one if the job has stored its intent and may already have changed something.
+    // Report a lack of resources, such as disk space, only if the job has changed nothing yet, because that error tells the client to retry.
+    // A job stores its `intent` before it changes anything.
     const shortage = record.intent === undefined ? shortageOf(cause) : undefined
     if (shortage !== undefined) return shortage
     const hint = 'report it with the id of the job; the log of the node has the cause'
@@ -217,7 +218,7 @@ export class JobRunner {
     this.#init.audit.record({ ...audit, outcome: outcomeOf(code), code })
   }
 
-  /** Stores the record first, so that callers never see a state that a crash could lose. */
+  /** Updates a job's record on disk first and then in memory, so that callers never see a state that a crash could lose. */
   async #update(job: Job, record: JobRecord): Promise<void> {
     await this.#store?.save(record)
     job.record = record
@@ -239,7 +240,7 @@ export class JobRunner {
       const count = (counts.get(app) ?? 0) + 1
       counts.set(app, count)
       const isOld = Date.parse(ended_at ?? '') < keptSinceMs || count > KEPT.perApp
-      // Keep an old record until the job is idle, because the caller may still retry. Only the limit per node overrides this rule.
+      // Keep an old record while its caller still sends requests, because the caller may retry. Beyond `KEPT.perNode` records, delete it anyway.
       if (newer >= KEPT.perNode || (isOld && job.idleMs > idleMs)) void this.#forget(job)
     }
   }
@@ -249,7 +250,7 @@ export class JobRunner {
   }
 }
 
-/** @throws DbClusterError `CONFLICT` if the job id was already used for a different request */
+/** Checks that a request with a known job id describes the same job. @throws DbClusterError `CONFLICT` if it does not */
 export const checkSameJob = (known: JobInfo, wanted: JobSubject): void => {
   const hasSameNames = known.database === wanted.database && known.source === wanted.source
   if (known.kind === wanted.kind && hasSameNames && (known.digest ?? wanted.digest) === wanted.digest) return

@@ -12,12 +12,12 @@ const HELD_LIMIT_MS = 20_000
 /** Interval between wake requests to the coordinator. */
 const WAKE_REQUEST_INTERVAL_MS = 500
 
-/** Before a replica stops, its closed gate checks up to this many times (250 ms in total) whether the operations in progress have finished. */
+/** How many times to check whether the running operations have ended, in one attempt to stop a replica. The checks take 250 ms in total. */
 const LEAVE_POLLS = 50
 const LEAVE_POLL_MS = 5
 /** The pause between two attempts to stop a busy replica. */
 const LEAVE_PAUSE_MS = 1_000
-/** After waiting this long, a replica stops even with operations in progress. This is the query timeout, so only a transaction can last longer. */
+/** A replica that is still busy after this long is stopped anyway. By then single queries have timed out, so only transactions are cut off. */
 const LEAVE_LIMIT_MS = LIMITS.queryTimeoutMs
 
 /** The activity of a database's replica on this node. */
@@ -49,7 +49,7 @@ interface Gate {
   closed: boolean
   /** The number of replica stops and leadership handovers that currently keep the gate closed. */
   holds: number
-  /** The time at which the gate was closed to put the replica to sleep, because another app needs its place to stay awake. */
+  /** When the gate was closed to make room for another app's database. A node can keep only a limited number of replicas awake. */
   wantedSinceMs?: number | undefined
   readonly waiters: Set<Waiter>
   timer: NodeJS.Timeout | undefined
@@ -67,7 +67,7 @@ export class QueryGates {
   #lastTouchMs = Number.NEGATIVE_INFINITY
   readonly #waitsBecause: (name: string) => string | undefined
 
-  /** @param waitsBecause returns the reason for a slow wake: a text that names the nodes with no room for another awake database */
+  /** @param waitsBecause supplies text for the error after a wake times out. The text names the nodes that have too many awake databases */
   constructor(
     replicas: Pick<ReplicaHost, 'get'>,
     waitsBecause: (name: string) => string | undefined = () => undefined,
@@ -141,7 +141,7 @@ export class QueryGates {
     })
   }
 
-  /** {@link DatabaseActivity} of one database. */
+  /** Returns how many operations are in progress on a database, and when it was last used. */
   of(name: string): DatabaseActivity {
     const { inFlight = 0, queriedAtMs, lastOperation } = this.#gates.get(name) ?? {}
     if (queriedAtMs === undefined) return { inFlight, lastQueryAt: undefined, lastOperation, idleMs: undefined }
@@ -189,8 +189,8 @@ export class QueryGates {
   }
 
   /**
-   * Waits until no operation is in progress, or until {@link LEAVE_LIMIT_MS} has passed. Then calls `go`, which stops the replica.
-   * Each attempt closes the gate only briefly, so a slow operation does not block the database.
+   * Calls `go` to stop the replica once no operation is in progress, or after {@link LEAVE_LIMIT_MS} at the latest. While waiting, it closes
+   * the gate for short periods only. If the gate stayed closed, one slow operation would block all new ones.
    */
   async leave(name: string, go: () => Promise<void>): Promise<void> {
     const untilMs = performance.now() + LEAVE_LIMIT_MS
@@ -208,7 +208,7 @@ export class QueryGates {
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Closes the gate, and runs `work` if the operations in progress end soon, or if `untilMs` has passed. @returns whether `work` ran */
+  /** Closes the gate, and waits briefly for running operations. Runs `work` if they have ended or `untilMs` has passed. @returns whether it ran */
   async #holdFor(name: string, work: () => PromiseLike<void>, untilMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     const gate = this.#gate(name)
     gate.holds += 1

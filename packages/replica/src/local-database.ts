@@ -29,8 +29,8 @@ export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'ret
 }
 
 /**
- * One database of which this node holds a replica, awake or asleep. Clients' statements take a lease here to read the file, and write
- * through {@link commit}. Backups and the proof of writes also access the replica in other ways.
+ * Gives access to this node's replica of one database, awake or asleep. Clients' reads need a {@link lease}, and their writes go through
+ * {@link commit}. Internal work, such as backups and the check for missed writes, can bypass this class.
  */
 export class LocalDatabase {
   /** The internal name, with the app in front. */
@@ -48,7 +48,10 @@ export class LocalDatabase {
   readonly changes = new Changes()
   readonly schema = new SchemaCache()
   readonly size = new SizeWatch()
-  /** Until this time (`monotonicMs`), new transactions take the results of their writes from rqlited instead of a private view. */
+  /**
+   * Set when a write had different results on a private view and in rqlited. Until this time (`monotonicMs`), new transactions
+   * therefore get the results of their writes from rqlited.
+   */
   distrustsViewsUntilMs = 0
 
   readonly #components: DatabaseComponents
@@ -80,12 +83,12 @@ export class LocalDatabase {
     known?.checkTerm()
     if (known !== undefined && hosted !== undefined && known.hosted.incarnation === hosted.incarnation) return known
     this.#running = hosted && new RunningReplica(this.name, hosted)
-    // End the lease, because rqlited has stopped or restarted since the file was checked for that lease.
+    // rqlited has stopped or restarted. End the lease, because it relies on a check of the file from before that.
     if (known !== undefined) this.leases.standing.end()
     return this.#running
   }
 
-  /** @throws DbClusterError `NOT_REPLICA` unless the replica runs */
+  /** The seal, which blocks new tables while an import replaces an empty database. @throws DbClusterError `NOT_REPLICA` unless the replica runs */
   get seal(): Seal {
     return sealOf(this.#components.coordinator, this.name, this.requireRunning().hosted)
   }
@@ -95,12 +98,12 @@ export class LocalDatabase {
     return this.#components.coordinator.level >= PROOF_LEVEL && this.running?.hosted.proof !== undefined
   }
 
-  /** Whether a task still uses the file, or the replica runs. */
+  /** Whether rqlited is running, or a task started by {@link whileAsleep} still uses the file. */
   get isInUse(): boolean {
     return this.#tasks.size > 0 || this.running !== undefined
   }
 
-  /** @throws DbClusterError `NOT_REPLICA` unless the replica runs */
+  /** Returns the running replica. @throws DbClusterError `NOT_REPLICA` if its rqlited does not run on this node */
   requireRunning(): RunningReplica {
     const { running } = this
     if (running !== undefined) return running
@@ -149,7 +152,7 @@ export class LocalDatabase {
       deadline.check()
       checkWritable(this.#components.coordinator.database(this.name))
       const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
-        // `RESULT_TOO_LARGE` shows the client that the write was applied, so it needs the same lease check as a success.
+        // `RESULT_TOO_LARGE` tells the client that the write was applied. So, as after a success, first confirm that this node has the writer's lease.
         if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, deadline)
         throw error
       })
@@ -159,8 +162,8 @@ export class LocalDatabase {
   }
 
   /**
-   * A {@link lease} for another process of this node.
-   * @param holder lets the node revoke the lease. Without a holder, the lease cannot be extended, and a follower gives no lease at all
+   * Gets a read {@link lease} on behalf of another process of this node.
+   * @param holder is notified when the lease is revoked. If it is omitted, the lease cannot be extended, and a follower returns undefined
    */
   async lend(consistency: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
     const revocations = this.#revocations
@@ -173,7 +176,7 @@ export class LocalDatabase {
     return epochs === undefined ? lent : { epochs, ...lent }
   }
 
-  /** Ends the leases of serving processes. @returns a promise to wait for, if a lease may still be in use */
+  /** Revokes the leases of the serving processes. @returns a promise that resolves when the leases are out of use; undefined if they already are */
   revoke(): Promise<unknown> | undefined {
     this.#revocations += 1
     this.changes.announce()

@@ -14,7 +14,7 @@ const UNUSED_MS = 10 * 60_000
 interface Entry {
   readonly database: LocalDatabase
   usedAtMs: number
-  /** The last known record of the database. Its current leases were given with the settings in this record. */
+  /** The last known record of the database. It is compared with a new record to detect changed settings, which the current leases do not reflect. */
   record: DatabaseRecord | undefined
 }
 
@@ -37,7 +37,7 @@ export class LocalDatabases {
     })
   }
 
-  /** @param name an internal name */
+  /** Returns the {@link LocalDatabase} for a name, and creates the object if needed. @param name the internal name, such as `myapp_users` */
   get(name: string): LocalDatabase {
     const nowMs = monotonicMs()
     if (nowMs - this.#sweptAtMs > UNUSED_MS) this.#sweep(nowMs)
@@ -57,15 +57,18 @@ export class LocalDatabases {
   }
 
   /**
-   * Prepares entries of a database's log for its history: leaves out trials, and adds the outcomes that this node remembers. It waits up
-   * to 1 s for pending responses of rqlited. A second call gives the same outcomes.
+   * Converts Raft log entries into history records. It omits trial writes, and adds each write's outcome if this node remembers it.
+   * It waits up to 1 s for outcomes that rqlited has not reported yet. Calling it again for the same entries gives the same outcomes.
    * @param _name unused, because outcomes are found by ids that are unique across all databases, including deleted ones
    */
   annotate(_name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
     return this.#notebook.annotate(entries)
   }
 
-  /** Ends the leases on a database that was deleted, replaced or recovered. If `integerArguments` changed, revokes those of serving processes. */
+  /**
+   * Ends a database's leases if its new record shows that it was deleted, replaced or recovered. A change of the setting `integerArguments`
+   * revokes only the leases of the serving processes, which would otherwise keep using the old value.
+   */
   onRecordChanged({ name }: DatabaseRecord): void {
     const [entry, record] = [this.#entries.get(name), this.#components.coordinator.database(name)]
     this.leases.dispatch({ type: 'recordChanged', name, lineage: lineageKeyOf(record) })
@@ -75,7 +78,7 @@ export class LocalDatabases {
     entry.database.changes.announce()
   }
 
-  /** Makes live queries check their leases again, on each database that has a replica on the lost node `peerId`. */
+  /** Called when the node `peerId` is lost. The live queries of all databases with a replica there must then check their leases again. */
   announceLossOf(peerId: string): void {
     for (const { database, record } of this.#entries.values())
       if (record !== undefined && holdersOf(record).includes(peerId)) database.changes.announce()

@@ -14,7 +14,7 @@ export const integerOption =
 export const listOption = (text: string, earlier: readonly string[]): readonly string[] => [...earlier, text]
 
 const dataDirOption = (more = ''): Option =>
-  // Nodes read the same environment variable.
+  // Nodes also read `DBCLUSTER_NODE__DATA_DIR`, so one variable sets the directory for both the node and the CLI.
   new Option('--data-dir <directory>', `data directory of a node on this machine${more}`).env(
     'DBCLUSTER_NODE__DATA_DIR',
   )

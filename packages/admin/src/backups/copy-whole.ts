@@ -89,7 +89,7 @@ const takeImage = async (node: CopyComponents, name: string, options: CopyOption
   const incarnation = replicas.get(name)?.incarnation
   await checkFreeSpace(dirname(to), files * (await sizeOf(replicas.file(name))))
   const image = await logs?.takeImage(name, { to, signal })
-  // Discard the image if rqlited has restarted meanwhile, because it may not have applied its whole log yet.
+  // Discard the image if rqlited has restarted meanwhile. The new process may still be replaying its log, so the image could lack writes.
   return image && replicas.get(name)?.incarnation === incarnation ? { index: image.index } : undefined
 }
 
@@ -100,7 +100,7 @@ const copyAwake = async (node: CopyComponents, name: string, options: CopyOption
   if (options.isComplete !== true && index === undefined) return undefined
   try {
     await replicas.readFile(name, (path, ending) => copyFile(copies, { path, ending, betweenRequests: true }, options))
-    // Discard the copy if rqlited has restarted meanwhile, because it may not have applied its whole log yet.
+    // Discard the copy if rqlited has restarted meanwhile. The new process may still be replaying its log, so the copy could lack writes.
     return replicas.get(name)?.incarnation === incarnation ? { index } : undefined
   } catch (error) {
     if (['DATABASE_UNAVAILABLE', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined
@@ -120,7 +120,7 @@ export const appliedByLeader = async (
   if (replica === undefined) return undefined
   const deadline = new Deadline(LEADER_LIMIT_MS)
   const view = await replica.viewNow(deadline).finally(() => deadline.end())
-  // Also return if the database is falling asleep. `appliedIndex` adds a Raft log entry, and the log must not grow while the replicas stop.
+  // A closed gate means that the database is falling asleep. Its Raft log must not grow then, and `appliedIndex` would add an entry.
   if (view?.raft.isLeader !== true || gates.isClosed(name)) return undefined
   return replica.appliedIndex().catch((error: unknown) => {
     if (['NOT_LEADER', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined

@@ -56,7 +56,7 @@ export const changeSettings = async (
     change,
     ...(life !== undefined && { life }),
   })
-  // Wait until the read leases have expired, because the serving processes use the old value until then.
+  // Serving processes keep the old value of this setting until their read leases expire, so wait that long.
   if ('integer_arguments' in change) await pause(LEASE_MS)
   return settingsResult(changed.record)
 }

@@ -14,7 +14,7 @@ export class Attempts {
     this.#backoff = backoff
   }
 
-  /** Whether the task may run now. Also true if the clock was set back to before the pause, because the pause would otherwise last too long. */
+  /** Whether the pause between attempts is over. It also ends if the clock is set back to before its start, or it would last too long. */
   isDue(nowMs: number): boolean {
     return nowMs >= this.#pause.untilMs || nowMs < this.#pause.fromMs
   }
@@ -28,14 +28,14 @@ export class Attempts {
     this.reason = undefined
   }
 
-  /** Counts a failure, and delays the next attempt. @param thrown the error; omit it if this node just could not do the task */
+  /** Counts a failure, and delays the next attempt. @param thrown the error to keep in `reason`; omit it if there is no error to report */
   onFailed(nowMs: number, thrown?: unknown): void {
     this.pause(nowMs, backoffMs(this.failures, this.#backoff))
     this.failures += 1
     this.reason = thrown === undefined ? undefined : toDbClusterError(thrown).message
   }
 
-  /** Ends the pause. */
+  /** Lets the next attempt run at once. */
   retryNow(): void {
     this.pause(0, 0)
   }

@@ -42,14 +42,14 @@ export class Copier {
     this.#components = components
   }
 
-  /** Makes sure that the store has the current state of a database. @returns undefined if another node or the history writer must do that */
+  /** Backs up a database unless the store is up to date. @returns undefined if the backup is left to another node or to the history writer */
   async backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const { database, clusterId, rest } = subject
     const history = this.#components.history()
     if (rest === undefined && history?.follows(subject) === true) return undefined
     const settle = async () =>
       history !== undefined && rest !== undefined && rest !== 'ended' ? history.settle(subject, signal) : 'unreadable'
-    // If the history writer already knows this database, ask it first. That saves a listing of the store.
+    // If the history writer remembers the database's newest image, let it update the store first. That avoids listing the backups in the store.
     const isKnown = history?.knows(subject) === true
     const known = isKnown ? await settle() : 'unreadable'
     if (known !== 'unreadable') return known
@@ -85,7 +85,7 @@ export class Copier {
       if (copied === undefined) return undefined
       const { about, endedAtMs, position } = copied
       const isImage = history !== undefined && position !== undefined && copied.isImage === true
-      // Use the end of the copy as an image's timestamp, so that the image contains no write that is newer than its timestamp.
+      // An image is dated at the time when the copying finished, so that it contains no write that is newer than its timestamp.
       // A point-in-time restore relies on that when it chooses the image to start from.
       const takenAtMs = endedAtMs ?? (isImage ? this.#components.nowMs() : nowMs)
       if (isImage) await history.cover(database, position.index, signal)
@@ -128,7 +128,10 @@ export class Copier {
     return { rest, currentAtMs: backup.takenAtMs, backup }
   }
 
-  /** Stores the rest of a quarantined replica's log. Then looks for an intact backup that is at least as new as that replica. */
+  /**
+   * Finds an intact backup of a deleted or replaced database that is at least as new as this node's quarantined replica.
+   * Before the search, it adds that replica's remaining log entries to the history.
+   */
   async #findEnded(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const catalog = this.#components.catalog()
     const nowMs = this.#components.nowMs()

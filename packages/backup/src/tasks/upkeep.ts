@@ -5,8 +5,8 @@ import type { KnownStore } from '../store/known-store.js'
 const POLL_EVERY_MS = 10_000
 const CLEAN_EVERY_MS = 6 * 3_600_000
 /**
- * The first cleanup runs 1 to 2 minutes after the start, when the node is less busy. It does not wait for the usual six hours, because the node
- * may never run that long.
+ * The first cleanup is delayed by 1 to 2 minutes, because a node is busy right after its start. With the usual interval of six hours,
+ * a node that restarts often would never clean up.
  */
 const FIRST_CLEAN_MS = 60_000
 
@@ -17,7 +17,7 @@ interface UpkeepComponents extends Pick<BackupsComponents, 'logger' | 'random'> 
   recheck(): Promise<void>
 }
 
-/** Regularly deletes old backups and checks the store's identity. @returns when the signal has aborted and the work in progress has ended */
+/** Regularly deletes old backups, and checks that the store was not swapped for another. After `signal` aborts, resolves once that work has ended. */
 export const runUpkeep = async (components: UpkeepComponents, signal: AbortSignal): Promise<void> => {
   await Promise.all([keepCleaning(components, signal), keepPolling(components, signal)])
 }
@@ -39,14 +39,14 @@ const keepCleaning = async (
   }
 }
 
-/** Regularly checks that the store is still the expected one. Ignores errors, because the store logs a wrong identity, and backups log the rest. */
+/** Regularly checks that the store was not swapped. Errors can be ignored here: `KnownStore` logs a swap, and failing backups log other faults. */
 const keepPolling = async ({ store, recheck }: UpkeepComponents, signal: AbortSignal): Promise<void> => {
   if (store === undefined) return
   do await store.poll(recheck, signal).catch(() => undefined)
   while (await pause(POLL_EVERY_MS, signal))
 }
 
-/** @returns false if the signal has aborted */
+/** Waits for `ms`, or until the signal aborts. @returns false if the signal has aborted */
 const pause = (ms: number, signal: AbortSignal): Promise<boolean> =>
   new Promise((resolve) => {
     const end = (): void => {

@@ -12,7 +12,7 @@ export class Throttle {
   readonly #quietMs: () => number
   #nextAtMs = 0
 
-  /** @param quietMs the time since the last request to a database of this node */
+  /** @param quietMs returns how long all databases of this node have been idle */
   constructor(quietMs: () => number) {
     this.#quietMs = quietMs
   }

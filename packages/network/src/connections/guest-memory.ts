@@ -3,7 +3,7 @@ import type { NetworkConfig } from '../config.js'
 import type { NetworkCounts } from '../network.js'
 import type { Connections } from './connections.js'
 
-/** Memory is recounted each time traffic reaches this fraction of `guestMaxBytes`. A count visits every stream, so it must not be frequent. */
+/** The guests' memory is measured after every `guestMaxBytes * COUNT_EVERY` bytes of traffic. Measuring visits every stream, so it must be rare. */
 const COUNT_EVERY = 1 / 16
 
 /** The memory that one incoming stream takes. */

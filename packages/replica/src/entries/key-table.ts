@@ -36,7 +36,7 @@ const CREATE = [
 export const keepsCounts = ({ plan, key }: Keyed): boolean => key !== undefined && plan.kind === 'write'
 
 /**
- * Returns the SQL that stores a transaction's idempotency keys, with the counts from {@link NOTES}. It runs last, and fails if a key is in use.
+ * Returns the SQL that stores idempotency keys with the row counts and rowids of their writes. It runs after the writes, and fails on a used key.
  * @param statements the statements of one request, or of a group of requests
  */
 export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
@@ -62,7 +62,7 @@ const rowOf = (key: WriteKey, statements: readonly Keyed[]): string => {
   return `(x'${key.id}', x'${key.request}', ${key.nowMs + LIMITS.idempotencyKeyMs}, (${counts}))`
 }
 
-/** A query that returns a row if the key is in use. The row says whether the request is the same, and has the text for {@link storedCounts}. */
+/** Builds the query that looks up an unexpired key. It returns whether the key was stored for the same request, and the stored row counts. */
 export const findKey = ({ id, request, nowMs }: WriteKey): ReadStatement => ({
   sql: `SELECT request = x'${request}', coalesce(counts, '') FROM ${KEYS_TABLE} WHERE id = x'${id}' AND expires_at > ${nowMs}`,
   params: [],

@@ -17,7 +17,7 @@ import type { SentWrites } from './sent-writes.js'
 import { checkSize } from './size-limit.js'
 import { WriteFailures } from './write-failures.js'
 
-/** A prefix that turns a guard query into a write. rqlite would treat a text that begins with SELECT as a read, and skip the guard. */
+/** This prefix turns a statement's `check` query into a write. Without it, rqlite would take the SQL for a read, and skip the check. */
 const CHECK = 'REPLACE INTO temp._dbcluster_insert'
 const COUNTS: RqliteStatement = { sql: 'SELECT changes(), last_insert_rowid()' }
 
@@ -36,7 +36,7 @@ const countsOfTried = (changed: number): RqliteStatement => ({
  */
 export const AS_QUERY = 'SELECT 1;'
 
-/** Whether the SQL calls `changes()` or `last_insert_rowid()`. If so, the node must not add a statement before it, which could alter those values. */
+/** Whether the SQL calls `changes()` or `last_insert_rowid()`. No helper statement may run before such SQL, because it could alter these values. */
 export const readsLastCounts = (sql: string): boolean =>
   firstCallOf(sql, ['last_insert_rowid', 'changes'], { withoutArguments: true }) !== undefined
 
@@ -64,13 +64,13 @@ export interface WriteUnits {
   changesNothing(results: readonly RqliteResult[]): boolean
   /** The outcome of each statement. For a transaction, the list ends at the first failure. @throws DbClusterError `OUTCOME_UNKNOWN`, `SQLITE_BUSY_SNAPSHOT` */
   collect(results: readonly RqliteResult[]): readonly StatementOutcome[]
-  /** Describes the statements for the history. */
+  /** Describes the statements and the callers who sent them, for the database's history of writes. */
   sentBy(callers: SentWrites['callers']): SentWrites
 }
 
 /** The options of {@link writeUnits}. */
 interface Layout {
-  /** A query from `checkVersion`, which comes before all other statements. */
+  /** A query that runs first. It fails if the data has changed since the transaction read it. `checkVersion` builds it. */
   readonly versionCheck?: RqliteStatement | undefined
   /** Whether to add a proof (a checksum of the writes' effects). The network's level must support proofs. @default false */
   readonly proves?: boolean
@@ -106,13 +106,13 @@ export const writeUnits = (
   const statements: RqliteStatement[] = versionCheck === undefined ? [] : [versionCheck]
   // Besides creating the temporary table, this statement prevents rqlite from treating the request as a read.
   if (needsTable) statements.push(TEMPORARY)
-  // Reset the last rowid, because it is stored with the idempotency key. A leftover value would differ on a replica that has restarted.
+  // Reset the last rowid, so that all replicas store the same rowid with the idempotency key. Its old value differs on a restarted replica.
   if (note !== undefined) statements.push(...CLEAR_NOTES, FORGET_ID)
   if (failures !== undefined) statements.push(failures.start)
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
   const beganAtMs = Date.now()
   let clock = ''
-  /** Sets the clock from which triggers and views read the time. */
+  /** Adds SQL that sets the time which triggers and views see during this statement, unless that time is already set. */
   const setTime = ({ moment }: PlannedStatement): void => {
     const sql = setClock(moment?.().nowMs ?? beganAtMs)
     if (sql !== clock) push({ sql })
@@ -138,14 +138,14 @@ export const writeUnits = (
     const at = push(
       noted === undefined || isQuery ? text : { ...text, sql: noted.marked(index, text.sql, returnsRows) },
     )
-    // If the joined SQL text failed before its COMMIT, this ROLLBACK ends the open transaction. Otherwise the ROLLBACK has no effect.
+    // SQL from `oneText` leaves its transaction open if it fails before its COMMIT, so add a ROLLBACK. After a success, the ROLLBACK does nothing.
     for (const sql of isOneText && after.length > 0 ? ['ROLLBACK'] : after) push(as({ sql }))
     const countsAt =
       asQuery && plan.kind === 'write' && one.counts === undefined
         ? push(one.changed === undefined ? COUNTS : countsOfTried(one.changed))
         : undefined
     if (note !== undefined && keepsCounts(one)) for (const sql of note(index)) push(as({ sql }))
-    // Record the write's success before the size check and its COMMIT, so that a failed check also rolls back that record.
+    // Record the write's outcome for the proof. Do it before the size check, so that a failed check rolls back both the write and this record.
     for (const sql of noted?.after(index, !isQuery) ?? []) push({ sql })
     let commitAt: number | undefined
     if (lastCheck !== undefined && transaction) push(as({ sql: lastCheck }))
@@ -177,15 +177,19 @@ export const writeUnits = (
   return { statements, returnsRows, proof, changesNothing, collect, sentBy }
 }
 
-/** Joins a statement, its guard and its follow-ups into one SQL text, because outside a transaction a failure stops only the rest of its own text. */
+/**
+ * Joins `check`, `sql` and `after` into one SQL string, so that a failure skips the rest. If they were sent separately and outside
+ * a transaction, rqlite would continue after a failure.
+ */
 const oneText = (check: string | undefined, sql: string, after: readonly string[]): string => {
   const first = check === undefined ? TEMPORARY.sql : `${CHECK} ${check}`
   return after.length === 0 ? `${first};${sql}` : `${first};BEGIN IMMEDIATE;${sql}\n;${after.join(';')};COMMIT`
 }
 
 /**
- * Decides before which inserts {@link FORGET_ID} resets the last rowid. A rowid from an earlier insert of this request is not reset if a later
- * statement calls last_insert_rowid(). That matches SQLite, where an insert that adds no row leaves the last rowid unchanged.
+ * Returns a function that says whether to reset the last rowid before the statement at `index`. Inserts that could report a stale rowid
+ * get a reset, except between the request's first insert and its last call of last_insert_rowid(). That call must see the same value
+ * as in plain SQLite, where an insert that adds no row leaves the last rowid unchanged.
  */
 const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => boolean) => {
   const first = planned.findIndex(
@@ -218,7 +222,7 @@ const untilFailed = (
       },
     )
   }
-  // If the node's final statements fail (they store idempotency keys and set the data version), report the error for the caller's last statement.
+  // Find the caller's statement that failed. If storing the idempotency keys or the data version failed instead, blame the last statement.
   const index = units.findIndex(({ end }, at) => failed < end || at === units.length - 1)
   return units
     .slice(0, index + 1)

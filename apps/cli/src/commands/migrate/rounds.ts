@@ -14,12 +14,12 @@ export interface Rounds {
   readonly note: (text: string) => void
 }
 
-/** Limits the rounds of migration. If the filters omit a template, unmigrated copies of that template could keep appearing forever. */
+/** Limits the rounds of migration. If a template is not selected for migration, new unmigrated copies of it could keep appearing forever. */
 const ROUNDS_MAX = 10
 const POLL_MS = 250
-/** The longest wait for running jobs that create a database from a template (sign-ups) or as a branch. */
+/** The longest wait for running jobs that copy a template or create a branch. */
 const WAIT_MAX_MS = 600_000
-/** How long to wait for running copies of a template if the command cannot see all jobs. A copy usually takes about a second. */
+/** If the command cannot list all jobs, it allows this long for any job that still copies a template. Such a job usually takes about a second. */
 const UNSEEN_MS = 10_000
 
 /**
@@ -46,7 +46,8 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
     const unseenUntilMs = templates.length === 0 ? 0 : performance.now() + UNSEEN_MS
     const changed = new Set([...templates, ...(await work(todo.filter((name) => !isTemplate(name))))])
     const left = todo.filter((name) => !outcomes.has(name))
-    // In round 1, also wait for copies of unchanged databases, because an earlier command may have migrated a template during a copy.
+    // A job that began to copy a database before its migration creates an unmigrated copy, so wait for the jobs that copy `sources`.
+    // Round 1 includes the unchanged databases, because a previous run of this command may have just migrated them.
     const sources = round === 1 ? new Set(todo) : changed
     if (left.length > 0 || sources.size === 0) return end(left)
     try {
@@ -76,8 +77,8 @@ const findTemplates = async ({ client, filters }: Rounds): Promise<(name: string
 }
 
 /**
- * Waits for jobs that may have copied one of `sources` before its migration, because a copy is not listed until its job ends.
- * @returns the databases that are still being created, and whether all jobs were visible
+ * Waits for the running jobs that copy one of `sources`. Their copies may need migrating, but appear in the database list only when the jobs end.
+ * @returns the databases that are still being created, and whether the command could list the jobs of all nodes
  */
 const waitForCopies = async (
   { client, note }: Rounds,

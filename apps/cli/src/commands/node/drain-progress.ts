@@ -18,7 +18,7 @@ export class DrainProgress {
   #toldMs: number
   #wasDraining = false
 
-  /** @param about has the node's number of replicas at the start of the drain, and the current time of a monotonic clock */
+  /** @param about `databases` is the node's number of replicas when the drain starts. `nowMs` is the time on a monotonic clock */
   constructor(peerId: string, about: { readonly databases: number; readonly nowMs: number }) {
     this.#peerId = peerId
     this.#left = about.databases
@@ -79,7 +79,7 @@ export const quarantineOf = (
     return `It has no replicas. Its data_dir/quarantine may have the only copy of rows of ${kept.join(', ')}: save what you need.`
   if (waiting === undefined && level < QUARANTINE_LEVEL)
     return 'It has no replicas. Before release 0.5.0, their rows stay in its data_dir/quarantine.'
-  // Wait before concluding that the drain was undone, because the responding node may not know yet that the drain has begun.
+  // If the node is not marked as draining, an operator undid the drain. Conclude that only after `TELL_MS`, because the status may lag behind.
   if (node !== undefined && node.draining !== true && waitedMs >= TELL_MS) throw undone(node, nodes)
   if (waitedMs < GIVE_UP_MS) return undefined
   throw new DbClusterError(

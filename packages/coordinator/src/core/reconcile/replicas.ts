@@ -82,9 +82,9 @@ export class Replicas extends Part implements LocalReplicas {
     return this.awake().filter(({ watch }) => watch.repair !== undefined).length
   }
 
-  /** Reconciles all replicas at the node's start, so that their gates hold back requests and their ports are reserved before anything else happens. */
+  /** Reconciles all replicas when the node starts. This reserves their ports and makes requests to them wait, before any other event is handled. */
   onStarted(): void {
-    // First register the replicas that already have a place to stay awake, so that no other replica takes their places.
+    // First count the replicas whose rqlited may still be running toward `max_awake`, so that other replicas cannot use up that limit.
     for (const replica of this.inPhase('found'))
       if (replica.hasPlace) this.#hosting.places.track(new ReconcileContext(this.#hosting, replica))
     for (const name of [...this.#replicas.keys()]) this.update(name)
@@ -133,7 +133,7 @@ export class Replicas extends Part implements LocalReplicas {
   update(about: string | ReplicaKey, apply?: (pass: ReconcileContext) => void): void {
     const replica = this.get(about)
     if (replica === undefined) return
-    // If the replica was not reconciled since the last `onChange`, do that first, so that it handles the events in order.
+    // If the replica is still queued from the last `onChange`, reconcile it before `apply` runs. That keeps the two events in order.
     if (this.#stale.delete(replica.saved.name) && apply !== undefined) {
       this.update(about)
       return this.update(about, apply)
@@ -192,14 +192,14 @@ export class Replicas extends Part implements LocalReplicas {
     if (reported !== undefined)
       report(this.context, name, { clusterId, run, ...recovery, ...reported, assignment, claim })
     if (placement !== undefined) this.#publishPlacement(replica, placement)
-    // Stop if the replica was just renamed. That happens when the report above makes a successor (`NAME.next`) replace the old database.
+    // The report above can make a database `NAME.next` replace `NAME`, which renames this replica. In that case, skip the effects for the old name.
     if (!this.#replicas.has(name)) return
     for (const effect of effects) this.context.emit(effect)
-    // Once the rename is complete, `NAME.next` is free again. So check whether another successor is waiting to start on this node.
+    // This replica's rename from `NAME.next` to `NAME` has just finished. Another replica may be waiting to start as `NAME.next`, so check for one.
     if (before.takesName && !replica.takesName) this.onRecord(saved)
   }
 
-  /** Publishes the members of a database. */
+  /** Stores in the metadata which nodes hold the database's replicas, and tells the other nodes if that has changed. */
   #publishPlacement({ saved: { name, clusterId } }: Replica, placement: Placement): void {
     const changed = this.context.table.putPlacement(name, { clusterId, placement })
     if (changed === undefined) return

@@ -10,9 +10,9 @@ import type { Replica } from './replica.js'
 
 /** The longest time that a database stays awake to wait for its repair to begin. */
 export const KEPT_AWAKE_MS = 20_000
-/** How long a database is safe from eviction while it waits for a new replica. Each node multiplies the time by a factor from 1 to 2. */
+/** For this long, a database that waits for a new replica is not put to sleep to make room for others. Nodes stagger it by a factor of 1 to 2. */
 const KEEPS_PLACE_MS = 3_000
-/** If the node learns of a needed repair within this time after the replica is ready, it assumes that the database woke for the repair. */
+/** A database counts as woken for a repair if the node sees the need for one within this time after the replica became ready. */
 const NEWS_MS = 1_000
 /** The number of attempts to put a repaired database to sleep, and the pause before each. The pause lets followers commit the last entry. */
 const SLEEP_TRIES = 10
@@ -27,8 +27,8 @@ export const staysAwakeFor = (view: NetworkView, { saved, watch }: Replica): str
 }
 
 /**
- * Why a repair protects a database from eviction; undefined if it does not. A repair that makes no progress loses this
- * protection. Otherwise two repairs could deadlock, each waiting for a place to stay awake that the other holds.
+ * Returns the reason why a database under repair must not be put to sleep to make room for another, or undefined if it may be.
+ * A stalled repair loses this protection. Otherwise two repairs on full nodes could each wait forever for the other's database to sleep.
  */
 export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   const { repair, woken } = pass.replica.watch
@@ -38,7 +38,7 @@ export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   return pass.isDue(sinceMs + KEEPS_PLACE_MS * (1 + pass.context.stagger)) ? undefined : reason
 }
 
-/** Polls Raft now, unless a poll is in progress. That poll is enough, because its response is evaluated with the newest metadata. */
+/** Requests Raft's status now. If a request is already running, no second one is needed: its response will be compared with the newest metadata. */
 export const pollSoon = (pass: ReconcileContext): void => {
   const { process, watch } = pass.replica
   if (process === 'ready' && watch.isPolling !== true) pass.watch({ pollAtMs: 0 })
@@ -80,6 +80,7 @@ export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
   const isDue = pass.isDue(atMs)
   pass.watch({ woken: { ...woken, sleep: isDue ? { triesLeft: triesLeft - 1 } : { triesLeft, atMs } } })
   if (!isDue) return undefined
-  // Require only half the time since the replica became ready, because idle time counts from a little later, when the request gate opened.
+  // The database should sleep only if nobody has used it since it woke. Its idle timer started a little after `processSinceMs`,
+  // so it could never have been idle for that whole time. Require half of it.
   return (nowMs - replica.processSinceMs) / 2
 }

@@ -14,28 +14,28 @@ export interface Sender {
 export interface LeaseConfig extends Sender {
   /** How long the response to one heartbeat keeps lease promises valid. */
   readonly periodMs: number
-  /** The time after which this node may give lease promises. By then, all that it gave before its restart have expired. */
+  /** This node makes no lease promises before this time, because promises from before its restart may still be valid. */
   readonly startsAtMs: number
 }
 
-/** The terms of a lease: while a majority of `voters` keeps its lease promises, only `writer` can acknowledge writes. */
+/** The terms of a lease. A majority of `voters` promises to let only `writer` acknowledge writes. */
 export interface Terms {
   /** The writer's name, from {@link writerOf}. A voter never has valid lease promises for two writers of one database. */
   readonly writer: string
   /** The peer ids of the voters in Raft's configuration, sorted. */
   readonly voters: readonly string[]
-  /** The writer's node, which must also promise not to write. Only a follower's lease has a grantor. */
+  /** Set only for a follower's lease. It is the leader's node, which must promise not to write while the follower has the lease. */
   readonly grantor?: string
 }
 
-/** Says how long a lease is valid: until one of its `epochs` expires. An epoch is a series of heartbeat responses from one voter. */
+/** What keeps a lease valid. Each of the `epochs` names an unbroken series of heartbeat responses from a voter. If one ends, so does the lease. */
 export interface Basis {
   readonly epochs: readonly string[]
   /** The earliest time at which one of the epochs expires, unless a heartbeat extends that epoch. */
   readonly untilMs: number
 }
 
-/** A lease that this node no longer uses. The node returns the lease promises to the nodes in `givers`. */
+/** A lease that this node no longer uses. `givers` are the nodes that made promises for it, and are now released from them. */
 export interface Ended {
   readonly name: string
   readonly id: string
@@ -47,7 +47,7 @@ export type Effect =
   | { readonly type: 'send'; readonly to: string; readonly message: Message }
   /** Revoke the leases of this node's serving processes, then report `readsEnded`. */
   | { readonly type: 'endReads'; readonly lease: Ended }
-  /** If the follower may get a lease, read the data version and report `versionRead` at once. Otherwise do nothing. */
+  /** A follower requests a lease. If it may have one, read the data version and send the event `versionRead` at once. Otherwise do nothing. */
   | { readonly type: 'readVersion'; readonly from: Sender; readonly request: MessageOf<'request'> }
 
 export type Emit = (effect: Effect) => void

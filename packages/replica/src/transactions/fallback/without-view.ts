@@ -12,17 +12,16 @@ import { differs } from '../commit-failure.js'
 import { type Fence, type FencedOutcome, readFenced } from './read-fenced.js'
 import { rollsBack } from './rolls-back.js'
 
-/** The next statements of a transaction. */
 interface Next extends Fence {
-  /** The transaction's earlier writes. */
+  /** The writes that the transaction has run so far. */
   readonly earlier: readonly CheckedStatement[]
   /** The new statements, rewritten for rqlited. */
   readonly statements: readonly CheckedStatement[]
 }
 
 /**
- * Runs statements of an open transaction that a private view cannot answer. Before the first write, they read the replica's file.
- * Later, rqlited repeats all earlier writes, runs these statements, and rolls back. That costs an entry of the Raft log.
+ * Runs statements of an open transaction when its private view cannot. If the transaction only reads so far, they run on the replica's file.
+ * Otherwise rqlited repeats the transaction's writes, runs the new statements, and rolls everything back. That costs a Raft log entry.
  * @returns the outcomes of the new statements, and whether a failure among them ends the transaction
  * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`, or the error of a failed request to the replica
  */

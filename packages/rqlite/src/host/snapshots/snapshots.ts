@@ -34,11 +34,11 @@ export interface SnapshotsInit {
   readonly releaseFile: (path: string) => Promise<unknown>
   /** Coordinates snapshots with open private views. @default there are no views */
   readonly betweenViews?: BetweenViews
-  /** Returns the index after which the history still needs the log entries of a replica. @default it needs none */
+  /** Returns an index of a replica's Raft log. All later entries must be kept, because the history still needs them. @default it needs none */
   readonly heldAfter?: (name: string) => number | undefined
   /**
-   * Called if a snapshot was interrupted, and the disk has no room for the full snapshot that must follow. A restart of the replica can undo
-   * the interrupted snapshot instead.
+   * Called when a replica cannot take snapshots: an interrupted snapshot must be followed by a full one, but the disk has no room for that.
+   * The callback can resolve this by restarting the replica, which undoes the interrupted snapshot.
    */
   readonly onStuck?: (name: string) => void
 }
@@ -48,7 +48,7 @@ export interface SnapshotSubject {
   readonly name: string
   readonly directory: string
   readonly client: RqliteClient
-  /** The last log index while the replica is known to be idle; otherwise undefined. */
+  /** Returns the index of the last Raft log entry if the replica is known to be idle. Otherwise returns undefined. */
   readonly restsAt?: () => number | undefined
   /** Checks that the file has every applied write. A snapshot of a faulty file would make the fault permanent. @default no check */
   readonly prove?: () => Promise<boolean>
@@ -63,12 +63,12 @@ const STATUS_LIMIT_MS = 2_000
 const READ_GRACE_MS = 1_000
 
 /**
- * Whether the last membership change may not be followed by a command yet. Do not request a snapshot then: Raft refuses it after
- * rqlited has already emptied its write-ahead log, so the next snapshot would have to copy the whole database.
+ * Whether the newest committed log entry may be a membership change. If so, do not request a snapshot, because Raft would refuse it.
+ * By then rqlited would have emptied its write-ahead log, which forces the next snapshot to copy the whole database.
  */
 export const isChangeOfMembersLast = ({ fsmIndex, commitIndex }: RaftView): boolean => fsmIndex < commitIndex
 
-/** An exact version of {@link isChangeOfMembersLast}. It reads the entries that are not applied yet. */
+/** Whether the log has a membership change after the last applied command. It reads the log, whereas {@link isChangeOfMembersLast} only guesses. */
 const isChangeOfMembersPending = async (directory: string, view: RaftView): Promise<boolean> =>
   view.fsmIndex < view.lastLogIndex && hasConfigurationAfter(directory, view.fsmIndex).catch(() => true)
 
@@ -126,8 +126,8 @@ export class Snapshots {
   }
 
   /**
-   * Prepares the fallback copy, which the replica restores if a power cut damages the snapshot. This happens in advance, so that new
-   * private views need not wait for the copy. Errors are ignored here, because the snapshot itself reports them.
+   * Prepares a copy of an existing snapshot, to fall back on if a power cut damages the next one. Copying during the next snapshot would make
+   * new private views wait, so it is done beforehand. Errors are ignored here, because taking the snapshot reports them.
    */
   async #prepareWayBack({ name, directory }: SnapshotSubject, isCutNeeded = false): Promise<void> {
     const { capabilities, logger } = this.#init
@@ -167,17 +167,18 @@ export class Snapshots {
   }
 
   /**
-   * Takes a snapshot and truncates the log, so that a new replica gets the current database instead of all past entries. A replica that
-   * is still replaying old entries knows only former voters, so it could not vote for the current voters.
+   * Takes a snapshot and truncates the log, so that Raft sends a new replica the snapshot. Otherwise the new replica would replay the whole log.
+   * During that replay it would know only outdated members, and could not vote for the current ones.
    */
   async takeForNewcomer(subject: SnapshotSubject): Promise<void> {
     const { lastLogIndex } = await subject.client.status()
-    // Removing even one entry makes Raft send a snapshot. So keep a wide margin, or concurrent writes could push out entries that the history needs.
+    // Keep many extra entries, so that concurrent writes cannot make the truncation remove entries that the history still needs.
+    // The extra entries do no harm: Raft sends the snapshot as soon as the log lacks its first entry.
     const margin = Math.floor((this.#init.heldAfter?.(subject.name) ?? 0) / 2)
     const take = (): Promise<boolean> => this.take(subject, Math.max(NEWCOMER.trailingEntries, margin))
     if (lastLogIndex < NEWCOMER.worthFrom || !(await take())) return
-    // The log may not have been truncated, because recovery from a power cut would need it together with the old fallback copy.
-    // In that case, make the new snapshot the fallback, and try again.
+    // If the log still begins at entry 1, it was kept for recovery from a power cut, which replays it on a copy of an older snapshot.
+    // Replace that copy with one of the new snapshot, and try again.
     if ((await LiveRaftLog.read(subject.directory, (log) => log.indexAt(0)).catch(() => 1)) > 1) return
     await this.#prepareWayBack(subject, true)
     await take()
@@ -238,11 +239,12 @@ export class Snapshots {
 }
 
 /**
- * Whether rqlited skipped the snapshot although the voters have changed. rqlite 10 skips incremental snapshots while its WAL is empty, so a
- * full snapshot is needed. Filling the WAL with a write is no option: followers cannot write, nor can a database that is falling asleep.
+ * Whether the voters have changed since the snapshot on disk. That can be true right after a snapshot request, because rqlite 10 skips
+ * incremental snapshots while its WAL is empty. The caller then takes a full snapshot. It cannot use a dummy write to fill the WAL,
+ * because neither a follower nor a database that is falling asleep can write.
  */
 const hasSkippedVoters = async (directory: string, { fsmIndex }: RaftView): Promise<boolean> => {
   const index = (await snapshotIndexOnDisk(directory)) ?? 0
-  // Assume a change if the read fails. A log that is written during the read may seem damaged.
+  // If reading the log fails, assume that the voters have changed. The read can fail just because rqlited writes the log at the same time.
   return index < fsmIndex && hasConfigurationAfter(directory, index).catch(() => true)
 }
