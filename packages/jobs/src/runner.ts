@@ -203,8 +203,8 @@ export class JobRunner {
   #unexpected({ info, record }: Job, { message, stack, cause }: DbClusterError): ErrorBody {
     const about = { job: info.job, request_id: record.audit.requestId, error: message, stack }
     this.#init.logger.error('A job failed unexpectedly', about)
-    // Report a lack of resources, such as disk space, only if the job has changed nothing yet, because that error tells the client to retry.
-    // A job stores its `intent` before it changes anything.
+    // An error about a lack of resources, such as disk space, tells the client to retry. Do not return one if `intent` is set,
+    // because the job may then have changed a database already.
     const shortage = record.intent === undefined ? shortageOf(cause) : undefined
     if (shortage !== undefined) return shortage
     const hint = 'report it with the id of the job; the log of the node has the cause'
