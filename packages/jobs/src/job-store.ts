@@ -10,7 +10,7 @@ export interface JobRecord {
   /** The job's entry for the audit log. The runner adds the outcome when the job ends. */
   readonly audit: Omit<AuditEntry, 'outcome' | 'code'>
   readonly intent?: Intent
-  /** The part of the app (a database, or the admins) whose job slot is in use while this job runs or its file awaits download. */
+  /** Whose job limit applies within the app: one database's, or the admins'. The job counts while it runs or its file awaits download. */
   readonly part?: Holder['part']
 }
 

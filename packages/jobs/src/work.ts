@@ -3,14 +3,14 @@ import type { JobKind, Operation, TransferStatus } from '@dbcluster/protocol'
 /** The progress of a job, or its result. */
 export type Stage = Omit<TransferStatus, 'transfer' | 'job'>
 
-/** What an install stores before the network votes on it. After a restart, the metadata shows whether the install succeeded. */
+/** What a job saves before it creates a database from a file. After a restart, the node compares it with the metadata to learn the outcome. */
 export interface Intent {
   /** The generation of the target name before the install; 0 if the name was never used. */
   readonly generation: number
   readonly result: Stage
 }
 
-/** What the runner gives to the work of a job. */
+/** What a job's {@link Work} function receives from the job runner. */
 export interface JobContext {
   readonly id: string
   /** The directory for the job's files. The runner removes it. */

@@ -28,7 +28,7 @@ export const writeFailure = (thrown: unknown, deadline: Deadline, isTransaction 
   })
 }
 
-/** The error for a transaction whose response is too large. The outcome is unknown, because the unread part may report a rollback. */
+/** The error for a transaction whose response from rqlited is too large to read. The node cannot tell whether it committed or rolled back. */
 const unreadResult = (cause: DbClusterError): DbClusterError =>
   new DbClusterError(
     'OUTCOME_UNKNOWN',
@@ -40,7 +40,7 @@ const unreadResult = (cause: DbClusterError): DbClusterError =>
     },
   )
 
-/** The client's error for a failed read. A timeout is reported with the client's own time limit. */
+/** Returns the client's error for a failed read. If the request's deadline has ended, its error replaces an internal timeout or cancellation. */
 export const readFailure = (thrown: unknown, deadline: Deadline): DbClusterError => {
   const error = toDbClusterError(thrown)
   return (error.code === 'TIMEOUT' || error.code === 'CANCELLED' ? deadline.error : undefined) ?? error
@@ -96,7 +96,7 @@ const EXPLANATIONS: Readonly<Record<Marker, { readonly message: string; readonly
   },
 }
 
-/** Turns the failure of a check that the node added, for example to keep replicas equal, into a clear error. Other errors stay unchanged. */
+/** Replaces the cryptic error of a failed guard with a clear one. Guards are checks that the node adds to SQL, e.g. to keep replicas equal. */
 export const explainMarker = (error: DbClusterError, plan?: StatementPlan): DbClusterError => {
   const lost = lostRowsIn(error.message)
   if (lost !== undefined) return losesRows(lost, error)

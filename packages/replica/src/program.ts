@@ -14,10 +14,10 @@ export interface Program {
   readonly atomicity: Atomicity
   /** If false, foreign keys are switched off around this transaction. Otherwise the setting of the database applies. */
   readonly foreignKeys: boolean
-  /** The idempotency key. The entry stores it, and fails if the key is in use. */
+  /** The idempotency key. It is stored together with the write. If the key is already stored, the write fails. */
   readonly key?: RequestKey
   /**
-   * Set for the commit of an open transaction: the data version on which the transaction has rewritten and tried these statements.
+   * The version of the data that an open transaction has seen. Set only if this program commits such a transaction.
    * The commit fails if the version has changed since.
    */
   readonly version?: number

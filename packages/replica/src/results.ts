@@ -31,7 +31,7 @@ export const firstFailure = (
   return outcome !== undefined && 'error' in outcome ? { at, error: outcome.error } : undefined
 }
 
-/** Builds the result of an operation with writes. @throws DbClusterError if a statement failed and the result does not report the failure */
+/** Builds the result of a write. @throws DbClusterError if a statement failed, unless the result can carry that error, as in a batch */
 export const writeResult = (
   operation: DataOperation,
   outcomes: readonly StatementOutcome[],
@@ -48,7 +48,7 @@ export const writeResult = (
   return onlyResult(outcomes, check)
 }
 
-/** Omits the outcomes of the DROP statements that the node added for temporary tables. A failed DROP is reported for the caller's last statement. */
+/** Keeps the outcomes of the caller's statements. The node appends DROPs of temporary tables; if one fails, its error replaces the last outcome. */
 const ofCaller = (outcomes: readonly StatementOutcome[], count: number): readonly StatementOutcome[] => {
   const failure = firstFailure(outcomes.slice(count))
   return failure === undefined ? outcomes.slice(0, count) : [...outcomes.slice(0, count - 1), { error: failure.error }]
@@ -73,7 +73,7 @@ export const batchResult = (outcomes: readonly StatementOutcome[], check: Result
   return { results }
 }
 
-/** Builds the result of a transaction. @throws DbClusterError if a statement failed and the result does not report the failure */
+/** Builds a transaction's result. @throws DbClusterError if a statement failed. With `reportsFailure`, an error of status 400 is returned instead */
 export const transactionResult = (
   outcomes: readonly StatementOutcome[],
   { limits, isApplied }: ResultCheck,

@@ -9,8 +9,8 @@ export interface DatabaseName {
 }
 
 /**
- * Splits a name from `dbcluster db list`, such as `myapp_users`, into app and database. In a cluster of `npm start`, `users`
- * is enough, because all databases belong to one application.
+ * Splits a name from `dbcluster db list`, such as `myapp_users`, into app and database. A local cluster started by `npm start`
+ * has only one app, so `users` is enough there.
  * @param dataDir the data directory of the node that the command connects to
  * @throws DbClusterError `INVALID_NAME`
  */

@@ -10,14 +10,14 @@ export interface MomentOptions {
   readonly before?: string | undefined
 }
 
-/** Creates the option `--at`. @param otherwise describes the default in the help text */
+/** Creates the option `--at`. @param otherwise - the text that the help shows as the default */
 export const atOption = (otherwise: string): Option =>
   timeOption(
     '--at <time>',
     `the state at this time, such as 2026-12-17T16:30Z, now, or 10m for 10 minutes ago (default: ${otherwise})`,
   )
 
-/** Adds the options `--at` and `--before`. @param otherwise describes the default in the help text */
+/** Adds the options `--at` and `--before`. @param otherwise - the text that the help shows as the default of `--at` */
 export const momentOptions = (command: Command, otherwise: string): Command =>
   command
     .addOption(atOption(otherwise))

@@ -46,7 +46,7 @@ export const withTargets = async <T>(
   )
 }
 
-/** Finds the app in names or patterns such as `myapp_tenant-*`, and removes that prefix. In a cluster of `npm start`, the prefix is optional. */
+/** Extracts the app from names or patterns such as `myapp_tenant-*`. A local cluster started by `npm start` has one app, so it needs no prefix. */
 const findApp = async (
   { names, filters }: { readonly names: readonly string[]; readonly filters: ListFilters },
   init: DatabaseConnectionInit,
@@ -95,8 +95,8 @@ const select = async (client: Client, filters: ListFilters): Promise<readonly st
 }
 
 /**
- * Refuses an `--exclude` that has no effect because it begins with the app's name. Users copy such names from `db list`, but with
- * `--app` or `--url`, names have no prefix.
+ * Refuses an `--exclude` that matches nothing because it has an app prefix, such as `myapp_users`. Users copy such names from `db list`,
+ * but with `--app` or `--url` they must write `users`.
  * @returns `names`
  */
 const checkExclusions = async (
@@ -130,7 +130,7 @@ export const namesOf = async (client: Client, filters: ListFilters): Promise<rea
     const { match: [pattern, ...more] = [], copies: _, ...others } = filters
     const isTooOld = isDbClusterError(error) && error.code === 'UPGRADE_REQUIRED'
     if (!isTooOld || pattern === undefined || more.length > 0) throw error
-    // Retry with the older filter `pattern`, because release 0.3.0 accepts only one pattern and does not mark restored copies.
+    // Release 0.3.0 lacks the filter `match`, so retry with `pattern`. Omit `copies`, because that release cannot tell copies from other databases.
     return await namesOf(client, { ...others, pattern })
   }
 }

@@ -94,13 +94,13 @@ interface Stored {
   of(database: string): Promise<readonly Backup[]>
 }
 
-/** Lists the databases' folders now, and the backups of each database on demand. It is used when only part of the list is requested. */
+/** Lists only the database names in the store, and fetches a database's backups on demand. This suits a request for only some databases. */
 const readEach = async (backups: Backups, signal: AbortSignal): Promise<Stored> => ({
   names: new Set(await backups.catalog().databases(signal)),
   of: (database) => backups.list(database, signal),
 })
 
-/** Lists all backups in the store at once. For the whole list, this needs far fewer requests to a bucket than listing each database. */
+/** Lists all backups in the store at once. If all databases are wanted, this takes far fewer requests than one listing for each database. */
 const readAll = async (backups: Backups, signal: AbortSignal): Promise<Stored> => {
   const byDatabase = new Map<string, Backup[]>()
   for (const backup of await backups.list(undefined, signal)) {

@@ -5,15 +5,15 @@ import { type CommandStatement, decodeCommand } from '@dbcluster/rqlite'
 import { type FoundWrite, showValues } from './show-values.js'
 import { unnotedWrites } from './unnoted-writes.js'
 
-/** No further writes of an entry are shown once their number, or the total length of their SQL and arguments, has reached these limits. */
+/** The limits on what is shown of one history entry: the number of writes, and the total length of their SQL and arguments. */
 const ENTRY_MAX_WRITES = 1_000
 const ENTRY_MAX_CHARS = 512 * 1024
 
 /** Selects what is shown of a history entry. */
 export interface DescribeOptions {
-  /** Whether to show literals, arguments and comments. If false, only the fingerprint of each statement is shown. @default false */
+  /** Whether to show literals, arguments and comments. If false, each statement is shown with those removed. @default false */
   readonly values?: boolean | undefined
-  /** Shows only writes that contain this text, ignoring case, spacing and quotes around names. The limits of an entry apply after this filter. @default all */
+  /** Shows only writes that contain this text, ignoring case, spacing and quotes around names. Only matches count for the size limits. @default all */
   readonly match?: string | undefined
   /** Shows only writes that are known to have changed at least this many rows. @default all */
   readonly minRows?: number | undefined
@@ -51,7 +51,7 @@ export const describeEntry = (record: HistoryRecord, options: DescribeOptions = 
   return rest.length === 0 ? shown : [...shown, summaryOf(rest)]
 }
 
-/** Normalizes SQL for `match`, because tools quote names, and fingerprints change the spaces around operators. */
+/** Normalizes case, quotes around names, and spacing, so that a search finds a statement however it was formatted. */
 const searchForm = (text: string): string =>
   text
     .toLowerCase()
@@ -63,7 +63,7 @@ const writesOf = ({ command, outcome }: HistoryRecord): readonly (FoundWrite & {
   const statements = decodeCommand(command)?.statements ?? []
   const note = noteIn(statements)
   if (note === undefined) return unnotedWrites(statements)
-  // Hide a rolled-back transaction that several requests shared. The node sent the statements again, so later entries show their real outcomes.
+  // Hide a group commit (the writes of several requests) that was rolled back. The node resent the writes, so later entries show their outcomes.
   if (note.isGroup && outcome?.isRolledBack === true) return []
   return note.writes.map(({ at, before, after, ...noted }) => {
     const { sql, args } = statements[at] as CommandStatement
@@ -80,11 +80,11 @@ const writeOutcomeOf = (outcome: EntryOutcome | undefined, index: number): Write
   return result === undefined ? UNKNOWN : { outcome: 'applied', rows: result }
 }
 
-/** Returns a function that shows a write as its fingerprint. It caches fingerprints, because most statements of a large entry have the same text. */
+/** Returns a function that shows a write's SQL without its values. It caches the results, because a large entry mostly repeats the same SQL. */
 const hideValues = (): ((write: FoundWrite, writeOutcome: WriteOutcome) => Pick<HistoryWrite, 'sql' | 'args'>) => {
   const known = new Map<string, string>()
   return ({ sql: sent, written = sent }, { error }) => {
-    // Cut invalid SQL where the first value may begin, because its quotes may be unbalanced, so any later word could be part of a value.
+    // Invalid SQL may have unbalanced quotes, so its values cannot be found reliably. Show only the text before the first possible value.
     if (error === 'SQL_ERROR') return { sql: fingerprintOf(written, true) }
     const sql = known.get(written) ?? fingerprintOf(written)
     known.set(written, sql)

@@ -9,13 +9,13 @@ const ARGUMENTS_MAX = 100
 const ARGUMENT_MAX_CHARS = 1_000
 const CUT = '…'
 
-/** Matches the SQL that `bindTyped` puts around a parameter to decode a text, a blob or an infinity. */
+/** Some texts, all blobs and infinities reach rqlited encoded. This matches the SQL that `bindTyped` adds to decode them, such as `unhex(?1)`. */
 const DECODING = /\(unhex\(\?(\d+)\)\|\|''\)|unhex\(\?(\d+)\)|\(\?(\d+)\*9e999\)/g
 
 /** A write statement. `sql` is the text that rqlited received, and `written` is the caller's original text. */
 export interface FoundWrite extends CommandStatement {
   readonly written?: string | undefined
-  /** How many arguments at the start of `args` belong to the text in `written`; -1 if the arguments do not match that text. */
+  /** How many of the first `args` are the caller's own arguments for the SQL in `written`. It is -1 if `args` does not fit that SQL. */
   readonly argumentCount?: number
 }
 
@@ -41,7 +41,7 @@ const restored = (values: SqlValue[], sent: string, written: string): readonly S
     if (written.includes(decoding)) continue
     if (infinity !== undefined && typeof value === 'number') values[at] = value * Number.POSITIVE_INFINITY
     else if (blob !== undefined && typeof value === 'string') values[at] = Buffer.from(value, 'hex')
-    // A parameter can occur several times, so skip a value that contains a quote: it is not hex, and was decoded already.
+    // Decode a text only once, even if its parameter occurs several times. A decoded text looks like `x'00'`, so its quote tells it from hex.
     else if (text !== undefined && typeof value === 'string' && !value.includes("'"))
       values[at] = Buffer.from(value, 'hex').toString()
   }

@@ -5,10 +5,13 @@ import type { DatabaseRecord, NodeRecord, NodeStatus } from '@dbcluster/protocol
 import { holdersOf } from '@dbcluster/replica'
 import type { Remains, Remnant } from '@dbcluster/rqlite'
 
-/** The maximum number of kept quarantine directories that a node's status lists by name. */
+/** A drained node's status names at most this many databases whose quarantined data the node must keep. */
 const KEPT_MAX = 100
 
-/** `goes`: delete the directory. `waits`: keep it until its database has all replicas. `kept`: it may be the only copy of some rows (invariant I5). */
+/**
+ * What happens to a quarantined directory. `goes`: it is deleted. `waits`: it stays until its database has all replicas on other nodes.
+ * `kept`: it stays, because it may be the only copy of some rows (invariant I5).
+ */
 type Verdict = 'goes' | 'waits' | 'kept'
 
 /** Whether a node is being drained, and has no replica left. */

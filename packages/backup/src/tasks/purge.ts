@@ -18,7 +18,7 @@ interface PurgeComponents extends Stores, Pick<BackupsComponents, 'stateOf' | 'g
 /** The options of a purge. */
 export interface PurgeOptions {
   readonly signal: AbortSignal
-  /** Purges only this generation and earlier ones. Their databases must be deleted or replaced. @default everything before the current state */
+  /** The last generation to purge. It must already have been deleted or replaced. @default everything before the current state */
   readonly through?: number | undefined
   /** Called with the fraction of the work that is done, from 0 to 1. */
   readonly onProgress?: ((progress: number) => void) | undefined
@@ -41,9 +41,10 @@ export const purgeDatabase = async (
   if (position === undefined) return erasePurged(catalog, database, signal).then(() => ({ backups: 0, segments: 0 }))
   onProgress?.(DONE.image)
   const mark = { network: catalog.network, database, position, purgedAtMs: nowMs() }
-  // Write the purge mark before deleting. It stops nodes from storing purged data again, and lets the cleaner complete an interrupted purge.
+  // Record the purge in the store first. This mark stops nodes from uploading the data again, and lets the cleaner finish an interrupted purge.
   for (const key of [purgeKeyOf(mark), noticeKeyOf(mark)]) await new Marks(catalog.store).write(key, signal)
-  // Wait until the other nodes have this node's history reports. Otherwise the last leader of a sleeping database might still upload its log.
+  // Wait until the other nodes have heard which writes this node has archived. Otherwise the last leader of a sleeping database
+  // might think that the store lacks those writes, and upload them after the purge.
   await parts.writer?.reporter.sent()
   const packed = await merger.merge(signal, { marks: [mark], dropsDamaged: true })
   onProgress?.(DONE.merge)

@@ -41,7 +41,7 @@ const DRAINED_MS = 2_000
 export class Eraser {
   readonly #components: EraserComponents
   readonly #stopping = new AbortController()
-  /** The names that this node has yet to erase, with the time of the next attempt. The number of names in the metadata bounds the size. */
+  /** The databases that this node has yet to erase, with the time of the next attempt. It has at most one entry for each metadata record. */
   readonly #due = new Map<string, { readonly attempts: number; readonly atMs: number }>()
   #wakeUp = new AbortController()
   #unsubscribe = (): void => undefined
@@ -77,7 +77,7 @@ export class Eraser {
     this.#wakeUp.abort()
   }
 
-  /** The main loop. It erases one name at a time, because each purge must read the history files (packs) that all databases share. */
+  /** The main loop. It erases one database at a time, because every erasure must read the same shared history files in the backup store. */
   async #run(): Promise<void> {
     const { signal } = this.#stopping
     // Apply past erasures to the quarantine again, because a disk that was restored from an older copy may contain erased data.
@@ -116,7 +116,7 @@ export class Eraser {
       if (present !== undefined && this.#isErased(present)) throw new Error(`the directory ${one} is still in use`)
     }
     await this.#eraseQuarantine((other) => other === name)
-    // Every node purges the backups, because any node may have stored a final copy, or have writes in an unfinished history file (pack).
+    // Every node purges the backup store itself, because any node may have stored a last backup, or may still be archiving the database's writes.
     await backups?.purge(name, { signal: this.#stopping.signal, through: generation }).catch((error: unknown) => {
       // Do not fail if the bucket retains old object versions. The erase job reports them, and the backup cleaner deletes them later.
       if (toDbClusterError(error).details?.kept_versions === undefined) throw error
@@ -173,7 +173,7 @@ interface Knowledge {
   readonly peerId: string
 }
 
-/** Whether an erasure covers a directory. The directories of a later database with the same name must stay (invariant I5). */
+/** Whether a replica's directory holds data that must be erased. A newer database that reuses the name keeps its directories (invariant I5). */
 export const isErased = (
   { name, clusterId, generation }: Remnant,
   { record, successor, peerId }: Knowledge,
@@ -182,10 +182,11 @@ export const isErased = (
   const { generation: erased, pending } = record.erasure
   if (record.decree.clusterId === clusterId && record.decree.generation > erased) return false
   if (successor?.decree.clusterId === clusterId && (successor?.decree.replaces ?? 0) > erased) return false
-  // The directory belongs to a failed replacement (a successor). It holds the erased rows despite its higher generation, so ignore the generation.
+  // A different name (`NAME.next`) means that the directory is left over from a failed attempt to replace the database.
+  // Its generation is higher than the erased one, but it holds the same rows. So erase it without comparing generations.
   if (name !== record.name) return pending.includes(peerId)
   if (generation !== undefined) return generation <= erased
-  // A moved or replaced replica has no recorded generation. Keep its directory only if the name has been reused and this node has
-  // finished the erasure, because the directory then belongs to the name's next owner.
+  // The generation is unknown, as for a replica that was moved or replaced. Erase the directory, unless this node has already finished
+  // the erasure and a new database has taken the name. In that case the directory belongs to the new database.
   return pending.includes(peerId) || record.decree.generation === erased
 }

@@ -19,7 +19,7 @@ import { ASSERT_EMPTY, SEAL_STATEMENTS } from '@dbcluster/rqlite'
 import { SEAL_PRAGMA } from '@dbcluster/sql'
 import { notEmpty } from './plan.js'
 
-/** What a node needs to run statements on its own behalf. */
+/** The components that a job needs to run its own statements on the target database. */
 export interface TargetComponents extends Pick<DatabaseComponents, 'coordinator' | 'planner' | 'limits'> {
   readonly router: Pick<Routing, 'route'>
   readonly operations: LocalWork
@@ -43,9 +43,9 @@ export const hasTables = async (
 }
 
 /**
- * Creates a database from a file, if the name is free or its database has no tables (opening a name creates such an empty database).
- * The new database starts beside the empty one. The empty one is then sealed against new tables, so that no committed table is lost.
- * `replacesUpTo` is ignored, because a request may create the empty database at any moment.
+ * Creates a database from a file. It may replace a database without tables, because a client creates one just by opening the name.
+ * Before it is replaced, the empty database is sealed: it refuses new tables, which would otherwise be lost.
+ * The generation limit `request.replacesUpTo` is ignored, because a client may create the empty database at any moment.
  * @throws DbClusterError `CONFLICT` if the existing database has a table, or any error of the coordinator's `seed` request
  */
 export const seedIfEmpty = async (
@@ -61,7 +61,7 @@ export const seedIfEmpty = async (
   const { replacesUpTo: _, ...wanted } = request
   const unsealed = new AbortController()
   const seeded = seedDatabase(node, { ...wanted, ifEmpty: true }, AbortSignal.any([signal, unsealed.signal]))
-  // Seal the empty database in the background. There is no need to wait, because a seal has no effect once the install has ended.
+  // Make the empty database refuse new tables when the coordinator asks. Nothing awaits this, because it has no effect once `seeded` has settled.
   void sealWhenDue(node, context, { database, request }).catch((error: unknown) => unsealed.abort(error))
   try {
     await seeded

@@ -62,7 +62,7 @@ export const exportDatabase = async (
   return result as TransferStatus
 }
 
-/** @throws DbClusterError `INVALID_REQUEST` */
+/** Refuses the option `spreadsheet` for any format but CSV. @throws DbClusterError `INVALID_REQUEST` */
 const checkSpreadsheet = (operation: JobOrder<'export'>): void => {
   if (operation.spreadsheet === true && operation.format !== 'csv') {
     throw new DbClusterError('INVALID_REQUEST', `an export as ${operation.format} has no form for spreadsheets`, {
@@ -97,12 +97,12 @@ const beginExport = (
   const { copies, gates } = node
   return start(async ({ directory, signal, report }) => {
     const [copy, to] = [join(directory, 'copy.sqlite'), join(directory, `export.${format}`)]
-    // Keep the database from falling asleep until the copy is complete.
+    // Count the copy as a running request, so that an awake database does not fall asleep meanwhile. This does not wake a sleeping one.
     const leave = gates.enterAsleep(name, 'export')
     const copied = await copyWhole(node, name, { to: copy, signal, files: 2, isComplete: true }).finally(leave)
     if (copied === undefined) throw changedMeanwhile(name)
     report({ phase: 'writing', bytes: null })
-    // The export shows the schema as the user wrote it, without the node's rewrites.
+    // Convert the copy to the requested format. This also restores the schema as the user wrote it, without the node's rewrites.
     await copies.writeOut({ copy, to, format, spreadsheet, ...(table === undefined ? {} : { table }) }, { signal })
     await rm(copy)
     return to
@@ -130,7 +130,7 @@ const exportAtFollower = async (
     return await beginExport(node, name, operation)
   } catch (error) {
     if (CERTAIN.has(toDbClusterError(error).code)) throw error
-    // Fail only if the request itself has timed out. After a timeout of the catch-up, the leader's node can still export.
+    // Throw only if the whole request has timed out. If just the wait for the follower has, the leader's node can still export.
     context.deadline.check()
     return undefined
   }

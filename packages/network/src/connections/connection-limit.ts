@@ -16,8 +16,8 @@ export interface ConnectionLimitParts {
 }
 
 /**
- * Refuses connections beyond `maxConnections`. The peers that this host redials (on a node, the network's members) do not count. So
- * applications cannot lock members out, and members cannot lock applications out.
+ * Refuses connections beyond `maxConnections`. Peers that this host always reconnects to are exempt, and are not counted. On a node,
+ * those are the other nodes of the network. So applications and nodes cannot lock each other out.
  */
 export class ConnectionLimit {
   readonly #parts: ConnectionLimitParts
@@ -44,7 +44,7 @@ export class ConnectionLimit {
       : `max_connections (${config.maxConnections}) is reached`
   }
 
-  /** The connection gater for libp2p. It applies the limit only after encryption, because the peer is unknown before. */
+  /** Returns the hooks by which libp2p admits connections. They apply the limit only after the handshake, which reveals the peer's id. */
   gater(): ConnectionGater {
     const { violations, redialer } = this.#parts
     return {

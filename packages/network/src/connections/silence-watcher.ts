@@ -74,7 +74,7 @@ export class SilenceWatcher {
   #tick(): void {
     const connected = this.#parts.connections.peers()
     for (const [peerId, watched] of [...this.#peers]) {
-      // Do not count a disconnected peer as silent, because a dial has its own timeout, and a new connection proves that the peer responds.
+      // Reset the tick count while the peer is disconnected. Connecting has its own timeout, and if it succeeds, the peer has responded.
       if (!connected.includes(peerId)) this.heard(peerId)
       if (watched.listeners.size === 0 && !watched.owesResponse) {
         this.#peers.delete(peerId)

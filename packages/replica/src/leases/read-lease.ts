@@ -17,13 +17,13 @@ export interface ReadLease {
   readonly file: DatabaseFile
   /** The term of the leader, or the last term of a sleeping replica's log; 0 for `stale`. */
   readonly term: number
-  /** The lease serves requests that arrive before this time, by `monotonicMs`. */
+  /** The lease is valid for requests that arrive before this time, measured with `monotonicMs()`. */
   readonly untilMs: number
-  /** Set only for a standing lease. The lease stays valid after `untilMs` while heartbeats extend all these epochs, unless it is revoked. */
+  /** The ids of the heartbeat sessions that extend this lease, if any. While all of them last, it stays valid past `untilMs`, unless revoked. */
   readonly epochs?: readonly string[]
 }
 
-/** A lease as the process that reads the file sees it. */
+/** The part of a lease that the reading process needs: the file, and a signal to stop reading. */
 export interface HeldLease extends Pick<ReadLease, 'file'> {
   /** Aborted when rqlited is about to open, close or replace the file. No read may begin after that. */
   readonly released: Pick<AbortSignal, 'aborted'>

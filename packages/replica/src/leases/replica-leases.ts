@@ -17,7 +17,7 @@ export const IN_USE = { reads: 2, withinMs: 60_000 } as const
 
 type Components = Pick<DatabaseComponents, 'coordinator' | 'reader' | 'replicas'>
 
-/** Connects the standing lease on a database to the local replica: to its rqlited, its file, and its metadata record. */
+/** Provides the leases for reads and writes on one local replica. It gives the lease protocol the state of rqlited, the file and the metadata. */
 export class ReplicaLeases {
   readonly standing: DatabaseLease
   readonly policy = new GrantPolicy()
@@ -49,7 +49,7 @@ export class ReplicaLeases {
       try {
         await this.#lead(replica, deadline)
       } catch (error) {
-        // Too few nodes responded for a lease, so read through Raft. Raft may still have a majority, because rqlited keeps running when its node dies.
+        // Too few nodes responded for a lease, so read through Raft. That may still work, because an rqlited outlives a crashed node process.
         if (toDbClusterError(error).details?.lease === false) return replica.provenLease(deadline)
         throw error
       }
@@ -67,7 +67,7 @@ export class ReplicaLeases {
     const lease = await replica.staleLease(deadline)
     if (replica.hosted.proof?.isSettled === true && !replica.follows) return lease
     if (this.#versions.isPastState(replica, lease.file)) return lease
-    // The file may lack a write. A leader finds out by reading through Raft, which also checks the proof of writes. A follower must refuse the read.
+    // The replica may have failed to apply a write. A leader can check that by reading through Raft. A follower cannot, so it refuses the read.
     if (!replica.follows) return replica.provenLease(deadline)
     throw new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${this.#name} on this node may lack a write`, {
       hint: 'it waits for the leader to confirm that the write has failed everywhere; the other replicas are tried meanwhile',
@@ -75,7 +75,7 @@ export class ReplicaLeases {
   }
 
   /**
-   * Takes the writer's lease, for a read that belongs to a write.
+   * Takes the writer's lease, so that the leader can read its file while it processes a write.
    * @returns whether the lease is still valid, so that the read can use it
    * @throws DbClusterError as {@link awake} does
    */
@@ -87,7 +87,7 @@ export class ReplicaLeases {
     return this.standing.basis('leader') !== undefined
   }
 
-  /** A lease on the file of a sleeping replica, from {@link sleepingLease}. Repeated `weak` reads get a standing lease. */
+  /** Returns a lease on the file of a sleeping replica. If `weak` reads are frequent, the lease is kept for later reads. */
   async asleep(consistency: Consistency): Promise<SleepingLease | undefined> {
     const [components, name, { standing }] = [this.#components, this.#name, this]
     if (consistency !== 'weak') return sleepingLease(components, name, consistency)
@@ -136,7 +136,7 @@ export class ReplicaLeases {
     })
   }
 
-  /** Ends the leases of all nodes, unless that was already done for this Raft configuration. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  /** Ends every node's lease on the database, at most once for each Raft term and set of voters. @throws DbClusterError `DATABASE_UNAVAILABLE` */
   async beforeVotersChange(committed: Pick<RaftView, 'term' | 'voters'>): Promise<void> {
     const members = this.#membersOf(committed)
     const configuration = [members.lineage, committed.term, ...committed.voters.map(({ id }) => id)].join()
@@ -159,7 +159,8 @@ export class ReplicaLeases {
   }
 
   #follow(replica: RunningReplica): void {
-    // Let the replica apply its log first. Until then its file may be empty, and would match a leader whose data still has the initial version 0.
+    // Request no lease until the replica has applied its log. Its file may still be empty, and so have the data version 0.
+    // If the leader's data has version 0 too, the empty file would wrongly count as up to date.
     if (!replica.hasCaughtUp) return void replica.catchUp()
     const record = this.#components.coordinator.database(this.#name)
     const leader = record && nodeOf(record, replica.lastView?.raft.leaderId)
@@ -184,7 +185,7 @@ export class ReplicaLeases {
     }
   }
 
-  /** Ends the writer's lease if the Raft term has changed, because the replica may have followed meanwhile and replaced its file with a snapshot. */
+  /** Ends the writer's lease if the Raft term has changed. Another leader may meanwhile have sent a snapshot that replaced this replica's file. */
   #checkTerm({ lastView }: RunningReplica): void {
     if (lastView !== undefined && lastView.raft.term !== this.#term && this.standing.leads) this.standing.end()
   }

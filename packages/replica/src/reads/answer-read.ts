@@ -36,14 +36,14 @@ export interface ReadRequest {
   readonly operation: ReadOperation
   readonly statements: readonly CheckedStatement[]
   readonly limits: QueryLimits
-  /** Whether SQLite also encodes the rows as JSON objects. That doubles the result's size, so only the process that answers the client sets it. */
+  /** Whether SQLite also encodes the rows as JSON objects. This doubles the result's size, so do not set it if the result goes to another process. */
   readonly withObjects?: boolean
 }
 
 /**
  * Runs an operation that only reads, and returns its result.
  * @returns undefined if the source cannot give the rows
- * @throws DbClusterError if the source throws, or if a statement fails and the result does not report the failure
+ * @throws DbClusterError if the source throws. Also if a statement fails, unless the result can carry that error, as in a batch
  */
 export const answerRead = async (source: ReadSource, request: ReadRequest): Promise<unknown> => {
   const { operation, statements, limits, withObjects = false } = request
@@ -64,7 +64,7 @@ export const answerRead = async (source: ReadSource, request: ReadRequest): Prom
 export const readChecked: typeof readStored = (source, checked, options) =>
   (checked.some(({ plan }) => readsCatalog(plan)) ? readCatalog : readStored)(source, checked, options)
 
-/** Runs reads of the catalog. They show the schema as the user wrote it, without the node's rewrites. */
+/** Runs reads of the schema, such as of `sqlite_schema`. The results show the SQL that the user wrote, without the node's rewrites. */
 const readCatalog: typeof readStored = async (source, checked, options) => {
   const statements = await withCatalogAsWritten(source, checked)
   const outcomes = statements && (await readStored(source, statements, options))

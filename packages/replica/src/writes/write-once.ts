@@ -17,8 +17,8 @@ interface Written {
 }
 
 /**
- * Runs a write. After a failure, checks whether an earlier request with the same idempotency key was applied. That request could cause
- * any kind of error, because it may already have inserted the same row, created the same table, or stored the key.
+ * Runs a write. If it fails, checks whether an earlier request with the same idempotency key was applied. The error alone does not show
+ * that: a repeated write may fail on the stored key, but also on a row or a table that the first request has created.
  * @throws DbClusterError as {@link runProgram} does; `CONFLICT` if the key was used for other SQL; `ALREADY_APPLIED` if a repeated write returns rows
  */
 export const writeOnce = async (execution: Execution, program: Program): Promise<Written> => {
@@ -44,7 +44,8 @@ const replay = async (
   if (key === undefined || mayRetry(error, false) || error.details?.applied === true) return undefined
   const results = await lookUp(execution, key).catch((cause: unknown) => {
     const failure = readFailure(cause, execution.deadline)
-    // Report the failed lookup. The original error would usually imply that nothing was applied, but an earlier request may have succeeded.
+    // Without the lookup, we cannot tell whether an earlier request was applied. So throw the lookup's error, because the write's error
+    // would suggest that nothing was applied. `OUTCOME_UNKNOWN` does not suggest that, so it stays unless the lookup found a key conflict.
     if (error.code !== 'OUTCOME_UNKNOWN' || failure.details?.idempotency_key !== undefined) throw failure
     return undefined
   })
@@ -76,7 +77,7 @@ const lookUp = async (execution: Execution, key: RequestKey): Promise<readonly W
 const returnsRows = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (isRead(plan) && assert !== true && !hasNoEffect(plan))
 
-/** The error for a repeated write that returns rows. Rows are not stored, and an empty result would suggest that the write matched no row. */
+/** The error for a retry of an applied write that returns rows. The rows were not stored, and returning none would look like "no row matched". */
 const alreadyApplied = (idempotencyKey: string, results: readonly WriteResult[]): DbClusterError => {
   const counts = results.map(({ rowsAffected, lastInsertId }) => ({
     rows_affected: rowsAffected,

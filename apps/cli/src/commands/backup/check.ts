@@ -62,7 +62,7 @@ const resultOf = ({ last_backup, damaged, failures, gaps }: Checked): string => 
     ...(last_backup === null ? ['NO BACKUP'] : []),
     ...(damaged.length > 0 ? [`${damaged.length} DAMAGED`] : []),
     ...(failures.length > 0 ? ['FAILING'] : []),
-    // A gap in the history is a fault only while it has no end. A past gap cannot be repaired, so it would fail every check until it expires.
+    // Fail only if writes are still not being archived (an open gap). A past gap cannot be repaired, so it would fail every check until it expires.
     ...(gaps.some(({ to }) => to === null) ? ['OPEN GAP'] : []),
   ]
   return faults.length === 0 ? 'ok' : faults.join(', ')

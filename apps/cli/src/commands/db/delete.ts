@@ -48,7 +48,7 @@ export const addDeleteCommand = (db: Command, init: ProcessInit): void => {
 
 /**
  * Deletes or erases one database. Sets the exit code to 1 if some node has not erased it yet.
- * @param how `given` is the name as the user would type it in another command
+ * @param how its field `given` is the database's name for the `db restore` command that the output suggests
  * @returns the outcome, to print
  */
 const deleteOne = async (

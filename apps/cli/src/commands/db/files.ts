@@ -205,7 +205,7 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
 const refuseCompanions = async (path: string): Promise<void> => {
   for (const companion of [`${path}-wal`, `${path}-journal`]) {
     const head = await readHead(companion)
-    // Ignore a file that is missing or begins with zeros. SQLite zeroes the header when it keeps the journal of a finished transaction.
+    // A missing file holds no changes. Nor does one that begins with zeros: that is how SQLite marks the journal of a finished transaction.
     if (head.every((byte) => byte === 0)) continue
     throw new DbClusterError('FILE_INVALID', `${path} is incomplete: ${companion} has changes that belong to it`, {
       hint: `copy the database with: sqlite3 '${path}' ".backup 'copy.sqlite'" and import copy.sqlite`,

@@ -43,7 +43,7 @@ export const readHistory = async (
   }
 }
 
-/** Polls the history of a database for new writes. It returns each write once. It repeats a gap only if the gap has changed. */
+/** Polls a database's history, and returns each new write once. A gap (a range missing from the history) is returned again only if it changes. */
 export class HistoryFollower {
   readonly #fetchPage: FetchPage
   readonly #selection: HistorySelection
@@ -58,11 +58,11 @@ export class HistoryFollower {
     this.#limit = selection.limit
   }
 
-  /** The first call returns the last `limit` writes, and later calls return the new writes. If a call fails, the next call returns its writes. */
+  /** The first call returns the last `limit` writes. Each later call returns the writes since the last successful call. */
   async poll(): Promise<HistoryPage> {
     const { match: _, values: __, ...unfiltered } = this.#selection
     const after = this.#head === undefined ? {} : { after: this.#head }
-    // Find the newest position, so that the next poll can start there. Otherwise a search without matches would read more history at each poll.
+    // Find the newest write, ignoring `match`, so that the next poll can start after it. Otherwise each poll would rescan the writes that did not match.
     const newest = await readHistory(this.#fetchPage, { ...unfiltered, ...after, limit: 1 })
     const head = newest.entries[0]?.position
     const page =

@@ -88,7 +88,7 @@ export const addListCommand = (db: Command, environment: ProcessInit): void => {
 const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<InventoryResult> => {
   const { url, unhealthy, sort = 'name', limit, cursor } = options
   const filters = filtersOf(options)
-  // With --unhealthy or any order other than by name, fetch all pages despite --limit, because this command must filter and sort them itself.
+  // Fetch all pages despite --limit if this command must filter (--unhealthy) or sort the list itself. The server sorts only by name.
   const isOnePage = limit !== undefined && sort === 'name' && unhealthy !== true
   const request = { ...filters, ...(isOnePage && { limit }), ...(cursor !== undefined && { cursor }) }
   const pages = await (url === undefined
@@ -105,11 +105,11 @@ const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<Invento
   return { databases, silent_nodes, ...(isOnePage && { next_cursor: pages[0]?.next_cursor ?? null }) }
 }
 
-/** Whether a replica is missing, stuck or starting. Starting counts because operators restart the next node once `--unhealthy` lists nothing. */
+/** Whether a replica is missing, stuck or still starting. A rolling restart relies on `--unhealthy` to list a database until all replicas are up. */
 export const lacksReplica = ({ replicas_up, replication_factor, replicas }: DatabaseOverview): boolean =>
   replicas_up < replication_factor || replicas.some(({ write_stuck }) => write_stuck)
 
-/** Builds an app's inventory from the status of each database, because only operators may request `inventory`. This wakes no database. */
+/** Lists an app's databases by requesting the status of each, which wakes none. The operation `inventory` is available only to operators. */
 const inventoryOfApp = async (ask: AskNetwork, request: ListRequest): Promise<readonly InventoryResult[]> => {
   const pages = await fetchPages<'list'>(ask, { op: 'list', ...request })
   const names = pages.flatMap((page) => page.databases)

@@ -26,14 +26,14 @@ interface ShellOptions extends ConnectionOptions {
   readonly headers?: true
   readonly create?: true
   readonly idempotencyKey?: string
-  /** False with `--no-bail`. */
+  /** Whether to stop at the first error. `--no-bail` turns this off. */
   readonly bail: boolean
 }
 
 /** The maximum length of `--idempotency-key`. The shell appends the number of each write, and the whole key must fit in 256 characters. */
 const KEY_MAX_CHARS = 200
 
-/** The exit code when all writes were applied, but the rows returned by a repeated write are missing from the output. */
+/** The exit code if all writes succeeded, but rows are missing from the output: a retried write that was already applied cannot return its rows. */
 const LOST_ROWS_EXIT_CODE = 2
 
 /** `dbcluster db shell`: runs SQL from a prompt, from the arguments, or from a pipe. */
@@ -68,7 +68,7 @@ const keyOption = (key: string): string => {
   throw new InvalidArgumentError(`Expected 1 to ${KEY_MAX_CHARS} characters.`)
 }
 
-/** @returns the exit code */
+/** Runs the SQL from the arguments, the prompt or standard input. @returns the exit code */
 const runShell = async (
   connected: ConnectedDatabase,
   sql: readonly string[],

@@ -128,7 +128,7 @@ const goThrough = async ({ names, filters }: Targets, job: Job, options: Options
     line.clear()
     print(process.stderr, [text])
   }
-  // Set a failure code if the process exits early (invariant I15). A closed output pipe can end it between two rounds of migrations.
+  // If the process exits before all migrations are done, for example because its output pipe closed, it must not exit with 0 (invariant I15).
   const onExit = (): void => {
     process.exitCode ||= 1
   }

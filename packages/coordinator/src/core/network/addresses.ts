@@ -16,7 +16,7 @@ type UsedAddress = RaftEndpoint & Pick<ReplicaAssignment, 'peerId' | 'raftId'>
 
 type Roster = Pick<CoreContext, 'isMember'>
 
-/** All current and former replicas of a database. The nodes' own reports are listed first, because the placement is only a copy of them. */
+/** All current and former replicas of a database. Addresses that the nodes reported themselves come first, because `placement` only copies them. */
 export const replicasKnown = (record: DatabaseRecord): readonly ReplicaAssignment[] => {
   const reported = Object.entries(record.replicas).flatMap(([peerId, { value }]) =>
     value.address === undefined ? [] : [{ peerId, ...value.address }],
@@ -31,11 +31,11 @@ export const raftAddress = ({ host, raftPort }: RaftEndpoint): string =>
 export const isSameAddress = (a: RaftEndpoint, b: RaftEndpoint | undefined): boolean =>
   a.host === b?.host && a.raftPort === b.raftPort
 
-/** The replica that a node's report describes. If the report has no address, this is the replica that the node got at the database's creation. */
+/** Returns the Raft id and address that a node has reported for its replica, or else those assigned to it when the database was created. */
 export const subjectOf = (record: DatabaseRecord, peerId: string): Omit<ReplicaAssignment, 'peerId'> | undefined =>
   record.replicas[peerId]?.value.address ?? record.decree.replicas.find((replica) => replica.peerId === peerId)
 
-/** Whether a report describes a new replica that has not tried to join yet, so that no Raft configuration contains its address. */
+/** Whether a replica is new and has not tried to join its cluster yet. If so, no Raft configuration contains its address. */
 export const isWarm = ({ claim, address }: ReplicaState): boolean =>
   claim !== undefined && isSameAddress(claim, address)
 
@@ -68,7 +68,7 @@ export const forgottenReplicas = (roster: Roster, record: DatabaseRecord): Reado
   return new Set(known.filter((raftId) => !present.some((replica) => replica.raftId === raftId)))
 }
 
-/** The Raft ports on a host that one replica has used, and those that belong to other replicas of its database. */
+/** Returns a database's Raft ports on one host: `own` lists those of the given replica, and `barred` those reserved for its other replicas. */
 export const usedPorts = (
   roster: Roster,
   record: DatabaseRecord,

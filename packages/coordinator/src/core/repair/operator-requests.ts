@@ -9,7 +9,7 @@ import type { RosterChanges } from '../network/roster/roster-changes.js'
 
 /** How long a request may take. */
 const LIMIT_MS = 15_000
-/** How long a network recovery waits for the live members to send the next page of their acceptor state. */
+/** A network recovery reads the stored votes and promises of the surviving members, page by page. It waits this long for the next page. */
 const SURVIVORS_MS = 3_000
 
 interface Components {
@@ -53,7 +53,7 @@ export function* forgetting(
   if (!context.admitted) return context.notAdmitted('forget nodes')
   const untilMs = context.nowMs + LIMIT_MS
   while (context.isMember(peerId)) {
-    // Extend the time limit as long as copying the acceptors' state makes progress, because that copy is slow with many databases.
+    // A roster change copies the members' stored votes, which is slow with many databases. So time out only if that copy stops making progress.
     if (context.nowMs >= Math.max(untilMs, rosterChanges.advancedAtMs + LIMIT_MS))
       return timeout(
         `no majority of the network agreed to forget ${node}`,

@@ -5,9 +5,9 @@ import type { SourceFacts } from '../plan.js'
 export interface Fetched extends Pick<SourceFacts, 'settings' | 'foreignKeys'> {
   /** Fields for the result of the job. */
   readonly report: Omit<Stage, 'phase'>
-  /** Indexes whose entries another SQLite may compute differently. */
+  /** The indexes to rebuild after the database is created, because rqlited's version of SQLite may compute their entries differently. */
   readonly computedIndexes?: readonly string[] | undefined
 }
 
-/** Writes the initial SQLite file of a new database to the path `to`. A source knows nothing about the target. */
+/** Writes the initial SQLite file of a new database to the path `to`. It does not know which database will be created from the file. */
 export type Source = (to: string, job: JobContext) => Promise<Fetched>

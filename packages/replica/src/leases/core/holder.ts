@@ -15,7 +15,7 @@ const NEVER = Number.NEGATIVE_INFINITY
 
 /** A read lease that this node may use, because it has unexpired lease promises from a majority of the voters. */
 export interface Held extends Terms {
-  /** As long as this id is unchanged, no other writer has acknowledged a write since this node got the lease. */
+  /** Identifies the lease. While this node holds a lease with the same id, only the node in `writer` can have acknowledged writes. */
   readonly id: string
   /** The data version of the writer's replica. It is set only in a follower's lease. */
   readonly version: number | undefined
@@ -24,21 +24,21 @@ export interface Held extends Terms {
 interface Lease extends Held {
   readonly name: string
   readonly asked: Set<string>
-  /** The epoch in which each voter gave its lease promise, keyed by the voter's peer id. */
+  /** Maps the peer id of each voter that has promised to its epoch (the id of its heartbeat session). A promise ends with that session. */
   readonly promises: Map<string, string>
   version: number | undefined
-  /** True once a majority of the voters has given its lease promise. The check of the replica's file can then begin. */
+  /** True once a majority of the voters has promised. Only then may the node check that the replica's file is up to date. */
   isGathered: boolean
-  /** The time at which a caller began to wait for this lease, because a heartbeat response or the writer's grant was missing. */
+  /** When a caller first found this lease unusable although a majority had promised. It is reset when the lease is usable again. */
   stalledSinceMs: number | undefined
 }
 
-/** The holder's side of the read lease protocol. It collects lease promises from voters, and sends the heartbeats that keep them valid. */
+/** Obtains read leases for this node. It asks voters to promise that they allow no other writer, and sends heartbeats to keep the promises valid. */
 export class Holder {
   readonly #config: LeaseConfig
   readonly #emit: Emit
   readonly #leases = new Map<string, Lease>()
-  /** The latest heartbeat response of each voter, keyed by peer id. The voter's lease promises from `epoch` are valid until `untilMs`. */
+  /** Each voter's latest heartbeat response, by peer id. It keeps the promises from one heartbeat session (`epoch`) valid until `untilMs`. */
   readonly #supports = new Map<string, { readonly epoch: string; readonly untilMs: number }>()
   /** The time at which this node last sent a heartbeat to each voter. */
   readonly #heartbeatsMs = new Map<string, number>()
@@ -49,7 +49,7 @@ export class Holder {
     this.#emit = emit
   }
 
-  /** Whether a lease is held, suspended or requested. */
+  /** Whether this node has or has requested a lease on the database, even if that lease is not usable now. */
   has(name: string): boolean {
     return this.#leases.has(name)
   }
@@ -61,7 +61,10 @@ export class Holder {
     return lease
   }
 
-  /** Returns the epochs that a lease depends on, and its expiry time. Both come from the majority of voters whose lease promises last longest. */
+  /**
+   * Returns when a lease expires, and the heartbeat sessions (epochs) that can extend it. A lease needs only a majority of the voters,
+   * so this picks those whose promises last longest. For a follower's lease, it always picks the writer's node.
+   */
   basis(name: string): Basis {
     const lease = this.#leases.get(name)
     if (lease === undefined) return { epochs: [], untilMs: NEVER }
@@ -75,7 +78,7 @@ export class Holder {
     }
   }
 
-  /** Returns, for each voter's current epoch, the time at which the lease promises from that epoch expire. */
+  /** Returns when the voters' lease promises expire. Each key is an epoch: the id of the current heartbeat session with one voter. */
   supports(): Readonly<Record<string, number>> {
     return Object.fromEntries([...this.#supports.values()].map(({ epoch, untilMs }) => [epoch, untilMs]))
   }
@@ -98,7 +101,7 @@ export class Holder {
     if (lease?.id !== id || lease.promises.has(from)) return
     const { voters, grantor, promises } = lease
     if (from === grantor) lease.version = version
-    // Accept a late lease promise only while the lease is valid without it. If the lease has lapsed, another node may have written meanwhile.
+    // After a majority has promised, a further promise must not revive an expired lease, because another node may have written meanwhile.
     else if (lease.isGathered && !this.#isHeld(lease, nowMs)) return
     promises.set(from, epoch)
     const count = voters.filter((voter) => promises.has(voter) || voter === grantor).length
@@ -151,7 +154,7 @@ export class Holder {
 
   #ask(lease: Lease, voter: string, nowMs: number): void {
     const { name, id, writer, voters, grantor } = lease
-    // If the voter has already promised, send only the heartbeats that are due. One heartbeat per lease would keep an overloaded node from catching up.
+    // This voter has already promised, so only send the regular heartbeats. An extra one for each lease would swamp a node that is already slow.
     if (lease.promises.has(voter)) return this.sendHeartbeats(nowMs)
     if (voter !== this.#config.peerId) this.#sendHeartbeat(voter, nowMs)
     lease.asked.add(voter)
@@ -164,7 +167,10 @@ export class Holder {
     this.#emit({ type: 'send', to, message: { type: 'heartbeat', sentAtMs: nowMs } })
   }
 
-  /** Whether to replace an unusable lease, because enough voters respond for a new one. A follower first waits half a period for the writer's grant. */
+  /**
+   * Whether to drop an unusable lease and request a new one. That helps only if a majority of the voters responds to heartbeats.
+   * A follower also needs a promise from the writer's node, and first waits half of `periodMs` for it.
+   */
   #isStuck({ stalledSinceMs, isGathered, grantor, voters }: Lease, nowMs: number): boolean {
     const supports = (voter: string): boolean =>
       voter === this.#config.peerId || nowMs < (this.#supports.get(voter)?.untilMs ?? NEVER)

@@ -20,12 +20,12 @@ export type LeaseEvent =
       readonly version: number
     }
 
-/** The standing leases of one node, as a state machine without clock, randomness or I/O. SPEC.md has its rules. */
+/** The state machine for a node's standing leases, which last until they are recalled. It has no clock, randomness or I/O. See SPEC.md. */
 export class LeaseCore {
   readonly #config: LeaseConfig
   readonly #holder: Holder
   readonly #giver: Giver
-  /** Queued messages from this node to itself. A node both holds leases and gives lease promises. */
+  /** Messages that this node has sent to itself. They occur because a node is also one of the voters that it asks for a lease. */
   readonly #local: Message[] = []
   readonly #effects: Effect[] = []
 

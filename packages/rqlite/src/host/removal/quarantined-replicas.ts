@@ -28,7 +28,7 @@ export class Remains {
     this.#dataDir = dataDir
   }
 
-  /** Describes the current, not quarantined replica of this name. Undefined if it has no data directory. */
+  /** Describes the database's replica that is still outside the quarantine. Returns undefined if there is no such data directory. */
   async present(name: string): Promise<Remnant | undefined> {
     const directory = join(this.#dataDir, name)
     const hasData = await stat(replicaFiles(directory).data).then(Boolean, () => false)

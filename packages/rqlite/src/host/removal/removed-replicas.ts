@@ -37,7 +37,7 @@ export interface RemovedReplica {
 /** Finds the replicas in a node's quarantine whose databases were deleted or replaced. */
 export class RemovedReplicas {
   readonly #dataDir: string
-  /** A cache by directory, since quarantined files do not change. The value is undefined if the directory is not a {@link RemovedReplica}. */
+  /** Caches what each directory holds, since quarantined files never change. Undefined means that it holds no {@link RemovedReplica}. */
   #known = new Map<string, RemovedReplica | undefined>()
 
   constructor(dataDir: string) {

@@ -10,9 +10,9 @@ import { withSync } from '../../power/unsynced-snapshot.js'
 import { prepareWayBack, trailingEntriesFor, WHOLE_LOG } from '../../power/way-back.js'
 import { TRAILING_ENTRIES } from './log-budget.js'
 
-/** The base timeout of a snapshot. It is generous, because a small database needs only milliseconds. */
+/** The minimum timeout of a snapshot. A small database needs only milliseconds, so this leaves a wide margin. */
 const SNAPSHOT_LIMIT_MS = 10_000
-/** The timeout grows by 1 ms per this many bytes. Otherwise a large database could time out forever, because each retry is a full snapshot. */
+/** The timeout grows by 1 ms for this many bytes of data. With a fixed timeout, a large database could fail every retry, as each copies it all. */
 const BYTES_PER_MS = 20_000
 
 /** What `takeSnapshot` needs to know of a running replica. */
@@ -24,20 +24,20 @@ export interface SnapshotOf {
   readonly trailingEntries?: number
   /** Copy the whole database, and not only what has changed. @default false */
   readonly isWhole?: boolean
-  /** Checks that the file has every applied write. @default no check */
+  /** Checks that the SQLite file has missed no write of the Raft log. @default no check */
   readonly prove?: (() => Promise<boolean>) | undefined
 }
 
 /**
  * Takes a snapshot, and syncs it. Until the sync, the replica keeps an earlier snapshot as a fallback (`wayBack`), if the disk has room.
  *
- * After an unconfirmed snapshot, the next one copies the whole database, because an incremental one could miss changes. A marker
- * file records the attempt first, so that this also works after a restart of the node.
+ * If a snapshot is not known to have succeeded, the next one copies the whole database, because an incremental one could miss changes.
+ * A marker file exists from the start of a snapshot until its success, so that the node remembers a failure across restarts.
  * @throws Error if rqlited took no snapshot, or if the snapshot could not be verified
  */
 export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   const { directory, client, capabilities, prove, trailingEntries: wanted = TRAILING_ENTRIES } = of
-  /** Throws if the file may have missed a write. Called before and after the snapshot, because the snapshot includes entries that arrive in between. */
+  /** Throws if the SQLite file may have missed a write. It runs before the snapshot, and again afterwards to cover writes that arrived meanwhile. */
   const requireProof = async (): Promise<void> => {
     if ((await prove?.()) === false) throw new Error('its file is not proved')
   }
@@ -59,12 +59,13 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   await writeFile(snapshotOpen, '', { mode: 0o600 })
   await withSync(directory, wayBack, async () => {
     if (wayBack === undefined) return request(wanted, isWhole)
-    // Keep the whole log during a full snapshot, because the snapshot can take so long that no fixed margin covers the new entries.
+    // Keep the log entries since the fallback snapshot, because a recovery replays them. Raft counts the entries to keep from the log's end.
+    // Any number of entries may arrive during a slow full snapshot, so keep the whole log in that case.
     await request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
     await requireProof()
   })
   await rm(snapshotOpen, { force: true })
-  // Without a fallback copy, the snapshot cannot be undone. So the sync came first, and the check for missed writes runs only now.
+  // Without a fallback copy, check for missed writes only after the sync. The snapshot cannot be undone, so a failed check must not skip the sync.
   if (wayBack === undefined) await requireProof()
 }
 

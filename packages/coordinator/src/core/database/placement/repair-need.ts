@@ -5,12 +5,12 @@ import { refusalOf } from './refusal.js'
 import { candidates, majorsOf, moveTarget, type NetworkView, nodesUp, standingsOf } from './repair-facts.js'
 import { planRepair, type VoterStanding } from './repair-plan.js'
 
-/** The urgency of a move and of a drain. A database that lacks a replica gets a lower number, so it is repaired first. */
+/** The priorities of moving a replica and of draining a node. Lower numbers go first, and a database that lacks a replica is below both. */
 const URGENCY = { move: 1_000, drain: 1_001 } as const
 
 /** Describes why the Raft members of a database must change. Every node with a replica computes this from the metadata. */
 export interface RepairNeed {
-  /** Lower numbers are repaired first. The order is by how many more replicas a database can afford to lose, then by how many are up. */
+  /** Lower numbers are repaired first. The database closest to losing its majority has the lowest; in a tie, the one with fewer replicas up. */
   readonly urgency: number
   /** The database is healthy, and the balancer or an operator is moving one of its replicas. */
   readonly isMove: boolean
@@ -32,7 +32,7 @@ export const needOf = (view: NetworkView, record: DatabaseRecord): RepairNeed | 
   const spare = up.length - Math.floor(voters.length / 2) - 1
   const isMove = moveTarget(voters, wanted) !== undefined
   const urgency = up.length < wanted ? spare * 16 + up.length : isMove ? URGENCY.move : URGENCY.drain
-  // Prefer a node whose replica stays, because that node can follow the repair to its end.
+  // As owner, prefer a node that will keep its replica, because it can report progress until the repair ends.
   const [owner = up[0]] = nodesUp(voters.filter(({ condition }) => condition === 'sound'))
   const lacksNode = kind === 'seek' ? whyNoNewcomer(view.context, record, voters) : undefined
   const obstacle = spare < 0 ? 'a majority of the replicas is down' : lacksNode
