@@ -62,7 +62,7 @@ const resultOf = ({ last_backup, damaged, failures, gaps }: Checked): string => 
     ...(last_backup === null ? ['NO BACKUP'] : []),
     ...(damaged.length > 0 ? [`${damaged.length} DAMAGED`] : []),
     ...(failures.length > 0 ? ['FAILING'] : []),
-    // Fail only if writes are still not being archived (an open gap). A past gap cannot be repaired, so it would fail every check until it expires.
+    // A gap in the history is a fault only until a new backup closes it. A closed gap cannot be repaired, so it would fail all checks until it expires.
     ...(gaps.some(({ to }) => to === null) ? ['OPEN GAP'] : []),
   ]
   return faults.length === 0 ? 'ok' : faults.join(', ')
