@@ -233,7 +233,7 @@ export interface Options {
     readonly limit?: number | undefined
     /** `next_cursor` of the page before. It stays valid while databases are created and deleted. At most 256 characters. @default the first page */
     readonly cursor?: string | undefined
-    /** False: only deleted databases. True: only the others. @default both */
+    /** If true, lists only existing databases. If false, lists only deleted databases. @default both */
     readonly exists?: boolean | undefined
   }
   readonly backupsOf: {}

@@ -1216,7 +1216,7 @@ export const DECLARED = {
         status: { type: "string", enum: ["active", "hibernating", "waking", "unavailable"] },
         limit: { type: "integer", minimum: 1, maximum: 1000, description: "The most databases on the page: from 1 to 1,000. Default: all." },
         cursor: { type: "string", maxLength: 256, description: "`next_cursor` of the page before. It stays valid while databases are created and deleted. Default: the first page." },
-        exists: { type: "boolean", description: "False: only deleted databases. True: only the others. Default: both." },
+        exists: { type: "boolean", description: "If true, lists only existing databases. If false, lists only deleted databases. Default: both." },
       },
       additionalProperties: false,
     },
@@ -1255,7 +1255,8 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   checkBackups: {
-    summary: "Starts a job that reads all backups of a database, and opens the latest backup",
+    summary: "Starts a job that verifies the backups of a database",
+    description: "It reads all of them, and opens the latest one as a database.",
     input: {
       type: "object",
       properties: {
