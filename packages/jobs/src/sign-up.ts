@@ -32,7 +32,7 @@ const POLL_MS = 100
 
 /**
  * Serves a sign-up: a request to create a database, optionally from a template. It starts an install job, and waits for the job.
- * The database's record stores a hash of the request. So while the database exists, any node recognises a repeat, even if the job's node is gone.
+ * Any node can recognise a repeated request, even if the job's node is gone, because the database's record stores a hash of the request.
  * @throws DbClusterError `CONFLICT`, `OUTCOME_UNKNOWN`, `DATABASE_NOT_FOUND` if the template is missing, or any error of the install job
  */
 export const signUp = async (
@@ -47,7 +47,7 @@ export const signUp = async (
   } catch (thrown) {
     const { code, message, hint, details } = toDbClusterError(thrown)
     if (details?.job === undefined) throw thrown
-    // Remove the job's id, because it marks the error as the job's final outcome. The client may retry a sign-up, which starts a new job.
+    // Remove the job id from the error, so that the client may retry with a new job. An error with a job id counts as final.
     const { job: _, ...rest } = details
     throw new DbClusterError(code, message, { hint, details: rest, cause: thrown })
   }
@@ -93,7 +93,7 @@ class SignUpRequest {
     return fromPresent(node, context, from, (source) => this.#make(source))
   }
 
-  /** Fetches the database's record from a majority, because this node may have missed a deletion. A `changeSettings` that changes nothing does that. */
+  /** Refreshes the database's record in case this node missed a deletion. A no-op `changeSettings` fetches the record from a majority. */
   async #catchUp(): Promise<void> {
     const { coordinator } = this.#node
     const known = coordinator.database(this.#name)
@@ -104,7 +104,7 @@ class SignUpRequest {
     })
   }
 
-  /** Returns the database's record, if it exists. @throws DbClusterError `CONFLICT` if this call already created it and it was deleted since */
+  /** Returns the record if the database exists. @throws DbClusterError `CONFLICT` if this sign-up created the database and someone deleted it */
   #record(): DatabaseRecord | undefined {
     const record = this.#node.coordinator.record(this.#name)
     if (record?.established !== true) return undefined
@@ -137,7 +137,7 @@ class SignUpRequest {
     return network.connectedPeers().includes(record.decree.replicas[0]?.peerId ?? '')
   }
 
-  /** Starts the install job, or joins that of an earlier attempt, and polls until it ends. Without the polls, the job would be cancelled as idle. */
+  /** Starts the install job, unless one already runs for the same request. Then polls until the job ends, because unpolled jobs are cancelled. */
   async #runJob(source: Source): Promise<void> {
     const { jobs } = this.#node
     const { principal, deadline } = this.#context

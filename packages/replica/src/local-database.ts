@@ -33,14 +33,14 @@ export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'ret
  * {@link commit}. Internal work, such as backups and the check for missed writes, can bypass this class.
  */
 export class LocalDatabase {
-  /** The internal name, with the app in front. */
+  /** The database's internal name, which includes the app prefix: `myapp_users`. */
   readonly name: string
   /** The path of the replica's SQLite file. */
   readonly path: string
   readonly leases: ReplicaLeases
   /** An open transaction holds this lock to keep other writers out. */
   readonly writeLock = new WriteLock()
-  /** Collects single writes into one {@link commit}. */
+  /** Combines single-statement writes from several callers into one {@link commit}. */
   readonly group = new GroupCommit(
     (statements, options) => this.commit(statements, options),
     () => this.proves,
@@ -49,8 +49,8 @@ export class LocalDatabase {
   readonly schema = new SchemaCache()
   readonly size = new SizeWatch()
   /**
-   * Set when a write had different results on a private view and in rqlited. Until this time (`monotonicMs`), new transactions
-   * therefore get the results of their writes from rqlited.
+   * The time (`monotonicMs`) until which new transactions get their write results from rqlited instead of a private view.
+   * This period starts when a view and rqlited disagree about the result of a write.
    */
   distrustsViewsUntilMs = 0
 
@@ -83,7 +83,7 @@ export class LocalDatabase {
     known?.checkTerm()
     if (known !== undefined && hosted !== undefined && known.hosted.incarnation === hosted.incarnation) return known
     this.#running = hosted && new RunningReplica(this.name, hosted)
-    // rqlited has stopped or restarted. End the lease, because it relies on a check of the file from before that.
+    // End the lease if rqlited has stopped or restarted. The lease relies on a check of the file, and that check is now outdated.
     if (known !== undefined) this.leases.standing.end()
     return this.#running
   }
@@ -93,7 +93,7 @@ export class LocalDatabase {
     return sealOf(this.#components.coordinator, this.name, this.requireRunning().hosted)
   }
 
-  /** Whether writes are recorded in the proof of writes, a checksum with which each replica verifies that it has applied them. */
+  /** Whether each write updates a checksum (the proof). A replica uses this checksum to detect that it has missed a write. */
   get proves(): boolean {
     return this.#components.coordinator.level >= PROOF_LEVEL && this.running?.hosted.proof !== undefined
   }
@@ -140,8 +140,8 @@ export class LocalDatabase {
   }
 
   /**
-   * Sends statements that write, as one entry of the Raft log. All write statements of clients go through this method. If the statements are
-   * a transaction and one of the results has an error, nothing was applied.
+   * Sends write statements to rqlited as one Raft log entry. Every client write goes through this method.
+   * For a transaction, an error in any result means that nothing was applied.
    * @throws DbClusterError `OUTCOME_UNKNOWN` if the writes may have been applied; `RESULT_TOO_LARGE` after they were applied; `DATABASE_READ_ONLY`
    */
   commit(statements: readonly RqliteStatement[], options: CommitOptions): Promise<readonly RqliteResult[]> {
@@ -152,7 +152,7 @@ export class LocalDatabase {
       deadline.check()
       checkWritable(this.#components.coordinator.database(this.name))
       const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
-        // `RESULT_TOO_LARGE` tells the client that the write was applied. So, as after a success, first confirm that this node has the writer's lease.
+        // `RESULT_TOO_LARGE` acknowledges the write, just as a success does. A node may acknowledge only if it still has the writer's lease.
         if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, deadline)
         throw error
       })
@@ -163,7 +163,7 @@ export class LocalDatabase {
 
   /**
    * Gets a read {@link lease} on behalf of another process of this node.
-   * @param holder is notified when the lease is revoked. If it is omitted, the lease cannot be extended, and a follower returns undefined
+   * @param holder the process to notify of a revocation. Without a holder, the lease cannot be extended, and a follower lends no lease
    */
   async lend(consistency: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
     const revocations = this.#revocations
@@ -185,7 +185,7 @@ export class LocalDatabase {
 
   /**
    * Lets a task in another process use the file while the database sleeps. If the database wakes, the task's signal is aborted.
-   * @returns undefined if there is no lease, or if the database began to wake. The task's result or error is dropped then
+   * @returns the task's result. Returns undefined if no lease is available, or if the database began to wake (even if the task failed)
    */
   async whileAsleep<T>(
     consistency: Consistency,
@@ -201,7 +201,7 @@ export class LocalDatabase {
     return lease.released.aborted || stopped !== lease.stopped ? undefined : running
   }
 
-  /** Ends the leases on the file, and resolves when no task uses it. Call it before rqlited opens, closes or replaces the file. */
+  /** Ends all leases, and waits for the tasks that still use the file. Call this before rqlited opens, closes or replaces the file. */
   async release(): Promise<void> {
     this.#release.abort()
     this.#release = new AbortController()

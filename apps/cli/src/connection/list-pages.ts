@@ -8,8 +8,8 @@ const PAGE_SIZE = 500
 type List = 'list' | 'inventory' | 'backups' | 'databases'
 
 /**
- * Fetches all pages of a list, or only one page if the operation has a `limit`. If an older node does not support pages, this
- * requests the whole list at once, which works only without filters.
+ * Fetches all pages of a list, or only one page if the operation has a `limit`.
+ * If a node is too old to support pages, an unfiltered list is requested in one piece, and a filtered list fails.
  */
 export const fetchPages = async <O extends List>(
   ask: AskNetwork,

@@ -16,8 +16,8 @@ export interface NodeConnection {
 
 /**
  * Connects to the node that owns `dataDir`, runs `task`, and closes the connection.
- * @param over the transport. `http` connects faster, but has only the operations of the HTTP API. If the node serves no HTTP, libp2p is used
- * @throws DbClusterError `NODE_UNREACHABLE` if the node is not running, `NETWORK_MISMATCH`, `KEY_MISSING`, `KEY_INVALID`, and the task's errors
+ * @param over the preferred transport. `http` connects faster, but supports fewer operations. If the node serves no HTTP, libp2p is used
+ * @throws DbClusterError `NODE_UNREACHABLE` if the node is not running; also `NETWORK_MISMATCH`, `KEY_MISSING`, `KEY_INVALID`, or the task's errors
  */
 export const withNode = async <T>(
   dataDir: string,

@@ -13,7 +13,7 @@ type Init = DatabaseConnectionInit & SelectorOptions
 /**
  * Connects, and runs `task` on the databases that the user selected by name or by filters. The databases must belong to one application.
  * @param names the databases to use instead of filters. They need not exist
- * @param task gets the names and the filters without the prefix of the application
+ * @param task the function to run. It receives the database names and the filters, both without the app prefix
  * @throws DbClusterError `INVALID_REQUEST`, `INVALID_NAME`; `DATABASE_NOT_FOUND` if the filters select no database, or if a database
  *   named in `--match` does not exist; and the errors of `withDatabase`
  */
@@ -46,7 +46,7 @@ export const withTargets = async <T>(
   )
 }
 
-/** Extracts the app from names or patterns such as `myapp_tenant-*`. A local cluster started by `npm start` has one app, so it needs no prefix. */
+/** Finds the app from the prefix of a name or pattern (`myapp_tenant-*`). The prefix is optional in the single-app cluster of `npm start`. */
 const findApp = async (
   { names, filters }: { readonly names: readonly string[]; readonly filters: ListFilters },
   init: DatabaseConnectionInit,

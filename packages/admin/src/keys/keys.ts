@@ -25,8 +25,8 @@ export type KeyListComponents = KeyComponents & Pick<AdminComponents, 'authentic
 export type DatabaseKey = Pick<Extract<KeyOperation, { op: 'createKey' }>, 'hash' | 'scope' | 'name' | 'expiresAtMs'>
 
 /**
- * Manages the API keys of the principal's app, or of any app for an operator. A new key cannot allow more than the credential that
- * creates it.
+ * Creates, lists or revokes API keys. An operator may do so for any app, and other principals only for their own app.
+ * A new key cannot have more permissions than the credential that creates it.
  * @throws DbClusterError `FORBIDDEN`, `KEY_NOT_FOUND`, and the errors of {@link createKey}
  */
 export const manageKeys = async (
@@ -48,7 +48,7 @@ export const manageKeys = async (
 }
 
 /**
- * Creates a key for an existing database of the principal's app. The key ends when the database is deleted. A retry returns the same key.
+ * Creates an API key for one existing database of the principal's app. Deleting the database invalidates the key. A retry returns the same key.
  * @throws DbClusterError as {@link checkManagesKeys} and {@link createKey} do
  */
 export const createDatabaseKey = async (
@@ -73,7 +73,7 @@ export const checkManagesKeys = (principal: Principal, what = 'manage API keys')
 /** An API key whose list of databases contains a given database. */
 export interface KeyNaming extends Pick<KeyInfo, 'id' | 'name'> {
   readonly recordId: string
-  /** Whether the key stays valid after the database's deletion, and so would open the next database of this name. */
+  /** Whether the key stays valid after the database is deleted. Such a key would give access to a new database with the same name. */
   readonly outlasts: boolean
 }
 

@@ -10,8 +10,8 @@ import { quarantineLeft } from './drained-node.js'
 const MAX_LEAVING = 100
 
 /**
- * The members of the network as this node sees them. The list comes from the roster, so a removed node disappears at once, although its record
- * stays in the metadata. Only operators see database names, because the databases may belong to any app.
+ * Returns the members of the network as this node sees them. The list comes from the roster, because the metadata also keeps removed nodes.
+ * Only operators see database names, because the databases may belong to any app.
  */
 export const networkStatus = (
   { coordinator, network }: Pick<AdminComponents, 'coordinator' | 'network'>,
@@ -20,7 +20,7 @@ export const networkStatus = (
   const { level } = coordinator
   const infos = new Map(coordinator.nodes().map(({ peerId, info }) => [peerId, info.value]))
   const nodes = (coordinator.roster?.members ?? []).map(({ peerId }): NodeStatus => {
-    // `info` is undefined for some milliseconds after a member's admission, or longer if the member stopped right then.
+    // `info` is undefined until a new member has published its record. That takes milliseconds, unless the member stops right after joining.
     const info = infos.get(peerId)
     const health = peerId === network.peerId ? undefined : network.health(peerId)
     const seen = peerId === network.peerId ? new Date() : health?.lastSeenAt

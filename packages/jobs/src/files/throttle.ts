@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 
 /** The interval between two file parts while this node's databases are in use. With parts of 1 MiB, the rate is 20 MB/s. */
 const PART_INTERVAL_MS = 50
-/** The interval is this many times longer for parts sent over libp2p, because sender and receiver copy each part several times in memory. */
+/** Multiplies `PART_INTERVAL_MS` for transfers over libp2p. These cost more, because both sides copy each part several times in memory. */
 const LIBP2P_FACTOR = 5
 /** Databases count as in use for this long after their last operation. */
 const USED_MS = 500
@@ -12,7 +12,7 @@ export class Throttle {
   readonly #quietMs: () => number
   #nextAtMs = 0
 
-  /** @param quietMs returns how long all databases of this node have been idle */
+  /** @param quietMs a function that returns the time since any database on this node was last used */
   constructor(quietMs: () => number) {
     this.#quietMs = quietMs
   }

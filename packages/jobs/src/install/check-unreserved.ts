@@ -8,7 +8,7 @@ export type UnreservedComponents = TargetComponents & { readonly reserved: Reser
 
 /**
  * Refuses a request if the database name is reserved for a pending restore, and moves that restore to the front of the queue.
- * If the database already has tables, releases the name and allows the request, because the restore would not replace that database.
+ * A database that already has tables is an exception, because the restore would not replace it. Its reservation ends, and the request proceeds.
  * @throws DbClusterError `DATABASE_UNAVAILABLE`
  */
 export const checkUnreserved = async (

@@ -43,9 +43,9 @@ export const hasTables = async (
 }
 
 /**
- * Creates a database from a file. It may replace a database without tables, because a client creates one just by opening the name.
- * Before it is replaced, the empty database is sealed: it refuses new tables, which would otherwise be lost.
- * The generation limit `request.replacesUpTo` is ignored, because a client may create the empty database at any moment.
+ * Creates a database from a file, or replaces an existing database that has no tables. Clients create such databases just by using a name.
+ * That can happen at any moment, so any generation may be replaced and `request.replacesUpTo` is ignored.
+ * The empty database is first sealed against new tables, because the replacement would discard them.
  * @throws DbClusterError `CONFLICT` if the existing database has a table, or any error of the coordinator's `seed` request
  */
 export const seedIfEmpty = async (
@@ -61,7 +61,7 @@ export const seedIfEmpty = async (
   const { replacesUpTo: _, ...wanted } = request
   const unsealed = new AbortController()
   const seeded = seedDatabase(node, { ...wanted, ifEmpty: true }, AbortSignal.any([signal, unsealed.signal]))
-  // Make the empty database refuse new tables when the coordinator asks. Nothing awaits this, because it has no effect once `seeded` has settled.
+  // In the background, seal the empty database against new tables when the coordinator asks. A failure cancels `seeded` if that is still pending.
   void sealWhenDue(node, context, { database, request }).catch((error: unknown) => unsealed.abort(error))
   try {
     await seeded
@@ -91,7 +91,7 @@ export const seedDatabase = async (
   }
 }
 
-/** Seals the existing database against new tables each time the coordinator asks. @throws DbClusterError `CONFLICT` if it has a table */
+/** Blocks new tables in the existing database whenever the coordinator asks. @throws DbClusterError `CONFLICT` if a table already exists */
 const sealWhenDue = async (
   node: TargetComponents,
   context: RequestContext,
@@ -117,7 +117,7 @@ const sealWhenDue = async (
   }
 }
 
-/** Runs an operation with a new deadline, because the deadline of the request that began the job may have passed. */
+/** Runs a job's own operation on a database. The operation gets a new deadline, because the request that started the job may have timed out. */
 export const runOwn = async (
   node: TargetComponents,
   context: RequestContext,

@@ -33,7 +33,7 @@ export type InstallComponents = UnreservedComponents &
   JobListComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
 
-/** With quota left for this many databases, there is no need to count an app's jobs on other nodes. An app can never run that many jobs. */
+/** If an app may still create this many databases, the quota check skips counting its running jobs. No app can run this many jobs at once. */
 const AMPLE_QUOTA = 2_500
 
 /**
@@ -65,7 +65,7 @@ export class Install {
   }
 
   /**
-   * Checks the quota and starts the job synchronously, so that no other job can use the quota in between.
+   * Checks the app's database quota and starts the job. There is no `await` between the two steps, so no other job can use up the quota.
    * @param fromNetwork the network that made the backup, if the target is restored from its own backup
    */
   start(source: Source, start: StartJob, fromNetwork?: string): Promise<TransferStatus> {
@@ -102,7 +102,7 @@ export class Install {
 
   /**
    * Plans the install again, now that the file's size and settings are known, and asks the network to create the database.
-   * @param intend saves messages for the user in advance. They are shown if the database is created, but this node stops before the job ends
+   * @param intend a callback that saves messages about the remaining steps. The user sees them if this node stops after creating the database
    * @returns messages for the user about steps that failed after the creation
    */
   async #install(
@@ -145,7 +145,7 @@ export class Install {
     return backups?.withFirstImage({ database: this.#name, seed, file }, make) ?? make()
   }
 
-  /** For a copy, returns the setting that records the source database. When the source is erased, this setting is used to list its copies. */
+  /** Returns the setting that marks the new database as a copy of its source, if it is one. An erasure uses these marks to list the copies. */
   #copyOfSetting(): SettingValues {
     const { source, target } = this.#request
     const isCopy = source !== undefined && source !== target
@@ -175,7 +175,7 @@ export class Install {
     })
   }
 
-  /** Plans the install of the fetched file. Idempotency keys do not count toward the size limit, so if the file is too large, subtracts their size. */
+  /** Plans the install of the fetched file. A file above the size limit is checked again without its idempotency keys, which do not count. */
   async #planFile(
     source: Fetched & { readonly file: string; readonly usedBytes: number },
     jobs: readonly JobInfo[],
@@ -190,7 +190,7 @@ export class Install {
     }
   }
 
-  /** Lists the app's jobs, on any node, that may use its quota of databases before job `id`: those that are older or already replicating. */
+  /** Lists the jobs on all nodes that get the app's database quota before job `id`. A job has priority if it is older or already replicating. */
   async #jobsAhead(id: string): Promise<readonly JobInfo[]> {
     const { coordinator } = this.#node
     const { limit, used } = quotaOf(this.#node, this.#name, [])
@@ -251,7 +251,7 @@ const leftUndone = (name: string, indexes: readonly string[], later: SettingValu
   ),
 ]
 
-/** Splits settings into those applied at creation and afterwards. Only `hibernation_timeout: 0` (never sleep) waits, as full nodes may refuse it. */
+/** Postpones `hibernation_timeout: 0` (never sleep) until after the creation, because nodes may lack room for an always-awake database. */
 const splitSettings = (settings: SettingValues): Record<'first' | 'later', SettingValues> => {
   const { hibernation_timeout, ...first } = settings
   return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }

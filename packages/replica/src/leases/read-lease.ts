@@ -3,8 +3,8 @@ import type { DatabaseFile } from '@dbcluster/reader'
 /*
  * A read lease answers one question: may this process read the replica's file for a request that arrives now?
  *
- * A lease must be valid at some moment between the arrival of a request and the start of its read. The read may end after the lease
- * has expired, because a write that is acknowledged meanwhile is concurrent with the read, so the read need not see it.
+ * A lease must be valid at some moment between the arrival of a request and the start of its read. The lease may expire during the read.
+ * That is safe: any write acknowledged after the expiry is concurrent with the request, so the read need not see that write.
  */
 
 /** How long a serving process may read a file after its node last renewed the lease. */
@@ -12,14 +12,14 @@ export const LEASE_MS = 100
 
 /** Permission to read the file of one replica. */
 export interface ReadLease {
-  /** With the role `stale`, the file may lack recent writes. That role serves reads with the consistency `none`. */
+  /** The role in which the replica serves reads. `stale` is for the consistency `none`, and means that the file may lack recent writes. */
   readonly role: 'leader' | 'follower' | 'asleep' | 'stale'
   readonly file: DatabaseFile
   /** The term of the leader, or the last term of a sleeping replica's log; 0 for `stale`. */
   readonly term: number
   /** The lease is valid for requests that arrive before this time, measured with `monotonicMs()`. */
   readonly untilMs: number
-  /** The ids of the heartbeat sessions that extend this lease, if any. While all of them last, it stays valid past `untilMs`, unless revoked. */
+  /** The ids of the heartbeat sessions that extend this lease. Unless revoked, the lease stays valid past `untilMs` while all of them last. */
   readonly epochs?: readonly string[]
 }
 

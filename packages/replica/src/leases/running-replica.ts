@@ -6,7 +6,7 @@ import type { ReadLease } from './read-lease.js'
 
 /** An rqlited that does not report its status within this time counts as unavailable. */
 const POLL_LIMIT_MS = 2_000
-/** How long a read waits for a newly started replica to apply its log. After that, another replica serves the read. The next read waits again. */
+/** How long each read waits for a newly started replica to apply its log. After this time, the read goes to another replica. */
 const CATCH_UP_LIMIT_MS = 2_000
 /** The time limit of a read through Raft. After a timeout, the next caller starts a new read. */
 const BARRIER_LIMIT_MS = 10_000
@@ -28,7 +28,7 @@ export class RunningReplica {
   #fileRenewedMs = 0
   #view: View | undefined
   #polling: Promise<View> | undefined
-  /** The running and the queued read of {@link readBarrier}. New callers wait for the queued read, because the running one began before their call. */
+  /** The latest read that {@link readBarrier} sent. It may miss newer writes, so later callers wait for `#nextBarrier` instead. */
   #barrier: Promise<unknown> | undefined
   #nextBarrier: Promise<void> | undefined
   #hasCaughtUp = false
@@ -59,7 +59,7 @@ export class RunningReplica {
     return this.#view?.raft.isLeader === false && this.#view.raft.leaderId !== undefined
   }
 
-  /** Whether rqlited is known to have applied everything that was committed when it started. See {@link catchUp}. */
+  /** Whether rqlited is known to have applied all writes that were committed before its process started. See {@link catchUp}. */
   get hasCaughtUp(): boolean {
     this.#hasCaughtUp ||= this.hosted.leadership?.isReady === true
     return this.#hasCaughtUp
@@ -86,8 +86,8 @@ export class RunningReplica {
   }
 
   /**
-   * Returns the file for lookups that prepare a write, such as reading the schema. Calls {@link renewFile} at most once per {@link RECENT_MS},
-   * because an earlier write with an unknown outcome may have changed the file meanwhile.
+   * Returns the file for lookups that prepare a write, such as reading the schema. A write with an unknown outcome can change the file
+   * at any time. This method therefore calls {@link renewFile}, though at most once per {@link RECENT_MS}.
    */
   writerFile(): DatabaseFile {
     const nowMs = monotonicMs()
@@ -96,7 +96,7 @@ export class RunningReplica {
     return this.renewFile()
   }
 
-  /** A Raft status that is at most {@link RECENT_MS} old. Its list of voters may be older. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  /** Returns a Raft status up to {@link RECENT_MS} old. The voter list in it may lag further. @throws DbClusterError `DATABASE_UNAVAILABLE` */
   async recentRaft(): Promise<RaftView> {
     return (await this.#recentView()).raft
   }
@@ -114,7 +114,7 @@ export class RunningReplica {
     return raft
   }
 
-  /** Proves leadership, and returns a lease for `strong` reads that already wait. @throws DbClusterError as {@link readBarrier} does; `TIMEOUT` */
+  /** Returns a lease for `strong` reads that arrived before this call. @throws DbClusterError `TIMEOUT`, or any error of {@link readBarrier} */
   async provenLease(deadline: Deadline): Promise<ReadLease> {
     const untilMs = monotonicMs()
     await deadline.wait(this.readBarrier())
@@ -131,15 +131,15 @@ export class RunningReplica {
     })
   }
 
-  /** Clones the `file` object, so that the reader checks the file again. Call it when a commit or Raft snapshot may have changed the file. */
+  /** Makes the reader check the file again, by giving `file` a new object identity. Call this after a possible commit or Raft snapshot. */
   renewFile(): DatabaseFile {
     this.#file = { ...this.#file }
     return this.#file
   }
 
   /**
-   * Waits briefly for rqlited to apply everything that was committed when it started, and returns whether it has. Until then its file holds
-   * the last snapshot or nothing, so a read would go back in time. Never rejects.
+   * Waits briefly for rqlited to apply all writes that were committed before its process started. Resolves to true on success, and never rejects.
+   * Until rqlited has caught up, the file is empty or contains only the last snapshot, so a read could return outdated rows.
    */
   catchUp(): Promise<boolean> {
     if (this.hasCaughtUp) return Promise.resolve(true)
@@ -171,7 +171,7 @@ export class RunningReplica {
     return view
   }
 
-  /** Requests the Raft status. Concurrent callers share one request, so no caller's deadline may cancel it. */
+  /** Requests the Raft status. The request ignores the caller's deadline, because concurrent callers share the same request. */
   #poll(): Promise<View> {
     this.#polling ??= this.#requestView().finally(() => {
       this.#polling = undefined
@@ -202,7 +202,7 @@ export class RunningReplica {
     return this.#nextBarrier
   }
 
-  /** Verifies the file's checksum over all writes (the proof). This detects a committed write that failed only on this machine. */
+  /** Checks that no committed write is missing from the local file. It verifies the proof, a checksum that each write updates. */
   async #settle(view?: RaftView): Promise<void> {
     await this.hosted.proof?.settle(view).catch((thrown: unknown) => Promise.reject(this.#unavailable(thrown)))
   }

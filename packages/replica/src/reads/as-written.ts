@@ -17,7 +17,7 @@ export const asWritten = (rows: RowsResult['rows']): RowsResult['rows'] =>
   rows.map((row) => row.map((value) => (typeof value === 'string' ? decodeDefault(originalDefinition(value)) : value)))
 
 /**
- * Rewrites queries on SQLite's catalog to hide the node's internal tables. The queries also see the user's original DDL, even in `length(sql)`.
+ * Rewrites catalog queries so that they see the user's original DDL and no internal tables. Even `length(sql)` measures the original DDL.
  * @returns undefined if the schema cannot be read from `source`
  */
 export const withCatalogAsWritten = async (

@@ -14,8 +14,8 @@ export interface Seal {
 }
 
 /**
- * Builds the SQL that sets and checks a replica's seal. The check ignores a seal if the metadata shows that its import was abandoned.
- * If the replica's cluster has already been replaced, none of that cluster's seals is ignored.
+ * Builds the SQL that sets and checks a seal. A seal blocks new tables in an empty database that an import is about to replace.
+ * The check ignores seals left by abandoned imports. Once the database has been replaced, however, its old replicas enforce every seal.
  */
 export const sealOf = (
   coordinator: Pick<DatabaseComponents['coordinator'], 'database' | 'record'>,

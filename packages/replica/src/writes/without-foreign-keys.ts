@@ -22,7 +22,7 @@ const BEFORE = [...CLEAR_NOTES, { sql: 'PRAGMA foreign_keys=OFF' }]
 /**
  * Turns foreign keys off, runs the statements, and restores the setting. All of it is one Raft log entry, so no other write runs in between.
  * The statements must include their own BEGIN and COMMIT or ROLLBACK, because SQLite cannot switch foreign keys inside a transaction.
- * @param commit absent if the statements are only tried and then rolled back
+ * @param commit the options for a real commit. Omit them if the statements are only tried and then rolled back
  * @returns a result for each statement. Later statements still run after a failure
  */
 export const withForeignKeysOff = async (
@@ -75,8 +75,8 @@ export const runWithoutForeignKeys = async (
   // The SQL string must begin with a write, because rqlite runs only the last statement of a string that begins with a read.
   let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
   const keys = storeKeys(statements)
-  // Reset `last_insert_rowid()`, which is stored with the idempotency key and so must be equal on all replicas. Without the reset, it could
-  // still have a value from an earlier request, which a restarted replica has lost.
+  // Reset `last_insert_rowid()`, because its value is stored with the idempotency key and must be equal on all replicas.
+  // Otherwise a replica could store the row id of an earlier request, while a restarted replica would have forgotten that id.
   if (keys.length > 0) text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
   const note = countNoter(statements)
   const positions = statements.map((statement, at): StatementPosition => {
@@ -124,7 +124,7 @@ const outcomesOf = (
   })
 }
 
-/** Returns SQL that evaluates to `changes()`. That SQL fails if the count differs from `changed`, the statement's row count in its trial. */
+/** Returns a SQL expression for `changes()`. The expression fails if the statement changes a different number of rows than in its trial. */
 const changesOf = (changed: number | undefined): string =>
   changed === undefined
     ? 'changes()'

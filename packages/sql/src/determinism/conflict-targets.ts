@@ -12,7 +12,7 @@ import type { SchemaRow } from './schema-row.js'
 
 /*
  * SQLite finds an upsert's index by comparing the ON CONFLICT target with each index's expressions. That fails if dbcluster rewrote those
- * expressions when it created the index. The rewrite cannot simply be repeated on the target, because it varies by release and rqlited.
+ * expressions when it created the index. Rewriting the target too may not give a match, because rewrites vary with dbcluster and rqlited versions.
  * So this code finds the index by its original text, and copies the index's stored expressions into the target.
  */
 
@@ -40,7 +40,7 @@ export const withStoredTargets = (sql: string, plan: StatementPlan, schema: Know
   return applyEdits(sql, edits)
 }
 
-/** Returns a function that tests whether a conflict target matches a unique index of the table. Rewritten indexes are ignored. */
+/** Returns a function that tests whether an ON CONFLICT target matches a unique index. It ignores indexes whose SQL dbcluster has rewritten. */
 export const namesPlainIndex = (schema: KnownSchema, table: string): ((target: Target) => boolean) => {
   const named = finder(uniqueIndexes(schema, table, false))
   return (target) => named(target) !== undefined
@@ -57,7 +57,7 @@ const uniqueIndexes = ({ definitions = [] }: KnownSchema, table: string, isRewri
 
 const isUnique = (sql: string): boolean => /unique/i.test(sql) && new Source(sql).keyword(1) === 'UNIQUE'
 
-/** Returns a function that finds the index that an ON CONFLICT target refers to. The WHERE clauses must match only if the index has one. */
+/** Returns a function that finds the index for an ON CONFLICT target. For a partial index, the WHERE clauses must match too. */
 const finder = (indexes: readonly SchemaRow[]): ((target: Target) => SchemaRow | undefined) => {
   const byKey = new Map(
     indexes.flatMap((index) => {
@@ -95,7 +95,7 @@ const keyOf = (source: Source, range: TokenRange): string =>
     .map((at) => ` ${source.name(at) || (SPELLINGS[source.text(at)] ?? source.text(at))}`)
     .join('')
 
-/** The tokens without table qualifiers (`t.`), because an INSERT may give its table an alias. */
+/** Returns the positions of a range's tokens, omitting table qualifiers (`t.`). Qualifiers can differ, because an INSERT may use an alias. */
 const unqualified = (source: Source, { from, end }: TokenRange): readonly number[] =>
   Array.from({ length: end - from }, (_, at) => from + at).filter(
     (at) => source.type(at) !== 'dot' && source.type(at + 1) !== 'dot',

@@ -12,7 +12,7 @@ import { onWarnings } from '../../terminal/warnings.js'
 const COPIES_PROGRAM = fileURLToPath(new URL('./copies.js', import.meta.url))
 
 /**
- * Converts a backup to a plain SQLite file. Like an export, it restores the user's SQL in column defaults and triggers that a node has rewritten.
+ * Converts a backup to a plain SQLite file. As in an export, the node's rewrites of column defaults and triggers are undone.
  * @throws DbClusterError `CONFLICT` when the file exists, `FILE_INVALID`, `KEY_MISSING`, `KEY_INVALID`, `DISK_FULL`
  */
 export const unpackBackup = async (

@@ -18,9 +18,9 @@ export type HistorySelection = HistoryRequest & { readonly limit: number }
 export const WRITES_MAX = 100_000
 
 /**
- * Fetches and joins pages until they have `limit` writes or the history ends. It continues after an empty page. Writes that have the
- * same position in the history are always returned together.
- * @param onPage is called between two pages, with all writes that were fetched so far
+ * Fetches and joins pages until they contain `limit` writes or the history ends. An empty page does not mean that the history has ended.
+ * The result can exceed `limit`, because writes with the same position in the history are always returned together.
+ * @param onPage a callback that runs between two pages, and receives all writes fetched so far
  */
 export const readHistory = async (
   fetchPage: FetchPage,
@@ -48,7 +48,7 @@ export class HistoryFollower {
   readonly #fetchPage: FetchPage
   readonly #selection: HistorySelection
   readonly #seenGaps = new Set<string>()
-  /** The newest history position that was searched, even if its write did not match. The next poll starts after this position. */
+  /** The history position after which the next poll starts. It also advances past writes that did not match the filter. */
   #head: string | undefined
   #limit: number
 

@@ -19,12 +19,12 @@ const ROUNDS_MAX = 10
 const POLL_MS = 250
 /** The longest wait for running jobs that copy a template or create a branch. */
 const WAIT_MAX_MS = 600_000
-/** If the command cannot list all jobs, it allows this long for any job that still copies a template. Such a job usually takes about a second. */
+/** How long to wait after migrating a template if the command cannot list all jobs. An unseen copy job usually ends in about a second. */
 const UNSEEN_MS = 10_000
 
 /**
- * Migrates the selected databases, templates first. It repeats this for databases that were created meanwhile, until a round
- * changes nothing. Any database created after that copies a fully migrated template.
+ * Migrates the selected databases, templates first. Each further round migrates the databases that were created during the previous round.
+ * The rounds end when one changes nothing, because from then on new databases are copies of fully migrated templates.
  */
 export const migrateInRounds = async (names: readonly string[], rounds: Rounds): Promise<Run> => {
   const { client, filters, migrate, note } = rounds
@@ -46,8 +46,8 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
     const unseenUntilMs = templates.length === 0 ? 0 : performance.now() + UNSEEN_MS
     const changed = new Set([...templates, ...(await work(todo.filter((name) => !isTemplate(name))))])
     const left = todo.filter((name) => !outcomes.has(name))
-    // A job that began to copy a database before its migration creates an unmigrated copy, so wait for the jobs that copy `sources`.
-    // Round 1 includes the unchanged databases, because a previous run of this command may have just migrated them.
+    // Choose the databases whose copy jobs to wait for. A job that started before its source was migrated creates an unmigrated copy.
+    // In round 1, include unchanged databases too, because a previous run of this command may have just migrated them.
     const sources = round === 1 ? new Set(todo) : changed
     if (left.length > 0 || sources.size === 0) return end(left)
     try {
@@ -77,7 +77,7 @@ const findTemplates = async ({ client, filters }: Rounds): Promise<(name: string
 }
 
 /**
- * Waits for the running jobs that copy one of `sources`. Their copies may need migrating, but appear in the database list only when the jobs end.
+ * Waits for the running jobs that copy one of `sources`. A copy may need migrating, but is not listed as a database until its job ends.
  * @returns the databases that are still being created, and whether the command could list the jobs of all nodes
  */
 const waitForCopies = async (

@@ -18,7 +18,7 @@ export class DrainProgress {
   #toldMs: number
   #wasDraining = false
 
-  /** @param about `databases` is the node's number of replicas when the drain starts. `nowMs` is the time on a monotonic clock */
+  /** @param about the state at the start of the drain: the node's replica count (`databases`) and the monotonic time (`nowMs`) */
   constructor(peerId: string, about: { readonly databases: number; readonly nowMs: number }) {
     this.#peerId = peerId
     this.#left = about.databases

@@ -4,7 +4,7 @@ import { type CoreContext, Part } from '../context.js'
 import { nodeCondition } from '../database/placement/repair-facts.js'
 import type { Hosting } from '../replica/reconcile-context.js'
 
-/** A move is given up after this time. The time in which the new replica copies the data does not count. */
+/** The timeout of a move. It is extended for as long as the new replica is copying the data. */
 const LIMIT_MS = 90_000
 /** The maximum number of replicas that may be moving away from this node at the same time. */
 const MAX_MOVES = 100

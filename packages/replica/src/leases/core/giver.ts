@@ -2,10 +2,10 @@ import { type Emit, isOfLineage, type LeaseConfig, type MessageOf, type Sender }
 
 /** The holder of a lease may use only this fraction of the promised time. The rest is a safety margin, because the holder's clock may be slow. */
 const CLOCK_SHARE = 0.98
-/** The limit on unconfirmed recalls per lease holder. Beyond it, this node stops resending them, and ends all its promises to that holder. */
+/** How many lease recalls a holder may leave unconfirmed. Above this limit, this node stops resending, and ends all promises to that holder. */
 const MISSED_RECALLS_MAX = 64
 
-/** Tracks how long this node's lease promises to one holder process are valid. Heartbeats from that process extend `untilMs`. */
+/** The shared expiry time of all lease promises that this node gave to one holder. Each heartbeat from the holder can extend `untilMs`. */
 interface Support {
   readonly peerId: string
   readonly epoch: string
@@ -30,7 +30,7 @@ export class Giver {
   readonly #supports = new Map<string, Support>()
   /** The lease promises that this node has given, keyed by database name and then by lease id. */
   readonly #given = new Map<string, Map<string, Given>>()
-  /** The queue of lease promises to send. Each promise names who may write, and waits here until all promises that name someone else have ended. */
+  /** The lease promises that are not sent yet. A promise allows only one writer, so it must wait until promises for other writers have ended. */
   readonly #unsent = new Set<Given>()
   #epochs = 0
 
@@ -58,13 +58,13 @@ export class Giver {
     this.#emit({ type: 'send', to: from.peerId, message })
   }
 
-  /** Handles a lease request: queues a promise for the sender, and recalls the promises that conflict with it. */
+  /** Handles a lease request. Queues a new promise for the sender, and recalls any conflicting promises. */
   onRequest(from: Sender, request: MessageOf<'request'> & { readonly version?: number }, nowMs: number): void {
     const { name, id, writer, version } = request
     const support = this.#supportOf(from, nowMs)
     if (support.recalls.has(id)) return
-    // The latest request wins, because a node asks only with good reason: for example, it leads the database or sees it asleep.
-    // A node has only one lease per database, so the sender's previous lease has ended. Recall that promise too, to free its memory.
+    // Recall the promises for other writers. The newest request wins, because nodes ask only with good reason, such as leading the database.
+    // Also recall the sender's previous promise, to free memory. That promise is unused, because a node has only one lease per database.
     const isReplaced = (other: Given): boolean => other.support.peerId === from.peerId && other.id !== id
     this.#recall(name, nowMs, (other) => other.writer !== writer || isReplaced(other))
     const given: Given = { name, id, writer, version, support }
@@ -92,7 +92,7 @@ export class Giver {
     return this.#mayBeInUse(name, nowMs, isGrant)
   }
 
-  /** Sends the queued lease promises. A promise stays queued while a conflicting one, which names a different writer, may still be in use. */
+  /** Sends the queued lease promises. A promise stays queued while another promise for a different writer may still be in use. */
   sendDue(nowMs: number): void {
     for (const given of this.#unsent) {
       const { name, id, writer, version, support } = given

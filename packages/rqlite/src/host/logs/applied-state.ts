@@ -10,14 +10,14 @@ export interface AppliedState {
   readonly appliedIndex: number
   /** Whether the replica leads, and has applied all entries of earlier leaders. */
   readonly isLeader: boolean
-  /** The launch count of the rqlited process that reported this state. It changes with each restart. */
+  /** How many times the replica's rqlited had been started when it reported this state. A different count reveals a restart. */
   readonly launch: number
   readonly askedAtMs: number
 }
 
 /**
- * Finds how far a replica has applied its log. The log alone does not show this, because an isolated leader appends entries that are never
- * committed. The function therefore asks rqlited for its status. That is slow, so the previous result (`last`) is reused until the log grows.
+ * Asks rqlited how far it has applied its log. The request is slow, so a recent result (`last`) is reused if the log has not grown.
+ * Reading the log alone would not be enough, because an isolated leader appends entries that are never committed.
  * @returns undefined when rqlited does not answer
  */
 export const appliedStateOf = async (

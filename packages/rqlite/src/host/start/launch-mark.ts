@@ -10,16 +10,16 @@ const MARKS = 'marks'
 export interface LaunchMark {
   readonly clusterId: string
   readonly raftId: string
-  /** Counts the launches of this member. */
+  /** How many times this replica has been started. */
   readonly launch: number
 }
 
 type Member = Omit<LaunchMark, 'launch'>
 
 /**
- * Detects that a replica's directory was emptied or replaced by an older copy. Each launch is counted both inside and outside the
- * directory. If the inner count is behind, the replica counts as lost and is never started: it may lack acknowledged writes, so
- * it must not vote. A copy that was taken after the last launch is not detected.
+ * Detects that a replica's directory was emptied, or replaced by a copy from before its last launch. A newer copy is not detected.
+ * Each launch is counted both inside and outside the directory. If the inside count is lower, the replica is treated as lost and never started.
+ * Such a replica must not vote, because it may lack acknowledged writes.
  */
 export class LaunchMarks {
   readonly #dataDir: string

@@ -40,12 +40,12 @@ export const prepareStart = async (
   const stopped = await readStopRecord(directory)
   // Keep the SQLite file as a fallback in case a power cut damages the next snapshot. Ignore errors: the fallback can also be copied later.
   if (stopped !== undefined) await keepSleepingFile(directory, stopped.lastIndex).catch(() => undefined)
-  // The stop record says where the log ends, so remove it before rqlited appends to the log. `marks.count` below syncs the removal to disk.
+  // Remove the record of where the log ended at the last stop, because the log is about to grow. `marks.count` syncs the removal to disk.
   await removeStopRecord(directory)
   await marks.count(name, member)
   await syncReceived(directory)
-  // A recovery rewrites the list of voters in the latest snapshot. So first sync or roll back any snapshot that is not safely on disk.
-  // A rollback after the recovery would bring the old voters back.
+  // Before a recovery, sync or roll back any snapshot that is not safely on disk. The recovery writes new voters into the latest snapshot,
+  // so a later rollback would bring the old voters back.
   if (start.kind === 'recover') await stopStrays().then(() => settleSnapshot(directory, logger))
   const self = { id: assignment.raftId, address: hostAndPort(assignment.host, assignment.raftPort) }
   const recovery = await prepareLineage(directory, { start, recovery: request.recovery ?? 0, self, stopStrays })

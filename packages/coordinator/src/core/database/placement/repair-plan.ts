@@ -6,7 +6,7 @@ import { type Candidate, worstPlacedFirst } from './spread.js'
  * - `sound`: the voter's node is healthy.
  * - `away`: the node does not answer, but does not count as dead yet.
  * - `leaving`: the node is healthy, but it is being drained or the replica is being moved.
- * - `dead`: the voter will never answer again. Its node is dead or forgotten, or has lost its store or the directory.
+ * - `dead`: the voter will never answer again. Its node is dead, was removed from the network, or has lost its metadata or the replica's files.
  */
 export type VoterCondition = 'sound' | 'away' | 'leaving' | 'dead'
 
@@ -16,7 +16,7 @@ export interface VoterStanding extends Candidate {
   readonly condition: VoterCondition
   /** Whether the voter's node reports that the replica serves all committed writes. */
   readonly caughtUp: boolean
-  /** Whether the replica is lost, but its old Raft ports stay reserved until it is removed. Its node may then lack a free port for a replacement. */
+  /** Whether this voter has lost its data but still reserves its old Raft ports. A replacement may find no free port until the voter is removed. */
   readonly barsPorts?: boolean
   /** The node to which the replica is being moved. */
   readonly movesTo?: string
@@ -72,8 +72,8 @@ const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStandi
 
 /**
  * Plans the removal of a dead voter, but waits if at least half of the other voters are still starting.
- * The reason is that a dead node's rqlited may still be running and voting. Without that vote, the leader might need a starting replica
- * for its quorum, but may not know that replica's new address yet.
+ * A voter that counts as dead may still have a running rqlited that votes. After the removal, the leader could need a starting replica's
+ * vote instead. The leader may not know that replica's new address yet, and would then lose its quorum.
  */
 const removalOf = (dead: VoterStanding, voters: readonly VoterStanding[]): RepairMove => {
   const stay = voters.filter((voter) => voter !== dead)
@@ -94,10 +94,10 @@ const surplusMove = ({ voters, ownRaftId }: RepairFacts, dead: readonly VoterSta
   )
   const [goes, ...stay] = order
   if (goes === undefined) return { kind: 'nothing' }
-  // Do not remove a replica that is still starting, because it may still send a join request, which would make it a voter again.
+  // Do not remove a replica that is still starting. Its join request could arrive after the removal and make it a voter again.
   if (!goes.caughtUp) return { kind: 'wait' }
   const serving = stay.filter((voter) => voter.caughtUp && voter.condition !== 'away').length
-  // The remaining voters must form the quorum, so wait until most of them are up and caught up. A move or drain waits for all of them.
+  // Wait until a majority of the remaining voters is serving, so that the cluster keeps its quorum. For a move or drain, wait until all are.
   if (serving <= stay.length / 2 || (goes.condition === 'leaving' && serving < stay.length)) return { kind: 'wait' }
   return { kind: 'remove', raftId: goes.raftId, why: goes.condition === 'leaving' ? 'leaving' : 'surplus' }
 }
