@@ -69,7 +69,7 @@ export class AuditTrail {
   }
 }
 
-/** The action to log for an operation, if any. `reservations` is logged only if it releases names: other calls are polls or part of `restoreNetwork`. */
+/** The action to log for an operation, if any. Skips `reservations` calls that release no names, as they are polls or part of `restoreNetwork`. */
 const actionOf = (operation: Operation): AuditAction | undefined => {
   if (operation.op !== 'reservations') return OPERATIONS[operation.op].audit
   return operation.release?.length ? 'releaseNames' : undefined
@@ -103,12 +103,12 @@ export const aboutCall = ({ from, request, principal }: Call): About => {
 /** Database names in the audit log are truncated to this length. Only invalid names are longer. */
 const DATABASE_MAX_CHARS = 80
 
-/** The log truncates a settings change or a list of released names to this length. Invalid changes are logged too, and may have very many labels. */
+/** The maximum logged length of a settings change or a list of released database names. Even invalid changes are logged, and they can be huge. */
 const CHANGE_MAX_CHARS = 1_500
 /** The order in which settings are logged. Labels come last, so that truncating a long entry removes only labels. */
 const LABELS_LAST = [...SETTING_NAMES.filter((name) => name !== 'labels'), 'labels']
 
-/** Formats a change of settings for the audit log. It omits the values of labels, because they may contain tenants' data. */
+/** Formats a change of settings for the audit log. Label values are omitted, because they may contain tenants' data. */
 const describeChange = ({ labels, ...others }: SettingsChange): string =>
   JSON.stringify({ labels: labels && Object.keys(labels), ...others }, LABELS_LAST).slice(0, CHANGE_MAX_CHARS)
 

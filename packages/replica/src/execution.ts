@@ -11,9 +11,9 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   readonly dialect: Dialect
   readonly database: LocalDatabase
   readonly clusterId: string
-  /** Who sent the request: the subject of its credential. The history records it with each write. */
+  /** The sender of the request, as named by the credential's subject. The history records the sender of each write. */
   readonly caller: string
-  /** Whether foreign keys are enforced. This is the setting from the database's creation, unless this transaction turns them off. */
+  /** Whether foreign keys are enforced. This is chosen when the database is created, but a transaction can turn enforcement off for itself. */
   readonly foreignKeys: boolean
   /** True if the database normally enforces foreign keys, but this transaction turns them off. @default false */
   readonly suspendsForeignKeys?: boolean
@@ -24,7 +24,7 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   readonly deadline: Deadline
   /** The statements of the request. The run time of each statement is recorded in these objects. */
   readonly timed: readonly Timed[]
-  /** Waits for one of the caller's slots in the `FairScheduler`. @returns a function that frees the slot */
+  /** Waits until the `FairScheduler` gives this caller a slot to run a request. @returns a function that frees the slot */
   takeSlot(): Promise<() => void>
 }
 

@@ -13,7 +13,7 @@ import { atIndex, tooLarge, withoutIndex } from './failures.js'
 /** What one statement did, or why it failed. */
 export type StatementOutcome = { readonly result: WriteResult } | { readonly error: DbClusterError }
 
-/** The limits of a result, and whether its statements have changed the database. */
+/** The inputs for checking a result's size. `isApplied` lets the error say whether the statements have already changed the database. */
 export interface ResultCheck {
   readonly limits: QueryLimits
   readonly isApplied: boolean
@@ -48,7 +48,7 @@ export const writeResult = (
   return onlyResult(outcomes, check)
 }
 
-/** Keeps the outcomes of the caller's statements. The node appends DROPs of temporary tables; if one fails, its error replaces the last outcome. */
+/** Removes the outcomes of the DROPs that the node appends for temporary tables. If a DROP failed, the caller's last statement gets its error. */
 const ofCaller = (outcomes: readonly StatementOutcome[], count: number): readonly StatementOutcome[] => {
   const failure = firstFailure(outcomes.slice(count))
   return failure === undefined ? outcomes.slice(0, count) : [...outcomes.slice(0, count - 1), { error: failure.error }]
@@ -73,7 +73,7 @@ export const batchResult = (outcomes: readonly StatementOutcome[], check: Result
   return { results }
 }
 
-/** Builds a transaction's result. @throws DbClusterError if a statement failed. With `reportsFailure`, an error of status 400 is returned instead */
+/** Builds a transaction's result. @throws DbClusterError if a statement failed, unless `reportsFailure` is set and the error's HTTP status is 400 */
 export const transactionResult = (
   outcomes: readonly StatementOutcome[],
   { limits, isApplied }: ResultCheck,

@@ -31,7 +31,7 @@ export class HistoryTable {
   readonly #width: number
   #widths: readonly number[] = []
 
-  /** @param width the terminal's width. Without it, statements are not truncated */
+  /** Creates a table for a terminal of the given width. If `width` is omitted, statements are not truncated. */
   constructor(width = Number.POSITIVE_INFINITY) {
     this.#width = width
   }
@@ -75,7 +75,7 @@ const resultOf = ({ outcome, rows, error }: HistoryEntry): string => {
   }
 }
 
-/** Used to collapse white space in SQL. Matches either white space, or (in group 1) a string, quoted name or line comment that must stay intact. */
+/** Matches white space to collapse in SQL. Group 1 matches strings, quoted names and line comments, so that they can be kept intact. */
 const QUOTED_OR_SPACE = /('[^']*'|"[^"]*"|`[^`]*`|--[^\n]*\n?)|[ \t\r\n]+/g
 
 const statementOf = ({ sql, args }: HistoryEntry): string => {

@@ -1,17 +1,17 @@
 import type { Coordinator } from '@dbcluster/coordinator'
 import { DbClusterError, internalName, type Principal } from '@dbcluster/protocol'
 
-/** A backup, a replica in quarantine, or a part of a history. If `network` is absent, the copy belongs to this network. */
+/** A copy of a database's past data: a backup, a quarantined replica, or part of a history. An absent `network` means this network. */
 export interface PastCopy {
   readonly generation: number
   readonly network?: string | undefined
 }
 
-/** The oldest generation of a database whose backups a credential may access. Undefined means all backups, even those made by other networks. */
+/** Returns the oldest generation whose backups a credential may access. Undefined means no limit: even other networks' backups are allowed. */
 export const firstGenerationOf = ({ life, since }: Principal, database: string): number | undefined =>
   life ?? (since !== undefined && Object.hasOwn(since, database) ? since[database] : undefined)
 
-/** Returns a filter for the backups and other copies that a credential may read. A reused database name can have copies from other owners. */
+/** Returns a filter that accepts only the copies that a credential may read. If a database name was reused, some copies may have another owner. */
 export const ownPastOf = (
   { coordinator }: { readonly coordinator: Pick<Coordinator, 'record' | 'roster'> },
   principal: Principal,
@@ -19,7 +19,8 @@ export const ownPastOf = (
 ): ((copy: PastCopy) => boolean) => {
   const first = firstGenerationOf(principal, database)
   if (first === undefined) return () => true
-  // A credential with `life` expires when its database is deleted. Deny it generations newer than this node knows, as they may have a new owner.
+  // If the credential expires with its database (`life`), allow no generation newer than this node's record.
+  // The database may have been deleted meanwhile, and a new owner may have reused the name.
   const known = coordinator.record(internalName(principal.app, database))?.decree.generation ?? 0
   const last = principal.life === undefined ? Number.POSITIVE_INFINITY : known
   const own = coordinator.roster?.networkId

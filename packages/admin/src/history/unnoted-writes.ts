@@ -2,11 +2,11 @@ import { UNDO } from '@dbcluster/replica'
 import type { CommandStatement } from '@dbcluster/rqlite'
 import { APPLICATION_ID_TABLE, isRead, originalDefinition, planStatement, splitStatements } from '@dbcluster/sql'
 
-/** Matches the internal statements that a node adds to a request. Callers may not send these. Internal reads are filtered out by `onlyReads`. */
+/** Matches the internal statements that a node adds to a request and forbids to callers. Internal reads are left to `onlyReads`. */
 const OWN = new RegExp(
   `^(?:BEGIN|COMMIT|ROLLBACK|PRAGMA (?:(?:temp\\.)?journal_size_limit|application_id|foreign_keys)=|CREATE TEMP TABLE |CREATE TABLE ${APPLICATION_ID_TABLE}\\(|CREATE \\w+ IF NOT EXISTS _dbcluster_|(?:REPLACE INTO|INSERT INTO|DELETE FROM) (?:temp\\.)?_dbcluster_)`,
 )
-/** When the node joins several statements into one SQL text, it puts this PRAGMA before each statement that came from the caller. */
+/** Matches the PRAGMA that precedes each of the caller's statements when the node joins several statements into one SQL text. */
 const CLOCK = /^PRAGMA journal_size_limit=/
 const SETS_APPLICATION_ID = `DROP TABLE IF EXISTS ${APPLICATION_ID_TABLE}`
 /** Matches statements that may either read or write, and so must be parsed. For all others, the first word shows whether they write. */
@@ -14,9 +14,9 @@ const MAY_READ = /^(?:WITH|PRAGMA)\b/i
 const READS = /^(?:SELECT|VALUES|EXPLAIN)\b/i
 
 /**
- * Extracts the callers' writes from a Raft log entry, by removing the statements that the node added.
- * This is the fallback for entries without a note, which is an SQL comment that lists the callers' writes.
- * DDL is returned in its original text, and other writes as the node rewrote them. For a trial, which commits nothing, the result is empty.
+ * Extracts the callers' writes from a Raft log entry that has no note. (A note is an SQL comment that lists those writes.)
+ * Statements that the node added are left out. DDL is returned as the caller wrote it, and other writes as the node rewrote them.
+ * Returns an empty list for the entry of a trial, because a trial commits nothing.
  */
 export const unnotedWrites = (statements: readonly CommandStatement[]): readonly CommandStatement[] => {
   if (statements.at(-1)?.sql === UNDO.sql) return []
@@ -26,7 +26,10 @@ export const unnotedWrites = (statements: readonly CommandStatement[]): readonly
   return statements.flatMap(({ args }, at) => writesAmong(texts[at] ?? []).map((sql) => ({ sql, args })))
 }
 
-/** Picks the caller's writes from one SQL text. After each write, skips to the next `CLOCK`, past the node's SQL for recreating triggers or indexes. */
+/**
+ * Returns the caller's writes among the statements of one SQL text. Everything between a write and the next `CLOCK` PRAGMA is skipped,
+ * because the node added those statements to recreate triggers or indexes.
+ */
 const writesAmong = (parts: readonly string[]): readonly string[] => {
   const writes: string[] = []
   let isExpected = true

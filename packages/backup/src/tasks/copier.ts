@@ -49,7 +49,7 @@ export class Copier {
     if (rest === undefined && history?.follows(subject) === true) return undefined
     const settle = async () =>
       history !== undefined && rest !== undefined && rest !== 'ended' ? history.settle(subject, signal) : 'unreadable'
-    // If the history writer remembers the database's newest image, let it update the store first. That avoids listing the backups in the store.
+    // Try to bring the store up to date through the history first, if the history writer knows the newest image. This saves listing the backups.
     const isKnown = history?.knows(subject) === true
     const known = isKnown ? await settle() : 'unreadable'
     if (known !== 'unreadable') return known
@@ -85,8 +85,8 @@ export class Copier {
       if (copied === undefined) return undefined
       const { about, endedAtMs, position } = copied
       const isImage = history !== undefined && position !== undefined && copied.isImage === true
-      // An image is dated at the time when the copying finished, so that it contains no write that is newer than its timestamp.
-      // A point-in-time restore relies on that when it chooses the image to start from.
+      // Use the end of the copying as an image's timestamp, so that the image contains no write newer than its timestamp.
+      // A point-in-time restore relies on this rule to choose its starting image.
       const takenAtMs = endedAtMs ?? (isImage ? this.#components.nowMs() : nowMs)
       if (isImage) await history.cover(database, position.index, signal)
       const needsPosition =
@@ -111,7 +111,7 @@ export class Copier {
     return undefined
   }
 
-  /** Finds an up-to-date backup, which makes a new one unnecessary. It may come from another node, or from this node before a restart. */
+  /** Finds an up-to-date backup, so that no new one is needed. Another node may have made the backup, or this node before a restart. */
   async #findCurrent(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const { clusterId, rest } = subject
     const found = await this.#components.catalog().latest(subject, signal)
@@ -129,8 +129,8 @@ export class Copier {
   }
 
   /**
-   * Finds an intact backup of a deleted or replaced database that is at least as new as this node's quarantined replica.
-   * Before the search, it adds that replica's remaining log entries to the history.
+   * Finds an intact backup of a deleted or replaced database. The backup must be at least as new as this node's quarantined replica.
+   * Before searching, this method adds the replica's remaining log entries to the history.
    */
   async #findEnded(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const catalog = this.#components.catalog()

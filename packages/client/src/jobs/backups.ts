@@ -11,11 +11,11 @@ export interface RestoreOptions extends BackupOptions, OptionsOf<'restore'> {}
 type PreviewOptions = OptionsOf<'previewRestore'> & CallOptions
 
 /**
- * Manages the backups of an app's databases. A listing has each database that exists or has a backup, and shows its newest backup. All methods need
- * an `admin` key, and throw `BACKUP_STORE_FAILED` when the store fails.
+ * Manages the backups of an app's databases. Listings show the newest backup of each database, and include deleted databases that have a backup.
+ * All methods need an `admin` key, and throw `BACKUP_STORE_FAILED` if the store fails.
  */
 export interface ClientBackups extends DatabaseList<BackupSummary, BackupListRequest> {
-  /** Lists all backups of a database, even if it is deleted. The backup with the oldest data comes first. */
+  /** Lists all backups of a database, even of a deleted database. The backup with the oldest data comes first. */
   of(name: string, options?: CallOptions): Promise<readonly BackupInfo[]>
   /** Backs up a database now. The result identifies the backup in `backup`. `isNew` is false if the previous backup already had the same data. */
   create(name: string, options?: BackupOptions): Promise<JobStatus>

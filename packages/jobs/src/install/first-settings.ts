@@ -4,7 +4,7 @@ import { DbClusterError, OPERATIONS, type SettingValues, type SignUp } from '@db
 import type { RequestContext } from '@dbcluster/replica'
 
 /**
- * Converts a new database's labels and settings to their stored form. If there are any, the caller must be authorized for `changeSettings`.
+ * Converts a new database's labels and settings to their stored form. A caller who sets any of them needs permission for `changeSettings`.
  * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`, `UPGRADE_REQUIRED`
  */
 export const readFirstSettings = (

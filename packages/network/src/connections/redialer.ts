@@ -45,7 +45,7 @@ export class Redialer {
     return this.#wanted.has(peerId)
   }
 
-  /** Keeps a connection to this peer. Dials at once even if the peer was already wanted, because it may have new addresses. */
+  /** Keeps a connection to this peer. A repeated call also dials without delay, because the peer may have new addresses. */
   want(peerId: string): void {
     const fresh = { failures: 0, connectedMs: undefined, timer: undefined, dialling: false }
     this.#wanted.set(peerId, Object.assign(this.#wanted.get(peerId) ?? fresh, { failures: 0 }))

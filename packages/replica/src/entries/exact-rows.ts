@@ -14,7 +14,7 @@ import { type Description, needsColumns } from '../reads/describe.js'
 import type { StatementOutcome } from '../results.js'
 import type { PlannedStatement } from './write-units.js'
 
-/** The error text of `REFUSED`, a query that always fails. The node sends it in place of a refused statement, so that a transaction fails there. */
+/** The error text of `REFUSED`. That query always fails, and replaces a refused statement so that the transaction fails at the same position. */
 const REFUSED_MARKER = 'dbcluster refused this statement'
 const REFUSED = { sql: `SELECT json_extract('{}','${REFUSED_MARKER}')` }
 
@@ -23,7 +23,7 @@ const OTHER_COLUMNS = /^table _dbc\d* has \d+ values for/
 
 /**
  * Rewrites reads and RETURNING clauses so that rqlite returns their values exactly as SQLite stores them.
- * @param descriptions the result columns of each statement. A statement whose entry is undefined gets no exact rows; see {@link plain}
+ * @param descriptions the result columns of each statement. If a statement's columns are undefined, {@link plain} handles it instead
  */
 export const withExactRows = (
   statements: readonly CheckedStatement[],
@@ -37,11 +37,11 @@ export const withExactRows = (
     return statement.plan.returning ? exactWrite(statement, description) : exactRead(statement, description)
   })
 
-// For speed, the object literals below put `...statement` last. V8 needs microseconds for each property that follows a spread.
+// The object literals below put `...statement` last, because V8 is slow to add properties after a spread (microseconds for each).
 
 /**
- * Binds a statement whose rows the node does not need. A RETURNING clause becomes `RETURNING 1`, because rqlite cannot send some values.
- * The clause itself must stay: without it, SQLite may visit the rows in another order, or assign other rowids.
+ * Binds the arguments of a statement whose rows are not needed. A RETURNING clause becomes `RETURNING 1`, because rqlite cannot encode all values.
+ * Removing the clause would be wrong: SQLite might then visit the rows in another order, or assign other rowids.
  */
 const plain = (statement: CheckedStatement): PlannedStatement => {
   const { plan, args, assert } = statement
@@ -107,8 +107,8 @@ export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean 
 export const STAR = /(?<!\()\*/
 
 /**
- * Reports an error for each statement of a batch whose result columns the node may have predicted wrongly. The node predicts them on an empty
- * copy of the schema. A DDL statement can succeed on that copy but fail in rqlited. The batch then continues with an unexpected schema.
+ * Replaces a statement's outcome with an error if failed DDL earlier in the batch may have made the predicted result columns wrong.
+ * The node predicts columns by running the batch's DDL on an empty copy of the schema. DDL can succeed there and still fail in rqlited.
  */
 export const afterFailedDefinition = async (
   outcomes: readonly StatementOutcome[],
@@ -136,16 +136,16 @@ export const afterFailedDefinition = async (
   })
 }
 
-/** Lists the names whose columns are uncertain after a failed DDL statement: all views, and each table or view that DDL in `statements` changes. */
+/** Names the tables and views whose columns are uncertain after DDL has failed. These are all views, and the targets of the DDL in `statements`. */
 const doubtfulNames = (
   statements: readonly CheckedStatement[],
   { definitions = [] }: KnownSchema,
 ): readonly string[] => {
   const plans = statements.map(({ plan }) => plan).filter(({ verb }) => /TABLE|VIEW/.test(verb))
-  // A rename may affect any table. Return the empty string, because the caller searches SQL texts for these names, and every text contains ''.
+  // A rename may affect any table, so return '' as a wildcard. The caller looks for each name as a substring, and '' matches any SQL.
   if (plans.some(({ verb, sql }) => verb === 'ALTER TABLE' && /rename/i.test(sql))) return ['']
   const views = definitions.filter(({ type }) => type === 'view').map(({ name }) => name)
-  // Cut each name at its first quote. SQL escapes a quote by doubling it, so a search for the whole name in a SQL text could fail.
+  // Keep only the part of each name before any quote character. Quotes are doubled in SQL, so the caller's search could miss the full name.
   return [...views, ...plans.map(({ target = '' }) => target)].map(
     (name) => name.toLowerCase().split(/["'`]/, 1)[0] ?? '',
   )

@@ -6,7 +6,7 @@ import type { RunningReplica } from './running-replica.js'
 /** File versions are computed modulo this number, because the lease that a leader sends to a follower has 31 bits for the version. */
 const VERSIONS = 2 ** 31
 
-/** Reads what identifies the content of a running replica's file: the data version, and the checksum over all writes (the proof). */
+/** Identifies the content of a running replica's SQLite file by two numbers: the data version, and the checksum of all writes (the proof). */
 export class FileVersions {
   readonly #reader: DatabaseComponents['reader']
   /** The last version for which {@link isPastState} was true. */
@@ -17,7 +17,7 @@ export class FileVersions {
   }
 
   /**
-   * The version that leader and follower compare for a lease: the data version (`entries/data-version.ts`) plus the checksum over all writes.
+   * Returns the sum of the file's data version (`entries/data-version.ts`) and its checksum of writes. Leader and follower compare it for a lease.
    * @returns undefined if the file cannot be read now
    */
   of(replica: RunningReplica, file: DatabaseFile): number | undefined {
@@ -30,7 +30,7 @@ export class FileVersions {
   }
 
   /**
-   * Whether the file has skipped no write. It may still lack the newest writes. Returns false if the file's checksum (the proof) is unreadable.
+   * Whether the file has all writes up to some point, with none skipped. Returns false if the file's checksum of writes is unreadable.
    * Returns true if the file cannot be opened at all, so that the caller's own read fails and reports the cause.
    */
   isPastState(replica: RunningReplica, file: DatabaseFile): boolean {

@@ -17,7 +17,7 @@ import { type ReadSource, type RowsOutcome, readOne } from './read.js'
 import { readStatement } from './read-statement.js'
 import { readSchema } from './schema.js'
 
-/** An operation that needs no rqlited if all its statements are reads. */
+/** The operations that can be answered without rqlited, provided that all their statements are reads. */
 export type ReadOperation = Extract<DataOperation, { op: 'query' | 'execute' | 'batch' | 'transaction' | 'schema' }>
 
 const READ_OPERATIONS: ReadonlySet<string> = new Set(['query', 'execute', 'batch', 'transaction', 'schema'])
@@ -36,14 +36,14 @@ export interface ReadRequest {
   readonly operation: ReadOperation
   readonly statements: readonly CheckedStatement[]
   readonly limits: QueryLimits
-  /** Whether SQLite also encodes the rows as JSON objects. This doubles the result's size, so do not set it if the result goes to another process. */
+  /** Whether SQLite also encodes the rows as JSON objects. Leave this off for a result that goes to another process, because the size doubles. */
   readonly withObjects?: boolean
 }
 
 /**
  * Runs an operation that only reads, and returns its result.
- * @returns undefined if the source cannot give the rows
- * @throws DbClusterError if the source throws. Also if a statement fails, unless the result can carry that error, as in a batch
+ * @returns undefined if `source` cannot provide the rows
+ * @throws DbClusterError if `source` throws or a statement fails. If the result has a field for a statement's error, as in a batch, it goes there
  */
 export const answerRead = async (source: ReadSource, request: ReadRequest): Promise<unknown> => {
   const { operation, statements, limits, withObjects = false } = request

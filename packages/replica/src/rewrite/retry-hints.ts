@@ -3,17 +3,18 @@ import { otherDefinitionsIn, otherTriggersIn, type SchemaRow, shortageIn } from 
 
 /** How many random bytes a statement gets in its first attempt. The number is small, because most statements change few rows. */
 const FIRST_BYTES = 1024
-/** Caps the estimates of {@link RetryHints.guess}. The statements of a request share this many random bytes. */
+/** The most random bytes that {@link RetryHints.guess} estimates for all statements of a request together. */
 const GUESS_MAX_BYTES = 2 * 1024 * 1024
 
 /**
- * What failed attempts have revealed about a statement. The rewriter must guess how many rows need random values, and how earlier statements
- * have changed a trigger or table. A wrong guess fails equally on all replicas, and its error message contains the right value.
+ * Corrections to the rewriter's guesses about a statement, for the next attempt. The rewriter guesses how many rows need random values,
+ * and how the request's earlier statements have changed triggers or tables.
+ * A wrong guess makes the statement fail on all replicas, with the correct value in the error message.
  */
 export class RetryHints {
-  /** How many rows need random values, as reported by failed attempts. A statement can have several row sets, so the key is the id of the set. */
+  /** How many rows need random values, as reported by failed attempts. The key identifies a source of rows in the statement, such as a subquery. */
   readonly randomNeeds = new Map<number, number>()
-  /** How many random bytes to supply where `randomNeeds` has no row count. It never shrinks, so a retry cannot break a statement that had enough. */
+  /** How many random bytes to supply if `randomNeeds` has no row count. The number never shrinks, so that a retry never gets fewer bytes. */
   randomGuessBytes = 0
   triggers: readonly SchemaRow[] | undefined
   /** For a statement that alters a column: the `sqlite_schema` rows of the table, its indexes and its triggers. */
@@ -38,8 +39,8 @@ export class RetryHints {
   }
 
   /**
-   * Estimates how many random bytes this statement needs. The estimate grows with each wrong guess in the request, even for another statement.
-   * Otherwise each statement with too few bytes would cost a retry of its own.
+   * Estimates how many random bytes this statement needs. A wrong guess for any statement raises the estimates for the whole request.
+   * Otherwise each statement with too few bytes would cost a separate retry.
    * @param statements the number of statements in the request that need random values
    */
   guess(failures: number, statements: number): void {

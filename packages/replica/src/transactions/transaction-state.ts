@@ -14,7 +14,7 @@ const OUTCOMES: Readonly<Record<Phase, OutcomeResult['outcome']>> = {
   inDoubt: 'unknown',
 }
 
-/** The message and hint for each reason why a request finds no open transaction. The error carries the key in `details.fate`. */
+/** The reasons why a request can find no open transaction, each with its error message and hint. The error names the reason in `details.fate`. */
 const FATES = {
   renamed: [
     'this name of the transaction was used already',
@@ -35,9 +35,9 @@ const FATES = {
 export class TransactionState {
   readonly clusterId: string
   #phase: Phase = 'open'
-  /** The transaction names in the latest requests (each response assigns a new name). A commit sent in two requests has two names. */
+  /** The name by which the latest request addressed the transaction. Each response renames it, so a commit sent in two requests leaves two names. */
   #lastNames: readonly string[] = []
-  /** Lets callers wait for the commit. It is set when the commit begins or is announced ({@link announcesCommit}), and cleared when it ends. */
+  /** Lets callers wait for the commit. It exists from the commit's start or announcement ({@link announcesCommit}) until the commit's end. */
   #commit: { readonly done: Promise<void>; readonly resolve: () => void } | undefined
   #isCommitting = false
 
@@ -45,7 +45,7 @@ export class TransactionState {
     this.clusterId = clusterId
   }
 
-  /** Records that a request has started. @param name the transaction name in this request. Each response assigns a new name */
+  /** Records that a request has started. `name` is the name by which the request addresses the transaction. */
   onRequest(name: string, operation: InteractOperation): void {
     this.#isCommitting = operation.end === 'commit'
     const announced = onlyEnds(operation) ? this.#lastNames : []
@@ -58,7 +58,7 @@ export class TransactionState {
     this.#commit = { done, resolve }
   }
 
-  /** Sets the phase when a request ends or the transaction expires. @param idleName the transaction's latest name, if it expired while idle */
+  /** Sets the phase after a request has ended or the transaction has expired. If the transaction expired while idle, `idleName` is its last name. */
   settle(phase: Phase, idleName?: string): void {
     this.#phase = phase
     if (phase === 'open') this.#lastNames = []
@@ -80,8 +80,8 @@ export class TransactionState {
   }
 
   /**
-   * Answers a request with an outdated transaction name (each response assigns a new one). A repeated commit or rollback succeeds again.
-   * @throws DbClusterError `TRANSACTION_NOT_FOUND`; `OUTCOME_UNKNOWN` while a commit may be applied
+   * Answers a request that uses an old name of the transaction (each response renames it). A repeated commit or rollback succeeds again.
+   * @throws DbClusterError `TRANSACTION_NOT_FOUND`; `OUTCOME_UNKNOWN` if a commit has begun and its outcome is not known
    */
   async answerAgain(name: string, operation: InteractOperation, deadline: Deadline): Promise<InteractResult> {
     // Wait for the running commit, unless this request is a rollback: clients send a rollback after an error, and need a quick response.
@@ -100,7 +100,7 @@ export class TransactionState {
 export const onlyEnds = ({ statements, end }: InteractOperation): boolean =>
   end !== undefined && statements.length === 0
 
-/** Whether a request carries the transaction's last statements. `commitInSteps` sends these first, and then the commit as a separate request. */
+/** Whether a request signals that the next request will be the commit. `commitInSteps` signals this by `immediate: false` on the last statements. */
 export const announcesCommit = ({ transaction, immediate, end }: InteractOperation): boolean =>
   transaction !== undefined && immediate === false && end === undefined
 

@@ -46,7 +46,7 @@ export const routinesOf = (explained: ViewOutcome | undefined): readonly Routine
 /** The loops of a routine, sorted by the address of their last instruction. */
 export const loopsOf = (routine: Routine): readonly Loop[] => {
   const sources = new Map(routine.filter(({ opcode }) => OPENS_TABLE.test(opcode)).map((open) => [open.p1, open]))
-  // Skip the last instruction. SQLite puts setup code at the end and jumps from there back to the start, which only looks like a loop.
+  // Skip the last instruction, which jumps back to the start but is not a loop. It ends the setup code that SQLite puts after the main code.
   return routine.slice(0, -1).flatMap((last) => {
     const isOverRows = NEXT_ROW.test(last.opcode)
     if (last.p2 > last.address || !(isOverRows || OTHER_JUMP.test(last.opcode))) return []

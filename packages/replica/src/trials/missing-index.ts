@@ -4,22 +4,22 @@ import type { Execution } from '../execution.js'
 import { innerLoops, type Loop, loopsOf, type Routine, routinesOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
-/** The limits on the loops to examine in the bytecode of each statement or trigger, and on the indexes to suggest in an error's hint. */
+/** At most `LOOPS_MAX` loops are examined per statement or trigger. An error's hint suggests at most `INDEXES_MAX` indexes. */
 const LOOPS_MAX = 100
 const INDEXES_MAX = 5
 
-/** Matches DDL that runs quickly. The node repeats such DDL before it runs `EXPLAIN` on the statement that timed out, which may depend on it. */
+/** Matches DDL that runs quickly. The node replays the request's quick DDL, so that `EXPLAIN` sees the schema that the timed-out statement saw. */
 const DEFINITION =
   /^(?:CREATE\s+(?:TRIGGER|VIEW|TABLE[^(]*\((?!.*\bselect\b))|ALTER\s+TABLE\b.*\b(?:ADD|RENAME)\b|DROP\s+INDEX)/is
 
-/** The columns of each table and index in their stored order, with their types. A table without rowids is stored as an index. */
+/** A query for the column names and types of each table and index, in stored order. It treats a WITHOUT ROWID table as an index, as SQLite does. */
 const STORED_COLUMNS = `SELECT rootpage, tbl_name, coalesce(
     nullif((SELECT json_group_array(json_array(name, (SELECT type FROM pragma_table_xinfo(s.tbl_name) WHERE name = i.name)))
       FROM pragma_index_xinfo(s.name) AS i), '[]'),
     (SELECT json_group_array(json_array(name, type)) FROM pragma_table_xinfo(s.name) WHERE hidden <> 2))
   FROM sqlite_schema AS s WHERE rootpage > 1 AND tbl_name NOT GLOB 'sqlite_*'`
 
-/** In SQLite's bytecode, `p5 & mask` is the type affinity of a comparison. If that is at least `numeric`, texts are converted to numbers. */
+/** Decodes a comparison's type affinity from the bytecode operand `p5`. If `p5 & mask` is at least `numeric`, SQLite converts text to numbers. */
 const AFFINITY = { mask: 0x47, numeric: 0x43 } as const
 /** Declared types that give a column no numeric affinity (https://sqlite.org/datatype3.html#determination_of_column_affinity). */
 const NOT_NUMERIC = /^(?!.*INT)(?:$|.*(?:CHAR|CLOB|TEXT|BLOB))/i

@@ -12,8 +12,8 @@ import type { StatementOutcome } from '../results.js'
 import { runWithoutForeignKeys } from './without-foreign-keys.js'
 
 /**
- * Commits the statements of a write as one Raft log entry. The entry may also contain the writes of other callers.
- * @param sent the statements of the program after their rewrite
+ * Commits a write as one Raft log entry, which may also contain the writes of other callers.
+ * The parameter `sent` contains the program's statements in their rewritten form.
  * @throws DbClusterError the errors of `LocalDatabase.commit`; `SQLITE_BUSY_SNAPSHOT` if the data has changed since `program.version`
  */
 export const commitProgram = async (

@@ -7,7 +7,6 @@ import { table } from '../../terminal/table.js'
 import { withoutControls } from '../../terminal/text-width.js'
 import { formatAge, formatBytes } from '../../terminal/units.js'
 
-/** What a check has found about one database. */
 interface Checked {
   readonly database: string
   /** The number of backups that were read. */
@@ -62,7 +61,8 @@ const resultOf = ({ last_backup, damaged, failures, gaps }: Checked): string => 
     ...(last_backup === null ? ['NO BACKUP'] : []),
     ...(damaged.length > 0 ? [`${damaged.length} DAMAGED`] : []),
     ...(failures.length > 0 ? ['FAILING'] : []),
-    // A gap in the history is a fault only until a new backup closes it. A closed gap cannot be repaired, so it would fail all checks until it expires.
+    // Count a gap in the history as a fault only while it is open, that is, until a new backup follows it.
+    // Nobody can repair a closed gap, so counting it would make every check fail until the gap expires.
     ...(gaps.some(({ to }) => to === null) ? ['OPEN GAP'] : []),
   ]
   return faults.length === 0 ? 'ok' : faults.join(', ')

@@ -20,7 +20,7 @@ import { RestoreQueue } from './restore-queue.js'
 
 /** How many restores run at the same time. This is half of a node's limit for concurrent jobs. */
 const AT_ONCE = 8
-/** How often, at most, to ask the node which databases applications are waiting for. Also the retry delay when no job slot is free. */
+/** The minimum time between polls for the databases that applications are waiting for. It is also the retry delay if no job slot is free. */
 const POLL_MS = 500
 /** How many times a restore is retried while the node has no free job slot. The retries take about 10 minutes. */
 const SLOT_POLLS_MAX = 1_200
@@ -37,12 +37,12 @@ type Database = RestoredNetwork['databases'][number]
 
 interface Run extends Pick<OperatorLine, 'ask'> {
   readonly source: Moment & { readonly network: string }
-  /** Maps a database name to the id of its restore job, if an interrupted command has left that job running. */
+  /** The ids of the restore jobs that an interrupted command has left running, by database name. */
   readonly running: ReadonlyMap<string, string>
   readonly signal: AbortSignal
 }
 
-/** The databases that were not restored. `taken` means that a database with tables already has the name. All other failures are `missing`. */
+/** The databases that were not restored. `taken` lists those whose name is in use by a database with tables. `missing` lists the rest. */
 type Failures = Record<'missing' | 'taken', string[]>
 
 /**
@@ -51,7 +51,7 @@ type Failures = Record<'missing' | 'taken', string[]>
  * @returns whether every database has been restored from its backup
  */
 export const restoreAll = async ({ ask }: OperatorLine, { network, at }: RestoreAllOptions): Promise<boolean> => {
-  // Fetch the running restores first, and the finished ones second. In the other order, a restore that ends in between would be in neither list.
+  // List the running restores before `restoreNetwork` lists the finished ones. Otherwise a restore that ends in between would be in neither list.
   const running = await runningRestores(ask)
   const found = await ask({ op: 'restoreNetwork', ...(network === undefined ? {} : { network }) })
   printStart(found, at)
@@ -59,7 +59,7 @@ export const restoreAll = async ({ ask }: OperatorLine, { network, at }: Restore
   const { missing, taken } = await untilInterrupted((signal) =>
     restoreEach(found.databases, { ask, source, running, signal }),
   )
-  // Release the reserved names that other databases already use. A failure is harmless, because a reservation never blocks a database with tables.
+  // Release the reservations of names that are already in use. Ignore a failure: those databases have tables, so a reservation cannot block them.
   await ask({ op: 'reservations', release: taken }).catch(() => undefined)
   if (taken.length > 0)
     process.stderr.write(
@@ -163,7 +163,7 @@ const restoreOne = async (
   const text = done === undefined ? 'is restored already' : `holds what it held ${describeRestored(done)}`
   const notes = done?.notes ?? []
   const { replication_factor: factor } = restored ?? (await run.ask<'status'>({ op: 'status', database }, app))
-  // Do not lower the replication factor of a database that a previous run restored, because an operator may have raised it since.
+  // If an earlier `restore-all` restored the database, do not lower its replication factor. An operator may have raised the factor since then.
   if (factor === wanted || (restored !== undefined && factor > wanted)) return { text, notes }
   return run.ask({ op: 'setReplication', database, replicationFactor: wanted }, app).then(
     () => ({ text, notes }),

@@ -198,14 +198,14 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
   })
 
 /**
- * Refuses a SQLite file that has a write-ahead log or an active journal beside it, because the main file alone may lack committed
- * changes or contain uncommitted changes.
+ * Refuses a SQLite file that has a write-ahead log or an active journal beside it.
+ * Without them, the SQLite file may lack committed changes or contain uncommitted ones.
  * @throws DbClusterError `FILE_INVALID`
  */
 const refuseCompanions = async (path: string): Promise<void> => {
   for (const companion of [`${path}-wal`, `${path}-journal`]) {
     const head = await readHead(companion)
-    // A missing file holds no changes. Nor does one that begins with zeros: that is how SQLite marks the journal of a finished transaction.
+    // Ignore a file that is missing or begins with zeros. SQLite zeroes a journal's header to mark its transaction as finished.
     if (head.every((byte) => byte === 0)) continue
     throw new DbClusterError('FILE_INVALID', `${path} is incomplete: ${companion} has changes that belong to it`, {
       hint: `copy the database with: sqlite3 '${path}' ".backup 'copy.sqlite'" and import copy.sqlite`,
@@ -213,7 +213,6 @@ const refuseCompanions = async (path: string): Promise<void> => {
   }
 }
 
-/** Reads the first 8 bytes of a file. Returns no bytes if the file cannot be opened. */
 const readHead = async (path: string): Promise<Uint8Array> => {
   const file = await open(path).catch(() => undefined)
   if (file === undefined) return new Uint8Array()

@@ -34,7 +34,6 @@ interface ListOptions extends ConnectionOptions, FilterOptions {
 
 /** A database in the list. The usage fields are set only if the list is sorted by requests or by time. */
 interface Listed extends DatabaseOverview {
-  /** The number of reads plus the number of writes. */
   readonly requests?: number
   readonly time_ms?: number
 }
@@ -54,7 +53,6 @@ const SORTS = {
 
 const CREDENTIAL = 'an API key of the application'
 
-/** How many status requests `db list --url` sends at the same time. */
 const STATUSES_AT_ONCE = 8
 
 /** `dbcluster db list`. */
@@ -88,7 +86,7 @@ export const addListCommand = (db: Command, environment: ProcessInit): void => {
 const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<InventoryResult> => {
   const { url, unhealthy, sort = 'name', limit, cursor } = options
   const filters = filtersOf(options)
-  // Fetch all pages despite --limit if this command must filter (--unhealthy) or sort the list itself. The server sorts only by name.
+  // Let the server apply --limit only if the CLI need not filter (--unhealthy) or sort the list afterwards. The server sorts only by name.
   const isOnePage = limit !== undefined && sort === 'name' && unhealthy !== true
   const request = { ...filters, ...(isOnePage && { limit }), ...(cursor !== undefined && { cursor }) }
   const pages = await (url === undefined
@@ -105,11 +103,11 @@ const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<Invento
   return { databases, silent_nodes, ...(isOnePage && { next_cursor: pages[0]?.next_cursor ?? null }) }
 }
 
-/** Whether a replica is missing, stuck or still starting. A rolling restart relies on `--unhealthy` to list a database until all replicas are up. */
+/** Whether a replica is missing, stuck or still starting. Starting counts, because a rolling restart waits until `--unhealthy` lists nothing. */
 export const lacksReplica = ({ replicas_up, replication_factor, replicas }: DatabaseOverview): boolean =>
   replicas_up < replication_factor || replicas.some(({ write_stuck }) => write_stuck)
 
-/** Lists an app's databases by requesting the status of each, which wakes none. The operation `inventory` is available only to operators. */
+/** Replaces the `inventory` operation for an app, since only operators may use it. Requests each database's status, without waking any. */
 const inventoryOfApp = async (ask: AskNetwork, request: ListRequest): Promise<readonly InventoryResult[]> => {
   const pages = await fetchPages<'list'>(ask, { op: 'list', ...request })
   const names = pages.flatMap((page) => page.databases)
@@ -134,7 +132,7 @@ const inventoryOfApp = async (ask: AskNetwork, request: ListRequest): Promise<re
   ]
 }
 
-/** The usage of each database, keyed by its name in the list. For an operator, that name includes the app. */
+/** Fetches the usage of each database, keyed by the name that `db list` shows. Without `--url`, that name has the app as a prefix. */
 const usageByName = async (
   ask: AskNetwork,
   filters: ListFilters,

@@ -8,7 +8,7 @@ export interface Outcome {
   readonly applied: readonly string[]
   /** The migrations that this command has recorded as applied, without executing them. */
   readonly recorded: readonly string[]
-  /** The migrations that the database has, but the folder lacks. */
+  /** The migrations that were applied to the database, but are not in the migrations folder. */
   readonly missing: readonly string[]
   readonly notes?: readonly string[] | undefined
   /** Set only with `--status` or `--dry-run`. */
@@ -43,7 +43,7 @@ export const migrateOne = async ({ client, migrations, options }: Job, database:
     const db = await client.database(database, { open: false })
     const onApplied = (name: string): void => void applied.push(name)
     const { recorded, missing, woke, notes } = await migrations.apply(db, { ...options, create: false, onApplied })
-    // Put the database back to sleep, so that thousands of idle databases do not evict busy ones. If it is now in use, this fails harmlessly.
+    // If migrating woke the database, put it back to sleep so that it does not displace busy ones. This fails harmlessly if the database is in use.
     if (woke) await db.hibernate().catch(() => undefined)
     return { database, applied, recorded, missing, notes }
   } catch (error) {

@@ -13,8 +13,8 @@ export interface Survivor extends NodeMessageOf<'DATABASE_RECOVER_TOLD'> {
 }
 
 /**
- * A request that takes several steps, because other nodes take part. At each `yield`, the generator waits for the next poll or for a node's report
- * about a replica. The generator returns the answer for the caller. A timeout does not stop the work that the request has already started.
+ * A generator that runs a multi-step request and returns the answer for the caller. Each `yield` waits for the next timer tick,
+ * or for another node's report about a replica. If the request times out, the work that it has started continues.
  */
 export type Steps = Generator<undefined, Answer, Survivor | undefined>
 

@@ -9,13 +9,13 @@ import { type Replica, runOf } from '../replica/replica.js'
 import { wake } from '../replica/waking.js'
 
 /*
- * Recovery of a database that has permanently lost its majority. Only an operator starts it. The surviving replica with the
- * newest log continues as a cluster of one. This begins a new lineage of the cluster, in which the other old replicas cannot take part.
+ * Recovers a database that has permanently lost its majority, at an operator's request. The surviving replica with the newest log
+ * continues as a cluster of one. The other old replicas cannot join that cluster, because it begins a new lineage.
  */
 
 /** How long nodes may take to report their replicas. */
 const SURVEY_MS = 4_000
-/** The time limit of the whole recovery, which ends when the chosen replica serves requests as a cluster of one. */
+/** The time limit of a whole recovery. A recovery is complete when the chosen replica serves requests as a cluster of one. */
 const LIMIT_MS = 29_000
 
 export function* recovering(
@@ -29,7 +29,6 @@ export function* recovering(
   const about = { name, clusterId: record.decree.clusterId, recoverId }
   const placed = effectiveReplicas(record).map(({ peerId }) => peerId)
   const silent = new Set(placed.filter((peerId) => context.isLive(peerId)))
-  /** The replicas that were reported so far. The best replica for the recovery comes first. */
   let survivors: readonly Survivor[] = []
   while (silent.size > 0 && context.nowMs < nowMs + SURVEY_MS) {
     for (const peerId of silent) context.send(peerId, { type: 'DATABASE_RECOVER_ASK', ...about })
@@ -52,8 +51,8 @@ export function* recovering(
     chosen: chosen?.peerId ?? null,
   }
   if (!confirmed || chosen === undefined) return { details: { ...details, recovered: false } }
-  // Recoveries are numbered. If the chosen replica is already recovering, keep its number. Otherwise take the next unused number.
-  // An earlier attempt has used up its number even if its replica was lost.
+  // Choose the number of this recovery. If the chosen replica is already recovering, continue with that recovery's number.
+  // Otherwise use a new number. Never reuse the number of a failed attempt, even if the replica of that attempt is lost.
   const recovery = chosen.recovering ?? latestRecovery(context.usable(name) ?? record) + 1
   context.send(chosen.peerId, { type: 'DATABASE_RECOVER_DO', ...about, recovery })
   while (recoveryOf(context.usable(name) ?? record) < recovery) {
@@ -74,7 +73,7 @@ const recoveryOf = ({ placement }: DatabaseRecord): number => placement?.recover
 const latestRecovery = (record: DatabaseRecord): number =>
   Math.max(recoveryOf(record), ...Object.values(record.replicas).map(({ value }) => value.recovery ?? 0))
 
-/** Sorts the best replica first. One that is already recovering wins, so that no second recovery starts. Otherwise the newest log wins. */
+/** Sorts replicas by newest log first. A replica that is already recovering comes before all others, so that no second recovery starts. */
 const byAmount = (a: Survivor, b: Survivor): number =>
   (b.recovering ?? 0) - (a.recovering ?? 0) || b.lastTerm - a.lastTerm || b.lastIndex - a.lastIndex
 
@@ -89,7 +88,7 @@ export const onSurveyed = (
   const { stopped } = ownReplica(hosting, name)
   const record = context.usable(name)
   const ordered = replica?.recovering ?? 0
-  // Report the recovery only while it is unfinished. It has finished once `placement.recovery` reaches `ordered`, the number of the recovery.
+  // Report this replica's recovery (number `ordered`) only if it is unfinished. The metadata has the number of the last finished recovery.
   const recovering = record !== undefined && ordered > recoveryOf(record) ? { recovering: ordered } : undefined
   const isSilent = (view ?? stopped ?? recovering) === undefined
   // Wake the replica to learn its last log index. A replica that was forced to sleep while it had no leader has not recorded that index.
@@ -111,15 +110,14 @@ export const onSurveyed = (
   })
 }
 
-/** Why the database cannot be recovered from this replica; undefined if it can. */
 const unusableReplica = (replica: Replica | undefined): string | undefined => {
   if (replica === undefined || replica.phase === 'removing') return 'there is no replica of it'
   return replica.saved.lost ?? (replica.saved.role === undefined ? undefined : 'it never became a member')
 }
 
 /**
- * Restarts the local replica as a cluster of one, at an operator's request. A recovery that is already saved on disk is not skipped,
- * because the restart may never have happened: rqlited may have failed, or the node may have stopped.
+ * Restarts the local replica as a cluster of one, at an operator's request. It does so even if this recovery is already recorded on disk.
+ * The record does not prove that the restart happened, because rqlited may have failed or the node may have stopped.
  */
 export const onRecover = (
   pass: ReconcileContext,

@@ -10,9 +10,9 @@ import type { Replica } from './replica.js'
 
 /** The longest time that a database stays awake to wait for its repair to begin. */
 export const KEPT_AWAKE_MS = 20_000
-/** For this long, a database that waits for a new replica is not put to sleep to make room for others. Nodes stagger it by a factor of 1 to 2. */
+/** How long a database that waits for a new replica is safe from being put to sleep to make room. Each node uses its own multiple, from 1 to 2. */
 const KEEPS_PLACE_MS = 3_000
-/** A database counts as woken for a repair if the node sees the need for one within this time after the replica became ready. */
+/** How long after a woken replica becomes ready the node checks whether it needs a repair. If it does, the wake counts as a wake for that repair. */
 const NEWS_MS = 1_000
 /** The number of attempts to put a repaired database to sleep, and the pause before each. The pause lets followers commit the last entry. */
 const SLEEP_TRIES = 10
@@ -27,8 +27,8 @@ export const staysAwakeFor = (view: NetworkView, { saved, watch }: Replica): str
 }
 
 /**
- * Returns the reason why a database under repair must not be put to sleep to make room for another, or undefined if it may be.
- * A stalled repair loses this protection. Otherwise two repairs on full nodes could each wait forever for the other's database to sleep.
+ * Protects a database under repair from being put to sleep to make room. Returns the reason for the protection, or undefined if there is none.
+ * A stalled repair is not protected. Otherwise two repairs on full nodes could wait forever for each other's database to sleep.
  */
 export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   const { repair, woken } = pass.replica.watch
@@ -38,13 +38,13 @@ export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   return pass.isDue(sinceMs + KEEPS_PLACE_MS * (1 + pass.context.stagger)) ? undefined : reason
 }
 
-/** Requests Raft's status now. If a request is already running, no second one is needed: its response will be compared with the newest metadata. */
+/** Makes the next poll of Raft's status due now. Does nothing during a poll, because that poll's result will be compared with the newest metadata. */
 export const pollSoon = (pass: ReconcileContext): void => {
   const { process, watch } = pass.replica
   if (process === 'ready' && watch.isPolling !== true) pass.watch({ pollAtMs: 0 })
 }
 
-/** Records when a replica woke. If the database needs a repair, this also polls Raft without the usual delay. */
+/** Records the time at which a replica woke. If the database needs a repair, also polls Raft's status at once. */
 export const noteWake = (pass: ReconcileContext): boolean => {
   const { phase, process, processSinceMs, hasSlept, watch } = pass.replica
   if (phase !== 'up') return false
@@ -80,7 +80,7 @@ export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
   const isDue = pass.isDue(atMs)
   pass.watch({ woken: { ...woken, sleep: isDue ? { triesLeft: triesLeft - 1 } : { triesLeft, atMs } } })
   if (!isDue) return undefined
-  // The database should sleep only if nobody has used it since it woke. Its idle timer started a little after `processSinceMs`,
-  // so it could never have been idle for that whole time. Require half of it.
+  // Require an idle time of half the uptime of the process, as a sign that nobody has used the database since it woke.
+  // The full uptime would never be reached, because the idle timer starts a little later than the process.
   return (nowMs - replica.processSinceMs) / 2
 }

@@ -25,7 +25,7 @@ export class LeaseCore {
   readonly #config: LeaseConfig
   readonly #holder: Holder
   readonly #giver: Giver
-  /** Messages that this node has sent to itself. They occur because a node is also one of the voters that it asks for a lease. */
+  /** Messages that this node has sent to itself. A node requests a lease from a database's voters, and is itself one of those voters. */
   readonly #local: Message[] = []
   readonly #effects: Effect[] = []
 

@@ -26,7 +26,8 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
   const { snapshots, hasOwnSnapshots, signal } = tools
   const [{ file }, subject] = [hosted, subjectOf(hosted)]
   const { directory, client } = subject
-  // Raft refuses a snapshot if no command has followed the last membership change, as in a new database. A read through Raft logs such a command.
+  // If Raft would refuse a snapshot, add a command to its log by reading through Raft.
+  // Raft refuses snapshots until a command follows the last membership change. A new database has no such command yet.
   if (await snapshots.isRefused(subject))
     await client
       .readThroughRaft({ timeoutMs: VIEW_LIMIT_MS, signal })
@@ -38,7 +39,7 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
   // Check that the snapshot has been applied. A snapshot received from the leader appears on disk before rqlited loads it into the SQLite file.
   if (snapshot === undefined || ((await viewOf(client))?.fsmIndex ?? 0) < snapshot.index) return undefined
   const before = await statOf(file)
-  // Give up if the SQLite file changed after the snapshot. That means that rqlited has begun another snapshot, which is not visible on disk yet.
+  // Give up if the SQLite file changed after the snapshot. In that case rqlited has begun another snapshot that is not visible on disk yet.
   if (before === undefined || (hasOwnSnapshots && before.mtimeMs > snapshot.takenAtMs)) return undefined
   let isExact = false
   try {
@@ -47,7 +48,7 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
     const after = await statOf(file)
     const isSameFile = after?.ino === before.ino && after.mtimeNs === before.mtimeNs
     // The copy is exact if neither the file nor the snapshot changed meanwhile, and `prove` confirms that the file has missed no write.
-    // The snapshot alone is no such proof: if it cannot be rolled back, it stays on disk even without passing that check.
+    // Taking a snapshot also calls `prove`, but that is not enough: a snapshot that fails the check stays on disk if it cannot be undone.
     isExact = isSameFile && (await newestSnapshotName(directory))?.index === snapshot.index && (await hosted.prove())
     return isExact ? snapshot.index : undefined
   } finally {

@@ -22,7 +22,7 @@ export interface RemovedReplica {
   readonly removedAtMs: number
   /** This replica's priority as the source of a backup. The leader comes first (0), because it has every acknowledged write. */
   readonly rank: number
-  /** The log position up to which the SQLite file contains the writes. Absent if the Raft log cannot be read. */
+  /** The position in the Raft log of the last entry applied to the SQLite file. Absent if the log cannot be read. */
   readonly position?: CopyPosition | undefined
   /** The last settings of the database. */
   readonly settings?: SettingValues | undefined
@@ -37,7 +37,7 @@ export interface RemovedReplica {
 /** Finds the replicas in a node's quarantine whose databases were deleted or replaced. */
 export class RemovedReplicas {
   readonly #dataDir: string
-  /** Caches what each directory holds, since quarantined files never change. Undefined means that it holds no {@link RemovedReplica}. */
+  /** The replica in each quarantine directory, or undefined if the directory has no {@link RemovedReplica}. Cached, because the files never change. */
   #known = new Map<string, RemovedReplica | undefined>()
 
   constructor(dataDir: string) {
@@ -101,7 +101,7 @@ const positionOf = async (directory: string, appliedIndex: number | undefined): 
   const recovery = await recoveryOnDisk(directory)
   const index = appliedIndex ?? (await readStopRecord(directory))?.lastIndex
   if (index !== undefined) return { recovery, index }
-  // An empty write-ahead log means that the SQLite file equals the snapshot, because rqlited empties that log at each snapshot and each start.
+  // If the write-ahead log is empty, the SQLite file equals the snapshot. rqlited empties the write-ahead log at each snapshot and each start.
   if ((await sizeOf(wal)) === 0) return { recovery, index: await snapshotIndexByName(directory) }
   return { recovery, index: await raftLogEnd(directory), estimated: true }
 }

@@ -22,7 +22,6 @@ export const createSpareTime = (): (() => boolean) => {
   }
 }
 
-/** The idle and total times of all processors since the machine started. */
 const processorTimes = (): { readonly idle: number; readonly all: number } => {
   const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
   const times = cpus().map((cpu) => cpu.times)

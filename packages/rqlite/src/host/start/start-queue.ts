@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
 import { createSpareTime } from './spare-time.js'
 
-/** Two starts run at once even on one processor: while one waits for the disk, the other can compute. */
+/** The minimum for the default number of concurrent starts. Even on one processor, one start can compute while another waits for the disk. */
 const LEAST_AT_ONCE = 2
 
 /** A request to start a replica. */
@@ -35,9 +35,9 @@ const SPARE_MS = 5_000
 const LOOK_MS = 250
 
 /**
- * Limits how many replicas start at once, because a start costs processor time. A database serves only with a majority, so its
- * replicas should start at the same time on all nodes. The nodes achieve that without messages, by using the same order:
- * approximate time of arrival, then name. Apps take turns, so an app that wakes many databases delays another app by only one start.
+ * Limits how many replicas start at once, because starting costs processor time. Apps take turns, so a busy app delays another by only one start.
+ * Within an app, every node orders the starts by approximate arrival time, then by name. A database's replicas thus start together
+ * without any messages. That matters because a database cannot serve requests until a majority of its replicas runs.
  */
 export class StartQueue {
   readonly #limit: number
