@@ -31,9 +31,9 @@ export interface AdminComponents extends DatabaseComponents {
   readonly seedsDirectory: string
   /** Measures the disk space that each replica on this node uses. */
   readonly sizes: Pick<ReplicaSizes, 'of'>
-  /** Replicas in this node's quarantine whose databases were deleted or replaced, the oldest first. */
+  /** Lists this node's quarantined replicas of deleted or replaced databases, oldest first. */
   readonly removedReplicas: Pick<RemovedReplicas, 'list'>
-  /** Lists all removed replicas that this node still keeps in quarantine. If undefined, a drained node does not report them in its status. */
+  /** Lists all replicas in this node's quarantine. If this field is undefined, the status of a drained node omits those replicas. */
   readonly remains: Pick<Remains, 'list'> | undefined
   /** Copies a replica at an exact Raft index, and replays archived writes. Undefined if the node cannot read the log of its rqlited. */
   readonly logs: Pick<ReplicaLogs, 'takeImage' | 'replay'> | undefined

@@ -4,7 +4,7 @@ import type { AdminComponents } from './components.js'
 
 type Network = AdminComponents['network']
 
-/** The names of the databases that a credential may use, or a page of them. @throws DbClusterError `INVALID_VALUE` */
+/** Lists the names of the databases that a credential may use. The list can be paged. @throws DbClusterError `INVALID_VALUE` */
 export const listDatabases = async (
   { coordinator, network }: Pick<AdminComponents, 'coordinator' | 'network'>,
   principal: Principal,

@@ -2,15 +2,15 @@ import type { ContentHash, ImportReport, ImportSettings } from '@dbcluster/proto
 import type { Engine } from '@dbcluster/sql'
 
 /**
- * - `sqlite`: a SQLite file
- * - `sql`: SQL text, as `sqlite3 FILE .dump` writes it
- * - `csv`: the rows of one table (RFC 4180), below the names of its columns
+ * The file format of a copy. `sqlite` is a SQLite database file.
+ * `sql` is SQL text, like the output of `sqlite3 FILE .dump`.
+ * `csv` is one table in RFC 4180 format, with the column names in the first line.
  */
 export type CopyFormat = 'sqlite' | 'sql' | 'csv'
 
 /** The progress of `loadCopy`, for display. */
 export interface LoadProgress {
-  /** `loading` reads the file. `checking` verifies that replicas can store its content. */
+  /** The current phase. `loading` reads the file, and `checking` verifies that replicas can store the file's content. */
   readonly phase: 'loading' | 'checking'
   /** How much of this phase is done, from 0 to 1. Set only for SQL text and CSV. */
   readonly progress?: number
@@ -20,9 +20,9 @@ export interface LoadProgress {
 export interface LoadedCopy extends ImportReport {
   readonly tables: number
   readonly rows: number
-  /** Indexes that rqlited must rebuild, because its SQLite may compute their entries differently. Absent if there are none. */
+  /** The indexes to rebuild in rqlited, whose SQLite version may compute different index entries. Absent if there are none. */
   readonly computedIndexes?: readonly string[]
-  /** The size of dbcluster's internal tables, such as that of idempotency keys. Set only if `countCopy` is called with `withHidden`. */
+  /** The size of dbcluster's internal tables, such as the idempotency key table. Set only if `countCopy` is called with `withHidden`. */
   readonly hiddenBytes?: number
 }
 
@@ -69,7 +69,7 @@ export interface Jobs {
   readonly rehearse: RehearsalInit
 }
 
-/** The result of each kind of job, in addition to the file that it may create. */
+/** The value that each kind of job returns. A job may also create a file. */
 export interface JobResults {
   readonly copyDatabase: undefined
   readonly writeOut: { readonly bytes: number }
@@ -82,7 +82,7 @@ export interface JobResults {
 
 export type JobType = keyof Jobs
 
-/** Whether a kind of job creates a file. The others only read. */
+/** Whether jobs of this type create a file. Jobs of the other types only read. */
 export const makesFile = (type: JobType): boolean =>
   !['checkCopy', 'countCopy', 'hashContent', 'rehearse'].includes(type)
 
@@ -108,7 +108,7 @@ export interface JobRequest {
 
 /** The methods that the parent can call on a job's process. */
 export interface JobMethods {
-  /** The result is wrapped in an object, so that the caller can distinguish `undefined` from a process that exited without a result. */
+  /** Runs a job. The result is wrapped in an object, so that a result of `undefined` is not mistaken for an exit without a result. */
   run(request: JobRequest): { readonly value: JobResults[JobType] }
 }
 

@@ -12,8 +12,8 @@ import {
 } from '@dbcluster/sql'
 
 /**
- * The client's error for a failed write. A timeout or cancellation becomes `OUTCOME_UNKNOWN` if rqlited or another node may still apply
- * the write. That includes a cancelled request to another node, because the network does not report whether the request was sent.
+ * Converts a write's failure into the error for the client. A timeout or cancellation becomes `OUTCOME_UNKNOWN` if the write may still be applied.
+ * That is always assumed for a cancelled request to another node, because the network does not report whether the request was sent.
  */
 export const writeFailure = (thrown: unknown, deadline: Deadline, isTransaction = false): DbClusterError => {
   const error = toDbClusterError(thrown)
@@ -28,7 +28,7 @@ export const writeFailure = (thrown: unknown, deadline: Deadline, isTransaction 
   })
 }
 
-/** The error for a transaction whose response from rqlited is too large to read. The node cannot tell whether it committed or rolled back. */
+/** The error for a response from rqlited that is too large to read. Without the response, the node cannot tell whether the transaction committed. */
 const unreadResult = (cause: DbClusterError): DbClusterError =>
   new DbClusterError(
     'OUTCOME_UNKNOWN',
@@ -40,13 +40,13 @@ const unreadResult = (cause: DbClusterError): DbClusterError =>
     },
   )
 
-/** Returns the client's error for a failed read. If the request's deadline has ended, its error replaces an internal timeout or cancellation. */
+/** Converts a read's failure into the error for the client. An internal timeout or cancellation is replaced by `deadline.error`, if there is one. */
 export const readFailure = (thrown: unknown, deadline: Deadline): DbClusterError => {
   const error = toDbClusterError(thrown)
   return (error.code === 'TIMEOUT' || error.code === 'CANCELLED' ? deadline.error : undefined) ?? error
 }
 
-/** A copy of the error with the index of the failed statement in the caller's request. */
+/** Copies the error and sets `statementIndex`, the position of the failed statement in the caller's request. */
 export const atIndex = (error: DbClusterError, statementIndex: number): DbClusterError =>
   withIndex(error, statementIndex)
 
@@ -96,7 +96,7 @@ const EXPLANATIONS: Readonly<Record<Marker, { readonly message: string; readonly
   },
 }
 
-/** Replaces the cryptic error of a failed guard with a clear one. Guards are checks that the node adds to SQL, e.g. to keep replicas equal. */
+/** Replaces a cryptic error with a clear one. Such errors come from checks that the node adds to the SQL, for example to keep replicas equal. */
 export const explainMarker = (error: DbClusterError, plan?: StatementPlan): DbClusterError => {
   const lost = lostRowsIn(error.message)
   if (lost !== undefined) return losesRows(lost, error)
@@ -121,7 +121,7 @@ const losesRows = (lost: string, cause: DbClusterError): DbClusterError =>
     },
   )
 
-/** The error for a result that exceeds the limits. @param isApplied if true, the error says that the write was applied nevertheless */
+/** Builds the error for a result that exceeds the limits. If `isApplied` is true, the error says that the write was applied nevertheless. */
 export const tooLarge = (what: string, isApplied: boolean): DbClusterError =>
   isApplied
     ? new DbClusterError('RESULT_TOO_LARGE', `the statements were carried out, but their rows have ${what}`, {
@@ -136,7 +136,7 @@ export const tooLarge = (what: string, isApplied: boolean): DbClusterError =>
 export const notLeader = (name: string): DbClusterError =>
   new DbClusterError('NOT_LEADER', `the replica of ${name} on this node is not its leader`)
 
-/** After these errors, no replica has served the request and nothing was applied, so a retry is safe and may succeed. */
+/** The error codes after which a retry is safe and may succeed. They mean that no replica has served the request, so nothing was applied. */
 const ROUTE_CODES: ReadonlySet<string> = new Set([
   'NO_LEADER',
   'NOT_LEADER',

@@ -2,7 +2,7 @@ import { peerOfRaftId } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
-/** Identifies a database's Raft cluster. `recovery` counts how often an operator has rebuilt it from one replica. Each time, a new lineage begins. */
+/** Identifies a database's Raft cluster between two recoveries. `recovery` counts how often an operator has rebuilt the cluster from one replica. */
 export interface Lineage {
   readonly clusterId: string
   readonly recovery: number
@@ -21,7 +21,7 @@ export const lineageKeyOf = (record: DatabaseRecord | undefined): string =>
 export const nodesOfVoters = (voters: readonly { readonly id: string }[]): readonly string[] =>
   voters.map(({ id }) => peerOfRaftId(id)).sort()
 
-/** Whether a database still has this lineage, which means that it was not deleted, replaced or recovered. */
+/** Whether a database still has the given lineage. Deleting, replacing or recovering a database ends its lineage. */
 export const hasLineage = (record: DatabaseRecord | undefined, { clusterId, recovery }: Lineage): boolean =>
   record?.decree.clusterId === clusterId && lineageOf(record).recovery === recovery
 

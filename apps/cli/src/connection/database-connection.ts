@@ -6,7 +6,7 @@ import { type NodeConnection, withNode } from './node-connection.js'
 
 /** The options for connecting to one database. */
 export interface DatabaseConnectionInit extends ConnectionInit {
-  /** The application that owns the database. Optional if the credential or the database's full name identifies it. */
+  /** The app that owns the database. May be omitted if the credential or the database's full name identifies the app. */
   readonly app?: string | undefined
 }
 
@@ -19,8 +19,8 @@ export interface ConnectedDatabase {
 }
 
 /**
- * Runs `task` with an SDK client for a database. With `url`, it connects to a gateway with the application's credential. Otherwise it
- * connects to a local node as an operator. It does not create the database.
+ * Runs `task` with an SDK client for a database, without creating the database. If `url` is set, the client connects to a gateway with
+ * the application's credential. Otherwise, the client connects to a local node as an operator.
  * @param given the database's name, such as `users`. If neither `url` nor `app` is set, {@link findDatabaseName} resolves the name
  * @throws DbClusterError `CONFIG_INVALID`, `INVALID_NAME`, `KEY_MISSING`, `NODE_UNREACHABLE`, and what the task throws
  */
@@ -45,7 +45,7 @@ export const withDatabase = async <T>(
   }
 }
 
-/** Creates a client that signs a new operator token for each call, because a token is valid for only a minute. */
+/** Creates a client that signs a new operator token for each call, because a token expires after one minute. */
 const clientOf = ({ transport, access }: NodeConnection, app: string): Client =>
   createClientOver({
     connect: () => transport.connect(),

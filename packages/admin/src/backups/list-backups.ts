@@ -20,8 +20,8 @@ import { type RestorableComponents, restorableOf } from './restorable.js'
 const LISTED_AT_ONCE = 16
 
 /**
- * Returns a backup summary for each database that exists or has a backup in the store, sorted by name. If the request comes from
- * another node, it is part of a backup check. The response then lists only the databases that this node cannot back up.
+ * Returns a backup summary for each database that exists or has a backup in the store, sorted by name.
+ * Other nodes send this request during a backup check. They get only the list of databases that this node cannot back up.
  * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_STORE_FAILED`, `INVALID_VALUE`
  */
 export const listBackups = async (
@@ -94,7 +94,7 @@ interface Stored {
   of(database: string): Promise<readonly Backup[]>
 }
 
-/** Lists only the database names in the store, and fetches a database's backups on demand. This suits a request for only some databases. */
+/** Lists the database names in the store, and fetches each database's backups on demand. Used when a request selects a subset of the databases. */
 const readEach = async (backups: Backups, signal: AbortSignal): Promise<Stored> => ({
   names: new Set(await backups.catalog().databases(signal)),
   of: (database) => backups.list(database, signal),

@@ -32,7 +32,7 @@ export const restorableOf = async (
 
 /**
  * Like {@link restorableOf}, but first waits for the replicas of a deleted or replaced database to reach the quarantine.
- * The wait is needed because a deletion is confirmed before those replicas stop, and only they have the last writes.
+ * Only those replicas have the last writes, and they may still be running when the deletion is confirmed to the client.
  */
 export const restorableOnceRemoved = async (
   node: RestorableComponents,
@@ -42,7 +42,7 @@ export const restorableOnceRemoved = async (
   const { deadline, hops } = context
   const spareMs = Math.max(deadline.leftMs() - REMOVAL_WITHIN_MS, deadline.leftMs() / 2)
   for (;;) {
-    // Read the record before calling `find`. A record read afterwards could show a replica as removed although `find` ran too early to see it.
+    // Read the record before `find` lists the quarantines. In the opposite order, a replica removed between the two steps would be missed by both.
     const record = node.coordinator.record(internalName(context.principal.app, database))
     const found = await find(node, context, database)
     const isFirstOwn = record?.decree.generation === firstGenerationOf(context.principal, database) && !record?.deleted
@@ -68,8 +68,8 @@ const isBeingRemoved = (
 }
 
 /**
- * The nodes that may still hold a replica of the replaced database, according to their entries in `record.replicas`.
- * A node with no replica of the new database never updates its entry. So it counts only while the final backup is missing (`awaitsLastCopy`).
+ * Returns the nodes whose entry in `record.replicas` still refers to the replaced database. A node without a replica of the new database
+ * never updates its entry. Such a node is therefore included only while the old database's final backup is expected (`awaitsLastCopy`).
  */
 const formerHolders = (record: DatabaseRecord, awaitsLastCopy: boolean): readonly string[] =>
   Object.entries(record.replicas)

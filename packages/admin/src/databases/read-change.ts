@@ -56,7 +56,7 @@ const readDuration: Reader = ({ name, zero }, given) => {
   throw invalid(name, given, hint)
 }
 
-/** Reads a size. A small size that rounds to 0 is refused, because 0 means "no limit". */
+/** Parses a size in bytes. A nonzero size that rounds to 0 is refused, because 0 means "no limit". */
 const readSize: Reader = ({ name, zero }, given) => {
   const text = String(given)
   const bytes = /^\d+$/.test(text) ? Number(text) : parseBytes(text)

@@ -17,7 +17,7 @@ import type { StoreComponents } from '../components.js'
 const SHIP_WITHIN_MS = 5_000
 
 /**
- * Sends a database's last writes to the backup store, without waking the database. A node whose replica has every write does the upload.
+ * Uploads a database's last writes to the backup store, without waking the database. The upload runs on a node whose replica is up to date.
  * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`, `BACKUP_STORE_FAILED`
  */
 export const shipHistory = (
@@ -34,7 +34,7 @@ export const shipHistory = (
   })
 
 /**
- * Sends the remaining log entries of a replica in this node's quarantine to the backup store.
+ * Uploads the log entries that the backup store still lacks. They are read from a replica in this node's quarantine.
  * @throws DbClusterError `BACKUPS_OFF`, `NOT_REPLICA`, `BACKUP_STORE_FAILED`
  */
 export const shipEnded = async (
@@ -51,7 +51,7 @@ export const shipEnded = async (
 }
 
 /**
- * Sends a database's last writes to the backup store before the history is read, so that the reader sees writes that were just acknowledged.
+ * Uploads a database's last writes to the backup store. Call it before reading the history, so that recently acknowledged writes are included.
  * @returns undefined if the database is deleted or does not answer. The caller can still read the history that is already stored
  */
 export const shipLastWrites = async (
@@ -65,7 +65,7 @@ export const shipLastWrites = async (
   )
 }
 
-/** Sends the last writes of deleted or replaced databases to the backup store. The writes come from those `copies` that are in a quarantine. */
+/** Uploads the last writes of a deleted or replaced database to the backup store. They are read from the quarantined replicas among `copies`. */
 export const shipQuarantined = async (
   node: StoreComponents,
   context: RequestContext,

@@ -32,7 +32,7 @@ export const createKey = async (node: KeyComponents, principal: Principal, wante
   const grant = grantOf(node, principal, wanted)
   const id = keyIdOf(grant.hash)
   const keys = keysOfApp(node, grant.app)
-  // Return an identical existing key as a success, because a client that got no response sends its request again.
+  // If an identical key exists, return it instead of failing. The client may be repeating a request whose response was lost.
   const known = keys.find((key) => key.grant?.hash === grant.hash) ?? coordinator.key(id)
   if (known !== undefined) {
     if (known.grant !== undefined && sameGrant(known.grant, grant) && !hasEnded(node, known)) return known
@@ -41,8 +41,8 @@ export const createKey = async (node: KeyComponents, principal: Principal, wante
     })
   }
   checkKeyQuota(node, grant.app, keys)
-  // A new key may reuse the metadata record of an invalid key, but then its id is not computed from its hash alone, as older clients expect.
-  // So allow reuse only if the key has `name` or `life`, which older clients never set.
+  // Older clients compute a key's id from its hash. That id would be wrong for a key that reuses the metadata record of an invalid key.
+  // So reuse a record only if the new key has `name` or `life`. Older clients never set these fields.
   const mayReuse = (grant.name ?? grant.life) !== undefined
   if (!mayReuse && keys.length >= LIMITS.keyRecordsPerApp) throw tooManyRecords(grant.app)
   const free = mayReuse ? freeRecord(node, keys, grant.owner) : undefined
@@ -64,7 +64,7 @@ export const hasEnded = ({ coordinator }: Pick<KeyComponents, 'coordinator'>, ke
 export const isValid = (node: KeyComponents, key: KeyRecord): boolean =>
   !hasEnded(node, key) && node.nowMs() < (key.grant?.expiresAtMs ?? Number.POSITIVE_INFINITY)
 
-/** Checks that the app may have one more valid key. @throws DbClusterError `QUOTA_EXCEEDED` */
+/** Checks that the app is below its limit of valid keys. @throws DbClusterError `QUOTA_EXCEEDED` */
 export const checkKeyQuota = (node: KeyComponents, app: string, keys = keysOfApp(node, app)): void => {
   if (keys.length < LIMITS.keysPerApp || keys.filter((key) => isValid(node, key)).length < LIMITS.keysPerApp) return
   throw new DbClusterError('QUOTA_EXCEEDED', `the app ${app} has ${LIMITS.keysPerApp} valid API keys already`, {
@@ -126,7 +126,7 @@ const rightsByLife = ({ coordinator }: KeyComponents, database: string, wanted: 
 const firstUndeleted = (record: DatabaseRecord | undefined): number =>
   record === undefined ? 1 : record.deleted ? record.decree.generation + 1 : lifeOf(record)
 
-/** Finds the oldest invalid key that this node created, to reuse its record. Undefined if the app has fewer than `endedKeysKept` invalid keys. */
+/** Finds a record to reuse: the oldest invalid key created by this node. Finds none while the app has fewer than `endedKeysKept` invalid keys. */
 const freeRecord = (
   node: KeyComponents,
   keys: readonly KeyRecord[],

@@ -5,8 +5,8 @@ import type { KnownStore } from '../store/known-store.js'
 const POLL_EVERY_MS = 10_000
 const CLEAN_EVERY_MS = 6 * 3_600_000
 /**
- * The first cleanup is delayed by 1 to 2 minutes, because a node is busy right after its start. With the usual interval of six hours,
- * a node that restarts often would never clean up.
+ * The minimum delay before the first cleanup. The actual delay is 1 to 2 minutes, because a node is busy right after its start.
+ * It is much shorter than `CLEAN_EVERY_MS`, so that a node that restarts often still cleans up.
  */
 const FIRST_CLEAN_MS = 60_000
 
@@ -17,7 +17,7 @@ interface UpkeepComponents extends Pick<BackupsComponents, 'logger' | 'random'> 
   recheck(): Promise<void>
 }
 
-/** Regularly deletes old backups, and checks that the store was not swapped for another. After `signal` aborts, resolves once that work has ended. */
+/** Regularly deletes old backups, and checks that the backup store is still the same one. Resolves once `signal` has stopped both loops. */
 export const runUpkeep = async (components: UpkeepComponents, signal: AbortSignal): Promise<void> => {
   await Promise.all([keepCleaning(components, signal), keepPolling(components, signal)])
 }
@@ -39,7 +39,7 @@ const keepCleaning = async (
   }
 }
 
-/** Regularly checks that the store was not swapped. Errors can be ignored here: `KnownStore` logs a swap, and failing backups log other faults. */
+/** Regularly checks that the backup store was not replaced. Errors are ignored: `KnownStore` logs a replacement, and backups log other faults. */
 const keepPolling = async ({ store, recheck }: UpkeepComponents, signal: AbortSignal): Promise<void> => {
   if (store === undefined) return
   do await store.poll(recheck, signal).catch(() => undefined)

@@ -6,7 +6,7 @@ import type { Violations } from '../peers/violations.js'
 import type { Connections } from './connections.js'
 import type { Redialer } from './redialer.js'
 
-/** The parts of the host that {@link ConnectionLimit} uses. */
+/** The dependencies of {@link ConnectionLimit}. */
 export interface ConnectionLimitParts {
   readonly config: NetworkConfig
   readonly counts: NetworkCounts
@@ -16,8 +16,8 @@ export interface ConnectionLimitParts {
 }
 
 /**
- * Refuses connections beyond `maxConnections`. Peers that this host always reconnects to are exempt, and are not counted. On a node,
- * those are the other nodes of the network. So applications and nodes cannot lock each other out.
+ * Refuses connections beyond `maxConnections`. The limit neither counts nor refuses the peers that the {@link Redialer} keeps connected.
+ * On a node, those peers are the other nodes, so connections from applications and from nodes cannot crowd each other out.
  */
 export class ConnectionLimit {
   readonly #parts: ConnectionLimitParts
@@ -44,7 +44,7 @@ export class ConnectionLimit {
       : `max_connections (${config.maxConnections}) is reached`
   }
 
-  /** Returns the hooks by which libp2p admits connections. They apply the limit only after the handshake, which reveals the peer's id. */
+  /** Returns the hooks that libp2p calls to admit a connection. The limit is checked after the handshake, because the peer id is unknown before. */
   gater(): ConnectionGater {
     const { violations, redialer } = this.#parts
     return {
@@ -63,7 +63,7 @@ export class ConnectionLimit {
   }
 
   /**
-   * Tracks a new handshake. If too many are pending, aborts the oldest, because refusing the newest would let a flood of silent
+   * Tracks a new handshake, and aborts the oldest one if too many are pending. Refusing new handshakes instead would let a flood of silent
    * connections lock peers out. A real handshake takes only milliseconds, so it completes even during such a flood.
    */
   #begin(connection: MultiaddrConnection): false {

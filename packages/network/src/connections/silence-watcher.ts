@@ -16,12 +16,12 @@ interface Watched {
   readonly listeners: Listeners<[]>
   /** Ticks since the last bytes from the peer. */
   ticks: number
-  /** True if the peer has sent nothing since the last request. The peer then stays watched, even after that request has timed out. */
+  /** True if the peer has sent nothing since the last request to it. Such a peer is still watched after the request has timed out. */
   owesResponse: boolean
   isProbing: boolean
 }
 
-/** The parts of the host that {@link SilenceWatcher} uses. */
+/** The dependencies of {@link SilenceWatcher}. */
 export interface SilenceWatcherParts {
   readonly config: NetworkConfig
   readonly logger: Logger
@@ -32,7 +32,7 @@ export interface SilenceWatcherParts {
 /** Probes peers whose responses are late, to distinguish a slow request from a peer that sends nothing at all. */
 export class SilenceWatcher {
   readonly #parts: SilenceWatcherParts
-  /** The peers that have unanswered requests, or that have sent nothing since the last request. */
+  /** The watched peers. Each one has yet to answer a pending request, or has sent nothing since the last request to it. */
   readonly #peers = new Map<string, Watched>()
   #timer: NodeJS.Timeout | undefined
 
@@ -40,7 +40,7 @@ export class SilenceWatcher {
     this.#parts = parts
   }
 
-  /** Watches a peer for one request. @returns the function to call when the request has ended */
+  /** Watches a peer while one request to it is pending. @returns the function to call when the request has ended */
   watch(peerId: string, onSilent: () => void): () => void {
     const { logger, config } = this.#parts
     let watched = this.#peers.get(peerId)
@@ -74,7 +74,7 @@ export class SilenceWatcher {
   #tick(): void {
     const connected = this.#parts.connections.peers()
     for (const [peerId, watched] of [...this.#peers]) {
-      // Reset the tick count while the peer is disconnected. Connecting has its own timeout, and if it succeeds, the peer has responded.
+      // Do not count a disconnected peer as silent. A connection attempt either fails by its own timeout, or proves that the peer responds.
       if (!connected.includes(peerId)) this.heard(peerId)
       if (watched.listeners.size === 0 && !watched.owesResponse) {
         this.#peers.delete(peerId)

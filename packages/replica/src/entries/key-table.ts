@@ -14,7 +14,7 @@ export interface WriteKey {
   readonly id: string
   /** Hash of the statements and their arguments, in hex. */
   readonly request: string
-  /** The time of the request on this node. It is written into the statements, so that all replicas expire the same keys. */
+  /** The time of the request, by this node's clock. The SQL contains this time as a literal, so that all replicas delete the same expired keys. */
   readonly nowMs: number
 }
 
@@ -36,7 +36,7 @@ const CREATE = [
 export const keepsCounts = ({ plan, key }: Keyed): boolean => key !== undefined && plan.kind === 'write'
 
 /**
- * Returns the SQL that stores idempotency keys with the row counts and rowids of their writes. It runs after the writes, and fails on a used key.
+ * Builds the SQL that stores idempotency keys with their row counts and rowids. The SQL runs after the writes, and fails if a key is in use.
  * @param statements the statements of one request, or of a group of requests
  */
 export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
@@ -52,7 +52,7 @@ export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
   ]
 }
 
-/** The SQL for one row of the key table. The column `counts` lists `index:changes:id` for each write that changed rows, separated by spaces. */
+/** Builds the SQL for one row of the key table. `counts` is a space-separated list, with one `index:changes:rowid` per write that changed rows. */
 const rowOf = (key: WriteKey, statements: readonly Keyed[]): string => {
   const first = statements.findIndex((one) => one.key === key)
   const positions = (isWanted: (one: Keyed) => boolean): string =>
@@ -62,7 +62,7 @@ const rowOf = (key: WriteKey, statements: readonly Keyed[]): string => {
   return `(x'${key.id}', x'${key.request}', ${key.nowMs + LIMITS.idempotencyKeyMs}, (${counts}))`
 }
 
-/** Builds the query that looks up an unexpired key. It returns whether the key was stored for the same request, and the stored row counts. */
+/** Builds the query for an unexpired key. The result has two columns: whether the key belongs to the same request, and the stored row counts. */
 export const findKey = ({ id, request, nowMs }: WriteKey): ReadStatement => ({
   sql: `SELECT request = x'${request}', coalesce(counts, '') FROM ${KEYS_TABLE} WHERE id = x'${id}' AND expires_at > ${nowMs}`,
   params: [],

@@ -7,32 +7,32 @@ import type { RqliteStatement } from '@dbcluster/rqlite'
 
 /** The history shows at most this many characters of a statement. */
 export const SHOWN_SQL_MAX_CHARS = 4_000
-/** One {@link Note} stores at most this many characters of original SQL. The history shows the remaining statements in their rewritten form. */
+/** The limit on the total original SQL in one {@link Note}. If a statement does not fit, the history shows its rewritten SQL instead. */
 const TEXTS_MAX_CHARS = 64 * 1024
 
-/** Matches the PRAGMA that ends a write request. The note is appended to it, because SQLite never stores its text and callers cannot send it. */
+/** Matches the final PRAGMA of a write request. A note is safe there: SQLite never stores a PRAGMA's text, and callers cannot send this PRAGMA. */
 const CARRIER = 'PRAGMA (?:application_id=\\d+|foreign_keys=(?:ON|OFF))'
 const WITHOUT_NOTE = new RegExp(`^${CARRIER}$`)
 const WITH_NOTE = new RegExp(`^${CARRIER} /\\*dbcluster1 ([\\w-]+)\\*/$`)
 
 /** The position and the origin of one write statement in a request to rqlited. */
 export interface NotedWrite {
-  /** A request to rqlited is a list of SQL texts. This is the index of the text that contains the write. */
+  /** The index of the SQL text that contains the write, within the list of texts sent to rqlited. */
   readonly at: number
   /** The number of characters before the write in its SQL text. */
   readonly before: number
   /** The number of characters after the write in its SQL text. */
   readonly after: number
   readonly caller: string
-  /** The caller's original SQL, if the node has rewritten it. A text longer than {@link SHOWN_SQL_MAX_CHARS} was truncated. */
+  /** The caller's original SQL, set only if the node rewrote it. It is cut one character past {@link SHOWN_SQL_MAX_CHARS}, to reveal the cut. */
   readonly written: string | undefined
-  /** How many of the statement's arguments are the caller's. They come first. -1 if the rewrite has renumbered or removed arguments. */
+  /** The number of leading arguments that came from the caller. The value is -1 if the rewrite has renumbered or removed arguments. */
   readonly argumentCount: number
 }
 
-/** Metadata for the history, which a node attaches to a write request as an SQL comment. */
+/** Metadata that a node attaches to a write request as an SQL comment. The history uses it to show who wrote what. */
 export interface Note {
-  /** The node remembers the outcome of the request under this id. */
+  /** The id under which the node remembers the outcome of the request. */
   readonly id: string
   /** Whether several requests share this transaction. If the transaction fails, the node sends their statements again, one by one. */
   readonly isGroup: boolean
@@ -40,14 +40,14 @@ export interface Note {
 }
 
 /**
- * Run-length encoding of `count` writes that differ only in their position: each is `step` statements after the previous write.
+ * A series of `count` writes that are equal except for their index `at`. The index grows by `step` with each write.
  * `caller` and `text` are indexes into `callers` and `texts` of {@link Stored}. `text` is -1 if no original SQL is stored.
  */
 type Run = [count: number, step: number, before: number, after: number, caller: number, text: number, args: number]
 type Stored = [id: string, isGroup: 0 | 1, callers: string[], texts: string[], runs: Run[]]
 
 /**
- * Appends a note to the last statement of a request. The note is in base64url, because a caller's name or SQL could otherwise close the comment.
+ * Appends a note to a request's last statement, as an SQL comment. Base64url encoding keeps text in the note from closing the comment early.
  * @returns undefined if the last statement comes from a caller, because a comment could change what that statement stores or returns
  */
 export const withNote = (
@@ -108,7 +108,7 @@ const unpack = ([id, isGroup, callers, texts, runs]: Stored, statements: readonl
     for (let made = 0; made < count; made += 1) {
       at += step
       const caller = callers[callerAt]
-      // Reject a run of several writes with a `step` of 0, because they would all be at the same position in the same SQL text.
+      // A `step` of 0 is valid only if `count` is 1. Otherwise, several writes would have the same position in the same SQL text.
       const isRepeated = step === 0 && made > 0
       if (caller === undefined || statements[at] === undefined || isRepeated) throw new RangeError('no such place')
       writes.push({ at, before, after, caller, written: texts[text], argumentCount })

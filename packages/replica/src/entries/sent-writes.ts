@@ -14,17 +14,17 @@ export const WRONG_GUESS = 'WRONG_GUESS'
 /** The position of a caller's statement in a request to rqlited. */
 export interface StatementPosition {
   readonly statement: CheckedStatement
-  /** A request to rqlited is a list of SQL strings. This is the index of the string that contains the statement. */
+  /** The index of the SQL string that contains the statement, within the list of strings sent to rqlited. */
   readonly at: number
   /** The statement as it is sent. */
   readonly sql: string
-  /** The offset of `sql` within the request's SQL string at index `at`. @default its first occurrence */
+  /** The offset at which `sql` begins in the SQL string that contains it. @default its first occurrence */
   readonly start?: number
 }
 
 /** Describes the callers' statements in a request to rqlited. The methods are called only if the node keeps a history. */
 export interface SentWrites {
-  /** Who sent the statements, as named by the credential's subject. If several requests share a commit, this lists the sender of each statement. */
+  /** The subject of the credential that sent the statements. If several requests share a commit, this is a list with one subject per statement. */
   readonly callers: string | readonly string[]
   /** Whether the statements are applied as one transaction. */
   readonly isAtomic: boolean
@@ -46,9 +46,9 @@ export const notedWrites = (
     const { sql: text, params = [] } = statements[at] as RqliteStatement
     const before = start ?? (text === sql ? 0 : text.indexOf(sql))
     const { plan, args = [] } = statement.given ?? statement
-    // Reads were skipped above, so a SELECT here stands in for a write that cannot run. It only raises an error, and takes no arguments.
+    // The rewrite replaces a write that cannot run with a SELECT that only raises an error. Such a SELECT has no arguments.
     const count = sql.startsWith('SELECT ') ? 0 : plan.parameters.count
-    // Adding parameters for random values shifts the positions of named parameters. The sent arguments then no longer fit the caller's SQL.
+    // Parameters added for random values renumber the caller's named parameters. The arguments as sent then no longer match the original SQL.
     const isRenumbered = (statement.drawnBytes ?? 0) > 0 && !Array.isArray(args)
     writes.push({
       at,
@@ -72,10 +72,10 @@ export const entryOutcome = (
   try {
     outcomes = sent.outcomes(answer)
   } catch {
-    // The error can be ignored here, because the sender of the request gets the same error when it reads the results.
+    // Ignore the error. The code that sent the request parses the same results, and gets the error there.
     return undefined
   }
-  // A local fault, such as a disk error, stopped the request at its initial check of the data version. Other replicas may have applied it.
+  // The outcome is unknown if a local fault, such as a disk error, hit the initial data version check. Other replicas may have applied the request.
   if (outcomes.length === 0 && answer.some(({ error }) => error && isReplicaFault(error.code))) return undefined
   const results: (number | string)[] = []
   let isRolledBack = sent.isAtomic && outcomes.length < positions.length
@@ -88,7 +88,7 @@ export const entryOutcome = (
   return isRolledBack ? { results, isRolledBack } : { results }
 }
 
-/** Returns the outcome of a request that threw `error`. A deferred foreign key violation always rolls back. Other errors leave it unknown. */
+/** Returns "rolled back" if a request threw a deferred foreign key violation. Returns undefined for other errors, because the outcome is unknown. */
 export const failedOutcome = (error: unknown): EntryOutcome | undefined =>
   isDbClusterError(error) && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY'
     ? { results: [], isRolledBack: true }

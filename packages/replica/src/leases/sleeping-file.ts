@@ -11,8 +11,8 @@ export interface SleepingLease extends ReadLease {
 }
 
 /**
- * Gets a lease on the file of a sleeping database, without waking it. A majority of the replicas must confirm that the database sleeps,
- * which makes the file fresh enough for any read. Reads with the consistency `none` can skip that confirmation.
+ * Gets a lease on the file of a sleeping database, without waking the database. A majority of the replicas must confirm that it is asleep.
+ * That confirmation proves that the file is up to date. Reads with the consistency `none` do not need it.
  * @returns undefined if the database is awake or waking, if the local replica had not applied its whole log, or if no majority confirms
  */
 export const sleepingLease = async (
@@ -31,14 +31,14 @@ export const sleepingLease = async (
   return leaseOnStopped(components, name, { stopped: proven, untilMs })
 }
 
-/** Returns a lease on the file of a stopped replica. Returns undefined if `stopped` no longer matches the replica's current stop record. */
+/** Returns a lease on the file of a stopped replica. Returns undefined unless `stopped` is the record of the replica's latest shutdown. */
 export const leaseOnStopped = async (
   { coordinator, replicas }: Components,
   name: string,
   { stopped: proven, untilMs }: { readonly stopped: StopRecord | undefined; readonly untilMs: number },
 ): Promise<SleepingLease | undefined> => {
   if (proven === undefined) return undefined
-  // Give no lease if the stop record is unreadable. The client's read then wakes the database, and the start of the replica reports the cause.
+  // If the stop record is unreadable, give no lease. The read then wakes the database, and the error is reported when the replica starts.
   const onDisk = await replicas.stopRecord(name).catch(() => undefined)
   const { stopped } = coordinator.ownReplica(name)
   if (stopped === undefined || !isSame(proven, stopped) || !isSame(onDisk, stopped)) return undefined
@@ -46,6 +46,6 @@ export const leaseOnStopped = async (
   return { role: 'asleep', file, term: stopped.lastTerm, untilMs, stopped }
 }
 
-/** Whether two records describe the same shutdown of a replica. They differ if its directory was emptied, or replaced by an older copy. */
+/** Whether two records describe the same shutdown. A mismatch can mean that the replica's directory was emptied or replaced by an older copy. */
 const isSame = (a: StopRecord | undefined, b: StopRecord): boolean =>
   a?.clusterId === b.clusterId && a.run === b.run && a.lastIndex === b.lastIndex && a.lastTerm === b.lastTerm

@@ -8,7 +8,7 @@ const IDLE_MS = 10_000
 const TICKS_PER_PERIOD = 8
 /** How many times per lease period a waiting node repeats its request for a lease. */
 const REQUESTS_PER_PERIOD = 4
-/** The longest random pause before a node first retries a contested lease, as a fraction of the lease period. It doubles with each attempt. */
+/** Limits the random pause before a node asks again for a lease that was recalled. The limit is a fraction of `periodMs`, and doubles per retry. */
 const FIRST_PAUSE_SHARE = 1 / 200
 
 /** What the leases need from their node. */
@@ -21,9 +21,9 @@ export interface StandingLeasesComponents {
   reaches(peerId: string): boolean
   /** Sends a packet to another node. The packet may be lost, delayed or duplicated. */
   send(peerId: string, packet: LeasePacket): void
-  /** Revokes the leases of serving processes. @returns a promise to wait for, if a lease may still be in use. The promise never rejects */
+  /** Revokes the leases of the serving processes. If a lease may still be in use, returns a `Promise` for the end of that use. It never rejects. */
   endReads(name: string): Promise<unknown> | undefined
-  /** Returns the data version that a follower's file must have to use a lease from this node. Undefined if no follower may get a lease now. */
+  /** Returns the data version that a follower's file needs for a lease from this node. Returns undefined if no follower may get a lease now. */
   versionToGrant(name: string): number | undefined
 }
 
@@ -33,7 +33,7 @@ export class StandingLeases {
   readonly #components: StandingLeasesComponents
   readonly #core: LeaseCore
   readonly #outbox = new Map<string, Message[]>()
-  /** Callbacks that check after each event whether a wait is over. Each database has at most one wait to get its lease, plus one per write. */
+  /** One callback per pending `#waitFor`, run after every event. A database adds at most one for acquiring its lease, and one for each write. */
   readonly #waiters = new Set<() => void>()
   #usedAtMs = Number.NEGATIVE_INFINITY
   #isTicking = false
@@ -53,25 +53,25 @@ export class StandingLeases {
     return this.#core.holder.held(name, this.#use())
   }
 
-  /** Returns when this node's lease on a database expires, and which heartbeats can extend it. Undefined if the lease must not serve reads. */
+  /** Returns the expiry time of this node's lease, and the heartbeat sessions behind it. Undefined means that the lease must not serve reads. */
   basis(name: string): Basis | undefined {
     return this.#core.holder.basis(name)
   }
 
-  /** Returns when each voter's lease promises expire. The keys are epochs: an epoch identifies a series of heartbeat responses from one voter. */
+  /** Returns the expiry time of each voter's lease promises, keyed by epoch. An epoch is the id of the heartbeat session with one voter. */
   supports(): Readonly<Record<string, number>> {
     this.#use()
     return this.#core.holder.supports()
   }
 
-  /** Whether this node has connections to a majority of these nodes. */
+  /** Whether this node is connected to a majority of `voters`. The node counts as connected to itself. */
   reachesMajority(voters: readonly string[]): boolean {
     const reached = voters.filter((voter) => voter === this.config.peerId || this.#components.reaches(voter))
     return reached.length >= majorityOf(voters)
   }
 
   /**
-   * Waits until this node holds a lease. The lease may have ended again when the caller continues.
+   * Requests a lease, and waits until this node has it. The lease may already be lost by the time the caller resumes.
    * @returns the id of the lease
    * @throws DbClusterError `DATABASE_UNAVAILABLE` after `untilMs`
    */

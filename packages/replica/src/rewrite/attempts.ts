@@ -16,7 +16,7 @@ export interface Attempt {
 }
 
 /**
- * Rewrites statements again if one has failed because of its rewrite: it needed more random values, or the schema had changed.
+ * Rewrites the statements for another attempt if the last rewrite caused a failure. Causes are too few random values, or an outdated schema.
  * @param attempt the number of this attempt, from 1
  * @returns undefined if the outcomes are final
  * @throws DbClusterError as {@link Rewriter.rewrite} does

@@ -4,16 +4,16 @@ import type { Execution } from '../execution.js'
 import { innerLoops, isExactSearch, type Loop, loopsOf, type Routine, routinesOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
-/** The worst-case cost of a statement, for any arguments and data: a few index lookups, one scan of its tables (`pass`), or more. */
+/** A statement's worst-case cost for any arguments and data. `lookups` is a few index lookups, `pass` is one scan, and `unbounded` is more. */
 export type Cost = 'lookups' | 'pass' | 'unbounded'
 
 /** The size limits of one database's cost cache, in entries and in characters of SQL. */
 const KEPT_MAX = 500
 const KEPT_MAX_CHARS = 256 * 1024
-/** Limits on the number and length of uncached statements to analyze per request. A request that exceeds either limit always gets a trial run. */
+/** Limits on a request's uncached statements: their number, and the length of each. Beyond a limit, the request gets a trial without analysis. */
 const NEW_SHAPES_MAX = 32
 const SHAPE_MAX_CHARS = 16 * 1024
-/** A statement that calls more triggers and foreign key actions than this needs a trial, because nested triggers multiply the cost. */
+/** The most triggers and foreign key actions that a statement may call without needing a trial. Nested triggers multiply the cost. */
 const CALLS_MAX = 8
 /** Matches SQL that contains a query or join, and so may run nested loops. A false match inside a string literal only causes an extra check. */
 export const HAS_QUERY = /\bselect\b|^with\b|^update\b.*\bfrom\b|\bin\b\s*[^\s(]/is
@@ -55,7 +55,7 @@ export class ShapeCosts {
   }
 }
 
-/** The shape of a statement is its SQL with placeholders instead of literals. The cost of a shape therefore holds for all values. */
+/** Returns a statement's shape: its SQL with each literal replaced by `?`. A cost estimated for the shape is therefore valid for all values. */
 const shapeOf = (plan: StatementPlan): string => {
   if (plan.sql.length > SHAPE_MAX_CHARS) return plan.sql
   const { sql } = plan.returning && !/\bselect\b/i.test(plan.sql) ? withoutReturning(plan).plan : plan
@@ -69,7 +69,7 @@ const shapeOf = (plan: StatementPlan): string => {
   return shape + sql.slice(from)
 }
 
-/** Estimates a statement's cost from its bytecode. @param clock the virtual table that gives triggers the time. Scanning its single row is free */
+/** Estimates a statement's cost from its bytecode. It ignores scans of `clock`, the one-row virtual table from which triggers read the time. */
 const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Cost => {
   if (routines.some((routine) => routine.some(({ opcode }) => INDIRECT.test(opcode)))) return 'unbounded'
   const calls = routines.flat().filter(({ opcode }) => opcode === 'Program').length
@@ -77,7 +77,7 @@ const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Co
     calls > CALLS_MAX
       ? 'unbounded'
       : costOfLoops(routines, (_, { source }) => source?.opcode === 'VOpen' && source.p4 === clock)
-  // Detect a plain DELETE that calls only foreign key actions, and no triggers. Only a trigger has a name in operand `p4` of its first instruction.
+  // Detect a plain DELETE whose subroutines are all foreign key actions. A trigger would have its name in operand `p4` of its first instruction.
   const onlyCascades =
     /^DELETE/i.test(shape) && !HAS_QUERY.test(shape) && routines.slice(1).every(([first]) => !first?.p4)
   // Count all index searches of a cascading delete as one scan, because the cascade deletes each row only once.

@@ -1,14 +1,14 @@
 import { KeyedMutex } from '@dbcluster/base'
 
-/** Runs the tasks of each replica one at a time. A later task can ask the earlier ones to end early. */
+/** Runs the tasks of each replica one at a time. A new task can ask the tasks ahead of it to stop. */
 export class TaskQueues {
   readonly #mutex = new KeyedMutex()
-  /** The replica's name for each task that is running or waiting. */
+  /** Maps each running or waiting task to the name of its replica. */
   readonly #tasks = new Map<AbortController, string>()
 
   /**
    * Aborts the signals of this replica's earlier tasks, waits for those tasks to end, and then runs `work`.
-   * @param work receives a signal that aborts when a later task asks it to end early
+   * @param work the task to run. Its signal aborts when a newer task asks this task to stop
    */
   take<T>(name: string, work: (superseded: AbortSignal) => Promise<T>): Promise<T> {
     for (const [task, replica] of [...this.#tasks]) if (replica === name) task.abort()

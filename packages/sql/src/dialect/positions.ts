@@ -3,7 +3,7 @@ import { columnsOf } from '../syntax/table-definition.js'
 import type { Tree } from '../syntax/tree.js'
 
 /**
- * A part of a statement that has expressions.
+ * A place where expressions occur within a statement. The special kinds are:
  * - `column`: a CHECK or a generated column
  * - `index`: an index key. It is rewritten as little as possible, because SQLite uses the index only for queries with the same expression
  * - `unique`: a unique index
@@ -21,7 +21,7 @@ export interface Position {
 /** Whether the expressions belong to an index. If so, a rewrite must keep the index usable for queries. */
 export const isIndexed = ({ kind }: Position): boolean => kind === 'index' || kind === 'unique'
 
-/** Lists the parts of a statement that contain expressions. The keys in an upsert's `ON CONFLICT (...)` get entries of their own. */
+/** Lists the places where expressions occur within a statement. Each key in an upsert's `ON CONFLICT (...)` is listed separately. */
 export const positionsOf = (tree: Tree): readonly Position[] => {
   const { root } = tree
   if (root.kind === 'createView') return [{ kind: 'view', node: root }]

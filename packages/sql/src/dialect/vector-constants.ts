@@ -15,8 +15,8 @@ const LINEAR = /^(?:abs|coalesce|concat|ifnull|iif|json|json_array|length|lower|
 const KINDS = /^(?:case|cast|literal|operation|parameter|parentheses|type)$/
 
 /**
- * Replaces a `vector32()` call that has a constant argument with the resulting bytes. CREATE and ALTER statements keep the call,
- * because nodes sometimes recreate a stored definition, such as a trigger, and release 0.4 (level 4) could not recreate the rewritten form.
+ * Evaluates a `vector32()` call whose argument is constant, and replaces the call with a literal. CREATE and ALTER statements are left unchanged.
+ * Nodes sometimes recreate stored definitions such as triggers, and a node of release 0.4 (level 4) could not recreate a rewritten one.
  * @returns false if this replacement does not apply to the call
  * @throws DbClusterError `SQL_ERROR` if the value is not a valid vector; `SQL_TOO_LARGE`
  */
@@ -33,7 +33,7 @@ export const foldVector = (statement: Statement, call: Expression): boolean => {
     return isConstant ? undefined : 'skip'
   })
   if (!isConstant) return false
-  // Charge the worst-case cost to the statement's work limit. Each token may copy all `zeroblob()` bytes, and each `json_array()` may double them.
+  // Count the worst case toward the statement's work limit: each token copies all `zeroblob()` bytes, and each `json_array()` doubles the size.
   if (zeros > 0) spend(statement, zeros * (operand.end - operand.from) * 2 ** arrays)
   const expression = expressionWithArguments(statement, call, operand)
   if (expression === undefined) return true

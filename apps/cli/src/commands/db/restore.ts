@@ -55,7 +55,7 @@ const restore = async (line: BackupLine, name: string, options: RestoreOptions):
   process.stdout.write(`${as} holds what ${name} held ${describeRestored(done)}\n`)
 }
 
-/** Finds the state that the restore will produce. Returns a description for the user to confirm, and the moment that selects this state. */
+/** Determines which state of the database will be restored. Returns a `text` for the user to confirm, and the `moment` for the restore request. */
 export const chooseState = async (
   { ask }: Pick<BackupLine, 'ask'>,
   { name, app, database }: DatabaseName & { readonly name: string },
@@ -72,7 +72,7 @@ export const chooseState = async (
   if (preview !== undefined) {
     const { time, generation, has_ended } = preview
     const text = `what ${source} held at ${time} (generation ${generation})`
-    // If this generation still exists, pin the restore to the previewed time. A hibernation or a backup may store a newer state before the user confirms.
+    // Request the previewed time if the generation still exists, because a backup or hibernation may store a newer state before the user confirms.
     return { text, moment: has_ended ? moment : { atMs: Date.parse(time) }, remarks: remarksOn(name, preview) }
   }
   const text =
@@ -95,7 +95,7 @@ const remarksOn = (name: string, { is_present, notes }: RestorePreview): string 
     .map((remark) => `${name}: ${remark}\n`)
     .join('')
 
-/** Rethrows the error unless the server is too old for previews (before 0.4.0). For such a server, the caller uses the list of backups. */
+/** Ignores the error of a server that is too old for previews (before 0.4.0), so that the caller can list backups instead. Rethrows other errors. */
 const unlessTooOld = (error: unknown): undefined => {
   if (!['UPGRADE_REQUIRED', 'ROUTE_NOT_FOUND'].includes(toDbClusterError(error).code)) throw error
 }

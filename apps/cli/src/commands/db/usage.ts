@@ -62,7 +62,7 @@ export const addUsageCommand = (db: Command, environment: ProcessInit): void => 
     })
 }
 
-/** Formats the usage counters and the statements of a database. @param width the terminal's width. Without it, statements are not truncated */
+/** Formats the usage counters and the statements of a database. If the terminal's `width` is given, statements are truncated to fit. */
 export const describeUsage = (name: string, usage: UsageResult, width?: number): string => {
   const counts = table([
     ['Reads', formatNumber(usage.reads), 'Rows returned', formatNumber(usage.rows_returned)],

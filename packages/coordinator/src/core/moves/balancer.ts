@@ -10,18 +10,18 @@ import { type BalancingMove, fillOf, nextMove, searchKey } from './next-move.js'
 
 /** The network must be stable for this many checks in a row before the first move, so that a rolling restart causes no moves. */
 const CALM_INTERVALS = 10
-/** For how many check intervals the result "nothing to move" is cached. It must expire, because the search may have skipped a busy database. */
+/** How long the result "nothing to move" is cached, in check intervals. The search is then repeated, because it may have skipped a busy database. */
 const SEARCH_AGAIN_INTERVALS = 100
 /** The longest pause after moves that failed. */
 const PAUSE_MAX_MS = 3_600_000
-/** How many databases with a failed move the balancer remembers and skips. At this limit, it forgets them all. */
+/** The size limit of `#failed`, the set of databases that are skipped because their move failed. A full set is cleared. */
 const FAILED_MAX = 100
 
 type Components = Pick<Hosting, 'replicas' | 'health' | 'sync'> & { readonly moves: Pick<Moves, 'size' | 'begin'> }
 
 /**
- * Moves replicas away from this node, to spread a database over more zones or hosts, or to balance the load. Each node publishes whether it wants
- * to move a replica, and the fullest of those nodes goes first. So the network makes one move at a time, without a central balancer.
+ * Moves replicas away from this node, to balance the load or to spread a database over more zones or hosts. There is no central balancer.
+ * Each node announces whether it wants to move a replica, and the fullest such node goes first. So only one move runs at a time.
  */
 export class Balancer extends Part {
   readonly #view: Components & { readonly context: CoreContext }
@@ -31,8 +31,8 @@ export class Balancer extends Part {
   #epoch: number | undefined
   #move: BalancingMove | undefined
   /**
-   * Caches the finding that no database can be spread over more zones or hosts. If `isEven` is true, no move would balance the load either.
-   * The cache expires at `untilMs`, or when `key` changes. `key` lists the nodes that could receive a replica.
+   * The cached search result. If set, no move would spread a database over more zones or hosts. `isEven` adds that no move would improve the load.
+   * The result expires at `untilMs`, or when the list of nodes that could receive a replica (`key`) changes.
    */
   #known: { readonly key: string; readonly untilMs: number; readonly isEven: boolean } | undefined
   readonly #failed = new Set<string>()
@@ -58,7 +58,7 @@ export class Balancer extends Part {
     context.isDue(this.#checkAtMs)
     this.#calmChecks = this.#isCalm() ? this.#calmChecks + 1 : 0
     this.#epoch = context.roster?.epoch
-    // Drop the cached search result while the network is unstable. A repair may now put two replicas in one zone or on one host, which needs a move.
+    // Drop the cached "nothing to move" while the network is unstable. A repair may make a move necessary, by putting two replicas in one zone or host.
     if (this.#calmChecks === 0) this.#known = undefined
     if (this.#calmChecks < CALM_INTERVALS) this.#state = undefined
     else if (this.#state === undefined) this.#state = this.#search() && 'waiting'

@@ -13,7 +13,7 @@ import { reconcile } from './reconcile.js'
 const SLEEPERS_PER_STEP = 200
 
 /**
- * The replicas of this node. An event changes the state of a replica, and {@link reconcile} decides what it does next. This class then
+ * Manages the replicas of this node. After an event has changed a replica's state, {@link reconcile} decides the replica's next step. This class then
  * stores the new state, reports it to the other nodes, and emits the effects, in this order.
  *
  * Most replicas are asleep. Sleeping replicas have no timer, and only {@link onStarted} and {@link onChange} iterate over all of them.
@@ -82,16 +82,16 @@ export class Replicas extends Part implements LocalReplicas {
     return this.awake().filter(({ watch }) => watch.repair !== undefined).length
   }
 
-  /** Reconciles all replicas when the node starts. This reserves their ports and makes requests to them wait, before any other event is handled. */
+  /** Reconciles all replicas at startup, before any other event is handled. As a result, their ports are reserved and incoming requests wait. */
   onStarted(): void {
-    // First count the replicas whose rqlited may still be running toward `max_awake`, so that other replicas cannot use up that limit.
+    // Some rqlited processes may have survived the node's restart. Count them toward `max_awake` first, before other replicas use up that limit.
     for (const replica of this.inPhase('found'))
       if (replica.hasPlace) this.#hosting.places.track(new ReconcileContext(this.#hosting, replica))
     for (const name of [...this.#replicas.keys()]) this.update(name)
     for (const record of this.context.table.databases()) if (!this.#replicas.has(record.name)) this.onRecord(record)
   }
 
-  /** Reconciles all replicas after a change that affects them all. Sleeping replicas follow in batches, so that other events do not wait long. */
+  /** Reconciles all replicas after a node-wide change. Sleeping replicas are handled later in batches, so that other events do not wait long. */
   onChange(): void {
     for (const name of this.#phases.asleep.keys()) this.#stale.add(name)
     for (const { saved } of this.inPhase('found', 'up', 'stopping', 'lost', 'removing')) this.onRecord(saved)
@@ -104,7 +104,7 @@ export class Replicas extends Part implements LocalReplicas {
     this.context.emit({ type: 'findReplicas', except: [...this.#replicas.keys()] })
   }
 
-  /** Called when a database's record has changed. Reconciles both the database and its successor (`NAME.next`), which will replace it. */
+  /** Reconciles a database after its record has changed. This covers both `NAME` and `NAME.next`, the successor that is built to replace `NAME`. */
   onRecord({ name }: Pick<DatabaseRecord, 'name'>): void {
     for (const either of [successorName(finalName(name)), finalName(name)]) {
       const record = this.context.table.database(either)
@@ -133,7 +133,7 @@ export class Replicas extends Part implements LocalReplicas {
   update(about: string | ReplicaKey, apply?: (pass: ReconcileContext) => void): void {
     const replica = this.get(about)
     if (replica === undefined) return
-    // If the replica is still queued from the last `onChange`, reconcile it before `apply` runs. That keeps the two events in order.
+    // If `onChange` has queued this replica, reconcile it once before calling `apply`. The replica then sees the queued change before the new event.
     if (this.#stale.delete(replica.saved.name) && apply !== undefined) {
       this.update(about)
       return this.update(about, apply)
@@ -192,10 +192,10 @@ export class Replicas extends Part implements LocalReplicas {
     if (reported !== undefined)
       report(this.context, name, { clusterId, run, ...recovery, ...reported, assignment, claim })
     if (placement !== undefined) this.#publishPlacement(replica, placement)
-    // The report above can make a database `NAME.next` replace `NAME`, which renames this replica. In that case, skip the effects for the old name.
+    // Skip the effects if the replica no longer has this name. The `report` call above may have caused its rename from `NAME.next` to `NAME`.
     if (!this.#replicas.has(name)) return
     for (const effect of effects) this.context.emit(effect)
-    // This replica's rename from `NAME.next` to `NAME` has just finished. Another replica may be waiting to start as `NAME.next`, so check for one.
+    // Once this replica is renamed from `NAME.next` to `NAME`, its old name is free. Check whether another replica is waiting for that name.
     if (before.takesName && !replica.takesName) this.onRecord(saved)
   }
 

@@ -8,7 +8,7 @@ export class UrgencyQueue {
     return name
   }
 
-  /** Adds a name, changes its urgency, or removes it (undefined). A name keeps its position if its urgency does not change. */
+  /** Adds a name or changes its urgency. An `urgency` of undefined removes the name. If the urgency is unchanged, the name keeps its position. */
   set(name: string, urgency: number | undefined): void {
     const before = this.#urgencies.get(name)
     if (before === urgency) return

@@ -15,7 +15,7 @@ const NEVER = Number.NEGATIVE_INFINITY
 
 /** A read lease that this node may use, because it has unexpired lease promises from a majority of the voters. */
 export interface Held extends Terms {
-  /** Identifies the lease. While this node holds a lease with the same id, only the node in `writer` can have acknowledged writes. */
+  /** The id of the lease. As long as the id stays the same, no node other than `writer` has acknowledged a write. */
   readonly id: string
   /** The data version of the writer's replica. It is set only in a follower's lease. */
   readonly version: number | undefined
@@ -24,12 +24,12 @@ export interface Held extends Terms {
 interface Lease extends Held {
   readonly name: string
   readonly asked: Set<string>
-  /** Maps the peer id of each voter that has promised to its epoch (the id of its heartbeat session). A promise ends with that session. */
+  /** The promises received so far, as a map from a voter's peer id to an epoch. An epoch identifies the heartbeat session that the promise needs. */
   readonly promises: Map<string, string>
   version: number | undefined
   /** True once a majority of the voters has promised. Only then may the node check that the replica's file is up to date. */
   isGathered: boolean
-  /** When a caller first found this lease unusable although a majority had promised. It is reset when the lease is usable again. */
+  /** The time at which a caller first found this lease unusable, although a majority had promised. Cleared once the lease is usable again. */
   stalledSinceMs: number | undefined
 }
 
@@ -38,7 +38,7 @@ export class Holder {
   readonly #config: LeaseConfig
   readonly #emit: Emit
   readonly #leases = new Map<string, Lease>()
-  /** Each voter's latest heartbeat response, by peer id. It keeps the promises from one heartbeat session (`epoch`) valid until `untilMs`. */
+  /** The latest heartbeat response of each voter, by peer id. A response extends all promises of its heartbeat session (`epoch`) until `untilMs`. */
   readonly #supports = new Map<string, { readonly epoch: string; readonly untilMs: number }>()
   /** The time at which this node last sent a heartbeat to each voter. */
   readonly #heartbeatsMs = new Map<string, number>()
@@ -49,7 +49,7 @@ export class Holder {
     this.#emit = emit
   }
 
-  /** Whether this node has or has requested a lease on the database, even if that lease is not usable now. */
+  /** Whether this node has a lease on the database in any state: requested, usable or suspended. */
   has(name: string): boolean {
     return this.#leases.has(name)
   }
@@ -62,8 +62,8 @@ export class Holder {
   }
 
   /**
-   * Returns when a lease expires, and the heartbeat sessions (epochs) that can extend it. A lease needs only a majority of the voters,
-   * so this picks those whose promises last longest. For a follower's lease, it always picks the writer's node.
+   * Returns the expiry time of a lease, and the ids of the heartbeat sessions (epochs) that can extend that time.
+   * A majority of the voters is enough, so the voters with the longest-lasting promises are chosen. A follower always includes the writer's node.
    */
   basis(name: string): Basis {
     const lease = this.#leases.get(name)
@@ -78,7 +78,7 @@ export class Holder {
     }
   }
 
-  /** Returns when the voters' lease promises expire. Each key is an epoch: the id of the current heartbeat session with one voter. */
+  /** Returns the expiry time of each voter's lease promises, keyed by epoch. An epoch is the id of the heartbeat session with one voter. */
   supports(): Readonly<Record<string, number>> {
     return Object.fromEntries([...this.#supports.values()].map(({ epoch, untilMs }) => [epoch, untilMs]))
   }
@@ -101,7 +101,7 @@ export class Holder {
     if (lease?.id !== id || lease.promises.has(from)) return
     const { voters, grantor, promises } = lease
     if (from === grantor) lease.version = version
-    // After a majority has promised, a further promise must not revive an expired lease, because another node may have written meanwhile.
+    // Ignore a late promise for a lease that has expired. Reviving the lease would be unsafe, because another node may have written meanwhile.
     else if (lease.isGathered && !this.#isHeld(lease, nowMs)) return
     promises.set(from, epoch)
     const count = voters.filter((voter) => promises.has(voter) || voter === grantor).length
@@ -154,7 +154,7 @@ export class Holder {
 
   #ask(lease: Lease, voter: string, nowMs: number): void {
     const { name, id, writer, voters, grantor } = lease
-    // This voter has already promised, so only send the regular heartbeats. An extra one for each lease would swamp a node that is already slow.
+    // If the voter has already promised, send only the heartbeats that are due. An extra heartbeat for each lease would swamp a slow node.
     if (lease.promises.has(voter)) return this.sendHeartbeats(nowMs)
     if (voter !== this.#config.peerId) this.#sendHeartbeat(voter, nowMs)
     lease.asked.add(voter)
@@ -168,8 +168,8 @@ export class Holder {
   }
 
   /**
-   * Whether to drop an unusable lease and request a new one. That helps only if a majority of the voters responds to heartbeats.
-   * A follower also needs a promise from the writer's node, and first waits half of `periodMs` for it.
+   * Whether an unusable lease should be replaced by a new one. A new lease can succeed only if a majority of the voters responds to heartbeats.
+   * For a follower's lease, the writer's node must respond too, and the lease must have been unusable for half of `periodMs`.
    */
   #isStuck({ stalledSinceMs, isGathered, grantor, voters }: Lease, nowMs: number): boolean {
     const supports = (voter: string): boolean =>

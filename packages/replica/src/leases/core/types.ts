@@ -24,18 +24,18 @@ export interface Terms {
   readonly writer: string
   /** The peer ids of the voters in Raft's configuration, sorted. */
   readonly voters: readonly string[]
-  /** Set only for a follower's lease. It is the leader's node, which must promise not to write while the follower has the lease. */
+  /** The peer id of the leader's node, set only in a follower's lease. The leader's node must promise not to write while the lease lasts. */
   readonly grantor?: string
 }
 
-/** What keeps a lease valid. Each of the `epochs` names an unbroken series of heartbeat responses from a voter. If one ends, so does the lease. */
+/** The heartbeat sessions that keep a lease valid. A session is an unbroken series of responses from one voter, and its id is called an epoch. */
 export interface Basis {
   readonly epochs: readonly string[]
-  /** The earliest time at which one of the epochs expires, unless a heartbeat extends that epoch. */
+  /** The expiry time of the lease, which ends as soon as any of the sessions in `epochs` ends. Further heartbeats can extend this time. */
   readonly untilMs: number
 }
 
-/** A lease that this node no longer uses. `givers` are the nodes that made promises for it, and are now released from them. */
+/** A lease that this node no longer uses. `givers` lists the nodes to notify, so that they can drop their promises for this lease. */
 export interface Ended {
   readonly name: string
   readonly id: string
@@ -47,12 +47,12 @@ export type Effect =
   | { readonly type: 'send'; readonly to: string; readonly message: Message }
   /** Revoke the leases of this node's serving processes, then report `readsEnded`. */
   | { readonly type: 'endReads'; readonly lease: Ended }
-  /** A follower requests a lease. If it may have one, read the data version and send the event `versionRead` at once. Otherwise do nothing. */
+  /** Handle a follower's lease request. To grant it, read the data version and dispatch `versionRead` at once. To refuse it, do nothing. */
   | { readonly type: 'readVersion'; readonly from: Sender; readonly request: MessageOf<'request'> }
 
 export type Emit = (effect: Effect) => void
 
-/** Builds the name that identifies a writer in lease promises. @param lineage changes when the database is replaced or recovered */
+/** Builds the name of a writer for lease promises. The name includes the lineage, so it changes when the database is replaced or recovered. */
 export const writerOf = (lineage: string, who: string): string => `${lineage}/${who}`
 
 export const isOfLineage = (writer: string, lineage: string): boolean => writer.startsWith(writerOf(lineage, ''))

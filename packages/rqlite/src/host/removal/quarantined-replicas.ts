@@ -14,7 +14,7 @@ export interface Remnant {
   readonly clusterId?: string | undefined
   /** The generation of the database that was deleted or replaced. */
   readonly generation?: number | undefined
-  /** Whether the cluster has replaced this replica, and a majority has all its data. */
+  /** True if the cluster has replaced this replica with another one, and all of this replica's data is on a majority of the voters. */
   readonly isReplaced?: boolean | undefined
 }
 
@@ -28,7 +28,7 @@ export class Remains {
     this.#dataDir = dataDir
   }
 
-  /** Describes the database's replica that is still outside the quarantine. Returns undefined if there is no such data directory. */
+  /** Describes a database's current replica on this node, ignoring the quarantine. Returns undefined if the replica has no data directory. */
   async present(name: string): Promise<Remnant | undefined> {
     const directory = join(this.#dataDir, name)
     const hasData = await stat(replicaFiles(directory).data).then(Boolean, () => false)
@@ -60,7 +60,7 @@ export class Remains {
   }
 }
 
-/** Deletes a replica's directory. The JSON files go last, because after a crash they are needed to identify the replica and finish the deletion. */
+/** Deletes a replica's directory. The JSON files that identify the replica are deleted last, so that the deletion can resume after a crash. */
 const removeReplica = async (directory: string): Promise<void> => {
   const entries = await readdir(directory).catch(() => [])
   const contents = entries.filter((entry) => !entry.endsWith('.json')).map((entry) => join(directory, entry))
