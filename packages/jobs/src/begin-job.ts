@@ -29,7 +29,7 @@ type Components = JobComponents & { readonly jobs: JobRunner }
 type JobOperation = Operation & { readonly op: JobKind }
 
 /**
- * Begins the job of a request. If any node already has a job with this id, returns the status of that job.
+ * Begins the job that a request asks for. If any node already has a job with the requested id, returns the status of that job instead.
  * @throws DbClusterError if the request is refused, or if the job fails within its first second
  */
 export const beginJob = async (
@@ -57,7 +57,7 @@ export const beginJob = async (
     return await begin(node, context, { operation: marked, subject })
   } catch (error) {
     if (isJobFailure(toDbClusterError(error))) throw error
-    // The request may have been refused because an earlier attempt began the job meanwhile. So look for that job before throwing.
+    // Look for the job again before throwing. An earlier attempt of this request may have begun the job meanwhile, and so caused this error.
     const earlier = earlierAttempt(node, subject, await lookUp())
     if (earlier === undefined) throw isInDoubt && hops === 0 ? inDoubt(subject, error) : error
     return earlier
@@ -82,7 +82,7 @@ const begin = (
   return kind.begin(node, { ...context, request: { ...context.request, operation } }, { ...operation, start })
 }
 
-/** Adds the generation of the job's database to `subject`. For a deleted database, adds the generation that the name gets next. */
+/** Adds the generation of the job's database to `subject`. If the database is deleted, uses the generation that it would have if created again. */
 export const withGeneration = ({ coordinator }: Pick<Components, 'coordinator'>, subject: JobSubject): JobSubject => {
   const record = coordinator.record(internalName(subject.app, subject.database))
   const generation = record === undefined ? 1 : record.decree.generation + Number(record.deleted)

@@ -17,7 +17,7 @@ import { Upload } from './files/upload.js'
 import type { JobRecord } from './job-store.js'
 import type { JobContext, Stage, Work } from './work.js'
 
-/** One job on its node: its record, its progress, and the file that it receives or offers. The runner changes its state. */
+/** A job on this node, with its record, its progress and its upload or download. `JobRunner` manages the job's state. */
 export class Job {
   record: JobRecord
   /** Resolves when the job is done or has failed. */
@@ -27,16 +27,16 @@ export class Job {
   /** Whether the caller has ended the job with `endTransfer`. The job is still listed, but further transfer requests for it fail. */
   isDismissed = false
   readonly #directory: string
-  /** Each job has its own throttle, so a caller that sends too many requests delays only itself. */
+  /** Slows the job's file transfer. Each job has its own throttle, so a caller that sends too many requests delays only itself. */
   readonly #throttle: Throttle
   readonly #cancellation = new AbortController()
   #stage: (() => Stage) | undefined
   #download: { readonly path: string; readonly bytes: number } | undefined
-  /** Resolves when the work is ready to receive a file. Resolves with undefined if the work ends without one. */
+  /** Resolves with the upload once the job is ready to receive a file. Resolves with undefined if the job ends without asking for a file. */
   #upload: Promise<Upload | undefined> = Promise.resolve(undefined)
   #touchedAtMs = performance.now()
 
-  /** @param quietMs returns how long this node's databases have been idle. The job slows its file transfer while they are in use */
+  /** Creates a job. `quietMs` must return how long this node's databases have been idle, so that the file transfer can slow down while they are busy. */
   constructor(record: JobRecord, directory: string, quietMs: () => number) {
     this.record = record
     this.#directory = directory
@@ -56,7 +56,7 @@ export class Job {
     return this.record.info.state === 'running' || this.#download !== undefined
   }
 
-  /** The time since the caller's last request arrived. A request ends within seconds, so a long time means that the caller is gone. */
+  /** The time since the caller's last request arrived. No request lasts more than seconds, so a large value means that the caller is gone. */
   get idleMs(): number {
     return performance.now() - this.#touchedAtMs
   }
@@ -96,7 +96,7 @@ export class Job {
   }
 
   /**
-   * Returns the job's status as soon as the job has ended, or after `waitMs` at the latest.
+   * Waits up to `waitMs` for the job to end, and then returns its status.
    * @throws DbClusterError the job's error, if the job has failed
    */
   async status(waitMs: number): Promise<TransferStatus> {

@@ -13,13 +13,13 @@ import { INSTALLED, isInstalled, seedOf } from './install/outcome.js'
 import type { Job } from './job.js'
 import { IDLE_MS, type JobRunner, STATUS_WAIT_MS } from './runner.js'
 
-/** The operations on an existing job. The API calls a job a transfer. */
+/** The operations on an existing job. In the API, the term for a job is "transfer". */
 type OperationOnJob = Extract<Operation, { readonly transfer: string }>
 type ResultOnJob = OperationResults[OperationOnJob['op']]
 type Components = Pick<AdminComponents, 'coordinator' | 'network'> & { readonly jobs: JobRunner }
 
 /**
- * Serves an operation on a job, here or on the job's node.
+ * Serves a request about an existing job. If the job is on another node, forwards the request there.
  * @throws DbClusterError `TRANSFER_NOT_FOUND`, or the job's error if the job has failed
  */
 export const serveJob = async (
@@ -79,7 +79,7 @@ const atItsNode = async (
     const seed = seedOf({ app, job })
     if (op === 'transfer' && coordinator.databases(`${app}_`).some((record) => isInstalled(record, seed)))
       return { transfer, job, ...INSTALLED }
-    // Replace the usual hint to retry the request, because a job does not survive the loss of its node.
+    // Tell the user to start a new job. The default hint suggests a retry of this request, but a job does not survive the loss of its node.
     throw new DbClusterError(error.code, `the node that works on the file cannot be reached: ${error.message}`, {
       hint: 'begin again; after an import, see first whether the database is there',
       cause: error,

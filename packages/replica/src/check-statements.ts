@@ -34,7 +34,7 @@ import type { RetryHints } from './rewrite/retry-hints.js'
 export interface CheckedStatement extends Timed {
   readonly plan: StatementPlan
   readonly args?: SqlArgs | undefined
-  /** Whether this read is an assertion, which fails the transaction unless the first value it selects is true. The caller gets no rows from it. */
+  /** Whether this read is an assertion. An assertion returns no rows, and fails the transaction unless its first selected value is true. */
   readonly assert?: boolean
   /** Whether the result must include the column types. */
   readonly types?: boolean
@@ -46,15 +46,15 @@ export interface CheckedStatement extends Timed {
   readonly check?: string | undefined
   /** Statements that run after this one, in the same transaction, to recreate triggers or indexes. */
   readonly after?: readonly string[] | undefined
-  /** For ALTER COLUMN, which SQLite lacks: SQL that makes the same change in the empty schema copy that is used to predict result columns. */
+  /** SQL that emulates this ALTER COLUMN statement, which SQLite lacks, on an empty copy of the schema. The copy is used to predict result columns. */
   readonly onCopy?: readonly string[] | undefined
-  /** The transaction fails if the statement leaves the database larger than this. */
+  /** The size limit of the database. The transaction fails if the database is larger after this statement. */
   readonly ceilingBytes?: number | undefined
   /** The SQL of a read as the caller wrote it. The result's column names and types come from this SQL. @default the text of the plan */
   readonly writtenSql?: string
   /** The write as the caller sent it, before the node rewrote it. The history shows this form. @default this statement */
   readonly given?: Pick<CheckedStatement, 'plan' | 'args'>
-  /** Set if the node has refused this statement. It is skipped and reports this error, while the rest of its batch or trial still runs. */
+  /** The reason why the node refused this statement. The statement is skipped and reports this error, but the rest of its batch or trial still runs. */
   readonly refusal?: DbClusterError
   /** How many random bytes the node generated in advance for the statement's rows. The statement fails if it needs more. */
   readonly drawnBytes?: number
@@ -66,7 +66,7 @@ export interface CheckedStatement extends Timed {
   readonly changed?: number | undefined
   /** The idempotency key of the request that contains the statement. */
   readonly key?: WriteKey | undefined
-  /** Gives every run of the statement the same time, random bytes and hints from failed attempts. @default the current time and new random bytes */
+  /** Returns the time, random bytes and retry hints that all runs of this statement share. @default the current time and new random bytes */
   readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'> & { readonly hints?: RetryHints }
 }
 
@@ -75,7 +75,7 @@ export interface CheckedOperation {
   readonly statements: readonly CheckedStatement[]
   /** Whether all statements are reads. */
   readonly onlyReads: boolean
-  /** Whether the operation changes nothing, so that it may be repeated. */
+  /** Whether the operation changes nothing, and is therefore safe to repeat. Unlike `onlyReads`, this is false if it commits an open transaction. */
   readonly readOnly: boolean
 }
 
@@ -160,7 +160,7 @@ const alone = (planner: SqlPlanner): Planning => ({ plan: (sql) => ({ plan: plan
 export const planStatements = (planner: Planning, statements: readonly Statement[]): readonly CheckedStatement[] =>
   statements.map((statement, index) => plannedAt(planner, statement, index))
 
-/** Plans one statement of a batch. A syntax error must fail only that statement, so it becomes a placeholder that carries the error. */
+/** Plans one statement of a batch. On a syntax error, returns a placeholder that carries the error, so that the rest of the batch still runs. */
 const plannedInBatch = (planner: SqlPlanner, statement: Statement, index: number): CheckedStatement => {
   try {
     return plannedAt(alone(planner), statement, index)

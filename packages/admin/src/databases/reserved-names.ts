@@ -18,8 +18,8 @@ interface Components {
 }
 
 /**
- * Reserves the names of databases that are waiting to be restored from the backups of a lost network. Each reservation stores the name's
- * current generation, and holds until the metadata shows a higher one. A restore raises the generation, so it ends the reservation automatically.
+ * Reserves the names of databases that are waiting to be restored from the backups of a lost network.
+ * A reservation stores the name's current generation. It ends automatically when the metadata shows a higher generation, as after a restore.
  */
 export class ReservedNames {
   readonly #components: Components
@@ -48,7 +48,7 @@ export class ReservedNames {
     }
   }
 
-  /** Whether a name is reserved. @param name an internal name */
+  /** Whether an internal database name, such as `myapp_users`, is reserved. */
   has(name: string): boolean {
     const generation = this.#generations.get(name)
     if (generation === undefined) return false

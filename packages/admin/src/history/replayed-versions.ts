@@ -6,7 +6,7 @@ import { open } from 'node:fs/promises'
 import type { HistoryRecord } from '@dbcluster/protocol'
 import { decodeCommand, type ReplayEntry } from '@dbcluster/rqlite'
 
-/** The offset of `application_id` in the header of a SQLite file. */
+/** The offset of the data version in a SQLite file. The version is stored in the header field `application_id`. */
 const VERSION_AT = 68
 
 const SETS = /^PRAGMA application_id=(\d+)/
@@ -20,11 +20,11 @@ interface VersionChange {
   /** Whether the entry is a transaction, which sets the data version only if it commits. */
   readonly isTransaction: boolean
   readonly to: number
-  /** The data version that the database must have before the entry. Undefined unless the entry commits a transaction that a client held open. */
+  /** Returns the data version that the entry expects to find. Only the commit of an open transaction expects one; other entries give undefined. */
   from(): number | undefined
 }
 
-/** Prepares records for a replay: skips rolled-back transactions, and gives each committed transaction the version that it must produce. */
+/** Prepares history records for a replay. Skips rolled-back transactions, and labels each committed one with the data version expected after it. */
 export async function* withVersions(records: AsyncIterable<HistoryRecord>): AsyncGenerator<ReplayEntry> {
   for await (const record of records) {
     const change = record.outcome && changeOf(record)
@@ -34,8 +34,8 @@ export async function* withVersions(records: AsyncIterable<HistoryRecord>): Asyn
 }
 
 /**
- * Repairs a backup image whose data version is 0, which release 0.3.0 stored when it backed up a sleeping database.
- * It sets the version that the next commit in the history expects, so that this commit succeeds in a replay.
+ * Repairs a backup image whose data version is 0. Release 0.3.0 wrote such images when it backed up a sleeping database.
+ * The image gets the version that the next commit in the history expects, so that this commit succeeds in a replay.
  * @param records the history after the image
  * @returns warnings for the user
  */
@@ -65,8 +65,8 @@ interface Check {
 }
 
 /**
- * Infers the data version of the backup image. If a commit expects a version that no record before it has set, the image had that version.
- * The search prefers a commit whose outcome is known. It ends at the first write that certainly took effect, because that replaced the version.
+ * Finds a commit that reveals the backup image's data version. If a commit expects a version that no earlier record set, the image had that version.
+ * Commits with a known outcome are preferred. The search ends at the first write that certainly took effect, since that write changed the version.
  */
 const firstCheck = async (records: AsyncIterable<HistoryRecord>): Promise<Check | undefined> => {
   const later = new Set<number>()
@@ -83,7 +83,7 @@ const firstCheck = async (records: AsyncIterable<HistoryRecord>): Promise<Check 
   return found
 }
 
-/** How an entry changes the version. Only the node's own statements are examined, so a caller's SQL cannot forge a version. */
+/** Returns how a history entry changes the data version. Examines only statements that the node added, so that a caller cannot forge a version. */
 const changeOf = ({ command }: HistoryRecord): VersionChange | undefined => {
   const { isTransaction = false, statements: [last] = [] } = decodeCommand(command, { onlyLast: true }) ?? {}
   const sqlAt = (at: number): string => decodeCommand(command)?.statements[at]?.sql ?? ''

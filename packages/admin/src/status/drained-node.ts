@@ -1,11 +1,11 @@
-/** A drained node empties its quarantine, because nobody could erase that data through the network after the node has left. */
+/** Decides which quarantined data a drained node deletes. Once the node has left the network, no request to erase that data could reach it. */
 import type { Coordinator } from '@dbcluster/coordinator'
 import { toldCondition, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, NodeRecord, NodeStatus } from '@dbcluster/protocol'
 import { holdersOf } from '@dbcluster/replica'
 import type { Remains, Remnant } from '@dbcluster/rqlite'
 
-/** A drained node's status names at most this many databases whose quarantined data the node must keep. */
+/** The maximum length of the `kept` list in a drained node's status. The list names the databases whose quarantined data must stay on the node. */
 const KEPT_MAX = 100
 
 /**
@@ -27,7 +27,7 @@ export const judge = (
   others: ReadonlySet<string>,
 ): Verdict => {
   if (record === undefined || (generation === undefined && isReplaced !== true)) return 'kept'
-  // The database was deleted or replaced. Delete this copy only if there were other replicas, because their nodes have a copy in quarantine too.
+  // A `generation` means that the database was deleted or replaced. If it had other replicas, their nodes keep copies too, so this copy can go.
   if (generation !== undefined) return wantedReplicas(record) > 1 ? 'goes' : 'kept'
   if (record.deleted || record.decree.clusterId !== clusterId) return 'goes'
   const isSafe = (peerId: string): boolean =>

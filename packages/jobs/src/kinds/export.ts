@@ -25,7 +25,7 @@ import type { JobOrder } from '../work.js'
 /** If a follower needs longer than this to catch up, the leader's node does the export. */
 const CATCH_UP_MAX_MS = 1_000
 const POLL_MS = 20
-/** After these errors on a follower, the export is not retried on the leader's node, because it would fail there too. */
+/** The error codes for which a follower's failed export is not retried on the leader's node. The export would fail there too. */
 const CERTAIN: ReadonlySet<string> = new Set(['CANCELLED', 'CONCURRENCY_LIMITED', 'TABLE_NOT_FOUND'])
 
 interface Components extends CopyComponents, Pick<AdminComponents, 'limits' | 'network' | 'planner'> {
@@ -71,7 +71,7 @@ const checkSpreadsheet = (operation: JobOrder<'export'>): void => {
   }
 }
 
-/** Begins an export on this node: from the leader, from a sleeping replica, or from a follower that has caught up. */
+/** Returns the functions that begin an export from the local replica. The replica must be the leader, be asleep, or be an up-to-date follower. */
 const exportWork = (node: Components, context: RequestContext, operation: JobOrder<'export'>): LocalWork => ({
   async readFile({ record }) {
     const { name } = record
@@ -86,7 +86,7 @@ const exportWork = (node: Components, context: RequestContext, operation: JobOrd
 })
 
 /**
- * Begins an export from the local replica, which must have every write acknowledged before the request. A sleeping replica stays asleep.
+ * Begins an export from the local replica, without waking it. The replica must contain all writes that were acknowledged before the request.
  * @throws DbClusterError `CONCURRENCY_LIMITED`, or the job's error if the job fails within its first second
  */
 const beginExport = (
@@ -130,13 +130,13 @@ const exportAtFollower = async (
     return await beginExport(node, name, operation)
   } catch (error) {
     if (CERTAIN.has(toDbClusterError(error).code)) throw error
-    // Throw only if the whole request has timed out. If just the wait for the follower has, the leader's node can still export.
+    // Throw if the request's deadline has expired. Otherwise only the attempt on the follower has failed, and the leader's node can still export.
     context.deadline.check()
     return undefined
   }
 }
 
-/** Whether the local replica is a follower and has applied every write acknowledged before this call. Waits briefly for it to catch up. */
+/** Waits briefly for the local follower to apply all writes acknowledged before this call. Returns false if it still lags, or is not a follower. */
 const hasCaughtUp = async (
   { network, databases }: Components,
   context: RequestContext,

@@ -9,7 +9,7 @@ import { CLEAR_NOTES, countNoter, NOTES, TEMPORARY } from './counts.js'
  * If a write fails on only some replicas, their proofs therefore differ from the others.
  */
 
-/** After a write succeeds, a number (its success mark) is stored in this unused setting. Storing it in a table would overwrite `changes()`. */
+/** The SQL prefix that records a write's success as a number in an unused SQLite setting. Writing to a table instead would overwrite `changes()`. */
 const MARK = 'PRAGMA temp.journal_size_limit='
 const READ_MARK = "(SELECT journal_size_limit FROM temp.pragma_journal_size_limit('temp'))"
 
@@ -20,28 +20,29 @@ const NO_CHANGES = `DELETE FROM ${NOTES} WHERE 0`
 export class WriteFailures {
   /** The first statement of the request. */
   readonly start: RqliteStatement = { sql: [...CLEAR_NOTES.map(({ sql }) => sql), NO_CHANGES].join(';') }
-  /** Write `at` signals success by storing the number `#firstMark + at`. The base is random, so a number left by another request does not match. */
+  /** The base of the numbers that mark success: the write at index i stores base + i. The base is random, so marks of older requests do not match. */
   readonly #firstMark = randomInt(1, 2 ** 40)
   readonly #note: ReturnType<typeof countNoter>
   readonly #count: number
   #expected = 0
 
-  /** @param statements all statements of the request */
   constructor(statements: readonly { readonly plan: StatementPlan }[]) {
     this.#note = countNoter(statements)
     this.#count = statements.length
   }
 
-  /** An SQL checksum of the failed writes, or 0 if none failed. It covers their row counts, because a write with `OR FAIL` can be partly applied. */
+  /**
+   * An SQL expression that computes a checksum of the failed writes, or 0 if none failed.
+   * The checksum includes their row counts, because a write with `OR FAIL` can fail and still change rows.
+   */
   get expression(): string {
     const each = `iif(id=at+${this.#firstMark},(at+1)*(at+7)*7919%1000003+1,-changes)`
     return `(SELECT coalesce(sum(${each}),0)FROM ${NOTES} WHERE at<${this.#count})-${this.#expected}`
   }
 
   /**
-   * Returns the SQL of a write, followed by a PRAGMA that records its success. If the write fails, the PRAGMA does not run.
-   * @param returnsRows whether the request returns rows. In such a request, rqlite might run only the last statement of the SQL text.
-   * To prevent that, the text then begins with a harmless write
+   * Appends a PRAGMA to the SQL of a write. The PRAGMA runs only if the write succeeds, and records that success.
+   * If the request returns rows, a harmless write is also prepended. Without that write, rqlite might run only the last statement of the text.
    */
   marked(at: number, sql: string, returnsRows: boolean): string {
     return `${returnsRows ? `${TEMPORARY.sql};` : ''}${sql};${MARK}${this.#firstMark + at}`
@@ -52,7 +53,7 @@ export class WriteFailures {
     return at > this.#note.lastUse ? [NO_CHANGES] : []
   }
 
-  /** The SQL that records the outcome of a write. @param isMarked whether the write's text comes from {@link marked} */
+  /** Returns the SQL that records the outcome of the write at index `at`. Set `isMarked` if the write's SQL was built by {@link marked}. */
   after(at: number, isMarked: boolean): readonly string[] {
     this.#expected += (((at + 1) * (at + 7) * 7919) % 1_000_003) + 1
     return this.#note(at, 'changes()', isMarked ? READ_MARK : `iif(changes(),${this.#firstMark + at},0)`)

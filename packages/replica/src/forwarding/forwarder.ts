@@ -20,7 +20,7 @@ import { holdersOf } from '../placement.js'
 import { takeOwnTimes } from './own-times.js'
 import type { RequestContext } from './request-context.js'
 
-/** Subtracted from a forwarded request's timeout. The receiving node should time out first, because only it knows whether anything was applied. */
+/** The amount by which the receiving node's timeout is shortened. That node should time out first, because only it knows what was applied. */
 const ANSWER_MARGIN_MS = 20
 /** The default timeout for other nodes to report on their replicas. It is short, because a late status is useless. */
 const STATUS_WITHIN_MS = 1_000
@@ -39,9 +39,9 @@ export interface ForwardOptions {
   readonly operation?: Operation
   /** The time limit for the response. @default what is left of the request's time */
   readonly timeoutMs?: number
-  /** If set, the request fails once this object reports that the target node is unresponsive and no longer the leader. @default the request waits */
+  /** Watches the database's leader. If the target node stops responding and is replaced as leader, the request fails. @default the request waits */
   readonly leadership?: Leadership | undefined
-  /** Whether the request fails as soon as the other node is silent, which means that it does not even answer probes. @default false */
+  /** Whether the request fails as soon as the target node stops answering health probes. @default false */
   readonly endsAtSilence?: boolean
 }
 
@@ -112,7 +112,7 @@ export const peerAnswers = async <T>(
       answers.set(peerId, result as T)
       return false
     } catch (error) {
-      // Omit the peer from the answers. It is unreachable or slow, or it has different metadata for the database.
+      // A peer that fails is left out of `answers`. It may be unreachable or slow, or have different metadata for the database.
       return toDbClusterError(error).code === 'TIMEOUT'
     }
   }
@@ -129,7 +129,7 @@ export const reachedOf = (network: QueryNetwork, peerIds: readonly string[]): re
   return peerIds.filter((peerId) => connected.has(peerId)).sort((a, b) => rank(a) - rank(b))
 }
 
-/** Errors after which another node may succeed: the replica is lost, behind or still joining, or the node is gone. */
+/** The error codes after which the next node is tried. They mean that a node is unreachable, or that its replica is lost, behind or still joining. */
 const NEXT_NODE_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NODE_UNREACHABLE'])
 
 /**

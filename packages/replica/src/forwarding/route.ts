@@ -10,7 +10,7 @@ export interface Routed {
   readonly wokeMs: number
 }
 
-/** The functions that serve a request from this node's own replica. */
+/** The functions that use this node's own replica to serve a request. */
 export type LocalWork = Pick<Operations, 'readFile' | 'run'>
 
 /** A request for the rows or the schema of a database. */
@@ -21,7 +21,7 @@ export interface Route extends DataRequest {
 
 /** Routes each request to a replica that may serve it. */
 export interface Routing {
-  /** @throws DbClusterError the replica's error; `NO_LEADER` or `DATABASE_UNAVAILABLE` if no replica could serve the request */
+  /** Runs a request on a replica. @throws DbClusterError the replica's error; `NO_LEADER` or `DATABASE_UNAVAILABLE` if no replica could serve it */
   route(route: Route): Promise<Routed>
   /** Returns the remote node that last served this database. That node is usually the leader. */
   rememberedLeader(name: string): string | undefined

@@ -2,7 +2,7 @@ import { monotonicMs } from '@dbcluster/base'
 
 /** Followers get no lease for this long after a write. A lease would be useless, because Raft takes 50 to 100 ms to tell followers of the commit. */
 export const QUIET_MS = 100
-/** Followers get leases once this many reads or milliseconds have passed since the last write. Their leases delay the next write by a round trip. */
+/** After a write, followers get no lease until either threshold is reached. The reason is that recalling a lease costs the next write a round trip. */
 export const PAYS_AFTER = { reads: 24, ms: 1_000 } as const
 
 /** Decides when the leader's node grants leases to followers. */
@@ -11,14 +11,14 @@ export class GrantPolicy {
   #reads = 0
   /** The number of writes that returned an error. rqlited may still apply such a write later. */
   #failedWrites = 0
-  /** The number of failed writes that are certainly over, because a later read through Raft has succeeded. */
+  /** The number of failed writes that rqlited can no longer apply late. A successful read through Raft proves this for all writes before it. */
   #settledWrites = 0
 
   onRead(): void {
     this.#reads += 1
   }
 
-  /** Records that a write has returned. @param isSettled false if the write failed, so that rqlited may still apply it later */
+  /** Records the end of a write request. `isSettled` is false if the request failed, because rqlited may then still apply the write later. */
   onWritten(isSettled: boolean): void {
     this.#lastWriteMs = monotonicMs()
     this.#reads = 0

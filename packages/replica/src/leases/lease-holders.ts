@@ -3,7 +3,7 @@ import { LEASE_MS } from './read-lease.js'
 
 /** Another process of this node that reads files under leases. */
 export interface LeaseHolder {
-  /** Revokes the process's leases on a file, including any that are still on their way. Resolves once the process starts no more reads of the file. */
+  /** Revokes the process's leases on a file, including leases still in transit. Once this resolves, the process starts no new read of the file. */
   revoke(path: string): Promise<unknown>
 }
 

@@ -12,12 +12,12 @@ import type { RunningReplica } from './running-replica.js'
 import { leaseOnStopped, type SleepingLease, sleepingLease } from './sleeping-file.js'
 import type { StandingLeases } from './standing-leases.js'
 
-/** A follower or a sleeping replica requests a lease after this many reads within this time. For a single read, a lease costs more than it saves. */
+/** The read rate at which a follower or a sleeping replica requests a lease. For a single read, a lease costs more than it saves. */
 export const IN_USE = { reads: 2, withinMs: 60_000 } as const
 
 type Components = Pick<DatabaseComponents, 'coordinator' | 'reader' | 'replicas'>
 
-/** Provides the leases for reads and writes on one local replica. It gives the lease protocol the state of rqlited, the file and the metadata. */
+/** Provides the leases for reads and writes on one local replica. It connects the lease protocol to rqlited, the SQLite file and the metadata. */
 export class ReplicaLeases {
   readonly standing: DatabaseLease
   readonly policy = new GrantPolicy()
@@ -49,7 +49,7 @@ export class ReplicaLeases {
       try {
         await this.#lead(replica, deadline)
       } catch (error) {
-        // Too few nodes responded for a lease, so read through Raft. That may still work, because an rqlited outlives a crashed node process.
+        // If too few nodes responded to grant a lease, read through Raft. Raft may still work, because rqlited keeps running if its node crashes.
         if (toDbClusterError(error).details?.lease === false) return replica.provenLease(deadline)
         throw error
       }
@@ -60,7 +60,7 @@ export class ReplicaLeases {
   }
 
   /**
-   * A lease for reads with the consistency `none`. The file may be behind, but it must be a state that the database has had.
+   * Returns a lease for reads with the consistency `none`. The file may lack the newest writes, but must not have skipped a write.
    * @throws DbClusterError `DATABASE_UNAVAILABLE`, `NOT_LEADER`, `TIMEOUT`
    */
   async stale(replica: RunningReplica, deadline: Deadline): Promise<ReadLease> {
@@ -75,8 +75,8 @@ export class ReplicaLeases {
   }
 
   /**
-   * Takes the writer's lease, so that the leader can read its file while it processes a write.
-   * @returns whether the lease is still valid, so that the read can use it
+   * Acquires the writer's lease, so that the leader can read its own SQLite file while it processes a write.
+   * @returns true if the lease is still valid at the end of this call. Only then may a read rely on the lease
    * @throws DbClusterError as {@link awake} does
    */
   async forWrite(replica: RunningReplica, deadline: Deadline): Promise<boolean> {
@@ -136,7 +136,10 @@ export class ReplicaLeases {
     })
   }
 
-  /** Ends every node's lease on the database, at most once for each Raft term and set of voters. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  /**
+   * Ends all nodes' leases on the database before its voters change. A repeated call with the same Raft term and voters does nothing.
+   * @throws DbClusterError `DATABASE_UNAVAILABLE`
+   */
   async beforeVotersChange(committed: Pick<RaftView, 'term' | 'voters'>): Promise<void> {
     const members = this.#membersOf(committed)
     const configuration = [members.lineage, committed.term, ...committed.voters.map(({ id }) => id)].join()

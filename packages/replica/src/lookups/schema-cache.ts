@@ -6,19 +6,16 @@ const ANSWERS_MAX = 1_000
 /** The time limit for getting the schema lock. It equals the longest time limit of a request, so the request's deadline always comes first. */
 const LOCK_WAIT_MS = 600_000
 
-/** Caches what writes have looked up in the schema of one database. The cache is emptied when SQLite's `schema_version` changes. */
+/** Caches the results of schema lookups for the writes to one database. The cache is emptied when SQLite's `schema_version` changes. */
 export class SchemaCache {
-  /** Stops columns from changing between a lookup and the commit. Writes that return rows share this lock. ALTER and DROP take it exclusively. */
+  /** Prevents column changes between a write's schema lookup and its commit. Shared for writes that return rows; exclusive for ALTER and DROP. */
   readonly lock = new WriteLock(LOCK_WAIT_MS)
   readonly #answers = new Map<string, Promise<unknown>>()
-  /** The `file` last passed to {@link check}. Each commit creates a new object, so the same object means that the schema has not changed. */
+  /** The file object that {@link check} saw last. Each commit replaces the object, so `check` can skip its work if it gets the same object again. */
   #checkedFile: DatabaseFile | undefined
   #version: string | undefined
 
-  /**
-   * Empties the cache if the schema has changed.
-   * @param readVersion returns SQLite's `schema_version` of the file
-   */
+  /** Empties the cache if the schema has changed. `readVersion` must return the file's `schema_version`. */
   check(file: DatabaseFile, readVersion: () => unknown): void {
     if (file === this.#checkedFile) return
     try {

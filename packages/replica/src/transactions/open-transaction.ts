@@ -48,7 +48,7 @@ export interface Progress {
 /** What the open transactions of a node share. */
 export interface OpenTransactionComponents {
   readonly gates: Pick<QueryGates, 'enterAsleep' | 'wantedMs'>
-  /** Rewrites reads for private views, whose SQLite version may differ from rqlited's. */
+  /** The SQL dialect for rewriting reads that run on a private view. A view may use a different SQLite version than rqlited. */
   readonly viewDialect: Dialect
   /** Reserves memory from the app's quota, and returns a function that frees it. @throws DbClusterError `OVERLOADED` */
   readonly hold: (bytes: number) => () => void
@@ -71,17 +71,16 @@ export class OpenTransaction {
   readonly #journal: Journal
   readonly #view: TransactionView
   readonly #trust: ViewTrust
-  /** Tells the database's gate that this transaction has ended. Until then, the gate counts it as a running request, which prevents sleep. */
+  /** Lets the database sleep again. Until this function is called, the database's gate counts the transaction as a running request. */
   readonly #leave: () => void
-  /** Releases the write lock. */
   #unlock: (() => void) | undefined
   /** Detects changes by other writers. Undefined before the transaction's first statement. */
   #unchanged: UnchangedData | undefined
   #hasEnded = false
-  /** Maps each statement of the current request to the object that records its run time. Statements are planned again here, which drops that object. */
+  /** The objects that record how long each statement of the current request runs. They are kept here, because planning a statement again loses them. */
   #ownTimes = new WeakMap<Statement, OwnTime | undefined>()
 
-  /** Begins a transaction. @param foreignKeys pass false to turn foreign keys off for this transaction */
+  /** Begins a transaction. If `foreignKeys` is false, the transaction does not enforce foreign keys. */
   constructor(components: OpenTransactionComponents, execution: Execution, foreignKeys: boolean) {
     const { database, clusterId, limits } = execution
     this.database = database
@@ -141,7 +140,7 @@ export class OpenTransaction {
       if (commits) await this.#commit(execution)
       return { results }
     } catch (thrown) {
-      // The transaction stays open after a refused commit, so the caller can still fix a deferred foreign key violation.
+      // Return a refusal instead of throwing it, so that the transaction stays open. The caller can then fix a deferred foreign key violation.
       return { results, failure: atIndex(refusalOf(thrown), results.length) }
     }
   }
@@ -149,7 +148,8 @@ export class OpenTransaction {
   async #commit(execution: Execution): Promise<void> {
     const [{ writes }, { version }] = [this.#journal, this.#view]
     if (writes.length === 0) {
-      // There is nothing to commit. Still confirm through Raft that this replica leads: the reads relied on a lease, and leases depend on clocks.
+      // There is nothing to commit, but the reads relied on a lease, which a faulty clock can break.
+      // So confirm through Raft that this replica is still the leader.
       if (this.#unchanged !== undefined) await this.database.leaseForWrite('strong', execution.deadline)
       return
     }
@@ -173,7 +173,7 @@ export class OpenTransaction {
     }
   }
 
-  /** Runs statements, and records the writes in the journal. @throws DbClusterError with the index of a refused statement. No statement has run then */
+  /** Runs statements, and records the writes in the journal. @throws DbClusterError with a `statementIndex` if one is refused before any has run */
   async #runTogether(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
     const temporaries = new TemporaryTables(execution.planner, this.#journal.writes)
     const added = planStatements(temporaries, statements).map((one, at) =>
@@ -218,7 +218,7 @@ export class OpenTransaction {
     this.#unchanged.onLease()
   }
 
-  /** Runs the statements on the private view, which shows that they finish in time. If its results are unreliable, runs them again without it. */
+  /** Runs the statements on the private view, to check that they finish in time. If the view's results are unreliable, reruns them without the view. */
   async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<OpenAttempt> {
     const view = this.#view
     const viewed = await view.run(execution, sent)
@@ -229,7 +229,7 @@ export class OpenTransaction {
     return attempt
   }
 
-  /** Runs the statements without the private view. Here reads get pre-generated random values, as writes do. A read that got too few is retried. */
+  /** Runs the statements without the private view. Even reads then get their random values in advance, so this retries if a read runs out of values. */
   async #attemptWithoutView(execution: Execution, rewriter: Rewriter): Promise<OpenAttempt> {
     const [view, { writes: earlier }, { hasWriteLock }] = [this.#view, this.#journal, this]
     for (let attempts = 1; ; attempts += 1) {
@@ -265,7 +265,7 @@ const isGuessingRead = (one?: CheckedStatement): boolean => one !== undefined &&
 const defersForeignKeys = ({ plan }: CheckedStatement): boolean =>
   plan.verb === 'PRAGMA' && /defer_foreign_keys/i.test(plan.sql)
 
-/** Returns `thrown` as an error if only a statement was refused, which leaves the transaction open. @throws DbClusterError any other error */
+/** Returns the error if it is the refusal of one statement, after which the transaction stays open. @throws DbClusterError any other error */
 const refusalOf = (thrown: unknown): DbClusterError => {
   const error = toDbClusterError(thrown)
   if (!isStatementRefusal(error)) throw error

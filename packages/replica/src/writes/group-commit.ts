@@ -14,9 +14,9 @@ const GROUP_MAX_CHARS = 1024 * 1024
 /** The most statements that can wait in the queue of one database. Further writes fail with `OVERLOADED`. */
 const QUEUE_MAX_STATEMENTS = 4_096
 
-/** The longest time that a commit is delayed so that the callers of the previous commit can add their next writes. */
+/** The maximum time that a commit waits for more writes. The wait lets the callers of the previous commit add their next writes. */
 const RETURN_LIMIT_MS = 10
-/** After n commits in a row have waited in vain for more writes, the next 2^n commits do not wait. This constant is the largest n. */
+/** Caps the backoff exponent n. After n waits in a row have collected too few writes, the next 2^n commits do not wait for more writes. */
 const USELESS_WAITS_MAX = 6
 
 /** Sends statements as one entry of the Raft log. */
@@ -29,7 +29,6 @@ export type Commit = (
   },
 ) => Promise<readonly RqliteResult[]>
 
-/** One write, and the caller that waits for it. */
 interface Queued {
   readonly planned: PlannedStatement
   readonly caller: string
@@ -47,14 +46,14 @@ export class GroupCommit {
   readonly #proves: () => boolean
   #queue: Queued[] = []
   #isSending = false
-  /** Set while the next commit waits for more writes. `end` stops the wait, and is called when the queue reaches `length`. */
+  /** The current wait for more writes, if any. When the queue has grown to `length` writes, `end` is called to stop the wait. */
   #awaited: { readonly length: number; readonly end: () => void } | undefined
-  /** How many times in a row a commit was delayed in vain, because most callers of the previous commit did not write again. */
+  /** The number of consecutive useless waits for more writes. A wait is useless if most callers of the previous commit do not write again. */
   #uselessWaits = 0
-  /** How many of the next groups are sent at once, without waiting for more writes. */
+  /** The number of upcoming groups to send immediately, without waiting for more writes. */
   #waitsToSkip = 0
 
-  /** @param proves tells whether to add a checksum (the "proof") to each log entry. Replicas use the checksum to detect a missed write */
+  /** Creates an empty queue. While `proves` returns true, each log entry gets a checksum (the "proof") that lets replicas detect a missed write. */
   constructor(commit: Commit, proves = (): boolean => false) {
     this.#commit = commit
     this.#proves = proves
@@ -86,7 +85,7 @@ export class GroupCommit {
 
   async #sendAll(): Promise<void> {
     this.#isSending = true
-    // Writes that arrive in the same turn of the event loop share the first group.
+    // Wait for one turn of the event loop, so that all writes that arrive in this turn join the first group.
     await new Promise(setImmediate)
     for (let group = this.#take(); group.length > 0; group = this.#take()) {
       const sentAtMs = performance.now()
@@ -113,7 +112,7 @@ export class GroupCommit {
     return group
   }
 
-  /** Commits a group, using the latest deadline of its callers. The commit continues even if a caller cancels. */
+  /** Commits a group of writes. The commit gets as much time as the write with the most time left, and continues even if a caller cancels. */
   async #send(group: readonly Queued[]): Promise<void> {
     const deadline = new Deadline(Math.max(1, ...group.map((one) => Math.ceil(one.deadline.leftMs()))))
     for (const one of group) one.isSent = true
@@ -158,10 +157,10 @@ export class GroupCommit {
   }
 
   /**
-   * Delays the next group briefly, so that the callers that were just answered can add their next writes to it. Otherwise busy callers would
-   * form two groups that take turns, each waiting for the other's commit. If most callers do not write again, the next groups skip the delay.
-   * @param answered the size of the last group
-   * @param tookMs how long the last commit took. It limits the delay, because waiting longer would cost more than another commit
+   * Waits briefly, so that the callers of the previous commit can add new writes to the next group. Otherwise busy callers would
+   * split into two groups, each waiting for the other's commit. If most callers do not write again, the next few waits are skipped.
+   * @param answered the number of writes in the previous commit
+   * @param tookMs the duration of the previous commit. The wait is never longer, because an extra commit would then be cheaper
    */
   async #awaitReturn(answered: number, tookMs: number): Promise<void> {
     if (this.#waitsToSkip > 0) {

@@ -17,8 +17,8 @@ interface Written {
 }
 
 /**
- * Runs a write. If it fails, checks whether an earlier request with the same idempotency key was applied. The error alone does not show
- * that: a repeated write may fail on the stored key, but also on a row or a table that the first request has created.
+ * Runs a write. After a failure, looks up the idempotency key to find out whether an earlier request has already applied the write.
+ * The error alone does not identify a retry. A retry may fail because its key is already stored, or because its row or table already exists.
  * @throws DbClusterError as {@link runProgram} does; `CONFLICT` if the key was used for other SQL; `ALREADY_APPLIED` if a repeated write returns rows
  */
 export const writeOnce = async (execution: Execution, program: Program): Promise<Written> => {
@@ -44,8 +44,8 @@ const replay = async (
   if (key === undefined || mayRetry(error, false) || error.details?.applied === true) return undefined
   const results = await lookUp(execution, key).catch((cause: unknown) => {
     const failure = readFailure(cause, execution.deadline)
-    // Without the lookup, we cannot tell whether an earlier request was applied. So throw the lookup's error, because the write's error
-    // would suggest that nothing was applied. `OUTCOME_UNKNOWN` does not suggest that, so it stays unless the lookup found a key conflict.
+    // The lookup failed, so an earlier request may have been applied. Throw the lookup's error, since the write's error implies "not applied".
+    // The exception is a write that failed with `OUTCOME_UNKNOWN`. Keep that error, unless the lookup found that the key was used for other SQL.
     if (error.code !== 'OUTCOME_UNKNOWN' || failure.details?.idempotency_key !== undefined) throw failure
     return undefined
   })
@@ -77,7 +77,7 @@ const lookUp = async (execution: Execution, key: RequestKey): Promise<readonly W
 const returnsRows = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (isRead(plan) && assert !== true && !hasNoEffect(plan))
 
-/** The error for a retry of an applied write that returns rows. The rows were not stored, and returning none would look like "no row matched". */
+/** Creates the error for a retry that cannot return the original write's rows, which are not stored. An empty result would imply "no row matched". */
 const alreadyApplied = (idempotencyKey: string, results: readonly WriteResult[]): DbClusterError => {
   const counts = results.map(({ rowsAffected, lastInsertId }) => ({
     rows_affected: rowsAffected,

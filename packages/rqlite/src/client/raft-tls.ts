@@ -11,7 +11,7 @@ export interface RaftTls {
   readonly servername: string
 }
 
-/** The TLS options with which this node acts as a replica of a database, as client or server. Undefined if the spec has no `security`. */
+/** Returns the TLS options that let this node identify itself as a replica, as either client or server. Undefined if `spec` has no `security`. */
 export const raftTls = (spec: ReplicaSpec): RaftTls | undefined => {
   const raft = spec.security?.certificates(spec, Date.now(), CERTIFICATE_LIFETIME_MS)
   if (raft === undefined) return undefined

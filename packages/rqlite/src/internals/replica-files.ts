@@ -12,9 +12,9 @@ const DATA = 'rqlite'
 export interface ReplicaFiles {
   /** rqlited's data directory, with the SQLite file, the Raft log and the snapshots. */
   readonly data: string
-  /** Describes the running process, so that a restarted node can adopt it. */
+  /** The file that describes the running rqlited process, so that a restarted node can take control of that process again. */
   readonly process: string
-  /** Marks the replica as a member of its cluster. Written when the replica is first seen ready. */
+  /** The file that marks the replica as a member of its cluster. The node writes it when the replica first becomes ready. */
   readonly member: string
   /** The replica's state at its last planned stop. Removed before the next start. */
   readonly stopped: string
@@ -24,13 +24,13 @@ export interface ReplicaFiles {
   readonly launch: string
   /** The file that counts how often the replica's cluster was recovered from a single replica. */
   readonly history: string
-  /** Exists while a requested recovery is not complete. */
+  /** A marker file that exists from the request for a recovery until the recovery is complete. */
   readonly recover: string
   /** A marker file that is created before a snapshot, and removed once the snapshot is known to have succeeded. */
   readonly snapshotOpen: string
-  /** A marker file for a snapshot that is not yet synced to disk. It holds the boot id, to detect a power cut, and names the state to go back to. */
+  /** A marker file that exists until a snapshot is synced to disk. It stores the OS boot id to detect a power cut, and which state to restore then. */
   readonly snapshotUnsynced: string
-  /** Names the newest snapshot that is synced. */
+  /** The file that names the newest snapshot that has been synced to disk. */
   readonly snapshotSynced: string
   /** The SQLite file. rqlited rebuilds it when it starts, and when it installs a snapshot. */
   readonly database: string
@@ -94,8 +94,8 @@ export const removeFile = async (path: string): Promise<void> => {
 }
 
 /**
- * Reads a small JSON file. Returns undefined if it is missing or invalid. The read is synchronous for speed: each replica reads a dozen
- * such files at its start, and an asynchronous read needs four trips through the thread pool, which are slow while many replicas start.
+ * Reads a small JSON file. Returns undefined if it is missing or invalid. The read is synchronous, because each starting replica reads a dozen files.
+ * An asynchronous read would need four trips through the thread pool, and the pool is busy while many replicas start.
  * @throws the read error if the process is out of file descriptors or memory; see {@link absent}
  */
 export const readJsonFile = async (path: string): Promise<unknown> => {

@@ -35,7 +35,7 @@ export class RestoreQueue {
     return undefined
   }
 
-  /** Records that the restore of a database from {@link take} has ended, so that its app can start another restore. */
+  /** Records that a restore has ended, so that the database's app can start another one. `name` must have been returned by {@link take}. */
   end(name: string): void {
     this.#appOf(name).running -= 1
   }

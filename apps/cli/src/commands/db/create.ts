@@ -47,7 +47,7 @@ export const addCreateCommand = (db: Command, init: ProcessInit): void => {
         const labels = withTexts(named)
         const key = keyScope && { scope: keyScope }
         return withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
-          // If the operator wrote the new name with its app, as in `myapp_acme`, remove the same prefix from the template's name.
+          // If the new database's name was given with an app prefix (`myapp_` in `myapp_acme`), strip that prefix from the template's name too.
           const prefix = given.slice(0, -name.length)
           const from = template?.startsWith(prefix) ? template.slice(prefix.length) : template
           const { database: _, ...result } = await client.databases.create(name, { from, owner, labels, settings, key })

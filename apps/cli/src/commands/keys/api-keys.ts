@@ -57,7 +57,7 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
     .option('--no-create', 'the key may not create databases')
     .action(async ({ app, scope, database, for: endsWith, name, expires, create, ...connection }: CreateOptions) => {
       if (app === undefined && connection.url === undefined) throw appMissing()
-      // A placeholder is enough if the app is unknown. `createApiKey` validates the app's name, but does not use it in the key or the hash.
+      // Use a placeholder name if `--app` was not given. `createApiKey` validates the app's name, but does not use it in the key or the hash.
       const { key, record } = createApiKey({ app: app ?? 'any', scope, databases: database })
       const { key: made } = await withNetwork({ ...init, ...connection }, (ask) =>
         ask({
@@ -100,7 +100,7 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
       // Accept a whole API key as well as its id, because an operator who finds a leaked key may have only the key itself.
       const wanted = /^dbc_([A-Za-z0-9]+)_/.exec(id)?.[1] ?? id
       const { key } = await withNetwork({ ...init, ...connection }, async (ask) => {
-        // Check that the key exists, because the nodes also revoke unknown ids. A mistyped id would report success and leave a leaked key valid.
+        // Check that the key exists, because the nodes accept any id. Otherwise a mistyped id would report success and leave a leaked key valid.
         const { keys: known } = configured ? { keys: [] } : await ask({ op: 'listKeys' })
         if (!configured && !known.some((one) => one.id === wanted)) throw unknownKey(wanted)
         return await ask({ op: 'revokeKey', id: wanted })

@@ -49,7 +49,7 @@ export class TopScreen {
     if (this.#input.isTTY) this.#input.off('data', this.#onKeys).setRawMode(false).pause()
   }
 
-  /** Shows new rates. */
+  /** Redraws the table with new usage rates, and clears the error message. */
   show(rates: Rates): void {
     this.#rates = rates
     this.#problem = ''
@@ -81,7 +81,7 @@ export class TopScreen {
     const [head = 'Measuring', , ...rows] = this.#rates ? describeRates(sortRates(this.#rates, this.#sort), layout) : []
     const keys = `Sorted by ${this.#sort}. Keys: ${SORTS.map((sort) => `${sort[0]} ${sort}`).join(', ')}, q quit`
     const lines = [head, keys, this.#problem, ...rows].slice(0, height)
-    // Move to the next line before clearing the rest. After a full-width line, the cursor stays on the last character, which the clear would erase.
+    // Move to the next line before clearing the rest of the screen. Otherwise the last character of a full-width line would be erased too.
     const rest = lines.length < height ? `\r\n${CLEAR_BELOW}` : ''
     this.#output.write(`${HOME}${lines.map((line) => `${CLEAR_LINE}${cutTo(line, width)}`).join('\r\n')}${rest}`)
   }

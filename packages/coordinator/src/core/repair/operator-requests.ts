@@ -9,7 +9,7 @@ import type { RosterChanges } from '../network/roster/roster-changes.js'
 
 /** How long a request may take. */
 const LIMIT_MS = 15_000
-/** A network recovery reads the stored votes and promises of the surviving members, page by page. It waits this long for the next page. */
+/** How long a network recovery waits for the surviving members to send the next page of their stored votes and promises. */
 const SURVIVORS_MS = 3_000
 
 interface Components {
@@ -53,7 +53,7 @@ export function* forgetting(
   if (!context.admitted) return context.notAdmitted('forget nodes')
   const untilMs = context.nowMs + LIMIT_MS
   while (context.isMember(peerId)) {
-    // A roster change copies the members' stored votes, which is slow with many databases. So time out only if that copy stops making progress.
+    // Extend the time limit while the roster change makes progress. The change copies the members' stored votes, and is slow with many databases.
     if (context.nowMs >= Math.max(untilMs, rosterChanges.advancedAtMs + LIMIT_MS))
       return timeout(
         `no majority of the network agreed to forget ${node}`,

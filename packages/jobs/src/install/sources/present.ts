@@ -30,14 +30,14 @@ import type { Source } from './source.js'
 /** What a node needs to copy the present state of a database. */
 export type PresentComponents = CopyComponents & JobListComponents & TargetComponents & Pick<AdminComponents, 'nowMs'>
 
-/** Retry for about 5 s to find a replica with every write. No such replica is known while a database falls asleep, wakes or elects a leader. */
+/** The maximum number of attempts (about 5 s) to find an up-to-date replica. None is known while a database falls asleep, wakes or elects a leader. */
 const ATTEMPTS_MAX = 50
 const PAUSE_MS = 100
 /** After this many failed attempts to find a replica with every write, the node sends a read to wake the database. */
 const ATTEMPTS_BEFORE_READ = 10
-/** Up to this size, the node process copies a sleeping file itself. That is faster than starting a child process, but a wake must wait for it. */
+/** The largest sleeping database that the node copies without a child process. Such a copy is faster, but the database cannot wake until it is done. */
 const SMALL_BYTES = 16 * 1024 * 1024
-/** The disk must hold two copies of the data: the file to install, which becomes rqlited's snapshot, and rqlited's database file. */
+/** The number of copies that must fit on disk. One is the file to install, which becomes rqlited's snapshot. The other is rqlited's database file. */
 const COPIES = 2
 
 /**
@@ -66,8 +66,8 @@ export const fromPresent = async <T>(
       const hasNoReplica = toDbClusterError(error).details?.replicas !== undefined
       if (!hasNoReplica || context.hops > 0 || attempt === ATTEMPTS_MAX || context.deadline.leftMs() < 2 * PAUSE_MS)
         throw error
-      // Wake the database with a read, because sometimes only a wake can show which replica has every write.
-      // That happens if one replica was killed while it fell asleep, and another replica is down.
+      // Send a read to wake the database. The nodes may be unable to tell which sleeping replica has every write,
+      // if one replica was killed while falling asleep and another is down.
       if (attempt === ATTEMPTS_BEFORE_READ)
         await context.deadline.wait(hasTables(node, context, { database, record: first }).catch(() => undefined))
       await context.deadline.pause(PAUSE_MS)

@@ -12,7 +12,7 @@ export interface UploadComponents
   readonly dialect: Dialect
 }
 
-/** An import has up to three copies on disk: the loaded database, rqlited's file and rqlited's snapshot. The upload is deleted by then. */
+/** The most copies that an import has on disk at once: the loaded database, rqlited's file and its snapshot. The uploaded file is deleted earlier. */
 const COPIES_MAX = 3
 
 /**

@@ -9,7 +9,7 @@ export class LogHolds {
   readonly #holds = new Map<string, number | undefined>()
   readonly #launchedAtMs = new Map<string, number>()
 
-  /** @param holdsAtFirst if true, a replica keeps its whole log after it starts. That ends with its first `set`, or after 10 minutes */
+  /** If `holdsAtFirst` is true, a newly started replica keeps its whole log until `set` is first called for it, but for at most 10 minutes. */
   constructor(holdsAtFirst: boolean) {
     this.#holdsAtFirst = holdsAtFirst
   }
@@ -22,20 +22,20 @@ export class LogHolds {
       : undefined
   }
 
-  /** Makes a replica keep its log entries after `afterIndex`, or none if that is undefined. @returns whether the value is new or has changed */
+  /** Makes a replica keep its log entries after `afterIndex`. Pass undefined if no entries are needed. @returns whether the value is new or changed */
   set(name: string, afterIndex: number | undefined): boolean {
     const isChange = !this.#holds.has(name) || this.#holds.get(name) !== afterIndex
     this.#holds.set(name, afterIndex)
     return isChange
   }
 
-  /** Records a replica's start. A recovery reuses log indexes, which makes the stored index invalid. So the whole log is kept until the next `set`. */
+  /** Records a replica's start. A recovery reuses log indexes, so a recovered replica that had to keep some entries keeps all until the next `set`. */
   onLaunch(name: string, { kind }: ReplicaStart): void {
     if (kind === 'recover' && this.#holds.get(name) !== undefined) this.#holds.set(name, 0)
     this.#launchedAtMs.set(name, performance.now())
   }
 
-  /** Forgets which entries a replica must keep, because its name will be reused for another log. */
+  /** Forgets which log entries a replica must keep. Call this before the replica's name is reused for another Raft log. */
   forget(name: string): void {
     this.#holds.delete(name)
     this.#launchedAtMs.delete(name)

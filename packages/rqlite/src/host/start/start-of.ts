@@ -3,13 +3,13 @@ import type { ReplicaStart } from '../../arguments/replica-spec.js'
 import { raftStateOf } from '../../process/raft-state.js'
 import type { HostedReplicaRequest } from '../replica-host.js'
 
-/** Whether this start is for an existing member, which must already have a directory. */
+/** Whether the replica to start is already a member of its Raft cluster. Such a replica must already have a directory. */
 export const isOfMember = ({ kind }: ReplicaStart): boolean =>
   kind === 'restart' || kind === 'rejoin' || kind === 'recover'
 
 /**
- * Decides how to start a replica, from the request and the state of its directory. A replica that already belongs to its cluster restarts.
- * If its bootstrap or join was interrupted, it repeats that step. rqlited allows this even if the cluster already lists the replica.
+ * Decides how to start a replica, based on the request and on the replica's directory. A replica that is already a cluster member restarts.
+ * An interrupted bootstrap or join is repeated. rqlited allows the repetition even if the cluster already lists the replica.
  * @returns undefined if the replica should have Raft state, but has none
  */
 export const startOf = async (
@@ -29,7 +29,7 @@ export const startOf = async (
   return { kind: 'join', addresses: membersOf(start, assignment.raftId, first) }
 }
 
-/** The addresses for repeating an interrupted join: the database's first replica if it is still a voter, or else the other voters. */
+/** Returns the addresses to contact when a join is retried. Uses the database's first replica if it is still a voter, and otherwise the other voters. */
 const membersOf = (start: ReplicaStart, own: string, first: ReplicaAssignment): readonly string[] => {
   const voters = (start.kind === 'restart' ? start.voters : undefined) ?? []
   const present = voters.find(({ id }) => id === first.raftId)

@@ -14,7 +14,7 @@ export interface NetworkView {
 /** The peer id in a Raft id, which has the form `peerId.incarnation.random`. */
 export const peerOfRaftId = (raftId: string): string => raftId.split('.')[0] ?? ''
 
-/** The condition of each voter, as far as this node knows. @param raftIds the voters in Raft's configuration; by default those in the metadata */
+/** Returns the condition of each voter in `raftIds`, as far as this node knows. Pass the voters of Raft's configuration to override the metadata. */
 export const standingsOf = (
   view: NetworkView,
   record: DatabaseRecord,
@@ -26,11 +26,11 @@ export const standingsOf = (
     const peerId = peerOfRaftId(raftId)
     const reported = replicas[peerId]?.value
     const state = reported?.clusterId === decree.clusterId ? reported : undefined
-    // Find the replica that the node's report is about. A report without an address is about the replica assigned at the database's creation.
+    // Find the replica that the node's reported `state` describes. If `state` has no address, it describes the node's original replica in the decree.
     const subject = state && (state.address ?? decree.replicas.find((replica) => replica.peerId === peerId))
     const status = subject?.raftId === raftId ? state?.status : undefined
-    // If the voter's node now reports a different replica, the voter has been replaced. That report cannot be the outdated one,
-    // because a voter enters the placement only after its node has reported it.
+    // A voter has been replaced if its node now reports a different replica. The reported replica must be the newer of the two,
+    // because a voter enters the placement only after its node has reported that voter.
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
     const barsPorts = status === 'lost' && state?.former !== undefined
     const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(view, raftId)
@@ -39,7 +39,7 @@ export const standingsOf = (
   })
   const move = pendingMove(record)
   if (move === undefined || !view.context.isMember(move.to) || nodeCondition(view, move.to) !== 'sound') return voters
-  // Ignore the move if the target node has joined and there are not too many voters. The target has then replaced some other voter.
+  // Ignore the move if its target is already a voter and there is no surplus voter to remove. The target has then replaced a different voter.
   if (voters.some(({ peerId }) => peerId === move.to) && voters.length <= wantedReplicas(record)) return voters
   return voters.map((voter) =>
     voter.peerId === move.from && voter.condition === 'sound'
@@ -70,7 +70,7 @@ export const candidates = (
   })
 }
 
-/** The sorted peer ids of the voters' nodes that are up. If the leader's node is dead, the first node in this list carries out the repair. */
+/** Returns the sorted peer ids of the nodes that are up and host a voter. If the leader's node is dead, the first of them repairs the database. */
 export const nodesUp = (voters: readonly VoterStanding[]): readonly string[] => {
   const up = voters.filter(({ condition }) => condition === 'sound' || condition === 'leaving')
   return up.map(({ peerId }) => peerId).sort()
@@ -83,7 +83,7 @@ const conditionOf = (view: NetworkView, raftId: string): VoterCondition => {
   return isKnown ? nodeCondition(view, peerOfRaftId(raftId)) : 'dead'
 }
 
-/** The condition of a node, which applies to all voters on it. */
+/** Classifies a node as dead, away, leaving or sound. The voters on the node inherit this condition. */
 export const nodeCondition = ({ context, health }: NetworkView, peerId: string): VoterCondition => {
   if (health.isDead(peerId)) return 'dead'
   if (health.misses(peerId) || !context.isLive(peerId)) return 'away'
@@ -91,9 +91,9 @@ export const nodeCondition = ({ context, health }: NetworkView, peerId: string):
 }
 
 /**
- * The major versions of rqlite that the nodes of these voters run now, in ascending order. The version in the decree may be
- * outdated, because nodes are upgraded one by one. A new replica joins only if all voters run its own major version, because the
- * format of snapshots differs between versions. Dead voters do not count, because they are removed first.
+ * Returns the major versions of rqlite that the voters' nodes run now, in ascending order. Skips dead voters, because a repair removes them first.
+ * A new replica can join only if it runs the same major version as all voters, because the snapshot format differs between versions.
+ * The version in the decree cannot be used for that check, because nodes may have been upgraded since.
  */
 export const majorsOf = (context: CoreContext, voters: readonly VoterStanding[]): readonly number[] => {
   const living = voters.filter(({ condition }) => condition !== 'dead')
