@@ -19,7 +19,7 @@ export interface CopyTarget {
   readonly signal: AbortSignal
   /** The free disk space that is required, as a multiple of the database's size. @default 1 */
   readonly files?: number
-  /** Whether the copy must be exactly the state at one index of the Raft log, including the data version. @default false */
+  /** Whether the copy must exactly match the database at one Raft log index. Even the data version in the file header must match. @default false */
   readonly asImage?: boolean | undefined
 }
 

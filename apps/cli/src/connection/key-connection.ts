@@ -23,7 +23,7 @@ export interface ProcessInit extends Environment {
 
 export type ConnectionInit = ConnectionOptions & ProcessInit
 
-/** Sends one operation to the network. `app` applies only to an operator's connection to a node. A gateway takes the app from the credential. */
+/** Sends one operation to the network. `app` selects the app on a direct connection to a node. With a gateway, the credential decides the app. */
 export type AskNetwork = <O extends OperationName>(
   operation: OperationOf<O>,
   app?: string,
@@ -33,7 +33,7 @@ const TIMEOUT_MS = 30_000
 
 /**
  * Runs `task` with a connection to the network. With `url`, it connects to a gateway. Otherwise it connects to a local node as an operator.
- * @param init `needs` names the required credential in the error for a missing one. If `app` is set, the credential must belong to that app
+ * @param init the options. `needs` describes the required credential, for error messages. If `app` is set, the credential must belong to that app
  * @throws DbClusterError `CONFIG_INVALID`, `KEY_MISSING`, `NODE_UNREACHABLE`
  */
 export const withNetwork = async <T>(

@@ -22,7 +22,7 @@ export interface CopyComponents
 export interface CopiedState {
   /** The number of the database's last run (awake period) before it fell asleep. Absent if the database was copied while awake. */
   readonly asleepSinceRun?: number
-  /** The copy has all writes up to this Raft log position, and possibly later writes. May be absent if the caller set `isComplete`. */
+  /** The Raft log position up to which the copy has all writes. The copy may also have later writes. Can be absent if `isComplete` was set. */
   readonly position?: CopyPosition
   /** Set if the copy is exactly the state at `position`, without any later writes. */
   readonly isImage?: true
@@ -30,7 +30,7 @@ export interface CopiedState {
 
 /** The options of `copyWhole`. */
 export interface CopyOptions extends CopyTarget {
-  /** Whether the running replica is known to have all acknowledged writes. @default only if it leads, and has applied its log */
+  /** Set this if the running replica is known to have all acknowledged writes. @default only if it leads, and has applied its log */
   readonly isComplete?: boolean
   /** Whether the copy must be exactly the state at one Raft log index. If so, a running replica takes a snapshot. @default false */
   readonly asImage?: boolean | undefined
@@ -39,8 +39,8 @@ export interface CopyOptions extends CopyTarget {
 const LEADER_LIMIT_MS = 5_000
 
 /**
- * Copies the local replica to a new file, if the replica has all acknowledged writes. This requires that it is the leader, that the
- * database sleeps, or that the caller sets `isComplete`. Copying neither wakes the database nor keeps it awake.
+ * Copies the local replica to a new file, without waking the database or keeping it awake. The replica must have all acknowledged writes.
+ * So a copy is made in only three cases: the replica is the leader, the database is asleep, or the caller sets `isComplete`.
  * @returns undefined if another node must make the copy, or if the database fell asleep or woke meanwhile
  * @throws DbClusterError `DISK_FULL`, or the error that made the copy fail
  */
@@ -120,7 +120,7 @@ export const appliedByLeader = async (
   if (replica === undefined) return undefined
   const deadline = new Deadline(LEADER_LIMIT_MS)
   const view = await replica.viewNow(deadline).finally(() => deadline.end())
-  // A closed gate means that the database is falling asleep. Its Raft log must not grow then, and `appliedIndex` would add an entry.
+  // Give up if the database is falling asleep (its gate is closed). The Raft log must not grow then, but `appliedIndex` would add an entry.
   if (view?.raft.isLeader !== true || gates.isClosed(name)) return undefined
   return replica.appliedIndex().catch((error: unknown) => {
     if (['NOT_LEADER', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined

@@ -14,7 +14,7 @@ export class Attempts {
     this.#backoff = backoff
   }
 
-  /** Whether the pause between attempts is over. It also ends if the clock is set back to before its start, or it would last too long. */
+  /** Whether the next attempt may run. Also true if the clock was set back to before the pause began, so that the clock change causes no long wait. */
   isDue(nowMs: number): boolean {
     return nowMs >= this.#pause.untilMs || nowMs < this.#pause.fromMs
   }

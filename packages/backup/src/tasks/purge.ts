@@ -18,7 +18,7 @@ interface PurgeComponents extends Stores, Pick<BackupsComponents, 'stateOf' | 'g
 /** The options of a purge. */
 export interface PurgeOptions {
   readonly signal: AbortSignal
-  /** The last generation to purge. It must already have been deleted or replaced. @default everything before the current state */
+  /** The last generation of the database to purge. That generation must already be deleted or replaced. @default everything before the current state */
   readonly through?: number | undefined
   /** Called with the fraction of the work that is done, from 0 to 1. */
   readonly onProgress?: ((progress: number) => void) | undefined
@@ -43,7 +43,7 @@ export const purgeDatabase = async (
   const mark = { network: catalog.network, database, position, purgedAtMs: nowMs() }
   // Record the purge in the store first. This mark stops nodes from uploading the data again, and lets the cleaner finish an interrupted purge.
   for (const key of [purgeKeyOf(mark), noticeKeyOf(mark)]) await new Marks(catalog.store).write(key, signal)
-  // Wait until the other nodes have heard which writes this node has archived. Otherwise the last leader of a sleeping database
+  // Wait until this node has told the other nodes which writes it has archived. Otherwise the node that last led a sleeping database
   // might think that the store lacks those writes, and upload them after the purge.
   await parts.writer?.reporter.sent()
   const packed = await merger.merge(signal, { marks: [mark], dropsDamaged: true })

@@ -9,7 +9,7 @@ import type { JobInfo, JobList } from '../../generated/operations.js'
 import { type Caller, type CallOptions, callOptionsOf } from '../caller.js'
 import { withCamelCase } from '../spelling.js'
 
-/** The exports, imports, backups, checks, restores, branches, promotions and purges of an app. Nodes keep an ended job for a day. */
+/** Manages an app's jobs: exports, imports, backups, checks, restores, branches, promotions and purges. A job stays listed for a day after it ends. */
 export interface ClientJobs {
   /** Lists the running jobs, then the ended jobs, each group with the newest first. Needs an `admin` key. */
   list(filter?: Omit<JobFilter, 'job'>, options?: CallOptions): Promise<JobList>

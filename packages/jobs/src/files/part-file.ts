@@ -10,8 +10,8 @@ export interface FilePart {
 }
 
 /**
- * If a result holds a `FilePart`, reads the part and returns its bytes instead. Other results are returned unchanged. The process that
- * serves the caller calls this function, so that the bytes do not pass through the memory of the node's main process.
+ * Replaces a result that contains a `FilePart` with the bytes of that part. Other results are returned unchanged.
+ * Call this in the process that responds to the client, so that the node's main process does not have to load the bytes.
  * @throws DbClusterError `TRANSFER_NOT_FOUND` when the transfer has ended meanwhile
  */
 export const withBytes = async (result: unknown): Promise<unknown> => {

@@ -6,8 +6,8 @@ import { type DatabaseRecord, DbClusterError, internalName, type JobInfo, succes
 import type { Intent, Stage } from '../work.js'
 
 /*
- * Every node can see in the metadata whether an install has succeeded, even if the job's node has died. This works because a database's
- * decree (the decision to create it) holds the id of its initial file (the seed), and that id is derived from the job's id.
+ * An install is a job that creates a database from a file (the seed). The seed's id is derived from the job's id, and is stored in the
+ * new database's decree in the metadata. So every node can tell whether an install has succeeded, even if the job's node has died.
  */
 
 type Records = Pick<Coordinator, 'record'>

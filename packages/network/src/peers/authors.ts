@@ -1,7 +1,7 @@
 import { PeerMap } from './peer-map.js'
 import { ReplayWindow } from './replay-window.js'
 
-/** How many process runs are tracked for each author of messages. Beyond this limit, the oldest run counts as ended, and its messages are rejected. */
+/** How many runs (process lifetimes) are tracked for each peer. Beyond this limit, the oldest run counts as ended, and its messages are rejected. */
 const RUNS_MAX = 4
 
 interface Author {

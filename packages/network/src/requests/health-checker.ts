@@ -47,7 +47,7 @@ export class HealthChecker {
   readonly #parts: HealthCheckerParts
   readonly #peers: PeerMap<Checked>
   readonly #madeAtMs = performance.now()
-  /** How late this process's timers have fired recently. Such delays extend the timeout of health checks, so that peers are not blamed for them. */
+  /** How late this process's timers have fired recently. Health check timeouts grow with this delay, so that a local stall is not blamed on a peer. */
   readonly #ownDelay = new RecentDelay()
   #timer: NodeJS.Timeout | undefined
 
@@ -89,7 +89,7 @@ export class HealthChecker {
     return this.#parts.silence.isSilent(peerId) ? { silent: true, ...health } : health
   }
 
-  /** Sends an empty request, which nodes of all releases answer at once. */
+  /** Sends an empty request to test whether a peer is up. A node answers it immediately, whichever release it runs. */
   probe(peerId: string, timeoutMs: number = BOUNDS.healthCheckTimeoutMs): Promise<unknown> {
     return this.#parts.requests.request(peerId, HEALTH_PROTOCOL, NOTHING, { timeoutMs })
   }

@@ -27,7 +27,7 @@ export interface SchemaOperations {
       /** A CREATE TABLE or CREATE VIRTUAL TABLE statement. @maxLength LIMITS.sqlBytes @form sql */
       schema: string
     }
-    /** @irregular */
+    /** The result of the CREATE statement. @irregular */
     output: WriteResult
   }
 
@@ -35,10 +35,10 @@ export interface SchemaOperations {
   dropTable: {
     traits: { scope: 'write'; leader: true; audit: 'dropTable'; http: 'POST /v1/database/drop-table' }
     input: OnDatabase & {
-      /** @http table_name */
+      /** The name of the table to drop. @http table_name */
       table: TableName
     }
-    /** @irregular */
+    /** The result of the DROP TABLE statement. @irregular */
     output: WriteResult
   }
 }
@@ -47,7 +47,7 @@ export interface SchemaOperations {
 export interface TableSchema {
   readonly name: string
   readonly columns: readonly string[]
-  /** The `CREATE` text. */
+  /** The CREATE statement that defines the table or view. */
   readonly sql: string
   readonly type: 'table' | 'view'
 }
@@ -64,6 +64,6 @@ export interface SchemaChange {
   readonly name: string
   /** `added` means that the object exists only in `database`, and `removed` that it exists only in `from`. */
   readonly change: 'added' | 'removed' | 'changed'
-  /** The CREATE statement, with a line for each column. Each line begins with `+` (only in `database`), `-` (only in `from`), or a space. */
+  /** A diff of the CREATE statement, with one line per column. A line begins with `+` (only in `database`), `-` (only in `from`), or a space. */
   readonly lines: readonly string[]
 }

@@ -10,7 +10,7 @@ import { UNDO } from './write-units.js'
 /** Estimates of memory use: a remembered outcome takes OUTCOME_BYTES, plus RESULT_BYTES for each statement result in it. */
 const OUTCOME_BYTES = 256
 const RESULT_BYTES = 8
-/** {@link Notebook.annotate} yields to the event loop after this much work, so that other requests can run. It yields only between entries. */
+/** How long {@link Notebook.annotate} may run before it yields to the event loop for other requests. The time is checked after each log entry. */
 const BUSY_MAX_MS = 2
 
 /** The limits of a {@link Notebook}. */
@@ -24,7 +24,7 @@ export interface NotebookInit {
 /** Sends a request to rqlited. */
 type Execute = (statements: readonly RqliteStatement[]) => Promise<readonly RqliteResult[]>
 
-/** Adds a note (an SQL comment that names the callers) to a node's write requests, and remembers their outcomes until the history stores them. */
+/** Records the callers and outcome of each write for the history. The callers go into an SQL comment (the note); the outcome is kept in memory. */
 export class Notebook {
   readonly #halfBytes: number
   readonly #waitMaxMs: number
@@ -42,7 +42,7 @@ export class Notebook {
     this.#waitMaxMs = waitMaxMs
   }
 
-  /** Appends a note (an SQL comment that names the callers) to a request, and sends it with `execute`. @returns the promise of `execute` */
+  /** Sends a request through `execute`, after appending an SQL comment that names the callers. @returns the promise that `execute` returned */
   send(statements: readonly RqliteStatement[], sent: SentWrites, execute: Execute): Promise<readonly RqliteResult[]> {
     this.#count += 1
     const id = `${this.#idPrefix}${this.#count.toString(36)}`
@@ -102,8 +102,8 @@ export class Notebook {
 }
 
 /**
- * Whether an entry is a trial: a transaction whose last statement fails on purpose, to roll it back. A replay can skip a trial.
- * Only two effects survive the rollback: the connection's last rowid, and the clock value that triggers read.
+ * Whether a log entry is a trial, which is a transaction that fails on purpose so that it is rolled back.
+ * A replay can skip trials. They change only two values: the connection's last rowid, and the current time as seen by triggers.
  * Later entries never rely on either value, because a restart of rqlited resets both.
  */
 const isTrial = ({ isTransaction, statements }: DecodedCommand): boolean =>

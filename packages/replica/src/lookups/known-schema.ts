@@ -19,7 +19,7 @@ export const knownSchema = async (execution: Execution): Promise<KnownSchema> =>
   return deadline.wait(database.schema.get('', () => readForAll(execution).then(schemaOfRows)))
 }
 
-/** Reads the schema for all requests that wait for it. It uses a separate deadline, so that one request's timeout does not fail the others. */
+/** Reads the schema once for all waiting requests. The read has its own deadline, so that one request's timeout does not fail the others. */
 const readForAll = async (execution: Execution): Promise<RowsResult> => {
   const deadline = new Deadline(READ_LIMIT_MS)
   try {

@@ -8,7 +8,7 @@ import type { Clock } from './clock.js'
  * database do not all restart at once.
  */
 const RENEWAL_SHARES = { first: 0.4, last: 0.25 } as const
-/** The expiry is checked every hour. One long timer would not work, because Node.js timers are limited to 24 days, and the clock may be changed. */
+/** How often to check the certificate's expiry. One long timer would not work: Node.js limits timers to 24 days, and the clock may be changed. */
 const LOOK_EVERY_MS = 3_600_000
 
 /**

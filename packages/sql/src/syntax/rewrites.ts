@@ -20,7 +20,7 @@ export const joined = (items: readonly (TokenRange | Template)[], separator = ',
 
 interface Rewrite extends TokenRange {
   readonly template: Template
-  /** The position of this rewrite in the order of `add` calls. Only rewrites that were added before it can be nested inside it. */
+  /** The sequence number of this rewrite, assigned by `add`. A rewrite can contain only rewrites with lower numbers. */
   readonly order: number
 }
 
@@ -31,7 +31,7 @@ export class Rewrites {
   #count = 0
   #charsLeft: number
 
-  /** @param charsMax the limit on the total length of all generated text */
+  /** Starts with no replacements. @param charsMax the limit on the total length of all generated text */
   constructor(source: Source, charsMax: number) {
     this.#source = source
     this.#charsLeft = charsMax
@@ -54,7 +54,7 @@ export class Rewrites {
 
   /**
    * The statement with all replacements.
-   * @param isStored whether the SQL will be stored in the schema, so that `withoutRewrites` must be able to restore the original
+   * @param isStored true if the SQL will be stored in the schema. The result then has markers that let `withoutRewrites` restore the original
    * @throws DbClusterError `SQL_TOO_LARGE`
    */
   text(isStored: boolean): string {
@@ -82,8 +82,8 @@ export class Rewrites {
   }
 
   /**
-   * Returns the SQL of a rewrite in a form from which the original can be restored. Each operand (a token range of the original) appears once
-   * as the user wrote it. `storedPiece` marks the generated text between the operands, and records which original text it replaces.
+   * Returns the SQL of a rewrite, with markers from which the original SQL can be restored. Operands (token ranges of the original) appear
+   * once without a marker. `storedPiece` wraps each piece of generated text in a marker that records the replaced text.
    */
   #stored({ from, end, template, order }: Rewrite): string {
     const operands = template

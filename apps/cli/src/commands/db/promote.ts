@@ -15,7 +15,7 @@ interface PromoteOptions extends ConnectionOptions {
   readonly json?: true
 }
 
-/** `dbcluster db promote`. */
+/** Adds the command `dbcluster db promote`, which replaces a database with the contents of another. */
 export const addPromoteCommand = (db: Command, init: ProcessInit): void => {
   databaseOptions(db.command('promote'))
     .description('replace a database with what another one holds now; asks first')
@@ -29,7 +29,7 @@ export const addPromoteCommand = (db: Command, init: ProcessInit): void => {
         const as = await findTarget(line, target, { app, database })
         const consequences = `${target} will hold what ${branch} holds now. Its own rows are not merged.\n${KEPT_IN_QUARANTINE}`
         if (options.yes !== true) {
-          // Continue if the diff fails. The user may be promoting the branch because the target is unreadable.
+          // Continue if the schemas cannot be compared. The target database may be unreadable, which may be why the user is replacing it.
           const diff = await line
             .ask<'diff'>({ op: 'diff', database, from: as }, app)
             .then(describeDiff, (error: unknown) => `The schemas were not compared: ${toDbClusterError(error).message}`)

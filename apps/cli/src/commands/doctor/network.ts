@@ -93,7 +93,7 @@ export const checkPeers = async (config: NodeConfig, signal: AbortSignal): Promi
 
 const NO_PEERS: Finding = { status: 'skipped', message: 'discovery.bootstrap_peers names no other node' }
 
-/** The age of an expired test token. Tokens last a minute plus `auth.clock_tolerance`, so a peer accepts this one only if its clock is behind. */
+/** How far a test token is backdated. Tokens expire after a minute plus `auth.clock_tolerance`, so only a peer whose clock is behind accepts it. */
 const BEHIND_MS = 10 * 60_000
 const CENTURY_MS = 100 * 365 * 86_400_000
 

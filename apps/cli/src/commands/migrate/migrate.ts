@@ -51,7 +51,7 @@ Examples:
 
 const repeated = (text: string, earlier: readonly string[] = []): readonly string[] => listOption(text, earlier)
 
-/** `dbcluster migrate`. */
+/** Adds the command `dbcluster migrate`, which applies the SQL files of a folder to databases. */
 export const addMigrateCommand = (program: Command, init: ProcessInit): void => {
   selectorOptions(databaseOptions(program.command('migrate')))
     .description('apply the SQL files of a folder to databases, each file once')

@@ -62,7 +62,7 @@ export const takeSample = async (ask: AskNetwork, filters: DatabasePageRequest):
 /** Computes the rates per second between two samples. A database gets rates of 0 if its counters cannot be compared. */
 export const ratesBetween = (before: Sample, after: Sample): Rates => {
   const seconds = (after.atMs - before.atMs) / 1_000
-  // Report rates of 0 if a node is missing from `before` but present in `after`. All its past activity would seem to fall into this interval.
+  // The samples are not comparable if a node responded only for `after`. All of that node's past activity would seem to fall into this interval.
   const isComparable = before.silentNodes.every((peerId) => after.silentNodes.includes(peerId))
   const databases = [...after.databases].map(([name, now]): DatabaseRates => {
     const earlier = before.databases.get(name)

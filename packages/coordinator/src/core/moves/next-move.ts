@@ -29,7 +29,7 @@ interface Target extends Candidate {
  * Chooses the next replica to move away from this node. It prefers moves that spread a database over more zones or hosts.
  * The moves eventually stop, because each one either improves the spread, or balances the load without changing the spread.
  * @param skipped the databases that must not be moved
- * @param isSpread true if all databases are known to be spread as widely as possible. The first move that balances the load is then returned
+ * @param isSpread true if no database can be spread more widely. The search then stops at the first move that balances the load
  */
 export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boolean): BalancingMove | undefined => {
   const { context, replicas } = view
@@ -47,7 +47,7 @@ export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boo
   return evening
 }
 
-/** The key for caching that `nextMove` found no move. It omits the exact loads of the nodes, so that a new database rarely invalidates the cache. */
+/** Returns the cache key for a `nextMove` search that found nothing. The key omits exact node loads, so creating a database rarely changes it. */
 export const searchKey = (context: CoreContext): string =>
   JSON.stringify(targetsOf(context).map(({ load: _, ...target }) => target))
 
@@ -67,7 +67,7 @@ const targetsOf = (context: CoreContext): readonly Target[] => {
   })
 }
 
-/** Whether the choice of nodes affects how widely a database is spread. It does if there are several zones, or if only some nodes share a host. */
+/** Whether some placements spread a database more widely than others. True if there are several zones, or several hosts of which one is shared. */
 const canSpreadDiffer = (context: CoreContext): boolean => {
   const sites = context.members.map(({ peerId }) => candidateOf(context, peerId))
   const hosts = new Set(sites.map(({ host }) => host)).size
@@ -99,7 +99,7 @@ const moveOf = (
   const present = crowding(own, staying)
   const better = targets.filter((target) => {
     if (staying.some(({ peerId }) => peerId === target.peerId)) return false
-    // `left` is set if the replica once moved away from this target. It may return only to improve the spread, and never against an operator's move.
+    // `left` is the replica's earlier move away from this target. Move back only if that improves the spread and no operator ordered `left`.
     const left = stateOf(target.peerId)?.move
     const gain = present - crowding(target, staying)
     return gain > 0 ? left?.by !== 'operator' : gain === 0 && target.isEmptier && left === undefined

@@ -19,25 +19,25 @@ import { UNWATCHED } from '../replica/watch.js'
 import { abandonRepair, cancel, hasJoined, instruct, seekNewcomer } from './replacing.js'
 
 /*
- * The node whose rqlited leads a database maintains the members of its cluster. It polls Raft's committed configuration, makes
- * one change, and polls again. It stores nothing: the node of the next leader continues from Raft's configuration.
+ * The leader's node adds and removes the members of a database's cluster. It polls Raft's committed configuration, makes one change,
+ * and polls again. It saves no progress, because after an election the new leader's node can continue from Raft's configuration alone.
  */
 
 /** The interval between polls of Raft while the members of the cluster change. */
 const BUSY_POLL_MS = 150
-/** The poll interval while a starting rqlited does not respond yet, for example because it tries old addresses of the other replicas. */
+/** The poll interval until a starting rqlited first responds. The start can be slow if rqlited tries outdated addresses of other replicas. */
 const START_POLL_MS = 500
 /** The timeout for a poll of Raft, and for the removal of a voter. */
 const ANSWER_MS = 15_000
 /** A database counts as unavailable after this time without a leader, because any election would have ended by then. */
 const UNAVAILABLE_MS = 10_000
-/** How long to wait for an active replica to reappear among Raft's voters. rqlited removes a voter for about one round trip to change its address. */
+/** How long to wait for an active replica to reappear among Raft's voters. A voter whose address changes is absent for about one round trip. */
 const ABSENT_MS = 1_000
 /** How long to wait for a starting replica to reappear among Raft's voters. rqlited tries to join for this long (see `joinLimitMs`). */
 const STARTING_MS = 12_000
-/** The pause before the leader's node tries again to remove its own replica, after running queries have prevented the removal. */
+/** The pause between a node's attempts to remove its own replica, the Raft leader. An attempt is refused while queries are running. */
 const HANDOVER_PAUSE_MS = 1_000
-/** How long a node that is being drained lets queries delay the removal of its leader replica. This lets running transactions finish. */
+/** How long a draining node waits for queries and transactions to finish before it removes its own replica, the Raft leader. */
 const HANDOVER_MS = 60_000
 
 /** Polls the Raft state of the local rqlited periodically, while the replica is awake. */
@@ -53,13 +53,13 @@ export const pollRaft = (pass: ReconcileContext): boolean => {
   // Do not poll while the database falls asleep. A poll can add an entry to the Raft log, and replicas that have stopped would miss that entry.
   const fallsAsleep = phase === 'stopping' || closing !== undefined
   if (process === 'down' || fallsAsleep || !pass.isDue(watch.pollAtMs)) return false
-  // While a new replica joins, confirm each poll with a read through Raft, but only if this replica was the leader at the last poll.
-  // Without a leader that read fails, so the poll would not even report that the leader is missing.
+  // While a new replica joins, the leader confirms each poll with a read through Raft. Other replicas skip that read, because it fails
+  // if the cluster has no leader. The whole poll would then fail instead of reporting that the leader is missing.
   poll(pass, watch.repair?.phase === 'joining' && watch.leads === true)
   return true
 }
 
-/** Handles a poll of the local rqlited's Raft state. `question.prove` means that a read through Raft has confirmed the state as committed. */
+/** Handles the result of polling the local rqlited. If `question.prove` is set, a read through Raft has confirmed that the state is committed. */
 export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: HostAnswer<'lookAtRaft'>): void => {
   const { record, context, saved, nowMs } = pass
   const isBusy = pass.replica.watch.repair !== undefined
@@ -75,13 +75,13 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   pass.watch({ pollAtMs: isBusy ? nowMs + BUSY_POLL_MS : nextMs, leads: view?.isLeader === true })
   pass.watch({ isPolling: false, awaitsSlot: false, ...(view && { dataBytes: view.dataBytes }) })
   if (record === undefined || view === undefined) return
-  // A replica that replaces a database has its directory renamed before rqlited starts. rqlited has responded, so the rename is done.
-  // Record that now, because the replica may not become ready until a majority is up.
+  // Clear `takesName`, the flag for a pending rename of the replica's directory. The rename precedes rqlited's start, so it is done by now.
+  // Do not wait for the replica to be ready, because that may require a majority of the replicas to be up.
   pass.become({ takesName: false })
   // Stop if an operator has recovered the database from another replica. This replica's list of voters is then obsolete.
   if ((saved.recovery ?? 0) < (record.placement?.recovery ?? 0)) return
   noteLeader(pass, view)
-  // Publish no placement before rqlited is ready. Only then does `saved.recovery` say how often the cluster has been recovered.
+  // Wait until rqlited is ready before publishing a placement. Until then, `saved.recovery` (the cluster's number of recoveries) may be wrong.
   // A placement with the wrong count would make this replica look obsolete.
   if (pass.replica.process !== 'ready') return
   confirmPlacement(pass, view)
@@ -96,7 +96,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const placement = newPlacement(pass, view, wanted)
   const action = nextAction(pass, facts)
   const leftovers = leftoversOf(pass, voters)
-  // Stop if there is nothing to do. Acting requires a second poll that reads through Raft, and each such read adds a log entry.
+  // Return early if there is nothing to do. This avoids the confirming poll below, which adds an entry to the Raft log.
   if (action === undefined && placement === undefined && leftovers.length === 0) return
   if (!question.prove) return poll(pass, true, question.wanted)
   pass.placement = placement
@@ -105,7 +105,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   action?.()
 }
 
-/** The replicas left over from earlier replacements. Their nodes report them, but they are neither voters nor the current newcomer. */
+/** Returns the replicas left over from earlier repairs: they still exist on a live node, but are neither voters nor currently being added. */
 const leftoversOf = ({ context, known, saved, replica }: ReconcileContext, voters: readonly VoterStanding[]) =>
   Object.entries(known?.replicas ?? {}).flatMap(([peerId, { value }]) => {
     const { clusterId, status, address } = value
@@ -161,7 +161,7 @@ const noteLeader = (pass: ReconcileContext, view: RaftSeen): void => {
 
 /**
  * Whether a replica is missing from Raft's voters, but may soon be back. rqlited changes a voter's address by removing and re-adding the voter.
- * If this node published the voters in between, the missing replica's node would discard its data (invariant I5).
+ * A placement published between those two steps would omit the replica, and its node would then discard the data (invariant I5).
  */
 const isFleetingAbsence = (pass: ReconcileContext, view: RaftSeen): boolean => {
   const { context, nowMs, replica } = pass
@@ -176,8 +176,8 @@ const isFleetingAbsence = (pass: ReconcileContext, view: RaftSeen): boolean => {
 }
 
 /**
- * Whether this node may change the cluster's members. Usually only the leader's node may. If the leader's node is dead but its rqlited
- * still leads, the live node with the lowest peer id makes the changes through that rqlited. Its first change removes that leader.
+ * Whether this node may change the cluster's members. Usually only the leader's node may, but an rqlited can keep leading after its node dies.
+ * In that case, the live node with the lowest peer id sends the changes to the orphaned leader. The first change removes that leader.
  */
 const mayAct = ({ context }: ReconcileContext, view: RaftSeen, voters: readonly VoterStanding[]): boolean => {
   if (view.isLeader) return true
@@ -186,7 +186,7 @@ const mayAct = ({ context }: ReconcileContext, view: RaftSeen, voters: readonly 
 }
 
 /**
- * Builds a placement from Raft's voters. Its epoch (version) is Raft's last log index, which is at least the index of the last change of voters.
+ * Builds a placement from Raft's voters. Raft's last log index serves as the placement's version (`epoch`): every change of voters raises it.
  * @returns undefined if the placement has not changed, or if this node does not know the address of a voter
  */
 const newPlacement = (

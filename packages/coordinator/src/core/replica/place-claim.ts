@@ -7,10 +7,10 @@ import { isRecovering, runOf } from './replica.js'
 
 /** Each 25 MiB of data adds 1 to a replica's `wakeCost`. Large databases wake slowly, because rqlite 8 rewrites the whole file at each start. */
 const WAKE_COST_BYTES = 25 * 1024 * 1024
-/** Caps the wake cost, so that even the largest database is evicted when nobody uses it. */
+/** The maximum of `wakeCost`. A high cost delays eviction, but even the largest database must be evicted when nobody uses it. */
 const WAKE_COST_MAX = 8
 
-/** What the eviction policy knows about a replica that has, or waits for, a place (the node's permission to run an rqlited). */
+/** The eviction policy's view of a replica that has a place or waits for one. A place is the node's permission to run an rqlited. */
 export interface Claim {
   readonly app: string
   /**
@@ -22,20 +22,20 @@ export interface Claim {
    * - `leaving`: the replica's process is stopping
    */
   readonly state: 'waiting' | 'incomplete' | 'stalled' | 'starting' | 'serving' | 'leaving'
-  /** Whether the replica goes to the front of the queue. True for a newcomer to a cluster, and for a replica that an operator recovers. */
+  /** Whether the replica starts ahead of other waiting replicas. True if it is joining an existing cluster, or if an operator is recovering it. */
   readonly isUrgent: boolean
   /** Whether the replica may use the part of the node's capacity (`database.max_awake`) that is reserved for repairs. */
   readonly isForRepair: boolean
   /** Whether the replica is exempt from eviction. */
   readonly isPinned: boolean
   /**
-   * Whether starting this replica cannot cause a deadlock, in which partly started databases fill the nodes and wait for each other.
-   * True if the database can serve once this replica runs, or if none of its replicas is still waiting on a node with a lower peer id.
+   * Whether this replica can start without risking a deadlock. In a deadlock, partly started databases fill the nodes and wait for each other.
+   * A start is safe if it lets the database serve. It is also safe if no node with a lower peer id has a waiting replica of this database.
    */
   readonly isInOrder: boolean
-  /** How many of the database's other replicas are allowed to run: none (`new`), too few to serve (`needed`), or enough to serve (`spare`). */
+  /** How much the database needs this replica. `new`: no other replica has permission to run. `needed`: too few have it. `spare`: enough have it. */
   readonly demand: 'needed' | 'spare' | 'new'
-  /** Why the database is not fully awake: a replica is still `starting`, or else a replica on another node is `waiting` for permission to run. */
+  /** Why the database is not fully awake. `starting`: some replica is not ready yet. `waiting`: none is starting, but one awaits permission to run. */
   readonly laggard: 'waiting' | 'starting' | undefined
   /** The relative cost of waking the replica again: 1 for a small database, at most `WAKE_COST_MAX`. */
   readonly wakeCost: number
@@ -47,7 +47,7 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   if (!replica.hasPlace && !wantsPlace(pass)) return undefined
   const isUrgent = saved.role !== undefined || isRecovering(replica)
   const run = replica.wish?.run ?? saved.run
-  // In a database's first awake period, assume `starting` for a replica that has reported no state. The creation has started all replicas.
+  // Creating a database starts all its replicas. So until the database first sleeps, a replica that has reported no state counts as `starting`.
   const unreported =
     record !== undefined && run === 1 ? { clusterId: saved.clusterId, status: 'starting' as const } : undefined
   const peers = peersOf(pass).map(({ peerId }) => ({ peerId, state: pass.stateOf(peerId) ?? unreported }))
@@ -82,9 +82,9 @@ export const wantsPlace = (pass: ReconcileContext): boolean => {
 }
 
 /**
- * Whether this replica must delay its start, because its database replaces an empty one that is not yet sealed against new tables.
- * The empty database must wake to be sealed, and an early start could use up the node's capacity for awake replicas.
- * The node of the new database's first replica does the sealing. The other nodes wait until that replica reports a status.
+ * Whether this replica must wait for a seal. Before an import replaces an empty database, the empty one is sealed so that it refuses new tables.
+ * Sealing wakes the empty database. If this replica started first, the node might have no capacity left for that wake.
+ * The node that hosts the first new replica sets the seal. The other nodes wait until the first replica reports a status.
  */
 export const awaitsSeal = (pass: ReconcileContext): boolean => {
   const { known, context, hosting } = pass
@@ -103,7 +103,7 @@ export const peersOf = ({ known, record, others, context, hosting }: ReconcileCo
     ({ peerId }) => peerId !== context.self.peerId && context.isLive(peerId) && !hosting.health.misses(peerId),
   )
 
-/** Whether a replica has reported that it is allowed to run its rqlited. Reports from awake periods before number `run` do not count. */
+/** Whether a replica has reported that it may run its rqlited. `run` is the number of an awake period; reports from earlier periods are ignored. */
 export const hasPlace = (state: ReplicaState | undefined, run: number): boolean =>
   (state?.status === 'active' || state?.status === 'starting') && state.waits !== true && runOf(state) >= run
 

@@ -9,7 +9,7 @@ import { wake, wakeFor } from './waking.js'
  * Two kinds of replica wait in the phase `up`: new ones, and those whose database is already awake on other nodes.
  */
 
-/** Drops an outdated wake request. Otherwise lets the replica run without queuing, if the node is well below its limit of awake replicas. */
+/** Lets a replica start without queuing if the node has plenty of free capacity. If the wake request is outdated, drops the request instead. */
 export const seekPlace = (pass: ReconcileContext): boolean => {
   const { wish } = pass.replica
   if (wish !== undefined && (wish.run <= pass.saved.run || pass.isDue(wish.untilMs))) {
@@ -31,7 +31,7 @@ export const occupy = (pass: ReconcileContext): void => {
 }
 
 /**
- * During a creation, tells the other nodes whether this replica may run or must wait for capacity. A reported wait gives the creation more time.
+ * Tells the other nodes whether this replica of a new database must wait for capacity. If it must, the creation gets more time.
  * The replica that bootstraps the cluster always reports, because the others start after it. The others report only if some replica must wait.
  */
 export const reportWait = (pass: ReconcileContext): boolean => {
@@ -53,11 +53,11 @@ export const awaitsBootstrap = (pass: ReconcileContext): boolean => {
   return !hasPlace(pass.stateOf(first), pass.saved.run)
 }
 
-/** The node whose replica bootstraps, while the database is being created. */
+/** Returns the node whose replica starts the new Raft cluster. Undefined unless the database is being created. */
 const bootstrapperOf = ({ known }: ReconcileContext): string | undefined =>
   known?.established === false ? known.decree.replicas[0]?.peerId : undefined
 
-/** Wakes a database whose `hibernation_timeout` is 0. Also wakes one that has just replaced another, so that its directory gets the final name. */
+/** Wakes a database whose `hibernation_timeout` is 0. Also wakes a database that has just replaced another: starting it renames its directory. */
 export const keepAwake = (pass: ReconcileContext): boolean => {
   const { phase, wish, takesName } = pass.replica
   if (phase !== 'asleep' || wish !== undefined || !pass.hosting.sync.synced) return false

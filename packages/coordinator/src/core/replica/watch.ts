@@ -17,11 +17,11 @@ export interface Repair {
   readonly deadlineMs: number
   readonly asked: readonly string[]
   readonly answers: Tally
-  /** The voters that stay. The newcomer should not share a zone or a host with them. */
+  /** The voters that remain in the cluster after the repair. The new replica should not share a zone or a host with them. */
   readonly staying: readonly Site[]
   /** The chosen new replica. Set in every phase after `asking`. */
   readonly newcomer?: ReplicaAssignment
-  /** The time at which the leader's node repeats its request to the newcomer's node. */
+  /** The time at which this node resends its instruction to the node that hosts the new replica. */
   readonly againMs: number
   /** The time at which the leader's node next tries to reach the newcomer. */
   readonly dialAtMs: number
@@ -34,9 +34,9 @@ export interface Watch {
   readonly isPolling?: boolean
   /** The time until which this node waits for a voter's removal to finish. Meanwhile, it starts no other membership change. */
   readonly removingUntilMs: number
-  /** The Raft id of the voter that this node removed last. Other missing voters get time to rejoin, but this one is known to be gone. */
+  /** The Raft id of the voter that this node removed most recently. The node waits for missing voters to rejoin, but not for this one. */
   readonly removed?: string
-  /** When this node first saw that a replica on a live node was missing from Raft's voters. The replica may just be rejoining with a new address. */
+  /** The time when a replica was first seen missing from Raft's voters although its node was up. Such a replica may just be changing its address. */
   readonly absentSinceMs?: number | undefined
   /** The time since which the local rqlited has known no leader. */
   readonly leaderlessSinceMs?: number | undefined
@@ -51,7 +51,7 @@ export interface Watch {
   readonly awaitsSlot?: boolean
   /** The number of consecutive repair attempts that ended because the best node for the new replica was busy. */
   readonly busyTries?: number
-  /** When this node first tried to remove its own replica, which is the leader. That removal waits for a moment without queries. */
+  /** The time of this node's first attempt to remove its own replica, the Raft leader. The removal is postponed while queries are running. */
   readonly handoverSinceMs?: number | undefined
   /** Set if the replica has woken from sleep. If it woke for a repair, `sleep` tracks the attempts to put the database back to sleep. */
   readonly woken?: { readonly atMs: number; readonly sleep?: { readonly triesLeft: number; readonly atMs?: number } }
@@ -60,7 +60,7 @@ export interface Watch {
   readonly failures: number
   /** The reason why the last repair attempt failed. */
   readonly lastReason?: string
-  /** The nodes on which a newcomer has failed since the last successful join. They are chosen last. */
+  /** The nodes on which a new replica has failed since the last successful join. The next repair attempt prefers other nodes. */
   readonly failedOn: ReadonlySet<string>
 }
 

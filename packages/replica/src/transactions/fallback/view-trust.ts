@@ -9,7 +9,7 @@ import type { Viewed } from '../transaction-view.js'
 
 /** Decides for one transaction whether its private view gives the same results as rqlited would. */
 export class ViewTrust {
-  /** Whether writes may leave different rows on the view than in rqlited. If so, the view's results are rejected from the first write on. */
+  /** Whether a write may give different data on the private view than in rqlited. If so, the view is not trusted once the transaction has written. */
   #isLost: boolean
   /** Whether the last digits of floating-point numbers may differ between the view and rqlited. */
   #doubtsDigits = false
@@ -20,7 +20,7 @@ export class ViewTrust {
     this.#isLost = monotonicMs() < database.distrustsViewsUntilMs
   }
 
-  /** Whether the client may get the results of the private view. @param sent the rewriter's statements, as the view ran them */
+  /** Whether the private view's results can be trusted and returned to the client. @param sent the rewritten statements that the view ran */
   async accepts(rewriter: Rewriter, sent: readonly CheckedStatement[], viewed: Viewed): Promise<boolean> {
     const { execution } = rewriter
     const { dialect } = execution

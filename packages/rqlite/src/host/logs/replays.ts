@@ -14,11 +14,11 @@ import { FLOOR_BYTES } from '../room-watch.js'
 /** The folder for replays in the data directory. No database can have this name. */
 const REPLAYS = 'replays'
 
-/** Few replays run at once, because each uses a whole processor and disk space for two copies of its database. */
+/** How many replays may run at once. Each one needs a whole processor, plus disk space for two copies of its database. */
 const RUNNING_MAX = 2
 const WAITING_MAX = 64
 
-/** A replay aborts when free disk space falls below this multiple of `roomFloorBytes`, the threshold at which the host stops its replicas. */
+/** A replay aborts when free disk space falls below `FLOORS * roomFloorBytes`. The host stops its replicas only later, at `roomFloorBytes`. */
 const FLOORS = 4
 
 /** The options of {@link Replays}. */
@@ -37,7 +37,7 @@ export class Replays {
     this.#init = init
   }
 
-  /** See `ReplicaLogs.replay`. */
+  /** Applies archived log entries to a database file. See `ReplicaLogs.replay` for details. */
   run(request: ReplayRequest): Promise<void> {
     const signal = request.signal ? AbortSignal.any([request.signal, this.#stop.signal]) : this.#stop.signal
     const running = this.#run(request, signal).finally(() => this.#running.delete(running))
@@ -94,7 +94,7 @@ export class Replays {
       throw new DbClusterError('OVERLOADED', `${WAITING_MAX} replays are waiting on this node`, {
         hint: 'try again when some restores have ended',
       })
-    // Pass the abort to the queue only while the replay waits. The queue frees the slot of an aborted task at once, but a running
+    // Forward `signal` to the queue only until the replay starts. The queue frees the slot of an aborted task at once, but a running
     // replay must keep its slot until its process and files are gone.
     const waiting = new AbortController()
     const giveUp = (): void => waiting.abort(signal.reason)

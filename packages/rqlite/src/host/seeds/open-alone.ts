@@ -19,8 +19,8 @@ export interface LoneStart {
 }
 
 /**
- * Tests the initial SQLite file of a database by starting one rqlited on it, as the only voter. This runs before other replicas get
- * the file, because a schema from a newer SQLite would keep all of them from starting. The test removes its data afterwards.
+ * Checks that rqlited can open a database's initial SQLite file. Starts a temporary cluster of one voter, and deletes that cluster afterwards.
+ * The check runs before other replicas get the file, because a schema from a newer SQLite would keep all replicas from starting.
  * @throws DbClusterError if rqlited rejects the file
  */
 export const openAlone = async (spec: ReplicaSpec, { binary, logger, processes, signal }: LoneStart): Promise<void> => {
@@ -49,8 +49,8 @@ export const openAlone = async (spec: ReplicaSpec, { binary, logger, processes, 
 }
 
 /**
- * Whether the file was last written in WAL mode by rqlited's version of SQLite. If so, {@link openAlone} is not needed. Both
- * facts are in the file's header (https://sqlite.org/fileformat2.html#the_database_header).
+ * Whether the file is in WAL mode and was last written by the SQLite version that rqlited uses. If so, {@link openAlone} can be skipped.
+ * The mode and the version are read from the file's header (https://sqlite.org/fileformat2.html#the_database_header).
  */
 export const isWrittenBy = async (
   { sqliteVersion }: Pick<RqliteBinary, 'sqliteVersion'>,

@@ -16,7 +16,7 @@ import { noRoom } from '../room-watch.js'
 /** The retry intervals while the receiving replica is not listening yet. */
 const TRY_AGAIN = { shortestMs: 10, longestMs: 200 } as const
 const PART_BYTES = 1024 * 1024
-/** The first bytes of a file are not throttled, so that small files do not wait. This amount is too small to delay other work. */
+/** How many bytes are transferred before throttling begins, so that small files never wait. So few bytes do not delay the node's other work. */
 const UNPACED_BYTES = 4 * PART_BYTES
 /** How often received data is synced. One large sync at the end would block the writes of other databases. */
 const SYNC_MS = 100
@@ -51,8 +51,8 @@ export interface AwaitedSeed {
 }
 
 /**
- * Receives the initial file of a database. It listens on the replica's Raft port, which other nodes can reach and rqlited does
- * not use yet.
+ * Receives the initial file of a database through a temporary server on the replica's Raft port.
+ * Other nodes can reach that port, and it is free because rqlited has not started yet.
  * @throws DbClusterError `DISK_FULL`
  */
 export const receiveSeed = async (spec: ReplicaSpec, seed: AwaitedSeed): Promise<void> => {
@@ -109,7 +109,7 @@ const write = async (request: IncomingMessage, { file: to, pace, signal }: Await
   const sync = async (): Promise<void> => {
     for await (const _ of ticks(SYNC_MS, undefined, { signal: written.signal })) await file.datasync()
   }
-  // Keep a disk error to throw it below, because the kernel reports it only once. Ignore other errors, such as a sync after the file was closed.
+  // Save a disk error and throw it below, because the kernel reports it only once. Ignore other errors, such as from syncing a closed file.
   const syncing = sync().catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'EIO' || error.code === 'ENOSPC') return error
     return undefined
@@ -151,8 +151,8 @@ export const sendSeed = async (spec: ReplicaSpec, seed: SentSeed): Promise<void>
 }
 
 /**
- * After this many refused uploads in a row, the sender assumes that the replica has the file, and that rqlited now listens on the port.
- * One refusal does not prove that, because a replica also refuses when its start is cancelled.
+ * How many uploads in a row must be refused before the sender assumes success. Once a replica has the file, its rqlited takes over the port
+ * and refuses uploads. A single refusal is not enough, because a replica also refuses an upload when its start is cancelled.
  */
 const REFUSALS = 2
 
@@ -177,7 +177,7 @@ const offer = async (
     const parts = createReadStream(file, { highWaterMark: PART_BYTES })
     for await (const part of parts) {
       if (parts.bytesRead > UNPACED_BYTES) await pace.turn()
-      // Also wait for `answer`, because it rejects if the connection is lost, and `drain` would then never fire.
+      // Race `drain` against `answer`. If the connection is lost, `drain` never fires, but `answer` rejects.
       if (!request.write(part)) await Promise.race([answer, once(request, 'drain', { signal })])
       onProgress(parts.bytesRead / size)
     }

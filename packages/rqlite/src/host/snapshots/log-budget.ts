@@ -8,29 +8,29 @@ import { rewriteRaftLog } from '../../internals/rewrite-raft-log.js'
 import { snapshotIndexOnDisk } from '../../internals/voters-on-disk.js'
 
 /**
- * How many entries the log keeps after a snapshot, so that members can catch up after a short outage. The value equals rqlited's default.
- * It must still be passed, because that default depends on automatic snapshots. With those turned off, rqlited would keep the whole log.
+ * How many entries the log keeps after a snapshot, so that members can catch up after a short outage. This is rqlited's usual default.
+ * It is set explicitly because automatic snapshots are turned off, and in that mode rqlited's default is to keep the whole log.
  */
 export const TRAILING_ENTRIES = 10_240
 
 /** The log file of a sleeping replica is shrunk only if it is larger than both this size and the database. */
 const ASLEEP_BYTES = 1024 * 1024
 
-/** `freeLog` keeps unarchived entries that are only reads, so that the history has no gap. With more than this many, it does not shrink the log. */
+/** The most unarchived read entries that a log may have for `freeLog` to shrink it. These entries are kept, so that the history has no gap. */
 const ASLEEP_READS_MAX = 500
 
 /** The size limits of a Raft log. */
 export interface LogLimits {
-  /** How many bytes the log keeps after a snapshot. `SnapshotPolicy` describes this limit and `heldBytes`. */
+  /** How many bytes the log keeps after a snapshot. See the field of the same name in `SnapshotPolicy`, which also documents `heldBytes`. */
   readonly logBytes: number
   readonly heldBytes: number
-  /** The entries after this index must be kept until the history has archived them. Undefined if no entries are needed. */
+  /** The log index after which all entries must be kept, because the history has not archived them yet. Undefined if the history needs none. */
   readonly heldAfter: number | undefined
 }
 
 /** How many Raft log entries to keep at the next snapshot. */
 export interface LogBudget {
-  /** Entries kept so that lagging members can catch up. They are also a safety margin, because the log may grow before the snapshot truncates it. */
+  /** How many entries to keep so that lagging members can catch up. The number also leaves a margin for entries added just before the truncation. */
   readonly trailingEntries: number
   /** Additional entries that are kept because the history has not archived them yet. */
   readonly heldEntries: number
@@ -39,8 +39,8 @@ export interface LogBudget {
 }
 
 /**
- * Converts the byte limits into numbers of entries, using the average entry size. If the newest entries are larger than the average,
- * too many are kept. Later snapshots correct that.
+ * Computes how many log entries to keep, by dividing the byte limits by the average entry size.
+ * If the newest entries are larger than average, the kept entries exceed the limits until a later snapshot.
  */
 export const logBudget = async (directory: string, limits: LogLimits): Promise<LogBudget> => {
   // Ignore read errors, because a log that changes during the read may seem damaged. The next poll reads the log again.
@@ -58,7 +58,7 @@ export const logBudget = async (directory: string, limits: LogLimits): Promise<L
   }
 }
 
-/** How many unarchived entries to keep for the history. They must fit both `heldBytes` and the free disk space, because new writes have priority. */
+/** Returns how many unarchived entries to keep for the history. The limit is `heldBytes`, or less on a nearly full disk: new writes come first. */
 const heldEntriesOf = async (directory: string, limits: LogLimits, entryBytes: number): Promise<number> => {
   const { heldAfter, heldBytes } = limits
   if (heldAfter === undefined) return 0
@@ -70,8 +70,8 @@ const heldEntriesOf = async (directory: string, limits: LogLimits, entryBytes: n
 }
 
 /**
- * Rewrites a large log to free its space, because rqlited never shrinks that file. The replica must be stopped, and its snapshot synced.
- * @param heldAfter the log is left unchanged if it has a write after this index
+ * Shrinks a large Raft log file by rewriting it, which rqlited never does. The replica must be stopped, and its snapshot must be synced to disk.
+ * @param heldAfter the last index that the history has archived. If the log has a later write, the file is left unchanged
  * @throws Error if the log cannot be read or written. The log is then unchanged
  */
 export const freeLog = async (directory: string, heldAfter: number | undefined): Promise<void> => {
@@ -84,7 +84,7 @@ export const freeLog = async (directory: string, heldAfter: number | undefined):
   if (entries.length === 0) await rewriteRaftLog(directory, heldAfter + 1)
 }
 
-/** Returns the log's size limit: the database's size, or `atLeast` if larger. Beyond it, a lagging member is cheaper to update from a snapshot. */
+/** Returns the log's size limit: the larger of `atLeast` and the database's size. Sending a bigger log would cost more than sending a snapshot. */
 const allowedBytes = async (directory: string, atLeast: number): Promise<number> => {
   const database = await stat(replicaFiles(directory).database).catch(() => undefined)
   return Math.max(atLeast, database?.size ?? 0)

@@ -4,7 +4,7 @@ import type { HostedReplicaRequest } from '../replica-host.js'
 /** How to start a replica, as decided from the state of its directory. */
 export type Launch = Required<Pick<ReplicaSpec, 'start' | 'recovery'>>
 
-/** Builds the spec of the process from a request to start a replica. */
+/** Converts a request to start a replica into the settings of the replica's rqlited process. */
 export const replicaSpecOf = (
   { name, assignment, decree }: HostedReplicaRequest,
   rest: Launch & Pick<ReplicaSpec, 'directory' | 'timing' | 'security'>,
