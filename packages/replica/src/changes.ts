@@ -1,6 +1,6 @@
 /** Notifies live queries when the data of a replica may have changed, or when a read lease on the replica may have ended. */
 export class Changes {
-  /** Whether rqlited may still apply a write that returned an error. If so, the next live query clears this flag and first reads through Raft. */
+  /** Whether a write has failed but might still be applied. The next live query then waits for Raft to apply pending writes, and clears the flag. */
   isUnsettled = false
   /** Counts the writes of this node that may have changed a row or the schema. */
   effects = 0
@@ -11,7 +11,7 @@ export class Changes {
   readonly #listeners = new Set<() => void>()
   #count = 0
 
-  /** How often `announce` has been called. */
+  /** The number of calls to `announce` so far. */
   get count(): number {
     return this.#count
   }

@@ -12,7 +12,7 @@ const HELD_LIMIT_MS = 20_000
 /** Interval between wake requests to the coordinator. */
 const WAKE_REQUEST_INTERVAL_MS = 500
 
-/** How many times to check whether the running operations have ended, in one attempt to stop a replica. The checks take 250 ms in total. */
+/** Before a replica is stopped, the gate checks up to this many times whether its operations have ended. The checks last 250 ms in total. */
 const LEAVE_POLLS = 50
 const LEAVE_POLL_MS = 5
 /** The pause between two attempts to stop a busy replica. */
@@ -26,11 +26,11 @@ export interface DatabaseActivity {
   /** The time at which an operation last began or ended. Undefined if no operation has run since the node started. */
   readonly lastQueryAt: Date | undefined
   readonly lastOperation: OperationName | undefined
-  /** @deprecated Use `activity()` of the gates. 0 while an operation runs. */
+  /** The time since the last operation ended. @deprecated Use `activity()` of the gates. 0 while an operation runs. */
   readonly idleMs: number | undefined
 }
 
-/** Why a gate has opened. */
+/** The result of waiting at a gate. */
 export interface Passed {
   /** True if the database was woken while the gate was closed. False if the database stayed awake. */
   readonly woke: boolean
@@ -49,14 +49,14 @@ interface Gate {
   closed: boolean
   /** The number of replica stops and leadership handovers that currently keep the gate closed. */
   holds: number
-  /** When the gate was closed to make room for another app's database. A node can keep only a limited number of replicas awake. */
+  /** The time at which the gate was closed to put this database to sleep, so that another app's database can wake. */
   wantedSinceMs?: number | undefined
   readonly waiters: Set<Waiter>
   timer: NodeJS.Timeout | undefined
 }
 
 /**
- * Each replica on this node has a gate, which counts the operations in progress, so that a database falls asleep only when it is idle.
+ * The gates of this node's replicas. A gate counts the operations in progress, so that its database falls asleep only when idle.
  * While a gate is closed, new operations wait, and the gate asks the coordinator to wake the database.
  */
 export class QueryGates {
@@ -67,7 +67,7 @@ export class QueryGates {
   #lastTouchMs = Number.NEGATIVE_INFINITY
   readonly #waitsBecause: (name: string) => string | undefined
 
-  /** @param waitsBecause supplies text for the error after a wake times out. The text names the nodes that have too many awake databases */
+  /** Creates the gates. @param waitsBecause a function that explains a wake timeout, by naming the nodes that have too many awake databases */
   constructor(
     replicas: Pick<ReplicaHost, 'get'>,
     waitsBecause: (name: string) => string | undefined = () => undefined,
@@ -81,7 +81,7 @@ export class QueryGates {
     return this.isClosed(name) ? undefined : this.enterAsleep(name, operation)
   }
 
-  /** Like {@link enter}, but also works at a closed gate, which stays closed. This is for reads of a sleeping replica. */
+  /** Counts an operation as in progress even if the gate is closed. This lets a read use a sleeping replica without waking it. */
   enterAsleep(name: string, operation?: OperationName): () => void {
     const gate = this.#gate(name)
     gate.inFlight += 1
@@ -101,7 +101,7 @@ export class QueryGates {
     return performance.now() - this.#lastTouchMs
   }
 
-  /** Whether operations on this database have to wait here. */
+  /** Whether the database's gate is closed, so that new operations must wait. */
   isClosed(name: string): boolean {
     const gate = this.#gates.get(name)
     return gate?.closed === true || (gate?.holds ?? 0) > 0
@@ -155,7 +155,7 @@ export class QueryGates {
     return { inFlight, idleMs: inFlight > 0 ? 0 : performance.now() - busyAtMs }
   }
 
-  /** Closes the gate if the database has been idle for `idleForMs`. @returns true if the gate is closed, and no operation runs or waits */
+  /** Closes the gate if the database has been idle for `idleForMs`. @returns true if the gate is now closed and has no running or waiting operation */
   hold(name: string, idleForMs: number): boolean {
     const gate = this.#gate(name)
     if (gate.inFlight > 0 || gate.waiters.size > 0) return false
@@ -172,13 +172,13 @@ export class QueryGates {
     if (isWanted) gate.wantedSinceMs ??= performance.now()
   }
 
-  /** How long the gate has been closed to make room for another app's database. 0 if the gate is open, or closed for another reason. */
+  /** How long the gate has been closed so that another app's database can wake. Returns 0 if the gate is not closed for that reason. */
   wantedMs(name: string): number {
     const sinceMs = this.#gates.get(name)?.wantedSinceMs
     return sinceMs === undefined ? 0 : performance.now() - sinceMs
   }
 
-  /** Opens the gate. The waiting operations continue, unless a replica stop or a leadership handover still keeps the gate closed. */
+  /** Opens the gate and resumes the waiting operations. During a replica stop or a leadership handover, they resume only afterwards. */
   open(name: string, passed: Passed): void {
     const gate = this.#gate(name)
     gate.closed = false
@@ -208,7 +208,7 @@ export class QueryGates {
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Closes the gate, and waits briefly for running operations. Runs `work` if they have ended or `untilMs` has passed. @returns whether it ran */
+  /** Runs `work` with the gate closed. Returns false instead if operations still run after a short wait. From `untilMs` on, `work` always runs. */
   async #holdFor(name: string, work: () => PromiseLike<void>, untilMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     const gate = this.#gate(name)
     gate.holds += 1
@@ -243,7 +243,7 @@ export class QueryGates {
     gate.timer = undefined
   }
 
-  /** Drops the unused gates of removed replicas. A sweep visits all gates, so the next sweep waits until their number has grown by 10 %. */
+  /** Deletes the unused gates of removed replicas. This scans all gates, so it runs again only after the map has grown by 10 %. */
   #sweep(): void {
     for (const [name, { inFlight, closed, waiters }] of this.#gates)
       if (inFlight === 0 && !closed && waiters.size === 0 && this.#replicas.get(name) === undefined)

@@ -51,10 +51,7 @@ export class Operations {
     return isReadOperation(operation) ? this.#read(request, operation) : undefined
   }
 
-  /**
-   * Runs an operation on a replica whose rqlited runs.
-   * @throws DbClusterError if SQLite or rqlited reports an error
-   */
+  /** Runs an operation on an awake replica. @throws DbClusterError if SQLite or rqlited reports an error */
   async run(request: DataRequest): Promise<unknown> {
     const { operation, readOnly, principal } = request
     const limitBytes = readOnly ? 0 : sizeLimitOf(this.#components, request.record)
@@ -67,12 +64,12 @@ export class Operations {
     return result
   }
 
-  /** Rolls open transactions back. */
+  /** Rolls back all open transactions. */
   close(): void {
     this.transactions.close()
   }
 
-  /** Answers a read from the replica's SQLite file. @param fallback if given, it is used to ask rqlited when the file cannot answer */
+  /** Answers a read from the replica's SQLite file. If the file cannot answer and `fallback` is given, sends the read to rqlited. */
   async #read(request: DataRequest, operation: ReadOperation, fallback?: Execution): Promise<unknown> {
     const { record, statements, deadline, principal } = request
     const { reader, limits } = this.#components

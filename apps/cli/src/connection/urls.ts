@@ -20,8 +20,8 @@ export const useDefaultUrl = (program: Command, url: string | undefined): void =
 export const hasSeveralUrls = (url: unknown): boolean => typeof url === 'string' && url.includes(',')
 
 /**
- * Makes a command with several URLs exit as soon as its output is written. Otherwise a probe of a switched-off server would keep the
- * process alive for 10 s, because `fetch` keeps trying to connect even after it is aborted.
+ * Makes a command with several URLs exit as soon as its output is written. Such a command probes the URLs to find a reachable server.
+ * An unanswered probe would delay the exit by 10 s, because `fetch` keeps trying to connect even after an abort.
  * @returns a function to call when the command has ended
  */
 export const exitWithoutProbes = (program: Command): (() => void) => {

@@ -5,7 +5,7 @@ import type { StoreComponents } from '../components.js'
 
 /** The time limit for a test write of three bytes to the backup store. A slower store counts as failing. */
 const PROBE_LIMIT_MS = 15_000
-/** How long to wait for other nodes to respond. It includes the time that they need for a test write to their backup store. */
+/** How long to wait for other nodes to report their backup failures. Each node may first need time for a test write to its backup store. */
 const ANSWER_LIMIT_MS = PROBE_LIMIT_MS + 5_000
 
 type Failing = NonNullable<OperationResults['backups']['failing']>

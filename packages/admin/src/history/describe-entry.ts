@@ -13,7 +13,7 @@ const ENTRY_MAX_CHARS = 512 * 1024
 export interface DescribeOptions {
   /** Whether to show literals, arguments and comments. If false, each statement is shown with those removed. @default false */
   readonly values?: boolean | undefined
-  /** Shows only writes that contain this text, ignoring case, spacing and quotes around names. Only matches count for the size limits. @default all */
+  /** Shows only writes that contain this text. Ignores case, spacing and identifier quotes. Applies before the output is truncated. @default all */
   readonly match?: string | undefined
   /** Shows only writes that are known to have changed at least this many rows. @default all */
   readonly minRows?: number | undefined
@@ -25,8 +25,8 @@ const UNKNOWN: WriteOutcome = { outcome: 'unknown', rows: null }
 const ROLLED_BACK: WriteOutcome = { outcome: 'rolled_back', rows: null }
 
 /**
- * The callers' writes in one entry of a history, in the order in which they ran. Reads, trials and the node's own statements are left
- * out. Beyond 1,000 writes or 512 Ki characters, one last item such as `… 9000 more statements` stands for the rest.
+ * Lists the clients' writes in one history entry, in execution order. Omits reads, trials and the node's own statements.
+ * The list is truncated at 1,000 writes or 512 Ki characters, and then ends with a summary such as `… 9000 more statements`.
  * @throws DbClusterError `INVALID_VALUE` if the entry does not contain an rqlite command
  */
 export const describeEntry = (record: HistoryRecord, options: DescribeOptions = {}): readonly HistoryWrite[] => {
@@ -92,7 +92,7 @@ const hideValues = (): ((write: FoundWrite, writeOutcome: WriteOutcome) => Pick<
   }
 }
 
-/** One item that summarizes the omitted writes: their common caller and outcome, and the total rows of the applied writes. */
+/** Summarizes the writes that were cut from the list as one item. Its `rows` is the total number of rows that these writes changed. */
 const summaryOf = (writes: readonly Omit<HistoryWrite, 'sql'>[]): HistoryWrite => {
   const [{ caller, outcome }] = writes as readonly [Omit<HistoryWrite, 'sql'>]
   const applied = writes.filter((write) => write.outcome === 'applied')

@@ -9,13 +9,13 @@ const ARGUMENTS_MAX = 100
 const ARGUMENT_MAX_CHARS = 1_000
 const CUT = '…'
 
-/** Some texts, all blobs and infinities reach rqlited encoded. This matches the SQL that `bindTyped` adds to decode them, such as `unhex(?1)`. */
+/** Matches the SQL that decodes an argument, such as `unhex(?1)`. `bindTyped` adds such SQL for blobs, infinities and some texts. */
 const DECODING = /\(unhex\(\?(\d+)\)\|\|''\)|unhex\(\?(\d+)\)|\(\?(\d+)\*9e999\)/g
 
 /** A write statement. `sql` is the text that rqlited received, and `written` is the caller's original text. */
 export interface FoundWrite extends CommandStatement {
   readonly written?: string | undefined
-  /** How many of the first `args` are the caller's own arguments for the SQL in `written`. It is -1 if `args` does not fit that SQL. */
+  /** The number of leading items of `args` that the caller supplied. It is -1 if `args` no longer matches the parameters in `written`. */
   readonly argumentCount?: number
 }
 
@@ -41,7 +41,7 @@ const restored = (values: SqlValue[], sent: string, written: string): readonly S
     if (written.includes(decoding)) continue
     if (infinity !== undefined && typeof value === 'number') values[at] = value * Number.POSITIVE_INFINITY
     else if (blob !== undefined && typeof value === 'string') values[at] = Buffer.from(value, 'hex')
-    // Decode a text only once, even if its parameter occurs several times. A decoded text looks like `x'00'`, so its quote tells it from hex.
+    // A quote means that an earlier use of this parameter has already decoded the text: only texts like `x'00'` are encoded, and hex has no quotes.
     else if (text !== undefined && typeof value === 'string' && !value.includes("'"))
       values[at] = Buffer.from(value, 'hex').toString()
   }

@@ -21,9 +21,9 @@ import type { AskNodes } from './ask-nodes.js'
 export interface JobOptions {
   /** The job's id: 32 random hex digits. A call with the id of an earlier job gets that job's outcome. @default a new one */
   readonly job?: string | undefined
-  /** Called about once a second. */
+  /** Called with the job's status about once a second. */
   readonly onProgress?: ((status: JobStatus) => void) | undefined
-  /** Cancels the job. If it is too late for that, the call succeeds. */
+  /** A signal that cancels the job. If the job can no longer be cancelled, it finishes and its result is returned as usual. */
   readonly signal?: AbortSignal | undefined
 }
 
@@ -36,13 +36,12 @@ export const JOB_OPTIONS: OptionNames<JobOptions> = {
   onProgress: '',
   signal: '',
 }
-/** The keys of {@link BackupOptions}, for `checkOptions`. */
 const BACKUP_OPTIONS: OptionNames<BackupOptions> = { ...JOB_OPTIONS, requestId: '' }
 
 /** Sends the file of a job. Calls `onLastPart` before it sends the last part. */
 type SendFile = (transfer: string, onLastPart: () => void) => Promise<void>
 
-/** Error codes that mean lost contact, not a failed job. The list is needed because nodes before 0.4.0 do not mark which errors are job failures. */
+/** The error codes that mean that contact with a job was lost. With nodes before 0.4.0, only the code distinguishes this from a failed job. */
 const LOST = ['NODE_UNREACHABLE', 'TIMEOUT', 'TRANSFER_NOT_FOUND', 'SHUTTING_DOWN']
 /** Error codes that mean that a node refused a request for the job's status. The job itself continues. */
 const REFUSED = ['UNAUTHENTICATED', 'RATE_LIMITED', 'CONCURRENCY_LIMITED', 'OVERLOADED']
@@ -75,7 +74,7 @@ export const runJob = async (
   const { signal, onProgress } = options
   let status = await beginJob(ask, operation, options)
   const { transfer, job } = status
-  // Tells the node to end the job. A failure is ignored, because the node ends the job by itself a minute later.
+  // Tells the node to end the job. An error from this request is ignored, because the node ends an abandoned job after a minute anyway.
   const end = (): Promise<unknown> => ask<'endTransfer'>({ op: 'endTransfer', transfer }).catch(() => undefined)
   let mayComplete = send === undefined ? mayChange(operation.op) : status.phase !== 'receiving'
   try {
@@ -104,9 +103,9 @@ export const runJob = async (
 }
 
 /**
- * Starts a job. The request carries a job id, which makes retries safe. If an older server rejects ids, the request is sent again without one,
- * unless the caller chose the id. `signal` does not interrupt a request that was sent, because the client needs the response to know
- * on which node to cancel the job. That response comes within a second.
+ * Starts a job with an id, so that retries are safe. If an older server rejects an id that this function generated, retries without an id.
+ *
+ * `signal` cannot abort a request in flight, because cancelling the job requires the response. The response arrives within a second.
  */
 export const beginJob = async (
   ask: AskNodes,
@@ -144,12 +143,12 @@ const lookUp = async (
 ): Promise<OperationResults[JobKind] | undefined> => {
   const list = await ask<'jobs'>({ op: 'jobs', job }).catch(() => undefined)
   const known = decisiveJob(list?.jobs ?? [])
-  // If this client cancelled the job because of an error, throw that error, which explains more than `CANCELLED`.
+  // Detect whether this client cancelled the job itself, after the error `last`. If so, `last` is more useful to throw than `CANCELLED`.
   const isOwnEnd =
     known?.error?.code === 'CANCELLED' &&
     last instanceof Error &&
     (last as DbClusterError).code !== 'TRANSFER_NOT_FOUND'
-  // A retried job can have attempts on several nodes. If the failed attempt may not be ours, ours could still be running on an unreachable node.
+  // Treat the status as unknown if the failure may belong to another attempt of this job. Our attempt could still run on an unreachable node.
   if (known?.error !== undefined && list?.unreachable.length !== 0 && known.status.transfer !== transfer)
     return undefined
   if (known?.error !== undefined) throw isOwnEnd ? last : fromErrorBody(known.error)

@@ -7,23 +7,20 @@ import type { AskNodes } from './ask-nodes.js'
 import { type FileSource, partsOf, sizeOf } from './parts-of.js'
 import { JOB_OPTIONS, type JobOptions, runJob } from './run-job.js'
 
-/** How many parts the client sends at once. The node keeps them in memory. */
+/** How many parts of a file the client uploads at once. The number is small, because the node buffers these parts in memory. */
 const PARTS_AT_ONCE = 2
 /** How often the client sends a keep-alive request while it reads a slow source. A node cancels a job that gets no request for a minute. */
 const KEEP_ALIVE_MS = 20_000
 
 /** Options to send, watch or cancel an import. */
 export interface SendImportOptions extends JobOptions {
-  /**
-   * Size of the file, for a source of unknown size, such as a stream. Nodes that have no room for the file refuse it
-   * before anything is sent.
-   */
+  /** The file's size. Set it if the client cannot measure the source, such as a stream. A node without room can then refuse before the upload. */
   readonly bytes?: number | undefined
-  /** Called at each phase, and about once a second. While the file is sent, `bytes` is how much of it has arrived. */
+  /** Called at each phase of the import, and about once a second. During the upload, `status.bytes` is the number of bytes received so far. */
   readonly onProgress?: ((status: JobStatus) => void) | undefined
 }
 
-/** The names of {@link SendImportOptions}. */
+/** The keys of {@link SendImportOptions}, used to reject unknown options. */
 export const SEND_IMPORT_OPTIONS: OptionNames<SendImportOptions> = { ...JOB_OPTIONS, bytes: '' }
 
 /** The result of an import. */
@@ -32,10 +29,7 @@ export interface ImportResult extends Pick<JobStatus, 'leftOut' | 'left_out' | '
   readonly rows: number
 }
 
-/**
- * Sends a file to the nodes, which create a database from it.
- * @throws DbClusterError when the import fails
- */
+/** Uploads a file and creates a database from it. @throws DbClusterError if the import fails */
 export const sendImport = async (
   ask: AskNodes,
   operation: OperationOf<'import'>,

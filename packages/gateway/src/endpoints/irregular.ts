@@ -45,7 +45,7 @@ export const ErrorOutput = Type.Object({
 /** The failure of one statement, in a response with the status 200. */
 const StatementError = Type.Omit(ErrorOutput.properties.error, ['request_id'])
 
-/** The JSON layout in which the gateway asks a node for rows, for each response format. The gateway can then pass the text on without parsing it. */
+/** Maps each response format to the JSON layout of rows to request from the node. The gateway forwards the node's JSON without parsing it. */
 const JSON_ROWS_BY_FORMAT = { plain: 'arraysAndObjects', tagged: 'arrays' } as const
 
 /** A response that is a file or a part of a file. */
@@ -98,7 +98,7 @@ export const IRREGULAR: { readonly [O in OperationsWith<'http'>]?: EndpointInit<
     }),
     responseTypes: [EVENTS_TYPE],
   },
-  // CBOR sorts the keys of an object. This restores the documented order.
+  // Put each table's fields back in the documented order. The node's response is encoded as CBOR, which sorts them.
   schema: {
     respond: ({ tables }) => ({ tables: tables.map(({ name, columns, sql, type }) => ({ name, columns, sql, type })) }),
   },

@@ -30,7 +30,7 @@ export interface InstallRequest {
   readonly settings?: SettingValues
   /** Identifies a sign-up (a request of the kind `create`), so that a repeat of the same request is recognized. */
   readonly signUp?: Decree['signUp']
-  /** Whether this restore reads the backups of a network that the caller has named (`--network ID`). */
+  /** Whether the caller chose which dbcluster network's backups to restore from, with `--network ID`. */
   readonly isFromNetwork?: boolean
 }
 
@@ -62,11 +62,11 @@ export interface Situation {
 
 /** How a file becomes a database. */
 export interface InstallPlan {
-  /** Which database of the target name may be replaced. `empty` allows one without tables. A number allows any generation up to that number. */
+  /** What the install may overwrite. `empty` means a target without tables. A number means a target whose generation is at most that number. */
   readonly replaces: 'empty' | number
   /** Whether the new database enforces foreign keys. If undefined, the node's configuration decides. */
   readonly foreignKeys: boolean | undefined
-  /** The initial settings of the new database, in addition to those that it keeps from the target. */
+  /** The initial settings of the new database. If it replaces a database, it also keeps the settings of that database. */
   readonly settings: SettingValues
 }
 
@@ -75,7 +75,10 @@ type Rule = (situation: Situation) => boolean
 
 const isCopy = ({ kind }: InstallRequest): boolean => kind === 'branch' || kind === 'create'
 const isItself: Rule = ({ request }) => request.source === request.target
-/** Whether this is a restore that copies the source's settings. It does not if the target has its own, or is another database being replaced. */
+/**
+ * Whether the request is a restore that also restores the backup's settings. The result is false if the target was already configured.
+ * It is also false if the restore uses `replace` to overwrite a database with the backup of a different database.
+ */
 const ifRestored: Rule = (situation) => {
   const { request, target } = situation
   if (request.kind !== 'restore') return false
@@ -134,7 +137,7 @@ const planCreation = (situation: Situation): InstallPlan['replaces'] => {
     throw notFound(request.target, 'a promotion replaces a database; a branch makes a new one')
   checkMayCreate({ principal: caller }, request.target)
   checkQuota(caller.app, quota)
-  // The target does not exist yet, but a query may create it as an empty database while the job runs. Plan to replace that, if the caller may.
+  // A query may create the target as an empty database while the job runs. Allow overwriting it if the caller has the right; 0 allows nothing.
   return mayFill(situation) ? 'empty' : 0
 }
 
@@ -143,7 +146,7 @@ const planReplacement = ({ request, caller, seenGeneration }: Situation, target:
   authorize(caller, OPERATIONS.delete.scope, request.target)
   checkUnprotected(target)
   checkWritable(target)
-  // While a deleted database is being restored, a query may create a new one with its name. That is no conflict: the restore replaces the new one.
+  // It is no conflict if the target was missing at first and a query has created it since. That can happen while a deleted database is restored.
   const isCreatedByRequest = seenGeneration === 0 && seed === undefined
   if (generation !== seenGeneration && !isCreatedByRequest) throw changedMeanwhile(request)
   return generation
@@ -163,8 +166,8 @@ const planFilling = (situation: Situation, target: DatabaseRecord): 'empty' => {
 }
 
 /**
- * Whether the request may replace an empty database. Such databases arise when an application merely opens a name. The caller needs the scope
- * `write`, or `admin` if the new database expires. The kind `create` may never replace one, because it may belong to another customer.
+ * Whether the request may replace an empty database, such as one that an application created just by opening it.
+ * A `create` request never may, because the empty database could belong to another customer.
  */
 const mayFill = ({ caller, request }: Situation): boolean =>
   request.kind !== 'create' && scopeCovers(caller.scope, request.expiresAtMs === undefined ? 'write' : 'admin')
@@ -178,8 +181,8 @@ const firstSettings = (situation: Situation): SettingValues => {
   if (request.kind === 'branch' && request.source !== undefined) settings[BRANCH_OF] = request.source
   if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
     settings[RESTORED_FROM] = request.source
-  // Copy the expiry explicitly, because a stored expiry applies to only one Raft cluster, and the install creates a new cluster.
-  // A database that overwrites the target through `replace` inherits no expiry.
+  // The new database inherits the expiry time, unless it overwrites the target with `replace`.
+  // Even the target's own expiry must be copied, because an expiry is tied to one Raft cluster and the install creates a new cluster.
   const inherited = request.replace && target !== undefined ? undefined : (kept.expires_at ?? expires_at)
   const expiry = request.expiresAtMs ?? (Number(inherited) > nowMs ? inherited : undefined)
   return expiry === undefined ? settings : { ...settings, expires_at: expiry }
@@ -210,7 +213,7 @@ const checkSize = (situation: Situation, settings: SettingValues): void => {
   throw databaseFull(internalName(caller.app, request.target), limitBytes, cause, howToMakeRoom(situation))
 }
 
-/** Tells the user how to raise the size limit for a file that is too large. If the target does not exist yet, the limit is set elsewhere. */
+/** Returns a hint on how to raise the size limit. The hint depends on where the limit comes from: the request, target, source or node. */
 const howToMakeRoom = ({ request, caller, source, target }: Situation): string => {
   const raise = (database: string): string => howToChange(internalName(caller.app, database), 'max_size=SIZE')
   if (request.settings?.max_size !== undefined) return 'Ask for a larger max_size'

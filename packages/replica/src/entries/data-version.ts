@@ -6,22 +6,22 @@ import type { CheckedStatement } from '../check-statements.js'
 import type { StatementOutcome } from '../results.js'
 
 /**
- * The upper bound for data versions. The data version is a random number that each write replaces. An open transaction commits only if the version
- * has not changed since the transaction began. A follower answers reads only if its file has the version named in its lease from the leader.
+ * The upper bound for the data version, a random number that each write replaces.
+ * Open transactions compare versions to detect other clients' writes. Followers compare them to check that their file is up to date.
  *
  * The version is stored in the file header as `application_id` (https://sqlite.org/pragma.html#pragma_application_id).
- * So the version changes as part of the transaction, and needs no table.
+ * There it needs no table, and is committed together with the write.
  */
 const VERSION_MAX = 2 ** 31
 
-/** Returns a random data version to store as `application_id`. It is never small or a four-letter code: imports treat those as set by the user. */
+/** Returns a random data version. Avoids small numbers and four-letter codes, which an import would mistake for a user's own `application_id`. */
 export const newVersion = (): number => {
   const version = randomInt(2 ** 24, VERSION_MAX)
   const text = String.fromCharCode(version >> 24, (version >> 16) & 0xff, (version >> 8) & 0xff, version & 0xff)
   return /\W/.test(text) ? version : newVersion()
 }
 
-/** Sets a new data version. This statement runs last, so a reader that sees the version also sees all rows of the request. */
+/** Builds the statement that sets a new data version. It runs last in a request, so a reader that sees the version sees all the request's writes. */
 export const raiseVersion = (version = newVersion()): RqliteStatement => ({ sql: `PRAGMA application_id=${version}` })
 
 /**
@@ -35,7 +35,7 @@ export const isWithoutEffect = ({ plan }: CheckedStatement, outcome: StatementOu
 }
 
 const hasWord = (word: string): string => `lower(sql) GLOB '*[^a-z0-9_]${word}[^a-z0-9_]*'`
-/** Finds the keyword FAIL. The pattern excludes a leading quote, so the string 'fail' does not match. */
+/** An SQL condition that matches schema entries with the keyword FAIL. It does not match the string literal 'fail'. */
 const HAS_FAIL = "lower(sql) GLOB '*[^a-z0-9_'']fail[^a-z0-9_]*'"
 
 /**
@@ -53,7 +53,7 @@ export const DIFFERS_MARKER = 'dbcluster tried it with another result'
 /** Reads the data version. */
 export const READ_VERSION = 'SELECT application_id FROM pragma_application_id'
 
-/** A query that reads the data version. @param expected if given, the query fails with {@link CHANGED_MARKER} for any other version */
+/** Builds a query that reads the data version. If `expected` is given and the version differs, the query fails with {@link CHANGED_MARKER}. */
 export const checkVersion = (expected: number | undefined): RqliteStatement =>
   expected === undefined
     ? { sql: READ_VERSION }

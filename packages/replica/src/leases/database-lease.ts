@@ -3,11 +3,14 @@ import type { Held } from './core/holder.js'
 import { areSameVoters, type Basis, writerOf } from './core/types.js'
 import { noLease, type StandingLeases } from './standing-leases.js'
 
-/** How many lease periods a node waits for the writer's lease before the router must retry. Recalling other nodes' leases takes up to one period. */
+/**
+ * The timeout for acquiring the writer's lease, in lease periods. After a timeout, the router retries the request.
+ * The timeout must exceed one period, because recalling the leases of other nodes can last that long.
+ */
 const CLAIM_PERIODS = 3
 /** The longest wait for a lease after a commit. The limit is generous, because a timeout leaves the client with an unknown outcome. */
 const FENCE_LIMIT_MS = 10_000
-/** The backoff between a follower's lease requests, while the leader's node grants no lease. */
+/** How long a follower pauses before it requests a lease again. The pause grows with each unsuccessful request. */
 const FOLLOWER_PAUSES = { firstMs: 50, maxMs: 1_000 } as const
 
 /** The role in which a replica holds its lease. The role decides how the node verifies that its file has every acknowledged write. */
@@ -15,7 +18,7 @@ export type Role = 'leader' | 'follower' | 'asleep'
 
 /** The members of a database's Raft cluster. */
 export interface Members {
-  /** Changes when the database is replaced or recovered. */
+  /** An id of the Raft cluster. The id changes when the database is replaced or recovered. */
   readonly lineage: string
   /** The peer ids of the voters, sorted. */
   readonly voters: readonly string[]
@@ -23,15 +26,16 @@ export interface Members {
 
 /** The local replica, which this node believes to be the leader. Both methods throw if it is not the leader. */
 export interface Leader {
-  /** The members that the replica reported a moment ago. */
+  /** Returns the cluster's members, from a recent report of the replica. */
   members(): Promise<Members>
   /** Reads through Raft, so that the file has every committed write. @returns the voters as they are after that read */
   prove(): Promise<readonly string[]>
 }
 
 /**
- * This node's lease on one database, which lets it read the SQLite file without asking other nodes. To get the lease, the node has a
- * majority of the voters promise to let no other node write. It then checks once that its file has all acknowledged writes.
+ * This node's lease on one database. With the lease, the node may read the SQLite file without asking other nodes.
+ * Acquiring it has two steps. First, a majority of the voters promises to let no other node write.
+ * Second, the node checks once that its file has all acknowledged writes.
  */
 export class DatabaseLease {
   readonly #leases: StandingLeases
@@ -66,7 +70,7 @@ export class DatabaseLease {
     return this.#writes === 0 && this.basis('leader') !== undefined
   }
 
-  /** Returns how long the lease stays valid. Undefined unless this node holds it in `role`, and has verified that its file is up to date. */
+  /** Returns how long the lease stays valid. Returns undefined if this node has no lease in `role`, or has not verified that the file is current. */
   basis(role: Role): Basis | undefined {
     return this.#held(role) && this.#leases.basis(this.#name)
   }
@@ -81,8 +85,9 @@ export class DatabaseLease {
   }
 
   /**
-   * Requests a read lease from the leader's node, without waiting. Call it again to activate the lease once the file has the leader's data version.
-   * @param versionHere returns the data version of the local file, or undefined
+   * Requests a read lease from the leader's node, without waiting. The lease names a data version.
+   * A later call of this method activates the lease if the local file has that version.
+   * @param versionHere a function that returns the data version of the local file, or undefined
    */
   follow(grantor: string, members: Members, versionHere: () => number | undefined): void {
     const held = this.#leases.held(this.#name)
@@ -95,15 +100,15 @@ export class DatabaseLease {
     if (this.#mutexUsers > 0 || nowMs < this.#requestAtMs) return
     this.#requestAtMs = nowMs + backoffMs(this.#refusals, FOLLOWER_PAUSES)
     this.#refusals += 1
-    // The lease is for a data version that the file does not have, so request a new lease. Waiting for that version could take forever,
-    // because a write with an unknown outcome may already have replaced it.
+    // Give up a lease whose data version differs from the file's, and request a new one. The file may never have the lease's version,
+    // because a write with an unknown outcome may already have set a newer version.
     if (held !== undefined) this.end()
     this.#leases.dispatch({ type: 'wanted', name: this.#name, terms: { grantor, ...termsOf(members, grantor) } })
   }
 
   /**
-   * Gets a read lease on a sleeping database. Call it twice: the first call requests the lease, and the second verifies the file under that lease.
-   * @param prove verifies that the database sleeps and that the file has every write. It returns undefined if it cannot verify both
+   * Acquires a read lease on a sleeping database, in two calls. The first call requests the lease. The second verifies the file under that lease.
+   * @param prove a function that verifies that the database sleeps and that the file has every write. It returns undefined on failure
    */
   async sleep<Proof extends Members>(prove: () => Promise<Proof | undefined>): Promise<Proof | undefined> {
     const held = this.#leases.held(this.#name)
@@ -133,9 +138,9 @@ export class DatabaseLease {
   }
 
   /**
-   * Resolves when a committed write may be acknowledged. If this node lost the writer's lease during the commit, other nodes may now hold
-   * read leases on files that lack the write. This node then takes the writer's lease again, which ends those read leases.
-   * @param members returns the members that the local replica reports now
+   * Waits until a committed write may be acknowledged. If this node lost the writer's lease during the commit, it acquires the lease again.
+   * Doing so ends any read leases that other nodes got in the meantime, because their files may lack the write.
+   * @param members a function that returns the cluster's current members, as the local replica reports them
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
   async afterCommit(members: () => Promise<Members>): Promise<void> {
@@ -144,8 +149,8 @@ export class DatabaseLease {
   }
 
   /**
-   * Ends the leases of all nodes. Call it before each change of voters. A lease is safe only while the majority that granted it overlaps
-   * every current majority. That still holds after one voter is added or removed, but may not hold after a second change.
+   * Ends every node's lease on this database. Call this before each change of voters, so that no lease outlives two changes.
+   * After two changes, a new majority might include none of the voters that granted a lease, and could write despite that lease.
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
   async endEverywhere(members: Members): Promise<void> {
@@ -171,7 +176,7 @@ export class DatabaseLease {
       const members = await leader.members()
       if (!this.#leases.reachesMajority(members.voters)) throw noLease(this.#name)
       const id = await this.#leases.acquire(this.#name, termsOf(members, peerId), untilMs)
-      // Verify the file only if the lease is new. The same id means that the old lease has resumed after a gap in the heartbeats.
+      // Verify the file only for a new lease. An unchanged id means that missed heartbeats merely suspended the lease that was already verified.
       if (id !== this.#checked?.id && areSameVoters(await leader.prove(), members.voters))
         this.#checked = { id, role: 'leader' }
     }

@@ -6,16 +6,16 @@ import type { LeaseConfig } from './core/types.js'
 
 /** The lease settings that a node remembers across restarts. */
 export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs'> {
-  /** @deprecated Not used: all nodes take leases. */
+  /** An empty list. @deprecated Not used: all nodes take leases. */
   readonly confirmed: readonly string[]
   /** Writes the lease period to disk, unless one is stored already. The node calls this before its first lease message. The argument is ignored. */
   storeConfirmed(confirmed: readonly string[]): void
 }
 
 /**
- * Reads the stored lease period, and computes when all leases from before the node's restart will have expired (`startsAtMs`).
- * That wait is counted from this call, so make the call as soon as the node's previous process has certainly ended.
- * @param periodMs how long the response to one heartbeat keeps lease promises valid
+ * Reads the stored lease period and computes `startsAtMs`, the time by which all leases from before the node's restart have expired.
+ * A later call gives a later `startsAtMs`, so call this as soon as the node's previous process has certainly ended.
+ * @param periodMs the time for which one heartbeat response keeps leases valid
  */
 export const openLeaseMemory = async (file: string, periodMs: number, logger: Logger): Promise<LeaseMemory> => {
   const storedMs = await readLongestPeriodMs(file)
@@ -25,7 +25,7 @@ export const openLeaseMemory = async (file: string, periodMs: number, logger: Lo
       logger.warn('Could not store the period of the leases', { file, error: toDbClusterError(error).message }),
     )
   if (storedMs > 0 && storedMs < periodMs) await store()
-  // Do not create the file until leases are used. A node that is too new for its network (dormant) must leave its data directory unchanged.
+  // Create the file only on the first use of leases. A node whose release is too new for its network uses none, and must not change its files.
   const storeConfirmed = (): void => {
     if (storedMs === 0) void store()
   }

@@ -4,10 +4,7 @@ import type { Execution } from '../execution.js'
 import { type Reads, type RowsOutcome, read } from '../reads/read.js'
 import { readThroughRqlited } from './read-through-rqlited.js'
 
-/**
- * Runs reads that belong to a write or to an open transaction, at the leader.
- * @throws DbClusterError as {@link read} does; `NOT_LEADER`
- */
+/** Runs reads at the leader, on behalf of a write or an open transaction. @throws DbClusterError `NOT_LEADER`, or any error of {@link read} */
 export const readAtLeader = async (
   execution: Execution,
   consistency: 'weak' | 'strong',

@@ -28,8 +28,8 @@ const readPlain = async (execution: Execution, statements: readonly ReadStatemen
 }
 
 /**
- * Runs a client's reads. rqlited runs them one by one, so a write could come in between. To detect that, this function reads the data version
- * before and after them. It does the same with the schema, from which it has predicted the result columns.
+ * Runs a client's reads in rqlited. Throws if the data changes between two reads, which is possible because rqlited runs them one by one.
+ * Also throws if the schema changes meanwhile, because the result columns were predicted from the old schema.
  */
 const readExact = async (execution: Execution, checked: readonly CheckedStatement[]): Promise<RowsOutcome[]> => {
   const [texts] = await query(execution, [SCHEMA_TEXTS])
@@ -59,7 +59,7 @@ const readExact = async (execution: Execution, checked: readonly CheckedStatemen
   })
 }
 
-/** Rewrites a read for rqlited. SQL that rqlited does not support gets a retryable error, because a retry may be able to read the file directly. */
+/** Rewrites a read for rqlited. Throws a retryable error if rqlited cannot run the SQL, because a retry may be able to use the file instead. */
 const forRqlited = ({ dialect }: Execution, statement: CheckedStatement): CheckedStatement => {
   try {
     return dialect.rewrite(statement)

@@ -25,8 +25,8 @@ const KEPT_MAX_CHARS = 512 * 1024
 const COLUMN_CHARS = 128
 
 /**
- * Runs statements against the leader's schema: on the replica's file if possible, and otherwise on an empty copy of the database.
- * @param isChanged whether DDL statements will run, which requires the copy
+ * Returns a function that runs statements against the leader's schema. It uses the replica's file if possible, or else a copy without rows.
+ * @param isChanged true if the statements include DDL, which must run on the copy
  */
 export const schemaAtLeader =
   (execution: Execution, isChanged: boolean): SchemaSource =>
@@ -52,10 +52,10 @@ export const keptWithSchema = async <T>(execution: Execution, key: string, load:
 }
 
 /**
- * Predicts the result columns of a request's statements, taking earlier DDL statements of the request into account.
+ * Predicts the result columns of each statement in a request. A prediction reflects the DDL that precedes the statement in the request.
  * @param statements the statements in two forms: as the caller gave them, and as they are sent to rqlited
- * @param from statements before this index need no columns
- * @returns the descriptions by statement index. A DDL statement has a description only if the columns of later statements may depend on it
+ * @param from the index of the first statement that needs a prediction
+ * @returns the predictions by statement index. A DDL statement has an entry only if later predictions may depend on that statement
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
 export const resultColumns = async (

@@ -12,8 +12,8 @@ export const readStatement = (...read: Parameters<typeof boundRead>): ReadStatem
 }
 
 /**
- * Arranges the arguments of a read as SQLite takes them: named parameters by name, all others by position.
- * @throws DbClusterError `INVALID_VALUE` for arguments that do not fit
+ * Arranges the arguments of a read for SQLite: named parameters by name, all others by position.
+ * @throws DbClusterError `INVALID_VALUE` if the arguments do not fit the statement
  */
 const boundRead = (
   plan: StatementPlan,
@@ -21,8 +21,8 @@ const boundRead = (
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
 ): ReadStatement => {
   const { sql, values: typed } = withWholeTexts(plan, typedArguments(plan, args))
-  // `typed` may contain whole numbers that are marked as REAL. The reader accepts them, but its public type does not list them.
-  // Use a cast, because widening that type would break applications.
+  // The cast is safe: the reader also accepts whole numbers that are marked as REAL, although `SqlValue` does not include them.
+  // Adding them to that public type would break applications.
   const values = typed as readonly SqlValue[]
   const written = sql === plan.sql ? undefined : { writtenSql: plan.sql }
   const { names } = plan.parameters
@@ -35,7 +35,7 @@ const boundRead = (
 
 const hasNul = (value: SqlArgument | undefined): value is string => typeof value === 'string' && value.includes('\0')
 
-/** Binds texts that contain U+0000 as bytes, and converts them back to text in SQL. The reader's SQLite driver would cut a text off at U+0000. */
+/** Keeps the SQLite driver from cutting off text arguments at U+0000. Such a text is bound as bytes, and the SQL converts it back to text. */
 const withWholeTexts = (
   plan: StatementPlan,
   values: readonly SqlArgument[],

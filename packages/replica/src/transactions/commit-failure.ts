@@ -4,7 +4,7 @@ import { CHANGED_MARKER, changed, DIFFERS_MARKER } from '../entries/data-version
 import { explainFull } from '../entries/size-limit.js'
 import type { Execution } from '../execution.js'
 
-/** How long new transactions avoid the results of private views after a view has disagreed with rqlited. This lets the client's retry succeed. */
+/** How long new transactions get their write results from rqlited after a private view gave a wrong result. A retry on a view would fail again. */
 const DISTRUST_MS = 60_000
 
 /** Builds the client's error for a statement that succeeded in an open transaction, but failed when the commit ran it again. */
@@ -17,8 +17,8 @@ export const commitFailure = (execution: Execution, error: DbClusterError): DbCl
 }
 
 /**
- * Handles a write that behaved differently in rqlited than on the private view. That can happen because their SQLite versions may differ.
- * Marks the database's views as untrusted for `DISTRUST_MS`. @returns an error that tells the client to retry
+ * Builds a retryable error for a write whose result in rqlited differs from its result on the private view. Different SQLite versions can cause this.
+ * Also makes the database's new transactions get their write results from rqlited for `DISTRUST_MS`.
  */
 export const differs = ({ database }: Execution, cause: DbClusterError): DbClusterError => {
   database.distrustsViewsUntilMs = monotonicMs() + DISTRUST_MS

@@ -9,14 +9,13 @@ import { fileInUse } from '../reads/read.js'
 import { missingIndex } from './missing-index.js'
 
 /**
- * The fraction of the request's remaining time that SQL may run on a private view. The rest is for the real run in rqlited, which is faster.
- * After a timeout, the rest is used to look for a missing index to name in the error.
+ * The time limit for SQL on a private view, as a fraction of the request's remaining time. The rest is reserved for rqlited, which needs less.
+ * If the view times out, the node instead spends the reserve looking for a missing index to suggest in the error.
  */
 const TIME_SHARE = 0.8
 
-/** The steps to run on a private view, with their options. */
 interface ViewRun extends Pick<ViewJob, 'steps' | 'stopsAtFailure'>, Partial<Pick<ViewJob, 'limits'>> {
-  /** The statements to charge the execution times to, one for each step. @default the steps are not timed */
+  /** The statements on which to record how long each step ran, in the order of `steps`. @default the steps are not timed */
   readonly timed?: readonly Timed[]
 }
 
@@ -48,7 +47,10 @@ export const runOnView = async (
   }
 }
 
-/** Whether rqlited might not give the view's error. That applies to an import's ban on new tables, and to syntax errors if its SQLite is newer. */
+/**
+ * Whether a statement that failed on the view might still succeed in rqlited. There are two cases: the view refused a new table because of
+ * a pending import, or the view found a syntax error and has an older SQLite than rqlited.
+ */
 const isForRqlited = ({ dialect }: Execution, message: string): boolean =>
   mentionsSeal(message) ||
   (message.endsWith('syntax error') && isOlder(VIEW_ENGINE.version, dialect.engine().version ?? '0'))

@@ -17,11 +17,11 @@ export const tryProgram = async (rewriter: Rewriter): Promise<readonly Statement
   const { execution, options } = rewriter
   const outcomes = await runTrial(rewriter)
   if (outcomes === undefined || options.atomicity === 'batch' || firstFailure(outcomes) === undefined) return undefined
-  // If a single statement failed on a missing table or column, report that error and do not send the statement.
-  // Otherwise a migration could add what is missing in the meantime, and the statement would run with its duration untested.
+  // Report a missing table or column right away, without sending the statement to rqlited. The trial has not shown how long the statement runs.
+  // If it were sent, a concurrent migration could add the table or column, and the statement could then run without a time limit.
   if (options.atomicity === 'single') return outcomes.some(isForOtherSchema) ? outcomes : undefined
-  // The transaction failed in the trial. Report the failure without sending it to rqlited, because its remaining statements are untested.
-  // First read through Raft, to confirm that the failure was not caused by stale data.
+  // The transaction failed in the trial. Do not send it to rqlited, because the statements after the failure are untested.
+  // Before reporting the failure, read through Raft to confirm that the trial did not use stale data.
   await execution.database.leaseForWrite('strong', execution.deadline)
   return forCaller(rewriter, outcomes)
 }
@@ -35,7 +35,10 @@ export const tryGuesses = async (rewriter: Rewriter): Promise<readonly CheckedSt
   return rewriter.rewrite()
 }
 
-/** Repeats the trial until the rewriter's assumptions hold. @returns undefined if private views lack a needed feature, or if no attempts are left */
+/**
+ * Runs the write on a private view, and repeats that after each wrong guess of the rewriter.
+ * @returns the outcomes, or undefined if views cannot give a reliable result or the attempts are used up
+ */
 const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[] | undefined> => {
   const { execution, options } = rewriter
   const transaction = options.atomicity === 'transaction'
@@ -49,7 +52,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
       const outcomes = result.outcomes.map((outcome, at) => outcomeOnView(sent[at] as CheckedStatement, outcome))
       if (!learns(rewriter, sent, { outcomes, transaction })) return result.isEstimate ? undefined : outcomes
     } catch (error) {
-      // If the view's snapshot is gone, repeat the trial on newer data.
+      // `SQLITE_BUSY_SNAPSHOT` means that the state that the view was reading is no longer available. Retry with a new view.
       if (toDbClusterError(error).code !== 'SQLITE_BUSY_SNAPSHOT') throw error
     } finally {
       view?.close()
@@ -58,7 +61,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
   return undefined
 }
 
-/** Lets the rewriter learn from one failure only, because the first may have caused the rest. @returns whether it learned anything new */
+/** Corrects the rewriter's first wrong guess, and returns whether there was one. Ignores later failures, because that guess may have caused them. */
 const learns = (
   rewriter: Rewriter,
   sent: readonly CheckedStatement[],

@@ -69,7 +69,7 @@ export const runProgram = async (execution: Execution, program: Program): Promis
   }
 }
 
-/** Chooses the mode of the schema lock. The lock keeps ALTER and DROP from changing result columns that an uncommitted write has looked up. */
+/** Chooses the mode of the schema lock. A write looks up its result columns before it commits, and the lock blocks ALTER and DROP in between. */
 const schemaLockOf = ({ statements }: Program): LockMode | undefined => {
   if (statements.some(({ plan }) => plan.kind === 'ddl' && /^(?:ALTER|DROP (?:TABLE|VIEW))/.test(plan.verb)))
     return 'exclusive'

@@ -2,10 +2,7 @@ import { raftServerName } from '../security/raft-authority.js'
 import type { ReplicaSpec } from './replica-spec.js'
 import { securityFiles } from './security-files.js'
 
-/**
- * The rqlited arguments for authentication and TLS; empty if the spec has no `security`. Secrets are passed in files,
- * because every user of a machine can read the arguments of its processes.
- */
+/** Builds rqlited's arguments for authentication and TLS, if configured. Secrets go in files, because any local user can read process arguments. */
 export const securityArguments = (spec: ReplicaSpec): readonly string[] => {
   const { security, clusterId, directory } = spec
   if (security === undefined) return []

@@ -13,6 +13,7 @@ export interface Address {
 }
 
 /**
+ * The result of connecting to a Raft port.
  * - `up`: the expected process listens on the port
  * - `silent`: a process accepted the connection, but did not identify itself in time
  * - `absent`: no process listens on the port, or the wrong process does
@@ -20,8 +21,8 @@ export interface Address {
 export type DialOutcome = 'up' | 'silent' | 'absent'
 
 /**
- * Connects to a Raft port. Also checks the listener's certificate, because another database may have taken over the port.
- * @param sibling any replica of the expected database. If omitted, any listening process counts as `up`
+ * Tests whether a replica listens on a Raft port. Checks the listener's certificate, because another database may have taken over the port.
+ * @param sibling the spec of any replica of the expected database, for the certificate check. Without it, any listener counts as `up`
  */
 export const dial = async (to: Address, sibling?: ReplicaSpec, limitMs = DIAL_LIMIT_MS): Promise<DialOutcome> => {
   const signal = AbortSignal.timeout(limitMs)

@@ -1,9 +1,9 @@
 import { significantTokens, tokenAt } from '../lexer.js'
 
 /*
- * In rewritten DDL that is stored in the schema, an SQL comment precedes each piece of generated text. It records the number of tokens in the
- * piece, and the original text that the piece replaced. The user's table and column names stay outside these comments, so that
- * ALTER TABLE can rename them.
+ * This file marks rewritten DDL, so that the original can be restored from the schema. An SQL comment precedes each piece of generated SQL.
+ * The comment contains the piece's token count and the original text.
+ * Table and column names stay outside the comments, so that ALTER TABLE can rename them.
  */
 
 const OPENING = '/*dbcluster '

@@ -79,7 +79,7 @@ const printAll = async (
   reportFailures(errors, done)
 }
 
-/** The mode `box` buffers rows to compute the column widths. After this many rows, it prints them and begins a new box. */
+/** The output mode `box` prints a table whenever at least this many rows are buffered. It buffers rows to compute the column widths. */
 const BOX_MAX_ROWS = 1_000
 
 /** Prints the rows of many databases as one result. */

@@ -33,7 +33,7 @@ interface ShellOptions extends ConnectionOptions {
 /** The maximum length of `--idempotency-key`. The shell appends the number of each write, and the whole key must fit in 256 characters. */
 const KEY_MAX_CHARS = 200
 
-/** The exit code if all writes succeeded, but rows are missing from the output: a retried write that was already applied cannot return its rows. */
+/** The exit code for a run that succeeded but has incomplete output. This happens when a retried write was already applied, and so returns no rows. */
 const LOST_ROWS_EXIT_CODE = 2
 
 /** `dbcluster db shell`: runs SQL from a prompt, from the arguments, or from a pipe. */

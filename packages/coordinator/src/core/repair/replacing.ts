@@ -16,15 +16,15 @@ import type { Repair } from '../replica/watch.js'
  */
 
 /**
- * The time limit of each phase of a replacement. The limits are generous, because no caller is waiting. The phase `shortening` truncates
- * the Raft log, so that the new replica catches up faster. Waiting longer than its limit would save no time.
+ * The time limit of each phase of replacing a replica. Most limits are generous, because no client is waiting.
+ * The limit of `shortening` is tight, because that phase truncates the Raft log only to save the new replica time.
  */
 const PHASE_MS = { asking: 4_000, starting: 25_000, shortening: 5_000, joining: 30_000 } as const
 /** How often the leader's node repeats its request to the newcomer's node, in case a message is lost. */
 const AGAIN_MS = 1_000
 /** The shortest pause between two attempts to connect to the new replica. The pause grows as the repair goes on, up to `AGAIN_MS`. */
 const DIAL_MS = 25
-/** The pause before asking again for a host for the new replica, if the best-placed node has declined as busy. Nodes are busy only briefly. */
+/** The pause before requesting offers again when the best node for the new replica is busy. It is short, because nodes are busy only briefly. */
 const BUSY_PAUSE_MS = 200
 const BUSY_TRIES = 25
 const RETRY_MS = { firstMs: 2_000, maxMs: 60_000 } as const
@@ -50,7 +50,7 @@ export const seekNewcomer = (pass: ReconcileContext, { voters, wanted }: RepairF
       asked: asked.map((peerId) => context.labelOf(peerId)),
     })
   const { name, clusterId } = saved
-  // Unlike `send`, `emit` delays the message until the placement is published. The receivers need the placement to offer an unused address.
+  // Use `emit`, not `send`, so that the placement is published first. The receivers need the placement to offer an address that no replica uses.
   for (const to of asked)
     pass.emit({ type: 'send', to, message: { type: 'NODE_REPLACEMENT_NEEDED', name, clusterId, repairId, record } })
 }
@@ -86,8 +86,8 @@ export const onLogShortened = (pass: ReconcileContext): void => {
 }
 
 /**
- * Asks the newcomer's node to start the replica or, with `joins`, to join the cluster. The request repeats until Raft lists the
- * newcomer as a voter.
+ * Asks the chosen node to start the new replica. If `joins` is true, asks for the replica to join the cluster.
+ * The request is repeated until Raft lists the new replica as a voter.
  */
 export const instruct = (pass: ReconcileContext, joins: boolean): void => {
   const { repair } = pass.replica.watch
@@ -121,7 +121,7 @@ export const hasJoined = (pass: ReconcileContext, voters: readonly VoterStanding
   return true
 }
 
-/** Handles the timeout of a phase. In the phase `starting`, also asks the chosen node to start the newcomer, and dials its Raft port. */
+/** Advances a replacement when a timer is due. Ends a phase that has timed out, or retries starting the new replica and connecting to it. */
 export const continueRepair = (pass: ReconcileContext): boolean => {
   const { repair } = pass.replica.watch
   if (repair === undefined) return false
@@ -142,11 +142,11 @@ export const continueRepair = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Abandons the replacement. If the new replica may already be joining, it keeps running. The next poll shows whether it became a voter. */
+/** Abandons the replacement. A new replica that was already asked to join keeps running, and the next poll of Raft shows whether it joined. */
 export const abandonRepair = (pass: ReconcileContext, reason: string): void => {
   const { repair } = pass.replica.watch
   if (repair === undefined) return
-  // Cancel the new replica unless it was asked to join. Otherwise it would count against its node's `max_awake` until the database wakes again.
+  // Cancel a new replica that was not yet asked to join. If left running, it would count against `max_awake` until the database's next wake.
   if (repair.newcomer !== undefined && repair.phase !== 'joining') cancel(pass, repair.newcomer)
   pass.log('info', 'A replacement was cancelled', { reason })
   pass.watch({ repair: undefined })

@@ -35,8 +35,8 @@ export const readFenced = async (
 ): Promise<FencedOutcome> => {
   if (version === undefined) return readWithVersion(execution, 'strong', reads)
   const read = await readWithVersion(execution, 'weak', reads)
-  // Read the version again through Raft, which waits until any running batch has ended. A batch changes the version only at its end,
-  // so the read above may have seen some of the batch's writes together with the old version.
+  // Check the version again, because the read above may have seen part of another client's batch: a batch sets the version only at its end.
+  // This second read goes through Raft, so it waits until any running batch has ended.
   const latest = hasWriteLock ? read : await readWithVersion(execution, 'strong', [])
   if (read.version !== version || latest.version !== version) throw changed()
   return read

@@ -9,7 +9,7 @@ const QUARANTINE = 'quarantine'
 
 /**
  * Moves a replica's directory into quarantine. Nothing is deleted.
- * @param last a record to save in the directory. It holds the replica's last state for `RemovedReplicas`, or says that the replica was replaced
+ * @param last the note to save in the directory: either the replica's last state, or a mark that the replica was replaced
  * @returns the new path; undefined if there was no directory
  */
 export const setAside = async (

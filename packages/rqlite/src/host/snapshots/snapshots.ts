@@ -19,7 +19,7 @@ import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotOutcome, type Snap
 import { checkRoomForSnapshot, type SnapshotOf, takeSnapshot } from './take-snapshot.js'
 
 /**
- * Calls `take` unless the snapshot would invalidate a private view of the SQLite file. With `isRequired`, calls `take` anyway after a short wait.
+ * Runs the snapshot function `take`, unless a snapshot would invalidate an open private view. With `isRequired`, runs it anyway after a short wait.
  * @returns whether `take` was called
  */
 export type BetweenViews = (path: string, isRequired: boolean, take: () => Promise<void>) => Promise<boolean>
@@ -34,11 +34,11 @@ export interface SnapshotsInit {
   readonly releaseFile: (path: string) => Promise<unknown>
   /** Coordinates snapshots with open private views. @default there are no views */
   readonly betweenViews?: BetweenViews
-  /** Returns an index of a replica's Raft log. All later entries must be kept, because the history still needs them. @default it needs none */
+  /** Returns the Raft log index after which all entries must be kept, because the history has yet to archive them. @default it needs none */
   readonly heldAfter?: (name: string) => number | undefined
   /**
-   * Called when a replica cannot take snapshots: an interrupted snapshot must be followed by a full one, but the disk has no room for that.
-   * The callback can resolve this by restarting the replica, which undoes the interrupted snapshot.
+   * Called when the disk has no room for the full snapshot that must follow an interrupted snapshot.
+   * The callback can restart the replica. A restart undoes the interrupted snapshot, so that the replica can take snapshots again.
    */
   readonly onStuck?: (name: string) => void
 }
@@ -63,8 +63,8 @@ const STATUS_LIMIT_MS = 2_000
 const READ_GRACE_MS = 1_000
 
 /**
- * Whether the newest committed log entry may be a membership change. If so, do not request a snapshot, because Raft would refuse it.
- * By then rqlited would have emptied its write-ahead log, which forces the next snapshot to copy the whole database.
+ * Whether the newest committed log entry may be a membership change. Raft refuses a snapshot in that state, so do not request one.
+ * Even a refused request empties rqlited's write-ahead log, and the next snapshot must then copy the whole database.
  */
 export const isChangeOfMembersLast = ({ fsmIndex, commitIndex }: RaftView): boolean => fsmIndex < commitIndex
 
@@ -126,8 +126,8 @@ export class Snapshots {
   }
 
   /**
-   * Prepares a copy of an existing snapshot, to fall back on if a power cut damages the next one. Copying during the next snapshot would make
-   * new private views wait, so it is done beforehand. Errors are ignored here, because taking the snapshot reports them.
+   * Copies an existing snapshot as a fallback, in case a power cut damages the next snapshot. This runs in advance, because new private views
+   * must wait while a snapshot is being taken. Errors are ignored here, because the next snapshot reports them.
    */
   async #prepareWayBack({ name, directory }: SnapshotSubject, isCutNeeded = false): Promise<void> {
     const { capabilities, logger } = this.#init
@@ -167,18 +167,18 @@ export class Snapshots {
   }
 
   /**
-   * Takes a snapshot and truncates the log, so that Raft sends a new replica the snapshot. Otherwise the new replica would replay the whole log.
-   * During that replay it would know only outdated members, and could not vote for the current ones.
+   * Takes a snapshot and truncates the log, so that a new replica receives the snapshot instead of replaying the whole log.
+   * A replica that is replaying old entries knows only the cluster's former members, so it cannot vote for a current member.
    */
   async takeForNewcomer(subject: SnapshotSubject): Promise<void> {
     const { lastLogIndex } = await subject.client.status()
-    // Keep many extra entries, so that concurrent writes cannot make the truncation remove entries that the history still needs.
-    // The extra entries do no harm: Raft sends the snapshot as soon as the log lacks its first entry.
+    // Keep a margin of extra entries. Without it, concurrent writes could push entries that the history still needs out of the kept range.
+    // Removing just entry 1 is enough to make Raft send the snapshot, so a large margin does no harm.
     const margin = Math.floor((this.#init.heldAfter?.(subject.name) ?? 0) / 2)
     const take = (): Promise<boolean> => this.take(subject, Math.max(NEWCOMER.trailingEntries, margin))
     if (lastLogIndex < NEWCOMER.worthFrom || !(await take())) return
-    // If the log still begins at entry 1, it was kept for recovery from a power cut, which replays it on a copy of an older snapshot.
-    // Replace that copy with one of the new snapshot, and try again.
+    // Stop if the log was truncated. If it was not, the fallback copy for power cuts is an old snapshot that still needs the log entries.
+    // In that case, renew the fallback copy and try again.
     if ((await LiveRaftLog.read(subject.directory, (log) => log.indexAt(0)).catch(() => 1)) > 1) return
     await this.#prepareWayBack(subject, true)
     await take()
@@ -194,7 +194,7 @@ export class Snapshots {
     )
   }
 
-  /** Frees disk space by deleting the fallback copies that protect against a power cut. Keeps a copy if a snapshot needs it right now. */
+  /** Frees disk space by deleting the snapshot copies that are kept in case of a power cut. Skips copies that a snapshot in progress needs. */
   freeWaysBack(replicas: Iterable<{ readonly spec: { readonly directory: string } }>): void {
     for (const { spec } of replicas) void dropCopy(spec.directory).catch(() => undefined)
   }
@@ -211,7 +211,7 @@ export class Snapshots {
 
   /**
    * Takes snapshots for as long as the replica runs, unless this version of rqlited takes them by itself.
-   * @param exclusively runs the work while no other task uses this replica
+   * @param exclusively a function that runs `work` while no other task uses this replica
    */
   keep(
     subject: SnapshotSubject,
@@ -239,9 +239,9 @@ export class Snapshots {
 }
 
 /**
- * Whether the voters have changed since the snapshot on disk. That can be true right after a snapshot request, because rqlite 10 skips
- * incremental snapshots while its WAL is empty. The caller then takes a full snapshot. It cannot use a dummy write to fill the WAL,
- * because neither a follower nor a database that is falling asleep can write.
+ * Whether the snapshot on disk lacks a change of voters. If so, the caller takes a full snapshot.
+ * An incremental snapshot is not enough, because rqlite 10 skips it while the WAL is empty.
+ * Filling the WAL with a dummy write is no option: followers cannot write, and neither can a database that is falling asleep.
  */
 const hasSkippedVoters = async (directory: string, { fsmIndex }: RaftView): Promise<boolean> => {
   const index = (await snapshotIndexOnDisk(directory)) ?? 0
