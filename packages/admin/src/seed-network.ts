@@ -1,9 +1,9 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
 /*
- * The length of the network prefix in the id of a seed file, which has 32 hex digits. When a database is restored under its own name,
- * this prefix records which network made the backup. The seed id is used for this because it is already part of the database's metadata.
- * A separate field would be refused by older nodes.
+ * How many of the 32 hex digits in a seed file's id can identify a network. When a database is restored under its own name,
+ * these leading digits record which network made the backup.
+ * The seed id carries this fact because older nodes would refuse a new field in the database's metadata.
  */
 const NETWORK_CHARS = 12
 
@@ -11,7 +11,7 @@ const NETWORK_CHARS = 12
 export const withNetwork = (seed: string, network: string | undefined): string =>
   network === undefined ? seed : network.slice(0, NETWORK_CHARS) + seed.slice(NETWORK_CHARS)
 
-/** Whether a database was created from the seed file with this id. Ignores the first digits of the id, which may identify a network. */
+/** Whether a database was created from the seed file with this id. The first digits are not compared, because `withNetwork` may replace them. */
 export const hasSeed = ({ decree }: DatabaseRecord, seed: string): boolean =>
   decree.seed?.slice(NETWORK_CHARS) === seed.slice(NETWORK_CHARS)
 

@@ -31,7 +31,7 @@ export const IDLE_MS = 60_000
 const IDLE_POLLS = 12
 /** The records of ended jobs are kept for a day. If there are more than `perApp` or `perNode` records, the oldest are deleted sooner. */
 const KEPT = { ms: 24 * 3_600_000, perApp: 256, perNode: 10_000 } as const
-/** The errors that nodes and clients retry. If a job's first response is such an error, the runner forgets the job, so the retry can reuse its id. */
+/** The error codes that callers retry. A job that fails with one before its first response is forgotten, so that the retry can reuse the job id. */
 const RETRIED_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NOT_LEADER', 'NO_LEADER', 'DATABASE_UNAVAILABLE'])
 
 /** Settings and collaborators of a {@link JobRunner}. */
@@ -51,15 +51,15 @@ export interface JobRunnerInit {
   readonly idleMs?: number
 }
 
-/** The fields that identify the job of a request. */
+/** The id of a job, and what the job works on. */
 export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest' | 'generation'>
 
-/** Who started a job, for the audit log. `part` says whose limit of concurrent jobs applies within the app: one database's, or the admins'. */
+/** Who started a job. `part` names the quota of concurrent jobs that applies within the app. The other fields go to the audit log. */
 type JobCaller = Omit<JobRecord['audit'], 'action'> & Pick<Holder, 'part'>
 
 /** Admits, runs and cancels the jobs of a node. Each job's outcome is stored and written to the audit log once. */
 export class JobRunner {
-  /** Throttles the file parts that this node forwards for jobs on other nodes. */
+  /** Limits the speed of uploads and downloads that this node relays for jobs on other nodes. */
   readonly forwardThrottle: Throttle
   readonly #init: JobRunnerInit
   readonly #store: JobStore | undefined
@@ -77,7 +77,7 @@ export class JobRunner {
     this.#timer = setInterval(() => this.#cleanUp(idleMs), idleMs / IDLE_POLLS).unref()
   }
 
-  /** Loads the jobs from before a restart. No job resumes: an interrupted job fails, unless the metadata shows that it created its database. */
+  /** Loads the stored jobs at startup. An interrupted job is not resumed. It succeeds if its database was created, and fails otherwise. */
   async load(metadata: Pick<Coordinator, 'record'>): Promise<void> {
     for (const record of (await this.#store?.load()) ?? []) {
       const job = this.#add(record)
@@ -120,7 +120,7 @@ export class JobRunner {
     return [...this.#jobs.values()].map(({ info }) => info)
   }
 
-  /** Cancels the jobs of an erased database (`generation` and older), and deletes their files and records. A record's messages may contain row data. */
+  /** Cancels an erased database's jobs, up to `generation`. Also deletes their files and records, because even a stored message may quote rows. */
   async erase({
     app,
     database,
@@ -136,7 +136,7 @@ export class JobRunner {
     }
   }
 
-  /** Tells the jobs that the node is stopping. Call it before the coordinator stops, or jobs would take its shutdown errors for a rejection by vote. */
+  /** Tells the jobs that the node is stopping. Call it before stopping the coordinator, or a job could mistake the shutdown for a lost vote. */
   drain(): void {
     this.#stopping.abort(interrupted())
   }
@@ -203,8 +203,8 @@ export class JobRunner {
   #unexpected({ info, record }: Job, { message, stack, cause }: DbClusterError): ErrorBody {
     const about = { job: info.job, request_id: record.audit.requestId, error: message, stack }
     this.#init.logger.error('A job failed unexpectedly', about)
-    // An error about a lack of resources, such as disk space, tells the client to retry. Do not return one if `intent` is set,
-    // because the job may then have changed a database already.
+    // Report a shortage, such as a full disk, only if the job cannot have changed a database yet (it has no `intent`).
+    // A shortage error tells the client to retry, and a retry is unsafe after a change.
     const shortage = record.intent === undefined ? shortageOf(cause) : undefined
     if (shortage !== undefined) return shortage
     const hint = 'report it with the id of the job; the log of the node has the cause'
@@ -240,7 +240,7 @@ export class JobRunner {
       const count = (counts.get(app) ?? 0) + 1
       counts.set(app, count)
       const isOld = Date.parse(ended_at ?? '') < keptSinceMs || count > KEPT.perApp
-      // Keep an old record while its caller still sends requests, because the caller may retry. Beyond `KEPT.perNode` records, delete it anyway.
+      // An expired record stays while the job's caller is active and may retry. Only the hard limit `KEPT.perNode` overrides this rule.
       if (newer >= KEPT.perNode || (isOld && job.idleMs > idleMs)) void this.#forget(job)
     }
   }

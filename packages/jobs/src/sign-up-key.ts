@@ -27,10 +27,10 @@ export const checkKey = (node: KeyComponents, { app }: Principal, key: NonNullab
 }
 
 /**
- * Creates the API key that a sign-up requests for its database. If the database already existed, the request gets a key only if it names an
- * `owner`. Without an owner, the caller could be another customer who chose the same database name.
- * Do not await between checking the database and this call, because the key binds to whichever database has the name at that moment.
- * @throws DbClusterError `OUTCOME_UNKNOWN` if the key fails after this request has created the database; otherwise the key's own error
+ * Creates the API key for the database of a `create` request. If the database already existed, the request must name an `owner` to get a key.
+ * Otherwise another customer could gain access by choosing the same database name.
+ * Call this right after checking the database, with no `await` in between. During a wait, a different database could get the name.
+ * @throws DbClusterError the error from creating the key, or `OUTCOME_UNKNOWN` if this request has already created the database
  */
 export const keyOfSignUp = async (
   node: SignUpKeyComponents,

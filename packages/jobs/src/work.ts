@@ -3,9 +3,9 @@ import type { JobKind, Operation, TransferStatus } from '@dbcluster/protocol'
 /** The progress of a job, or its result. */
 export type Stage = Omit<TransferStatus, 'transfer' | 'job'>
 
-/** What a job saves before it creates a database from a file. After a restart, the node compares it with the metadata to learn the outcome. */
+/** A job's note on disk that it is about to create a database. After a restart, the node uses the note to check whether the job succeeded. */
 export interface Intent {
-  /** The generation of the target name before the install; 0 if the name was never used. */
+  /** The generation that the target database had before the job; 0 if no database ever had that name. */
   readonly generation: number
   readonly result: Stage
 }

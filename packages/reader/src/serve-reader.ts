@@ -54,8 +54,8 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
     const response = read(job)
     if (performance.now() - startedMs <= SLOW_READ_MS) return response
     isBehindSlowRead = true
-    // Skip the remaining reads that arrived together with this slow one, so that the pool can give them to another process.
-    // The channel handles those reads synchronously, so this microtask resets the flag only after the last of them.
+    // While the flag is set, the reads that arrived together with this slow read are skipped. The pool can give them to another process.
+    // A microtask clears the flag at the right moment, because the channel delivers all of those reads synchronously.
     queueMicrotask(() => {
       isBehindSlowRead = false
     })

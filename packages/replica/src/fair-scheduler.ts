@@ -14,17 +14,17 @@ interface Slot {
 }
 
 /**
- * Shares this node's replicas among callers, round robin, so that a caller with hundreds of requests cannot starve the others.
- * A new caller waits only for the running requests, and for one request of each other caller.
- * While only one caller is active, its requests never wait. The queues need no limit, because the node limits the requests that it admits.
+ * Starts the requests of different callers in turns, so that a caller with hundreds of requests cannot starve the others.
+ * A new caller waits at most for the running requests, plus one request per other caller. A caller without competition never waits.
+ * The queues have no size limit, because the node already limits how many requests it admits.
  */
 export class FairScheduler {
   readonly #nowMs: () => number
-  /** Slots that are younger than {@link BUSY_MS}, oldest first. */
+  /** The occupied slots, oldest first. A slot is freed when its request ends, or after {@link BUSY_MS}. */
   readonly #busy = new Set<Slot>()
   /** The queue of waiting requests for each caller. The first caller in the map gets the next free slot. */
   readonly #waiting = new Map<string, Set<() => void>>()
-  /** `#last` is the latest request. `#lastOther` is the latest request of any other caller. Together they show whether a caller is alone. */
+  /** The latest request (`#last`), and the latest one from a different caller (`#lastOther`). They show whether several callers are active. */
   #last: Slot | undefined
   #lastOther: Slot | undefined
   #timer: NodeJS.Timeout | undefined
@@ -48,7 +48,7 @@ export class FairScheduler {
     }
   }
 
-  /** Records a request. @returns whether no other caller is active */
+  /** Records that `caller` has sent a request. @returns true if it is the only active caller */
   #notice(caller: string): boolean {
     const nowMs = this.#nowMs()
     if (this.#last !== undefined && this.#last.caller !== caller) this.#lastOther = this.#last
@@ -59,7 +59,7 @@ export class FairScheduler {
   #mayStart(caller: string): boolean {
     if (this.#waiting.has(caller)) return false
     if (this.#busy.size < SLOTS && this.#waiting.size === 0) return true
-    // A caller below its fair share starts at once, even if no slot is free. Another caller may have taken all slots while it had no competition.
+    // Start even without a free slot if this caller uses less than its fair share. An earlier caller may have filled all slots while running alone.
     const busy = Array.from(this.#busy, (slot) => slot.caller)
     const callers = new Set([...busy, ...this.#waiting.keys(), caller]).size
     return busy.filter((other) => other === caller).length < Math.floor(SLOTS / callers)

@@ -14,7 +14,7 @@ const UNUSED_MS = 10 * 60_000
 interface Entry {
   readonly database: LocalDatabase
   usedAtMs: number
-  /** The last known record of the database. It is compared with a new record to detect changed settings, which the current leases do not reflect. */
+  /** The last known metadata record of the database. `onRecordChanged` uses it to detect a changed setting that requires new leases. */
   record: DatabaseRecord | undefined
 }
 
@@ -57,17 +57,17 @@ export class LocalDatabases {
   }
 
   /**
-   * Converts Raft log entries into history records. It omits trial writes, and adds each write's outcome if this node remembers it.
-   * It waits up to 1 s for outcomes that rqlited has not reported yet. Calling it again for the same entries gives the same outcomes.
-   * @param _name unused, because outcomes are found by ids that are unique across all databases, including deleted ones
+   * Converts Raft log entries into history records, omitting trial writes. A record includes the write's outcome if this node remembers the outcome.
+   * Waits up to 1 s for outcomes that rqlited has not reported yet. Repeated calls return the same outcomes.
+   * @param _name the database name. It is unused, because the ids of writes are unique across all databases, including deleted ones
    */
   annotate(_name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
     return this.#notebook.annotate(entries)
   }
 
   /**
-   * Ends a database's leases if its new record shows that it was deleted, replaced or recovered. A change of the setting `integerArguments`
-   * revokes only the leases of the serving processes, which would otherwise keep using the old value.
+   * Ends the leases that a metadata change has made invalid. All leases end if the database was deleted, replaced or recovered.
+   * If the setting `integerArguments` has changed, only the serving processes lose their leases. They would otherwise keep using the old value.
    */
   onRecordChanged({ name }: DatabaseRecord): void {
     const [entry, record] = [this.#entries.get(name), this.#components.coordinator.database(name)]
@@ -78,18 +78,18 @@ export class LocalDatabases {
     entry.database.changes.announce()
   }
 
-  /** Called when the node `peerId` is lost. The live queries of all databases with a replica there must then check their leases again. */
+  /** Makes live queries recheck their leases after contact with the node `peerId` is lost. Affects only databases with a replica on that node. */
   announceLossOf(peerId: string): void {
     for (const { database, record } of this.#entries.values())
       if (record !== undefined && holdersOf(record).includes(peerId)) database.changes.announce()
   }
 
-  /** Gives up all leases of this node, so that writes on other nodes need not wait for them to expire. */
+  /** Gives up all leases of this node, so that other nodes can write without waiting for the leases to expire. */
   endLeases(): void {
     for (const { database } of this.#entries.values()) database.leases.standing.end()
   }
 
-  /** Releases the database that has this file, as {@link LocalDatabase.release} does. */
+  /** Ends the leases on the SQLite file at `path`, and waits until no task uses the file. See {@link LocalDatabase.release}. */
   async release(path: string): Promise<void> {
     for (const { database } of this.#entries.values()) if (database.path === path) return database.release()
   }

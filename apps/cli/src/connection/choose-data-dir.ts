@@ -17,8 +17,8 @@ export interface Environment {
 }
 
 /**
- * Chooses the node that a command connects to, and returns its data directory. The order is: `--data-dir`, `./data` if it has
- * keys, the cluster of `npm start`, the system service.
+ * Returns the data directory of the node that a command should connect to. The first available choice wins:
+ * (1) `--data-dir`, (2) `./data` if it contains keys, (3) a cluster started by `npm start`, (4) the system service.
  * @throws DbClusterError `NODE_UNREACHABLE` if no node is found, `INVALID_REQUEST` if `npm start` runs several clusters
  */
 export const chooseDataDir = async (
@@ -47,7 +47,7 @@ export const chooseDataDir = async (
   })
 }
 
-/** Returns the data directory of the first running node. If none runs, returns that of the first node, so that the connection error can name it. */
+/** Returns the data directory of a running node. If no node runs, falls back to the first node, so that the connection error can show a path. */
 const runningNode = async ({ nodes }: ClusterFile): Promise<string> => {
   const dataDirs = nodes.map(({ data_dir }) => data_dir)
   for (const dataDir of dataDirs) if ((await ownerOf(dataDir)) !== undefined) return dataDir

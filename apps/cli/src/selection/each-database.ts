@@ -47,8 +47,8 @@ export const eachDatabase = async <T extends { readonly error?: DbClusterError }
 const CHANGES_AT_ONCE = 3
 
 /**
- * Calls `change` for each database. If a call fails, this continues with the other databases and sets the exit code to 1.
- * @param change changes one database, and returns the line to print
+ * Calls `change` for each database. A failed call sets the exit code to 1, but does not stop the other calls.
+ * @param change the function that changes one database and returns the line to print
  */
 export const changeEach = async (
   names: readonly string[],
@@ -80,7 +80,7 @@ export const changeEach = async (
   )
 }
 
-/** If there are errors, prints how many databases have failed and one hint for each error code, and sets the exit code to 1. */
+/** Prints the number of failed databases and one hint per error code. Sets the exit code to 1. Does nothing if `errors` is empty. */
 export const reportFailures = (errors: readonly DbClusterError[], total: number): void => {
   if (errors.length === 0) return
   const hints = new Map(

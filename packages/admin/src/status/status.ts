@@ -40,14 +40,14 @@ interface StatusComponents
   readonly databases: LocalDatabases
 }
 
-/** How often to poll the status of a database that is still `waking`. Its replicas do not all become ready at the same moment. */
+/** After a wake, the status is polled up to `polls` times until it is no longer `waking`. Some replicas need longer to start than others. */
 const SETTLE = { polls: 40, pauseMs: 50 } as const
 /** Time limit for other nodes to report all their replicas, with their sizes on disk. */
 const INVENTORY_WITHIN_MS = 5_000
 
 /**
- * The status of one database, from the metadata and from the nodes that hold its replicas. For a forwarded request, a node reports
- * only its own replica.
+ * Returns the status of one database. It combines the metadata with reports from the nodes that have a replica.
+ * If another node forwarded the request, the result lists only this node's replica.
  */
 export const databaseStatus = async (
   node: StatusComponents,
@@ -70,7 +70,7 @@ export const databaseStatus = async (
     const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
     if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
     const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
-    // A node with a newer placement may respond without listing its replica. In that case, take the replica's status from the metadata.
+    // A node omits its replica from the response if it knows that the replica has been removed. Fall back to the status in our metadata.
     const known = answers.has(peerId) ? { status: toldCondition(record, peerId) } : {}
     return { ...unreachableReplica(peerId), ...assigned, ...known, ...reported }
   })
@@ -101,7 +101,7 @@ const ownAddress = ({ decree, replicas }: DatabaseRecord, replica: ReplicaAssign
   return (state?.clusterId === decree.clusterId ? state.address : undefined) ?? replica
 }
 
-/** Puts a database to sleep or wakes it, and returns the database's status. The first node with a working replica does the work. */
+/** Puts a database to sleep or wakes it, and returns its status. Forwards the request if this node has no working replica. */
 export const sleepOrWake = async (
   node: StatusComponents,
   context: RequestContext,
@@ -131,8 +131,8 @@ export const sleepOrWake = async (
 }
 
 /**
- * The databases of one app, or of all apps, from the metadata and from one request to each node with replicas. For a forwarded
- * request, a node reports only its own replicas.
+ * Lists the status of the databases of one app, or of all apps. It combines the metadata with one report from each node that has replicas.
+ * If another node forwarded the request, the result lists only this node's replicas.
  */
 export const inventory = async (
   node: StatusComponents,
@@ -145,7 +145,7 @@ export const inventory = async (
     request.names === undefined
       ? await selectionFor(network, context.principal, request).read(coordinator)
       : { items: request.names.flatMap((name) => coordinator.database(name) ?? []), paged: {} }
-  // Tell the other nodes which databases to report, because their metadata may differ from ours. If the list is too long, send only the app.
+  // Send the database names, because another node's metadata could select a different page. If there are too many names, filter only by app.
   const names = isPage && records.length <= LIMITS.databasesPerPage ? records.map(({ name }) => name) : undefined
   const operation = names ? { op: request.op, names } : { op: request.op, ...(request.app && { app: request.app }) }
   const holders = new Set(records.flatMap(holdersOf))
@@ -178,7 +178,6 @@ export const inventory = async (
   }
 }
 
-/** The condition and the activity of this node's replica. */
 const ownReplica = async (
   { coordinator, network, sizes, gates, databases }: StatusComponents,
   record: DatabaseRecord,
@@ -197,7 +196,6 @@ const ownReplica = async (
   }
 }
 
-/** A replica whose node did not answer. */
 const unreachableReplica = (peerId: string): ReplicaActivity => ({
   peer_id: peerId,
   status: 'unreachable',

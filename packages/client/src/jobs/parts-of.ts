@@ -1,6 +1,6 @@
 import { LIMITS } from '@dbcluster/protocol/client'
 
-/** The content of a file. A string is SQL text. */
+/** The content of a file to upload. A string is treated as SQL text, not as a path. */
 export type FileSource =
   | string
   | Uint8Array
@@ -9,7 +9,7 @@ export type FileSource =
   | ReadableStream<Uint8Array>
   | AsyncIterable<Uint8Array>
 
-/** Splits a file into parts of equal size. The last part is shorter, and may be empty. @param onChunk is called whenever the source yields */
+/** Splits a file into parts of equal size. The last part is shorter, and may be empty. Calls `onChunk` for each chunk read from `source`. */
 export async function* partsOf(
   source: FileSource,
   onChunk?: () => void,

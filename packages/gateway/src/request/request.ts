@@ -3,10 +3,10 @@ import type { Readable } from 'node:stream'
 /** Reads a header by its name in lower case. */
 export type RequestHeaders = Pick<Headers, 'get'>
 
-/** Calls the listener if the client disconnects before it has the response. Returns a function that stops listening. */
+/** Registers a listener for a client that disconnects before receiving the response. Returns a function that removes the listener. */
 export type OnDisconnect = (listener: () => void) => () => void
 
-/** A request as guards and handlers see it. It has the same form whether the web framework (Hono) routed it or the fast path did. */
+/** The request object that guards and handlers receive. It is independent of the web framework (Hono), because some requests bypass Hono. */
 export interface HttpRequest {
   readonly requestId: string
   readonly method: string
@@ -23,7 +23,7 @@ export interface HttpRequest {
   readonly onDisconnect: OnDisconnect
   /** Calls the listener once, when the response has been sent or the client has disconnected. */
   onClose(listener: () => void): void
-  /** Calls the listener when the server begins to stop, so that an endless response can be ended. Only `serveGateway` provides this function. */
+  /** Registers a listener for the start of the server's shutdown, so that a handler can close an endless stream. Set only by `serveGateway`. */
   readonly onStop?: ((listener: () => void) => void) | undefined
 }
 
@@ -33,7 +33,7 @@ export interface HttpResponse {
   readonly headers: Readonly<Record<string, string>>
   /** If the body is a stream, each chunk is sent as soon as it is produced. */
   readonly body: string | Uint8Array | ReadableStream<Uint8Array>
-  /** Whether the request is safe to repeat if the gateway drops this response because too many are unread. @default the setting of the route */
+  /** Whether the client may retry if the gateway must drop this response for lack of buffer memory. @default the setting of the route */
   readonly isRepeatable?: boolean
 }
 

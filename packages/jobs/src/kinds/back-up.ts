@@ -5,7 +5,7 @@ import { atOneHolder, type RequestContext } from '@dbcluster/replica'
 import type { JobOrder } from '../work.js'
 
 /**
- * Starts a backup on a node whose replica has every write: the leader's node, or any replica's node if the database sleeps. It wakes no database.
+ * Starts a backup without waking the database. The job needs every write, so it runs on the leader's node, or at any replica if all are asleep.
  * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`, or the job's error if the job fails within its first second
  */
 export const backUp = (

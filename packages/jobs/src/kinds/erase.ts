@@ -40,8 +40,8 @@ const NODES_WITHIN_MS = 45_000
 const POLL_MS = 100
 
 /**
- * Starts a job that erases the database of this name, if any, and all data left from earlier databases of the name. The job records the
- * erasure in the metadata, and each node's `Eraser` then deletes that node's data.
+ * Starts a job that erases all data stored under a database name, including the data of deleted databases.
+ * The job records the erasure in the metadata. Each node's `Eraser` then deletes its local data.
  * @throws DbClusterError `FORBIDDEN`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `INSUFFICIENT_NODES`, `CONFLICT`
  */
 export const eraseDatabase = async (
@@ -56,7 +56,7 @@ export const eraseDatabase = async (
   checkErasable(node, subject)
   if (repeated === true) checkFirstOwner(node, subject)
   return start(async (job) => {
-    // From here on the job cannot be cancelled.
+    // Record on disk that the erasure has begun. From here on, cancelling the job does not stop the erasure.
     await job.intend({ generation: 0, result: { phase: 'erasing', bytes: null } })
     try {
       return await erase(node, subject, job)
@@ -66,7 +66,7 @@ export const eraseDatabase = async (
   })
 }
 
-/** The error for an erasure that failed after it began, so that an unknown part of the data is already deleted. */
+/** Builds the error for an erasure that failed midway. Some of the data may already be deleted. */
 export const incomplete = (database: string, cause: unknown): DbClusterError => {
   const { code, message, hint, details } = toDbClusterError(cause)
   const why = code === 'INTERNAL' ? 'it failed inside the node' : message
@@ -95,7 +95,7 @@ const checkErasable = ({ coordinator, network }: EraseComponents, { name, databa
   )
 }
 
-/** Refuses a retried erasure if the database name has been reused. The first attempt may have succeeded, so this may be a new owner's database. */
+/** Refuses a retry if the database name has ever been reused. The first attempt may have freed the name, and a new owner may have it now. */
 const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: Subject): void => {
   const record = coordinator.database(name)
   if (record === undefined || lifeOf(record) === 1) return
@@ -105,7 +105,7 @@ const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: S
   )
 }
 
-/** Refuses the erasure while a job copies from or to the database. Such a job could create an unreported copy, or bring erased rows back. */
+/** Refuses the erasure while a job copies from or to the database. That job could restore erased rows, or make a copy that the report omits. */
 const checkUnused = async (node: EraseComponents, context: RequestContext, database: string): Promise<void> => {
   const other = (await runningJobsOfApp(node, context)).find(
     (job) => isJobActive(job) && (job.source === database || (job.source !== undefined && job.database === database)),
@@ -122,7 +122,7 @@ const erase = async (node: EraseComponents, subject: Subject, job: JobContext): 
   const keys = keysNaming(node, app, database)
   const takeOut = (some: readonly KeyNaming[]) =>
     Promise.all(some.map(({ recordId: id }) => coordinator.ask({ kind: 'putKey', id, without: database })))
-  // Some API keys stay valid after the database is deleted. Revoke their access to it first, so that their requests cannot recreate it.
+  // First revoke the access of API keys that would survive the deletion. Otherwise a request with such a key could recreate the database.
   await takeOut(keys.filter(({ outlasts }) => outlasts))
   const generation = await endGeneration(node, name)
   const pending = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId)

@@ -3,8 +3,8 @@ import { type DatabaseRecord, DbClusterError, formatSize, splitInternalName } fr
 import { HIDDEN_TABLES, isRead, KEYS_TABLE, type StatementPlan, type TemporaryChange } from '@dbcluster/sql'
 
 /*
- * The node enforces the size limit with a query after the write, in the same transaction and Raft entry. The query contains the limit, and fails
- * if the database is larger. So no replica needs a setting, and a replay of the log gives the same result (DESIGN.md).
+ * This module enforces a database's size limit. It adds a query to the write's transaction, and that query fails if the database is too large.
+ * The limit is a literal in the query, and thus in the Raft log. So all replicas and all later replays apply the same limit (DESIGN.md).
  */
 
 /** Queries the size of all pages in use. The prefix `temp.` prevents an application's table from shadowing the pragma functions. */
@@ -13,23 +13,23 @@ const ALL_BYTES =
 
 const HIDDEN_NAMES = [...HIDDEN_TABLES, `${KEYS_TABLE}_expiry`].map((name) => `'${name}'`).join()
 const PAGES = 'SELECT pgsize FROM temp.dbstat WHERE name'
-/** Selects up to two schema pages that do not count for the limit. They let the node add its table of idempotency keys even to a full database. */
+/** Selects up to two `sqlite_schema` pages to exempt from the limit, so that the node can create its idempotency table in a full database. */
 const SCHEMA_PAGES = `${PAGES}='sqlite_schema' AND EXISTS(${PAGES}='${KEYS_TABLE}') LIMIT 2 OFFSET 1`
 
-/** Queries the size that counts for the limit: all used pages minus those of the node's hidden tables. Many idempotency keys make this query slow. */
+/** Queries the size to compare with the limit: all used pages except the node's hidden tables. It is slow if there are many idempotency keys. */
 export const USED_BYTES = `SELECT (${ALL_BYTES}) - coalesce(sum(pgsize), 0) FROM (${PAGES} IN (${HIDDEN_NAMES}) UNION ALL SELECT * FROM (${SCHEMA_PAGES}))`
 
 /** SQLite's error message contains this text when {@link checkSize} fails. */
 const FULL_MARKER = 'dbcluster database is full'
 
-/** Extra space for deletions, because they can grow a database: a full-text index writes delete marks, and triggers may add rows. */
+/** Extra space allowed for a deletion. Deleting can grow a database, because full-text indexes record deletions and triggers may add rows. */
 const DELETION_SPARE_BYTES = 1024 * 1024
 
 /** The size limit of a database, as it applies to one request. */
 export interface SizeLimit {
   /** The setting `max_size`. */
   readonly limitBytes: number
-  /** Equals `limitBytes`, unless the database was already larger when the limit was set. Then it is the size of the database. */
+  /** The size that is tolerated for now. Normally `limitBytes`, but a database that was larger when the limit was set may keep its current size. */
   readonly allowedBytes: number
 }
 
@@ -41,8 +41,8 @@ interface Limited {
 }
 
 /**
- * Tracks how far a database is above its size limit. While the database is too large, the size is read before each write. The size is also read
- * after each change of settings, even if the limit is the same, because the limit may have been removed and set again.
+ * Computes and caches a database's {@link SizeLimit}. A database that exceeds its limit is measured again before each write.
+ * Any change of settings clears the cache, because the database may have grown while its limit was briefly removed.
  */
 export class SizeWatch {
   #known: { readonly limit: SizeLimit; readonly basis: unknown } | undefined
@@ -70,9 +70,9 @@ export const limitEach = <T extends Limited>(statements: readonly T[], limit: Si
   limit === undefined ? statements : statements.map((one) => withCeiling(one, ceilingOf([one], limit)))
 
 /**
- * Adds a size check after the last write of a transaction. Once the transaction has a temporary table, each write gets its own check.
- * A single check at the end would miss temporary tables, because they are dropped by then.
- * @param eachFrom the writes from this index on also get their own checks, so that the error names the right statement
+ * Adds a size check after the last write of a transaction. If the transaction uses a temporary table, every write from there on is checked.
+ * Temporary tables are dropped before the end, so a final check alone would not count them.
+ * @param eachFrom the index from which every write is checked in any case, so that the error names the statement that exceeded the limit
  */
 export const limitTogether = <T extends Limited>(
   statements: readonly T[],
@@ -108,7 +108,7 @@ export const explainFull = (
   { limitBytes }: SizeLimit,
 ): DbClusterError | undefined => (isFull(error) ? databaseFull(name, limitBytes, 'this write') : undefined)
 
-/** The `DATABASE_FULL` error. @param cause names the action that would exceed the limit, such as "this write" */
+/** Builds the `DATABASE_FULL` error. @param cause the action that would exceed the limit, such as "this write" */
 export const databaseFull = (
   name: string,
   limitBytes: number,
@@ -128,7 +128,7 @@ const mayGrow = ({ plan }: Limited): boolean => !isRead(plan) && plan.verb !== '
 
 const deletes = ({ plan }: Limited): boolean => plan.verb === 'DELETE' || plan.verb.startsWith('DROP')
 
-/** Returns the size that the database may have after these statements. If it is above its limit, inserts fail, but updates may keep its size. */
+/** Returns the maximum database size after these statements. An oversized database refuses inserts, but accepts updates that do not grow it. */
 const ceilingOf = (statements: readonly Limited[], { limitBytes, allowedBytes }: SizeLimit): number | undefined => {
   const writes = statements.filter(mayGrow)
   if (writes.length === 0) return undefined

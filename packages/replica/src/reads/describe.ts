@@ -16,7 +16,7 @@ export type Description = Columns | { readonly error: DbClusterError }
 
 /** The result columns of a statement. */
 export interface Columns extends ReturnedColumns {
-  /** For an insert: whether a default or a generated column may put a large value into the returned columns. */
+  /** Whether an `INSERT … RETURNING` may return a large value that comes from a column default or a generated column. */
   readonly mayBeLarge?: boolean
 }
 
@@ -33,8 +33,8 @@ export const SCHEMA_TEXTS: ReadStatement = {
 export const SCHEMA_LIMITS = { resultRowsMax: 100_000, resultBytesMax: 32 * 1024 * 1024 }
 
 /**
- * Whether the node must look up a statement's result columns. It needs them for the rewrite that stops rqlite from converting values.
- * PRAGMA and EXPLAIN need no such rewrite, because they return only integers and texts without a declared type.
+ * Whether the node must look up a statement's result columns. rqlite converts some result values, and the node rewrites the columns to avoid that.
+ * PRAGMA and EXPLAIN are exempt. They return only integers and untyped text, and rqlite leaves both unchanged.
  */
 export const needsColumns = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (plan.kind === 'read' && !plan.explain && assert !== true)
@@ -43,7 +43,7 @@ export const needsColumns = ({ plan, assert }: CheckedStatement): boolean =>
 export const isDefinition = ({ kind, verb }: StatementPlan): boolean =>
   kind === 'ddl' && /^(?:CREATE|ALTER|DROP|ANALYZE)/.test(verb)
 
-/** Runs statements, including DDL, on an empty in-memory database with the schema in `texts`. A reader process holds that database. */
+/** Returns a function that runs statements on an empty in-memory database in a reader process. The DDL in `texts` creates its schema. */
 export const onSchemaCopy =
   ({ database, deadline, reader }: Execution, texts: RowsResult['rows']): SchemaSource =>
   async (statements) => {
@@ -75,7 +75,7 @@ export const asDefinition = ({ sql, verb }: StatementPlan): ReadStatement => {
   return { sql: `${sql.slice(0, next.end)} SELECT * FROM (${sql.slice(next.end)}\n) LIMIT 0`, params: [] }
 }
 
-/** A query with the same result columns as the statement. Writes with the same table and RETURNING clause get the same query. */
+/** Returns a query with the same result columns as the statement. For a write, the query depends only on the table and the RETURNING clause. */
 export const describedSql = (plan: StatementPlan): string => (plan.returning ? returningAsQuery(plan) : plan.sql)
 
 /** Finds columns that may get large values: generated columns, and those whose default is long or calls a function such as zeroblob(). */
@@ -84,8 +84,8 @@ const LARGE_COLUMNS = `SELECT name FROM (SELECT name, hidden, lower(dflt_value) 
     OR instr(d, 'zeroblob') OR instr(d, 'printf') OR instr(d, 'format') OR instr(d, 'replace')`
 
 /**
- * Finds the result columns of statements by compiling them. DDL statements are also run, so that later statements see their schema changes.
- * @returns a description for each plan. A DDL statement has no columns
+ * Compiles statements to find their result columns. DDL is also executed, so that later statements see the changed schema.
+ * @returns the columns of each statement, or its compile error. For DDL, the list of columns is empty
  */
 export const describe = async (
   source: SchemaSource,

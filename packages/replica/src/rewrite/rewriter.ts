@@ -45,13 +45,13 @@ const NOTHING_KNOWN: KnownSchema = new Map()
 /** The size limit of a rewritten statement. It exceeds the limit for a caller's SQL, because the rewrite may add values to each row of an `INSERT`. */
 const limits = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
 
-/** The most bytes of random values that the node generates for one request. The values are stored in the request's Raft log entry. */
+/** The size limit for all random values that the node generates for one request. The values are stored in the request's Raft log entry. */
 const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
 
-/** If rewriting a statement fails with one of these codes, the rest of its batch still runs. They mean that rqlited's SQLite cannot run the SQL. */
+/** The rewrite errors that fail only one statement, while the rest of the batch still runs. They mean that rqlited cannot run that statement. */
 const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
 
-/** Matches DDL that can change the columns of `SELECT *`. Such DDL may succeed on an empty copy of the schema, yet fail on the real rows. */
+/** Matches DDL after which the columns of `SELECT *` are uncertain. The DDL may succeed on an empty schema copy, yet fail on the real rows. */
 const MAY_FAIL_ON_ROWS = /^(?:ALTER|DROP) TABLE$/
 
 interface WriteOptions {
@@ -61,18 +61,18 @@ interface WriteOptions {
     readonly state: RewriteState
     /** The schema that the transaction began with. */
     readonly schema: () => Promise<KnownSchema>
-    /** The dialect with which the transaction's reads are rewritten. They need their own, because they run on a private view and not on rqlited. */
+    /** The SQL dialect for the transaction's reads. It is separate from rqlited's dialect, because the reads run on a private view. */
     readonly readDialect: Dialect
   }
 }
 
 /** What the rewriter must remember about a transaction's earlier statements to rewrite the later ones. */
 export interface RewriteState {
-  /** The schema as the transaction's statements so far have left it. Undefined until a statement needs the schema. */
+  /** The schema, including the transaction's changes so far. Undefined until a statement needs the schema. */
   readonly schema: KnownSchema | undefined
   readonly past: ConnectionPast
   readonly hasWrites: boolean
-  /** Whether the database has one of the node's internal tables, which reads must hide. */
+  /** Whether the database contains any of the node's internal tables. If so, reads are rewritten to hide those tables. */
   readonly hides: boolean
   /** How many bytes of random values the rewriter has generated for the transaction so far. */
   readonly drawn: number
@@ -80,7 +80,7 @@ export interface RewriteState {
 
 export const FIRST_STATE: RewriteState = { schema: undefined, past: NO_PAST, hasWrites: false, hides: false, drawn: 0 }
 
-/** The most attempts per request. Each retry corrects a wrong guess of the rewriter. Even thousands of random values usually need only a few. */
+/** The maximum number of attempts per request. Each retry corrects a wrong guess, such as too few random values. A few attempts usually suffice. */
 export const ATTEMPTS_MAX = 100
 
 /** Whether the rewrite of this statement assumes something, such as a row count. If the assumption is wrong, this or a later statement fails. */
@@ -92,13 +92,13 @@ export class Rewriter {
   readonly execution: Execution
   readonly statements: readonly CheckedStatement[]
   readonly options: WriteOptions
-  /** What failed attempts have revealed about each statement, such as its row count. Indexed like `statements`. Most statements need no hints. */
+  /** The facts learned from failed attempts, such as row counts. `#hints[i]` belongs to `statements[i]`, and is usually absent. */
   readonly #hints: RetryHints[] = []
   /** The indexes of the batch's DDL statements that are known to fail. */
   readonly #failing = new Set<number>()
   #failures = 0
   #state = FIRST_STATE
-  /** How many statements needed random values in the previous call of `rewrite`. They share the budget of random bytes in the next call. */
+  /** How many statements needed random values in the last rewrite. The next rewrite divides its budget of random bytes by this number. */
   #drawing: number | undefined
 
   constructor(execution: Execution, statements: readonly CheckedStatement[], options: WriteOptions) {
@@ -107,7 +107,7 @@ export class Rewriter {
     this.options = options
   }
 
-  /** Stores what a statement's error reveals for the next rewrite, such as the real row count. @returns whether the error revealed something new */
+  /** Saves facts from a statement's error, such as the real row count, to improve the next rewrite. @returns whether any fact was new */
   learn(index: number, error: DbClusterError): boolean {
     const isNew = this.#hintsOf(index).learn(error)
     if (isNew) this.#failures += 1
@@ -121,7 +121,7 @@ export class Rewriter {
     return isNew
   }
 
-  /** Makes later rewrites generate the largest allowed guess of random values for each statement whose row count is unknown. */
+  /** Makes later rewrites use the highest allowed estimate when they must guess how many random values a statement needs. */
   guessHigh(): void {
     this.#failures = Number.POSITIVE_INFINITY
   }
@@ -136,7 +136,7 @@ export class Rewriter {
 
   /**
    * Returns the rewritten form of each statement of the request.
-   * @param way `withoutView` prepares the reads of an open transaction to run on rqlited. By default, they are prepared for its private view
+   * @param way the value `withoutView` if an open transaction's reads will run on rqlited. By default, they run on the transaction's private view
    * @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex`
    */
   async rewrite(way?: 'withoutView'): Promise<readonly CheckedStatement[]> {
@@ -214,7 +214,7 @@ export class Rewriter {
         ? alterColumn(plan, { schema, dialect, limits, definitions, triggers, usedChars })
         : undefined
       if (altered !== undefined) {
-        // Record that SQLite's changes() no longer reports the caller's last write. The node's own statements that alter the column overwrite it.
+        // Mark SQLite's changes() as unusable. The node alters the column with extra statements, and they overwrite the caller's row count.
         past = { ...past, changes: false }
         usedChars = altered.usedChars
       }
@@ -274,11 +274,11 @@ export class Rewriter {
 /** Whether a statement calls uuid(). rqlited lacks that function, so the node must supply the values even for a read. */
 const callsUuid = ({ sql }: StatementPlan): boolean => MAY_BE_RANDOM.test(sql) && calledFunctions(sql).includes('uuid')
 
-/** Whether the rewriter may have to guess for this statement, which is rare. `INSERT … SELECT` counts, because it can use a random column default. */
+/** Whether a rewrite may need a guess, such as the number of random values. True for `INSERT … SELECT`, because a column default may be random. */
 const mayDraw = ({ kind, isInsert, computed, sql }: StatementPlan): boolean =>
   kind === 'ddl' || (isInsert && computed.length > 0) || MAY_BE_RANDOM.test(sql)
 
-/** Whether DDL changes or drops a column default that the node computes itself. The node writes such values into each INSERT. */
+/** Whether DDL changes or drops a default that the node computes, such as random(). Rewrites of later INSERTs depend on those defaults. */
 const movesDefaults = ({ verb }: StatementPlan, before: KnownSchema, after = before): boolean => {
   const listOf = (schema: KnownSchema): string =>
     JSON.stringify([...schema].flatMap(([name, { defaults }]) => (defaults.length === 0 ? [] : [name, defaults])))

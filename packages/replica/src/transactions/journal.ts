@@ -4,7 +4,7 @@ import { FIRST_STATE, type RewriteState } from '../rewrite/rewriter.js'
 
 /** The size limit for all writes of one transaction. It equals the limit of a request, because the commit sends the writes as one request. */
 const BYTES_MAX = LIMITS.requestMaxBytes
-/** The estimated memory overhead of one statement or savepoint. Its SQL, arguments or name are counted separately. */
+/** The estimated fixed memory cost of each statement or savepoint in the journal. It excludes SQL text, arguments and savepoint names. */
 const ENTRY_BYTES = 256
 /** The estimated memory per table in a savepoint's copy of the schema. */
 const TABLE_BYTES = 64
@@ -20,9 +20,9 @@ export interface JournalLimits {
 /** The running totals of the writes so far. */
 interface Totals {
   readonly state: RewriteState
-  /** One sample write for each SQL verb (INSERT, DELETE, ...) used so far. `limitTogether` needs the verbs to choose the database's size limit. */
+  /** One write for each SQL verb used so far. `limitTogether` needs these, because the allowed database size differs for inserts and deletions. */
   readonly kinds: readonly CheckedStatement[]
-  /** The size of the writes as the caller gave them. `heldBytes` is their size after the rewrite. */
+  /** The size of the writes before the rewrite (`givenBytes`) and after it (`heldBytes`). */
   readonly givenBytes: number
   readonly heldBytes: number
 }
@@ -107,7 +107,7 @@ export class Journal {
     return this.#writes.splice(writes)
   }
 
-  /** Returns the journal's memory to the app's quota. */
+  /** Frees the memory that the journal has reserved from the app's quota. */
   close(): void {
     this.#isClosed = true
     this.#free?.()

@@ -17,9 +17,9 @@ interface Effects {
   readonly parents: ReadonlySet<string>
   /** Tables that have a foreign key. */
   readonly children: ReadonlySet<string>
-  /** Whether a plain insert into a parent table can make SQLite search for child rows. */
+  /** Whether even a plain INSERT into one of `parents` may scan a child table. Deferred foreign keys and `ON CONFLICT REPLACE` can cause that. */
   readonly insertsSearch: boolean
-  /** The cached costs of writes, with foreign keys on and off. */
+  /** Two caches of estimated write costs: one for when foreign keys are enforced, and one for when they are not. */
   readonly shapes: Readonly<Record<'withKeys' | 'withoutKeys', ShapeCosts>>
 }
 
@@ -30,7 +30,7 @@ interface Effects {
 export const needsTrial = async (execution: Execution, statements: readonly CheckedStatement[]): Promise<boolean> => {
   const { foreignKeys, reader } = execution
   if (reader.views === undefined) return false
-  // A request that mixes reads and writes needs a trial. A result that is too large must be detected before any write is applied.
+  // A request that mixes reads and writes needs a trial, so that an oversized read result is detected before any write is applied.
   if (statements.some(({ plan, assert }) => plan.kind === 'read' && !plan.explain && assert !== true)) return true
   const plans = statements.map(({ plan }) => plan)
   const changedAt = plans.findIndex(({ kind, sql }) => kind === 'ddl' && ADDS_COST.test(sql))
@@ -41,7 +41,7 @@ export const needsTrial = async (execution: Execution, statements: readonly Chec
   const unclear = plans.filter((_, at) => costs[at] !== 'lookups')
   if (unclear.some(({ kind, recursive }) => recursive || kind === 'ddl')) return true
   const found = await effects.shapes[foreignKeys ? 'withKeys' : 'withoutKeys'].of(execution, unclear)
-  // An `INSERT … SELECT` can double the size of a table. So require a trial if a later statement may scan a table.
+  // Require a trial if a possible table scan follows an `INSERT … SELECT`. Each such insert can double the number of rows to scan.
   const grows = unclear
     .slice(0, -1)
     .some((plan, at) => plan.isInsert && found[at] === 'pass' && HAS_QUERY.test(plan.sql))
@@ -66,8 +66,8 @@ const plainCost = (plan: StatementPlan, effects: Effects, foreignKeys: boolean):
   }
   if (effects.withTriggers.has(table) || HAS_QUERY.test(sql)) return 'unbounded'
   if (isParent && (!isInsert || effects.insertsSearch || /\b(?:replace|update)\b/i.test(sql))) return 'unbounded'
-  // A large insert can be slow if the table is both parent and child of foreign keys. Once one row violates a foreign key,
-  // SQLite searches for the child rows of every further row. The number of `(` in the SQL estimates the number of rows.
+  // Inserting many rows can be slow if the table has a foreign key and is also the target of one. After one row violates a foreign key,
+  // SQLite searches the child tables for each further row. Counting `(` in the SQL gives an estimate of the number of rows.
   if (isParent && effects.children.has(table) && sql.split('(', PASSES_MAX + 3).length > PASSES_MAX + 2)
     return 'unbounded'
   return isInsert ? 'lookups' : 'pass'

@@ -17,11 +17,11 @@ import type { RowsOutcome } from '../reads/read.js'
 import { firstFailure, type StatementOutcome } from '../results.js'
 
 /*
- * rqlite reports only the message of an error, without SQLite's code. A primary key and a unique index give the same message,
- * and a trigger's RAISE can give any message. This module finds the exact code from the schema.
+ * This module uses the schema to find SQLite's exact code for a constraint error. rqlite reports only the message, and messages are ambiguous.
+ * A primary key and a unique index give the same message, and a trigger's RAISE can give any message.
  */
 
-/** Selects the triggers that use RAISE, and the columns of each unique key as error messages show them. Keys come in SQLite's order of checking. */
+/** Selects all unique keys, in the order that SQLite checks them, and all triggers with RAISE. Each key is spelled as in an error message. */
 const KEYS_AND_TRIGGERS = {
   sql: `WITH t AS MATERIALIZED (SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0)
     SELECT 'pk', t.name || '.' || c.name, -1 FROM t, pragma_table_info(t.name) AS c
@@ -38,7 +38,7 @@ const UNIQUE = 'UNIQUE constraint failed: '
 /** The constraints of a schema, indexed by their error messages. */
 interface Constraints {
   readonly byMessage: ReadonlyMap<string, ErrorCode>
-  /** The string literals of each RAISE that computes its message, as newer SQLite versions allow. An error matches if it contains all of them. */
+  /** For each RAISE whose message is an expression: the string literals in the expression. An error matches a RAISE if it contains every literal. */
   readonly raisedParts: readonly (readonly string[])[]
 }
 
@@ -48,10 +48,10 @@ const mayBeConstraint = ({ code }: DbClusterError): boolean =>
 /** The DDL of a schema, as returned by the query `SCHEMA_TEXTS`. */
 type SchemaTexts = RowsResult['rows']
 
-/** DROP TABLE counts as a change of rows, because its foreign key actions can fire the triggers of other tables. */
+/** Whether a statement can change rows. DROP TABLE can, through foreign key actions and the triggers that those actions fire. */
 const changesRows = ({ kind, verb }: StatementPlan): boolean => kind === 'write' || verb === 'DROP TABLE'
 
-/** Reads the schema before a batch in which ALTER or DROP follows a write. If the write violates a constraint, that DDL may remove the constraint. */
+/** Reads the schema before a batch runs, if ALTER or DROP follows a write. Afterwards, the constraint that explains a failed write may be gone. */
 export const schemaToKeep = async (
   execution: Execution,
   statements: Program['statements'],
@@ -106,7 +106,7 @@ interface Step {
   readonly error: DbClusterError | undefined
 }
 
-/** Finds the constraints that applied to each failed write of a batch. It replays the batch's DDL on a copy of the schema from before the batch. */
+/** Finds the constraints that existed when each write of a batch failed. It replays the batch's DDL on `copy`, the schema before the batch. */
 const constraintsAtEach = async (
   copy: SchemaSource,
   steps: readonly Step[],
@@ -131,7 +131,7 @@ const codeOf = (message: string, { byMessage, raisedParts }: Constraints): Error
     : undefined
 }
 
-/** Reads the schema's constraints. @param undone rolled-back DDL to replay on a copy first, because it may have defined the violated constraint */
+/** Reads the constraints, including any that a rolled-back transaction had defined. @param undone the DDL of that transaction */
 const constraintsAfter = (execution: Execution, undone: readonly StatementPlan[]): Promise<Constraints> => {
   const load = async (): Promise<Constraints> => {
     const source = schemaAtLeader(execution, undone.length > 0)

@@ -131,7 +131,7 @@ export const addBackupCommand = (program: Command, init: ProcessInit): void => {
     )
 }
 
-/** Refuses a command that has both database names and filters. Ignoring the filters would let the user think that they were applied. */
+/** Refuses a command that selects databases both by name and by filter. Otherwise the filters would be silently ignored. */
 const refuseNamesWithFilters = (command: Command): void => {
   const { app: _, deleted, ...options } = command.opts<BackupOptions>()
   if (command.args.length === 0 || (deleted !== true && Object.keys(filtersOf(options)).length === 0)) return

@@ -47,9 +47,8 @@ export const addDeleteCommand = (db: Command, init: ProcessInit): void => {
 }
 
 /**
- * Deletes or erases one database. Sets the exit code to 1 if some node has not erased it yet.
- * @param how its field `given` is the database's name for the `db restore` command that the output suggests
- * @returns the outcome, to print
+ * Deletes or erases one database, and returns the message to print. Sets the exit code to 1 if a node has not finished the erasure.
+ * After a plain deletion, the message suggests the command `db restore`, with `given` as the database name.
  */
 const deleteOne = async (
   client: Client,

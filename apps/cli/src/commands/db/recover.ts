@@ -7,7 +7,7 @@ import { type OperatorLine, withOperatorLine } from '../../connection/operator-l
 import { askUser } from '../../terminal/ask-user.js'
 import { nodeOption } from '../../terminal/options.js'
 
-/** How many databases are recovered at the same time. Recoveries run in parallel because each waits some seconds for its replica. */
+/** How many databases are recovered in parallel. One at a time would be slow, because a recovery waits several seconds for the surviving replica. */
 const AT_ONCE = 4
 
 interface RecoverOptions {

@@ -9,7 +9,7 @@ import { DrainProgress, quarantineOf, replicas } from './drain-progress.js'
 
 /** How often to check the progress of a drain. */
 const LOOK_EVERY_MS = 1_000
-/** After this many polls, the command says that it is waiting for the node to empty its quarantine. Usually the node is done sooner. */
+/** How many times `node drain` polls silently for an empty quarantine folder before it explains the wait to the user. Most waits end sooner. */
 const QUIET_LOOKS = 5
 
 const NODE_ARGUMENT = 'name of the node, or the beginning of its peer id'

@@ -7,10 +7,10 @@ import { majorsOf, type NetworkView, standingsOf } from '../database/placement/r
 import { byId, type VoterStanding } from '../database/placement/repair-plan.js'
 import { candidateOf, worstPlacedFirst } from '../database/placement/spread.js'
 
-/** How long the node with the replica has to accept the move. */
+/** The time limit for the replica's current node to accept the move. */
 const LIMIT_MS = 10_000
 
-/** Handles an operator's request to move a replica. It answers as soon as the move has begun. The database's record shows when the move has ended. */
+/** Handles an operator's request to move a replica. It waits only until the move begins. To see the end, watch the database's record. */
 export function* moving(view: NetworkView, request: CallerRequest<'move'>): Steps {
   const { context } = view
   const { name, to } = request

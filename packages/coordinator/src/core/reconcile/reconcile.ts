@@ -19,7 +19,7 @@ import { bringUp, followAwake, openWithMajority, wakeSleepers } from '../replica
 /** Takes one action on a replica, if that action is due. @returns whether it acted */
 type Rule = (pass: ReconcileContext) => boolean
 
-/** The first rule for a replica after this node has started. A sleeping replica stays asleep, and a replica that was awake is normally started again. */
+/** Resumes a replica that the node found on disk at startup. A sleeping replica stays asleep. A replica that was awake is normally restarted. */
 const begin: Rule = (pass) => {
   const { replica, saved, known, context } = pass
   if (replica.phase !== 'found') return false
@@ -69,7 +69,7 @@ const RULES: readonly Rule[] = [
   abandon,
 ]
 
-/** The maximum number of actions in one `reconcile` call, so that two rules that undo each other cannot block the node. Normal calls need fewer. */
+/** The maximum number of actions in one `reconcile` call. It only guards against an endless loop, in which two rules undo each other. */
 const MAX_STEPS = 50
 
 /** Applies the first rule that is due for a replica, and repeats until no rule is due. */

@@ -40,14 +40,14 @@ const UNCHANGED = 'this was the present state, so no write is undone: give a tim
 
 /** The plan for restoring a past state. */
 interface Past extends RestorePlan {
-  /** Whether the state to restore is the current state, because no write has followed it. */
+  /** True if nothing was written after the requested moment, so the restored state equals the current state. */
   readonly isPresent: boolean
 }
 
 /**
- * Finds a past state of a database, and calls `begin` with that state as the source. If the state is in a quarantined replica on another
- * node, forwards the operation to that node instead.
- * @param begin starts the job. Its second argument is the id of the network that made the backup
+ * Finds a past state of a database, and starts a job that restores or branches from that state.
+ * If the state is in another node's quarantine folder, the operation is forwarded to that node instead.
+ * @param begin the function that starts the job. It receives the state as `source`, and the id of the network that made the backup
  * @throws DbClusterError `BACKUP_NOT_FOUND`, `HISTORY_GAP`, `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
  */
 export const fromPast = async (
@@ -66,8 +66,8 @@ export const fromPast = async (
       plan.copy.stored?.network,
     )
   }
-  // Request the copy by its exact time. The other node sees only its own quarantine, and might otherwise choose a different copy.
-  // An exact match produces no notes for the user. So if this plan has notes, add 1 ms, and the other node produces them too.
+  // Send the chosen copy's timestamp, because the other node sees only its own quarantine and might otherwise choose a different copy.
+  // Add 1 ms if our plan has warnings for the user (`notes`). The other node repeats those warnings only if the time is not an exact match.
   const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
   return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
     .result as TransferStatus
@@ -98,8 +98,8 @@ const findPast = async (
   const before = positionOf(node, operation)
   if (network !== undefined && firstGenerationOf(context.principal, database) !== undefined)
     throw notOwnPast(database, 'read the backups of a network')
-  // Upload the latest writes first, and list the backups afterwards. Otherwise a backup that is being taken right now could be ahead of
-  // the uploaded history, which would look like a gap.
+  // Upload the latest writes to the history before listing the backups. Otherwise the list could include a new backup
+  // whose writes are not in the history yet, and the history would seem to have a gap.
   const shipped = network === undefined ? await shipLastWrites(node, context, database) : undefined
   const copies =
     network === undefined
@@ -129,8 +129,8 @@ const findPast = async (
 const reaches = ({ copy, replay, notes }: RestorePlan, end: HistoryPosition, { atMs, before }: Moment): boolean => {
   const { generation, position, image } = copy.info
   if (before !== undefined || generation !== end.generation || position?.recovery !== end.recovery) return false
-  // A backup can have all writes even if the log is longer, because reads add log entries too. If the caller gave no time,
-  // the plan warns of later writes in `notes`. So empty `notes` mean that there are none.
+  // A backup that ends before the log does may still have all writes, because the later entries may be reads.
+  // Without `atMs`, the plan has a warning in `notes` if the backup lacks writes. So empty `notes` mean that the backup is complete.
   if (replay === undefined)
     return position.index >= end.index || (image === true && atMs === undefined && notes.length === 0)
   const { segments, lastIndex } = replay.chain
@@ -150,7 +150,7 @@ const positionOf = (node: PastComponents, { atMs, before }: Moment): HistoryPosi
   return position
 }
 
-/** Returns the database's generation if it is awake. This uses only local knowledge, so that a slow replica cannot affect what is restored. */
+/** Returns the generation of an awake database, or else undefined. It asks no other node, so a slow response cannot change what is restored. */
 const servingGeneration = ({ coordinator, network }: PastComponents, name: string): number | undefined => {
   const record = coordinator.database(name)
   if (record === undefined) return undefined
@@ -167,8 +167,8 @@ const createsTable = (record: HistoryRecord): boolean =>
   )
 
 /**
- * Lists a database's backups in the given network, and removes their `empty` flag. A restore skips backups with that flag,
- * so it would bring back an older, deleted database of the same name instead of the empty one.
+ * Lists the backups that `network` made of a database. The `empty` flag is removed, so that a backup without tables can be restored too.
+ * With the flag, the restore would skip that backup, and could bring back an older, deleted database of the same name.
  */
 const ofNetwork = async (
   { backups }: PastComponents,

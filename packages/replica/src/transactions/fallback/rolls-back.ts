@@ -7,13 +7,13 @@ import { withForeignKeysOff } from '../../writes/without-foreign-keys.js'
 
 const SCHEMA_SAYS_ROLLBACK = { sql: "SELECT 1 FROM sqlite_schema WHERE sql LIKE '%rollback%' LIMIT 1", params: [] }
 
-/** A harmless write to put first in a multi-statement SQL text. If the text began with a read, rqlite would run only its last statement. */
+/** A harmless write that makes rqlite run all statements of a SQL text. If a text begins with a read, rqlite runs only the last statement. */
 const AS_WRITE = 'CREATE TEMP TABLE IF NOT EXISTS _dbcluster_insert(id INTEGER PRIMARY KEY)'
 
 /**
- * Whether SQLite ends the whole transaction when the last of these statements fails. It does so for `OR ROLLBACK` in the statement,
- * `ON CONFLICT ROLLBACK` in a CREATE TABLE and `RAISE(ROLLBACK)` in a trigger. SQLite's error does not mention the rollback. So the statements
- * run once more, followed by a ROLLBACK, which fails if no transaction is left. Nothing is applied either way.
+ * Whether the failure of the last statement rolls back the whole transaction, as with `OR ROLLBACK`, `ON CONFLICT ROLLBACK` or `RAISE(ROLLBACK)`.
+ * SQLite's error does not say so. To find out, this function runs the writes again and then sends a ROLLBACK.
+ * That ROLLBACK fails if SQLite has already ended the transaction. The database is unchanged in both cases.
  * @param statements the statements as they were sent to rqlited
  * @throws DbClusterError if the request to rqlited fails
  */

@@ -14,7 +14,7 @@ export interface LastState {
   readonly generation: number
   /** This replica's priority as the source of a backup. The leader comes first (0), because followers may lack the last acknowledged writes. */
   readonly rank: number
-  /** The replica had applied its log at least up to this index. Absent if no rqlited answered, or if release 0.1.0 removed the replica. */
+  /** A lower bound for the last log index that the replica applied. Absent if rqlited did not respond, or if dbcluster 0.1.0 saved this state. */
   readonly appliedIndex?: number
   /** The settings of the database. They are kept here because the next database of this name overwrites them in the metadata. */
   readonly settings?: SettingValues | undefined
@@ -25,10 +25,10 @@ export interface Replaced {
   readonly replaced: true
 }
 
-/** The lowest backup priority. A replica gets it if its state is unknown, or if its file may have missed a write. */
+/** The worst `rank` as a backup source. It is for a replica whose state is unknown, or whose file may have missed a write. */
 const LAST_RANK = 15
 
-/** Reads the state of a replica before its removal. Returns undefined if only this replica is removed, and the database lives on. */
+/** Reads a replica's state just before the replica is removed. Returns undefined unless the whole database was deleted or replaced. */
 export const lastStateOf = async (
   directory: string,
   hosted: Hosted | undefined,
@@ -41,7 +41,7 @@ export const lastStateOf = async (
   const order = hosted === undefined ? await orderAsleep(directory) : orderAwake(view)
   const own = hosted?.raftId ?? (await readMember(directory))?.raftId
   const at = own === undefined ? -1 : order.indexOf(own)
-  // Record the applied index, because the file may be behind the log. Right after rqlited starts, the file contains only the last snapshot.
+  // Record how much of the log the SQLite file contains. The file can lag behind, because rqlited resets it to the last snapshot at startup.
   const applied = view && { appliedIndex: Math.max(view.fsmIndex, view.snapshotIndex) }
   return { generation, rank: at < 0 ? LAST_RANK : at, ...applied, ...(settings && { settings }) }
 }

@@ -13,7 +13,7 @@ export interface SnapshotPolicy {
   /** A snapshot is due after this many new log entries, even if they changed nothing. @default 8_192 */
   readonly entries: number
   /**
-   * The size to which a snapshot cuts the log. A larger database raises this limit to its own size. A snapshot is due at twice the limit.
+   * The target size of the Raft log after a snapshot. If the database is larger, its size is the target. A snapshot is due at twice the target.
    * @default 8 MiB
    */
   readonly logBytes?: number
@@ -29,12 +29,12 @@ export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
   heldBytes: 1024 * 1024 * 1024,
 }
 
-/** Only every sixth check requests rqlited's status, which costs more than reading the size of a file. */
+/** The number of checks per status request to rqlited. The checks in between look only at files, which is cheaper. */
 const LOOKS_PER_STATUS = 6
-/** The longest pause after a failed snapshot, in check intervals. The pause doubles with each failure, because a cause like a long read may persist. */
+/** The maximum number of checks to skip after failed snapshots. Each failure doubles the wait, because the cause (say, a long read) may persist. */
 const MOST_LOOKS_SKIPPED = 32
 
-/** A snapshot waits while private views are open. It is forced after `looks` checks, or when the WAL reaches `walTimes * walBytes`. */
+/** Limits how long open private views can postpone a snapshot: for `looks` checks, or until the WAL reaches `walTimes * walBytes`. */
 const POSTPONED_MAX = { walTimes: 16, looks: 60 } as const
 
 /** Whether a snapshot succeeded, or `postponed` if private views prevented the attempt. */
@@ -43,11 +43,11 @@ export type SnapshotOutcome = boolean | 'postponed'
 export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly directory: string
   readonly client: RqliteClient
-  /** The last log index while the replica is known to be idle; otherwise undefined. @default always undefined */
+  /** Returns the last log index if the replica is known to be idle, and undefined otherwise. @default always undefined */
   readonly restsAt?: () => number | undefined
-  /** Checks that the replica's file has missed no write, and starts a rebuild if it has. Never rejects. @default no check */
+  /** Returns whether the replica's file contains every write. Starts a rebuild if a write is missing. Never rejects. @default no check */
   readonly prove?: () => Promise<boolean>
-  /** Returns a log index. The entries after it must be kept, because the history still needs them. @default it needs none */
+  /** Returns the log index after which entries must be kept. The history still needs those entries. @default it needs none */
   readonly heldAfter?: () => number | undefined
   /** Takes a snapshot. @param isRequired whether to take the snapshot even if that invalidates open private views */
   readonly take: (isRequired: boolean) => Promise<SnapshotOutcome>
@@ -62,7 +62,7 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
   let skip = 0
   let failures = 0
   let postponed = 0
-  /** The values of `restsAt` and `heldAfter` at the last check, if the replica was idle. Checks are skipped until they change. */
+  /** An idle replica's log indexes (`restsAt` and `heldAfter`) at the last check. While both stay the same, no further check is needed. */
   let checked: string | undefined
   for (let look = 1; ; look += 1) {
     try {
@@ -95,7 +95,7 @@ const isDue = async (
   { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
-  // A marker file means that the last snapshot may be unfinished. Take another, because only its success proves that the last one has ended.
+  // The marker file means that rqlited may still be writing a snapshot. Snapshots run one at a time, so completing a new one removes that doubt.
   if (isMarked(directory)) return true
   const held = await bytesOf(replicaFiles(directory).wal)
   if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)

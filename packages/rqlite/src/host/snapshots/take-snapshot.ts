@@ -12,7 +12,7 @@ import { TRAILING_ENTRIES } from './log-budget.js'
 
 /** The minimum timeout of a snapshot. A small database needs only milliseconds, so this leaves a wide margin. */
 const SNAPSHOT_LIMIT_MS = 10_000
-/** The timeout grows by 1 ms for this many bytes of data. With a fixed timeout, a large database could fail every retry, as each copies it all. */
+/** The assumed copy speed, used to extend a snapshot's timeout. With a fixed timeout, a large database could time out on every attempt. */
 const BYTES_PER_MS = 20_000
 
 /** What `takeSnapshot` needs to know of a running replica. */
@@ -29,15 +29,14 @@ export interface SnapshotOf {
 }
 
 /**
- * Takes a snapshot, and syncs it. Until the sync, the replica keeps an earlier snapshot as a fallback (`wayBack`), if the disk has room.
- *
- * If a snapshot is not known to have succeeded, the next one copies the whole database, because an incremental one could miss changes.
- * A marker file exists from the start of a snapshot until its success, so that the node remembers a failure across restarts.
+ * Takes a snapshot, and flushes it to disk. Until the flush ends, an earlier snapshot is kept as a fallback (`wayBack`) if the disk has room.
+ * After a failed or interrupted snapshot, the next snapshot copies the whole database, because an incremental one could miss changes.
+ * A marker file records each unfinished snapshot, so this rule also applies after a restart.
  * @throws Error if rqlited took no snapshot, or if the snapshot could not be verified
  */
 export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   const { directory, client, capabilities, prove, trailingEntries: wanted = TRAILING_ENTRIES } = of
-  /** Throws if the SQLite file may have missed a write. It runs before the snapshot, and again afterwards to cover writes that arrived meanwhile. */
+  /** Throws if the SQLite file may have missed a write. It is called before and after the snapshot, because writes continue in between. */
   const requireProof = async (): Promise<void> => {
     if ((await prove?.()) === false) throw new Error('its file is not proved')
   }
@@ -48,7 +47,7 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
     const timeoutMs = SNAPSHOT_LIMIT_MS + Math.floor(((await bytesOf(database)) + (await bytesOf(wal))) / BYTES_PER_MS)
     await client.snapshot({ timeoutMs, trailingEntries })
   }
-  // rqlite 10 needs no fallback copy or marker file. It has another snapshot format, and takes and syncs snapshots by itself.
+  // With rqlite 10, skip the fallback copy and the marker file. That version uses a different snapshot format, and makes and syncs snapshots itself.
   if (!capabilities.failedSnapshotLeavesHole)
     return request(wanted, of.isWhole === true)
       .then(() => syncSnapshots(directory))
@@ -59,19 +58,19 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   await writeFile(snapshotOpen, '', { mode: 0o600 })
   await withSync(directory, wayBack, async () => {
     if (wayBack === undefined) return request(wanted, isWhole)
-    // Keep the log entries since the fallback snapshot, because a recovery replays them. Raft counts the entries to keep from the log's end.
-    // Any number of entries may arrive during a slow full snapshot, so keep the whole log in that case.
+    // Keep all log entries after the fallback snapshot, because a recovery replays them. Raft can only be told to keep the last N entries.
+    // No N is safe for a full snapshot, because any number of entries may arrive while it runs. So a full snapshot keeps the whole log.
     await request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
     await requireProof()
   })
   await rm(snapshotOpen, { force: true })
-  // Without a fallback copy, check for missed writes only after the sync. The snapshot cannot be undone, so a failed check must not skip the sync.
+  // Without a fallback, the snapshot cannot be undone and must be synced in any case. So this check, which may throw, comes after the sync.
   if (wayBack === undefined) await requireProof()
 }
 
 /**
- * Checks the disk space for a snapshot. rqlited first moves the write-ahead log into the SQLite file. A full snapshot then copies
- * that file. An incremental snapshot copies the write-ahead log, and applies it to the previous snapshot.
+ * Checks that the disk has room for a snapshot. Every snapshot needs room to move the write-ahead log (WAL) into the SQLite file.
+ * A full snapshot also copies the SQLite file. An incremental snapshot instead copies the WAL, and merges that copy into the previous snapshot.
  * @throws Error if the snapshot would leave less than `floorBytes` free
  */
 export const checkRoomForSnapshot = async (directory: string, floorBytes: number): Promise<void> => {
