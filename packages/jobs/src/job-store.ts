@@ -4,17 +4,17 @@ import { type Holder, KeyedMutex, replaceDurably, syncPath } from '@dbcluster/ba
 import { type AuditEntry, type JobInfo, type Logger, toDbClusterError } from '@dbcluster/protocol'
 import type { Intent } from './work.js'
 
-/** The stored state of a job. New fields are safe to add, because a reader ignores unknown fields. */
+/** The stored state of a job. New fields are safe to add, because older releases ignore unknown fields. */
 export interface JobRecord {
   readonly info: JobInfo
   /** The job's entry for the audit log. The runner adds the outcome when the job ends. */
   readonly audit: Omit<AuditEntry, 'outcome' | 'code'>
   readonly intent?: Intent
-  /** Whose job limit applies within the app: one database's, or the admins'. The job counts while it runs or its file awaits download. */
+  /** The share of the app's job limit that this job uses, such as one database's share. It is in use while the job runs or its file awaits download. */
   readonly part?: Holder['part']
 }
 
-/** The key of a job on its node. It includes the app, because callers choose the ids, and two apps may choose the same. */
+/** Returns the key that identifies a job on its node. The key includes the app, because two apps may choose the same job id. */
 export const keyOf = ({ app, job }: Pick<JobInfo, 'app' | 'job'>): string => `${app}-${job}`
 
 /** Stores one JSON file for each job. Disk errors are only logged, because a full disk must not stop an export or a purge. */

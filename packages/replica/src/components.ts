@@ -57,7 +57,7 @@ export interface DatabaseComponents {
   readonly transfersDirectory: string
   /** Reads the files of replicas. */
   readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'> & {
-    /** Runs several reads in one call. @returns undefined if the reader cannot run them, so that rqlited has to */
+    /** Runs several reads in one call. Returns undefined if the reader cannot run them. The caller must then ask rqlited. */
     readTogether(job: ReadsJob, caller: Caller, times?: number[]): Promise<readonly ReadOutcome[] | undefined>
     /** Provides private views of databases. If undefined, writes get no trial run, and open transactions run in rqlited. */
     readonly views: FileReader['views'] | undefined
@@ -69,6 +69,6 @@ export interface DatabaseComponents {
   readonly limits: QueryLimits
   /** The size limit in bytes for databases without their own `max_size`. 0 means no limit. */
   readonly maxSizeBytes: number
-  /** Whether the node keeps a history of writes. If so, it names the callers in each Raft entry, and remembers the outcome of each write. */
+  /** Whether the node archives writes. If true, the node records in each Raft entry who sent the writes, and remembers their outcomes. */
   readonly keepsHistory: boolean
 }

@@ -3,16 +3,16 @@ import type { CheckedStatement } from './check-statements.js'
 import { keyOf, type RequestKey } from './entries/request-key.js'
 
 /**
- * What happens when one statement fails. A `transaction` is rolled back as a whole. A `batch` applies its other statements, so it is never resent.
- * A `single` statement may share its commit with statements of other callers.
+ * How the statements of a write are committed. A `single` statement may share its commit with statements of other callers.
+ * If one statement fails, a `transaction` is rolled back as a whole. A `batch` still applies its other statements, so a batch is never resent.
  */
 export type Atomicity = 'single' | 'batch' | 'transaction'
 
-/** Statements that become one entry of the Raft log. Every write is a program, and `writes/run-program.ts` runs it. */
+/** One write: its statements, and how to commit them as one entry of the Raft log. `writes/run-program.ts` runs all programs. */
 export interface Program {
   readonly statements: readonly CheckedStatement[]
   readonly atomicity: Atomicity
-  /** If false, foreign keys are switched off around this transaction. Otherwise the setting of the database applies. */
+  /** If false, foreign keys are not enforced for this program. If true, the database's setting decides. */
   readonly foreignKeys: boolean
   /** The idempotency key. It is stored together with the write. If the key is already stored, the write fails. */
   readonly key?: RequestKey

@@ -2,8 +2,8 @@ import { parsePosition, type TransferStatus } from '@dbcluster/protocol'
 import { formatCount } from './units.js'
 
 /**
- * Describes the state that a restore or a branch holds: `at position 2.0.58, TIME (generation 2): 10 rows in 1 table`. A node of
- * version 0.1.0 reports neither the position nor the counts.
+ * Describes the content of a restored or branched database, for example `at position 2.0.58, TIME (generation 2): 10 rows in 1 table`.
+ * The position and the counts are omitted if the node does not report them, as in version 0.1.0.
  */
 export const describeRestored = ({ reached, backup, tables, rows }: TransferStatus): string => {
   const position = reached?.position

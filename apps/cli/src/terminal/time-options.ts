@@ -35,7 +35,7 @@ export const durationOption = (text: string): number => {
 
 /**
  * Parses a time, the word `now`, or a duration relative to `nowMs`. A time without a zone is local. A date such as 2026-12-17 means midnight UTC.
- * @param direction is -1 if a duration means "ago", and 1 if it means "from now"
+ * @param direction the meaning of a duration: -1 for "ago", 1 for "from now"
  * @throws InvalidArgumentError
  */
 export const readTime = (text: string, nowMs: number, direction: 1 | -1): TypedTime => {
@@ -49,7 +49,7 @@ export const readTime = (text: string, nowMs: number, direction: 1 | -1): TypedT
   )
 }
 
-/** Parses a date. `ms` is NaN if the day does not exist. This needs an extra check, because `Date.parse` turns February 30 into a day in March. */
+/** Parses a date. For an impossible day such as February 30, `ms` is NaN. `Date.parse` alone would return a day in March. */
 const readDate = (text: string): TypedTime | undefined => {
   const [, day, clock, zone] = TIME.exec(text) ?? []
   if (day !== undefined) {

@@ -15,9 +15,9 @@ export const backupsOf = ({ backups }: Pick<StoreComponents, 'backups'>): NonNul
 }
 
 /**
- * Reserves the database names of a lost network, and then restores its API keys. It is safe to repeat, because existing keys stay unchanged.
- * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_NOT_FOUND`, `CONFLICT` if the store has several other networks, `NOT_ADMITTED`; the
- * errors of {@link changeReservations}
+ * Reserves the database names of a lost network, and then restores its API keys. The call is safe to repeat, because existing keys stay unchanged.
+ * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_NOT_FOUND`, `NOT_ADMITTED`, or an error of {@link changeReservations}.
+ * The code is `CONFLICT` if `wanted` is undefined and the store has backups of several other networks
  */
 export const restoreNetwork = async (
   node: StoreComponents & ReservationComponents,

@@ -9,8 +9,8 @@ export interface ReservationComponents extends Pick<AdminComponents, 'coordinato
 }
 
 /**
- * Reserves or releases database names on all nodes, because any node can create a database.
- * Without `reserve` and `release`, it changes nothing, and only reports which reserved names clients have tried to use.
+ * Reserves or releases database names. The change goes to all nodes, because any node can create a database.
+ * If `change` has neither `reserve` nor `release`, the call only reports the reserved names that clients have tried to use.
  * @throws DbClusterError `INSUFFICIENT_NODES` if a node is down when reserving; `OUTCOME_UNKNOWN` if a node has not confirmed the change
  */
 export const changeReservations = async (
@@ -52,7 +52,7 @@ export const changeReservations = async (
       },
     ),
   )
-  // Wait for all nodes even if one fails, because ending this request would cancel the forwarded requests.
+  // Wait for all nodes before throwing any error. Throwing ends this request, and would cancel the requests to the remaining nodes.
   await Promise.allSettled(answers)
   return merge([own, ...(await Promise.all(answers))])
 }

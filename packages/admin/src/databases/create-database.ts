@@ -36,13 +36,13 @@ export const checkMayCreate = ({ principal }: Pick<RequestContext, 'principal'>,
   throw notFound(database, 'the credential may not create it: use one that may, once')
 }
 
-/** `limit` is how many databases an app may have, or 0 for no limit. `used` counts its databases, including those that jobs are creating. */
+/** An app's quota of databases. A `limit` of 0 means unlimited. `used` includes the databases that jobs are still creating. */
 export type Quota = Readonly<Record<'limit' | 'used', number>>
 
 /**
- * Returns the database quota of the app that owns `name`. Concurrent requests can exceed the limit, because a database that a query is
- * still creating is not counted.
- * @param jobs the databases that these jobs are still creating count as used, except for `name` itself
+ * Returns the database quota of the app that owns the database `name`.
+ * Databases that `jobs` are still creating count as used, except for `name` itself.
+ * Databases that queries are still creating do not count, so concurrent queries can exceed the limit.
  */
 export const quotaOf = ({ coordinator, admission }: QuotaComponents, name: string, jobs: readonly JobInfo[]): Quota => {
   const { app } = splitInternalName(name)

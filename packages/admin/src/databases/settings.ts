@@ -36,8 +36,8 @@ export const settingsResult = (record: DatabaseRecord): SettingsResult => ({
 })
 
 /**
- * Changes all the given settings, or none. Resolves when the change is in force on the connected nodes.
- * If `life` is given, the change is never applied to a database that was created under the same name after a deletion.
+ * Changes the given settings atomically, and waits until the connected nodes have applied the change.
+ * The optional `life` is the database's first generation. It keeps the change from reaching a new database that reuses the name after a deletion.
  * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`, and the errors of the coordinator's `changeSettings` request
  */
 export const changeSettings = async (

@@ -8,8 +8,8 @@ import { keysOfApp } from './create-key.js'
 type Components = Pick<StoreComponents, 'coordinator'>
 
 /**
- * Restores the API keys from the backup of a lost network. A key that is tied to one database's lifetime stays inactive until that database is
- * restored. The key refers to a generation number, and generations restart at 1 in this network, so the old number could match the wrong database.
+ * Restores the API keys from the backup of a lost network. A key that is tied to one database stays inactive until that database is restored.
+ * Otherwise the key could open an unrelated database of the same name, because generation numbers restart at 1 in this network.
  * @throws DbClusterError `NOT_ADMITTED`
  */
 export const restoreKeys = async (
@@ -35,7 +35,7 @@ export const restoreKeys = async (
   }
 }
 
-/** Activates the API keys that `restoreKeys` left inactive until this database was restored. @param name the database's name with its app prefix */
+/** Activates the API keys of a database that has just been restored. `restoreKeys` left them inactive. `name` includes the app prefix. */
 export const resumeKeys = async (node: Components, name: string, network: string): Promise<void> => {
   const { coordinator } = node
   const record = coordinator.database(name)

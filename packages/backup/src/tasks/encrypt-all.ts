@@ -42,7 +42,7 @@ export const encryptAll = async (
 ): Promise<Encrypted> => {
   const encrypted = new EncryptedStore(store, { keys })
   await encrypted.checkKeys(signal)
-  // Refuse a store without a key mark. Nodes write that mark when they begin to encrypt, and nothing else shows that all of them can decrypt.
+  // Require the marker that nodes write to the store when they begin to encrypt. It is the only evidence that the nodes can read encrypted entries.
   if (!encrypted.isMarked)
     throw new DbClusterError('BACKUP_STORE_FAILED', `no node has used a key in the backup store ${store.place} yet`, {
       hint: 'check that the store is mounted. Start the nodes with backup.encryption_key_file, and try again in two minutes',
@@ -70,7 +70,7 @@ export const encryptAll = async (
     done += 1
     onProgress?.(done, entries.length)
   }
-  // Repeat the deletions of all recorded purges. If a purge deleted an entry while it was being encrypted above, the entry was written back.
+  // Apply all recorded purges again. The loop above may have written back an entry that a concurrent purge had just deleted.
   const purges = rewritten === 0 ? [] : readListing(await encrypted.list(DATABASES, signal)).purges
   for (const mark of await new Marks(encrypted).genuine(purges, purgeKeyOf, signal)) {
     const stores = { catalog: new BackupCatalog(encrypted, mark.network), segments: new HistoryStore(encrypted) }

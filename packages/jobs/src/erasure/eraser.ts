@@ -19,7 +19,7 @@ import type { JobRunner } from '../runner.js'
 export interface EraserComponents {
   readonly coordinator: Pick<Coordinator, 'ask' | 'record' | 'records' | 'onChanged'> &
     Partial<Pick<Coordinator, 'nodes'>>
-  /** If `network` is absent, a drained node does not delete its quarantined replicas. */
+  /** Shows which other nodes are up. Without this information, a drained node keeps its quarantined replicas. */
   readonly network?: QueryNetwork | undefined
   readonly remains: Remains
   readonly backups: Pick<Backups, 'purge'> | undefined
@@ -29,19 +29,19 @@ export interface EraserComponents {
 }
 
 const RETRY = { firstMs: 100, maxMs: 30_000 } as const
-/** This many attempts may fail without a warning, because a replica needs a moment to stop before it can be erased. */
+/** How many attempts may fail before a warning is logged. Early failures are normal, because the replica needs a moment to stop. */
 const QUIET_ATTEMPTS = 8
 /** How often a drained node checks whether it may delete its remaining quarantined replicas. */
 const DRAINED_MS = 2_000
 
 /**
- * Deletes this node's data for each erasure in the metadata, and then removes the node from the erasure's `pending` list. The eraser stores
- * no state, so a node that was offline or has crashed catches up when it returns. The eraser also empties the quarantine after a drain.
+ * Deletes this node's data of erased databases, and empties the quarantine after the node is drained.
+ * In the metadata, an erasure lists the node as `pending` until the data is gone. So the node catches up after a crash or downtime.
  */
 export class Eraser {
   readonly #components: EraserComponents
   readonly #stopping = new AbortController()
-  /** The databases that this node has yet to erase, with the time of the next attempt. It has at most one entry for each metadata record. */
+  /** The databases that this node has yet to erase, each with the time of its next attempt. The number of database records bounds the map's size. */
   readonly #due = new Map<string, { readonly attempts: number; readonly atMs: number }>()
   #wakeUp = new AbortController()
   #unsubscribe = (): void => undefined
@@ -80,7 +80,7 @@ export class Eraser {
   /** The main loop. It erases one database at a time, because every erasure must read the same shared history files in the backup store. */
   async #run(): Promise<void> {
     const { signal } = this.#stopping
-    // Apply past erasures to the quarantine again, because a disk that was restored from an older copy may contain erased data.
+    // Delete quarantined replicas of all databases that were ever erased. Such replicas can reappear if the disk is restored from an older copy.
     await this.#eraseQuarantine(() => true).catch((error: unknown) => this.#warn(undefined, error))
     while (!signal.aborted) {
       this.#wakeUp = new AbortController()
@@ -116,7 +116,7 @@ export class Eraser {
       if (present !== undefined && this.#isErased(present)) throw new Error(`the directory ${one} is still in use`)
     }
     await this.#eraseQuarantine((other) => other === name)
-    // Every node purges the backup store itself, because any node may have stored a last backup, or may still be archiving the database's writes.
+    // Purge the backup store even if another node already has. This node may have uploaded a backup or archived writes since then.
     await backups?.purge(name, { signal: this.#stopping.signal, through: generation }).catch((error: unknown) => {
       // Do not fail if the bucket retains old object versions. The erase job reports them, and the backup cleaner deletes them later.
       if (toDbClusterError(error).details?.kept_versions === undefined) throw error
@@ -182,11 +182,11 @@ export const isErased = (
   const { generation: erased, pending } = record.erasure
   if (record.decree.clusterId === clusterId && record.decree.generation > erased) return false
   if (successor?.decree.clusterId === clusterId && (successor?.decree.replaces ?? 0) > erased) return false
-  // A different name (`NAME.next`) means that the directory is left over from a failed attempt to replace the database.
-  // Its generation is higher than the erased one, but it holds the same rows. So erase it without comparing generations.
+  // The names differ for a `NAME.next` directory, which is left over from a failed attempt to replace the database.
+  // Such a directory has a higher generation than the erased database, but contains the same rows. So ignore its generation.
   if (name !== record.name) return pending.includes(peerId)
   if (generation !== undefined) return generation <= erased
-  // The generation is unknown, as for a replica that was moved or replaced. Erase the directory, unless this node has already finished
-  // the erasure and a new database has taken the name. In that case the directory belongs to the new database.
+  // The directory's generation is unknown, for example because the replica was moved or replaced. Keep the directory only if it belongs to
+  // a new database. That is the case if this node has finished the erasure and the name has been reused.
   return pending.includes(peerId) || record.decree.generation === erased
 }

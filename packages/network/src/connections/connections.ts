@@ -10,7 +10,7 @@ import { bareAddress } from '../peers/address-book.js'
 
 type Patience = 'shared' | 'each'
 
-/** A component that is notified when a peer connects or disconnects, before the application's listeners are. */
+/** A component that is notified when a peer connects or disconnects. Observers are called before the application's listeners. */
 interface PeerObserver {
   connected(peerId: string): void
   disconnected(peerId: string): void
@@ -28,12 +28,12 @@ export interface ConnectionsParts {
   readonly disconnected: Listeners<[peerId: string]>
 }
 
-/** Tracks this process's libp2p connections by peer. On a node, a peer counts as connected once both sides have proven that they are members. */
+/** Tracks libp2p connections by peer. On a node, a connection becomes usable once both sides have proven that they belong to the network. */
 export class Connections {
   /** Undefined while the host is stopped. */
   libp2p: Libp2p | undefined
   readonly #parts: ConnectionsParts
-  /** The sorted ids of the connected peers. Every request reads them, so they are cached: asking libp2p would convert each id to a string again. */
+  /** A cache of the sorted ids of connected peers. Every request needs the list, and rebuilding it would convert each id to a string. */
   #peers: readonly string[] = []
 
   constructor(parts: ConnectionsParts) {
@@ -58,8 +58,8 @@ export class Connections {
   }
 
   /**
-   * Returns an open connection to the peer, and dials the peer if there is none.
-   * @param patience with `shared`, all addresses share one dial timeout. With `each`, the timeout is multiplied by the number of addresses
+   * Returns an open connection to the peer. Dials the peer if no connection is open.
+   * @param patience the time allowed for dialing: `shared` allows one dial timeout in total, and `each` allows one per known address
    * @throws if the peer cannot be reached at any known address before the timeout
    */
   async connect(peerId: string, patience: Patience = 'shared'): Promise<Connection> {

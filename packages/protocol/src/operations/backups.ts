@@ -11,7 +11,7 @@ export interface BackupOperations {
   backups: {
     traits: { scope: 'admin'; repeatable: true; http: 'GET /v1/backups' }
     input: BackupListRequest & {
-      /** Lets an operator list only this app. By default, an operator gets all apps. @unlisted */
+      /** The app whose backups an operator wants to list. By default, an operator gets the backups of all apps. @unlisted */
       app?: AppName
     }
     output: Paged & {
@@ -21,7 +21,7 @@ export interface BackupOperations {
     }
   }
 
-  /** Lists all backups of a database, even if it was deleted. The oldest state comes first. */
+  /** Lists all backups of an existing or deleted database. The backup with the oldest data comes first. */
   backupsOf: {
     traits: { scope: 'admin'; repeatable: true; http: 'GET /v1/backups/{database}' }
     input: OnDatabase
@@ -54,7 +54,7 @@ export interface BackupOperations {
     traits: { scope: 'admin'; http: 'POST /v1/transfers/restore' }
     input: JobInput &
       Moment & {
-        /** The name of the new database. The SDK's default is the name that was backed up. @option as @guess target to into */
+        /** The name of the new database. In the SDK, it defaults to the name of the original database. @option as @guess target to into */
         as: DatabaseName
         /** Whether the restore may replace a database that has tables. @default false */
         replace?: boolean
@@ -82,7 +82,7 @@ export interface BackupOperations {
 }
 
 /**
- * The id of the earlier network that made the backup.
+ * The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store.
  * @default this network, or any other if it has no backup with a table @title 'the id of a network: 32 hex digits'
  */
 type EarlierNetwork = RandomId
@@ -95,7 +95,7 @@ export interface BackupListRequest extends ListRequest {
 
 /** The database names to reserve or release. They are full names, such as `myapp_users`. */
 export interface ReservationsChange {
-  /** The names to reserve. A name stays reserved until its database has a generation above `generation`. @maxItems LIMITS.reservedNames */
+  /** The names to reserve. A reservation ends once a database of that name has a generation above the given one. @maxItems LIMITS.reservedNames */
   readonly reserve?: { readonly name: ShortText; readonly generation: Count }[]
   readonly release?: 'all' | ReservedNames
 }
@@ -120,7 +120,7 @@ export interface RestorePreview {
   readonly has_ended: boolean
   /** True only if the database is known to have had no write since `time`. */
   readonly is_present: boolean
-  /** Explains how this state differs from the state at the requested time. */
+  /** Messages that explain how the restored data would differ from the data at the requested time. */
   readonly notes: readonly string[]
 }
 
@@ -130,7 +130,7 @@ export interface RestoredNetwork {
   readonly network: string
   /** When the lost network last backed up its list of databases and API keys (RFC 3339). */
   readonly taken_at: string
-  /** The number of the lost network's API keys, including revoked keys. Valid keys stay valid, and revoked keys stay revoked. */
+  /** How many API keys were restored from the lost network. The count includes revoked keys, which stay revoked. */
   readonly keys: number
   /** Whether all nodes have reserved the database names. Reservations need network level 4. */
   readonly reserved?: boolean

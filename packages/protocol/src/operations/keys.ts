@@ -16,14 +16,14 @@ export interface KeyOperations {
       hash: KeyHash
       /** What the key may do. The SDK's default is `write`. @option scope @guess readOnly */
       scope: Scope
-      /** @level 4 */
+      /** A human-readable label for the key. @level 4 */
       name?: KeyName
       /** Limits the key to this database, which must exist. Deleting the database revokes the key. @default all databases of the app */
       endsWith?: KeyDatabase
       /** Lets an operator create the key for an app other than the credential's own. */
       app?: AppName
       /**
-       * An alternative to `database`: the key gives access to every database that has one of these names, now or later.
+       * Limits the key to databases with these names, including databases that are created later. Use either this field or `database`.
        * @schema KeyDatabasesSchema @form names @guess dbs
        */
       databases?: string[]
@@ -37,11 +37,11 @@ export interface KeyOperations {
     output: { readonly key: KeyInfo }
   }
 
-  /** Creates a short-lived token for one database. The token is valid only while the database exists and the key that created it is valid. */
+  /** Creates a short-lived token for one database. The token ends early if the database is deleted or the caller's key becomes invalid. */
   createToken: {
     traits: { scope: 'read'; repeatable: true; level: 4; http: 'POST /v1/tokens' }
     input: OnDatabase & {
-      /** @default 'read' */
+      /** What the token may do. @default 'read' */
       scope?: 'read' | 'write'
       /**
        * The token's lifetime, from a second to a day. The token expires no later than the credential that creates it.
@@ -57,7 +57,7 @@ export interface KeyOperations {
   listKeys: {
     traits: { scope: 'admin'; repeatable: true; http: 'GET /v1/keys' }
     input: OfApp & {
-      /** Only the keys that name this database. */
+      /** Lists only the keys that have this database in their `databases` list. */
       opening?: KeyDatabase
     }
     output: { readonly keys: readonly KeyInfo[] }
@@ -71,28 +71,28 @@ export interface KeyOperations {
   }
 }
 
-/** @schema KeyIdSchema @title 'the id of an API key: the part between "dbc_" and the next "_"' */
+/** The id of an API key. @schema KeyIdSchema @title 'the id of an API key: the part between "dbc_" and the next "_"' */
 type KeyId = string
 
-/** @schema KeyHashSchema @title '"sha256:" and the SHA-256 of the secret, as 64 lower-case hex digits' */
+/** The hash of an API key's secret. @schema KeyHashSchema @title '"sha256:" and the SHA-256 of the secret, as 64 lower-case hex digits' */
 export type KeyHash = string
 
-/** A label for people. @schema KeyNameSchema @title KeyNameSchema.description */
+/** A human-readable label for an API key. @schema KeyNameSchema @title KeyNameSchema.description */
 export type KeyName = string
 
-/** @http database @level 4 @guess for db databaseName */
+/** The name of a database that an API key may access. @http database @level 4 @guess for db databaseName */
 type KeyDatabase = DatabaseName
 
-/** What a credential may do; each scope includes those before it. */
+/** What a credential may do. `write` includes `read`, and `admin` includes both. */
 export type Scope = 'read' | 'write' | 'admin'
 
 /** An API key as its administrators see it, without the secret and the hash. */
 export interface KeyInfo {
-  /** The part between `dbc_` and the secret. */
+  /** The key's id. In the full API key, the id stands between `dbc_` and the secret. */
   readonly id: string
   /** The key's label, if it has a label. */
   readonly name?: string
-  /** Deleting this database revokes the key. Absent if the key stays valid after its databases are deleted. */
+  /** The database that the key is tied to, if any. Deleting this database revokes the key. */
   readonly database?: string
   /** The key's app. Empty for a key that is defined only in configuration files. */
   readonly app: string
@@ -123,7 +123,7 @@ export interface TokenInfo {
 export interface WhoamiResult {
   readonly app: string
   readonly scope: Scope
-  /** `key:` and the id of the API key, or the subject of the token. */
+  /** The caller's identity. For an API key, this is `key:` followed by the key's id. For a token, it is the token's subject. */
   readonly subject: string
   /** The databases that the credential may access. Null means all databases of the app. */
   readonly databases: readonly string[] | null

@@ -17,7 +17,7 @@ export const TEMPORARY: RqliteStatement = {
  */
 export const FORGET_ID: RqliteStatement = { sql: 'REPLACE INTO temp._dbcluster_insert VALUES (0)' }
 
-/** The table that records `changes()` and `last_insert_rowid()` for each statement. It has no rowids, so recording does not alter the last rowid. */
+/** The table that stores each statement's `changes()` and `last_insert_rowid()`. It is WITHOUT ROWID, so its own inserts keep the last rowid. */
 export const NOTES = 'temp._dbcluster_notes'
 
 /** Creates and empties {@link NOTES}. These statements are writes, so they also prevent rqlite from treating the request as a read. */
@@ -44,8 +44,8 @@ export const countNoter = (statements: readonly { readonly plan: StatementPlan }
 }
 
 /**
- * Returns SQL that restores `changes()` for later statements, because the INSERT that records a row count sets `changes()` to 1.
- * The SQL overwrites the unused row `spare` as many times as the recorded count says.
+ * Returns SQL that sets `changes()` back to the row count of the statement at index `at`. Recording that count has set `changes()` to 1.
+ * To make `changes()` return N, the SQL overwrites a dummy row N times. `spare` is the key of that row.
  */
 const restoreChanges = (at: number, spare: number): string =>
   `REPLACE INTO ${NOTES} WITH n(i) AS (SELECT changes FROM ${NOTES} WHERE at = ${at} UNION ALL SELECT i - 1 FROM n WHERE i > 1) SELECT ${spare}, 0, 0 FROM n WHERE i > 0`

@@ -9,14 +9,14 @@ import { noteOwnTimes } from '../own-time.js'
 
 /** A list of read-only statements. They all see the same snapshot, and the limits on rows and bytes apply to their results together. */
 export interface Reads extends Pick<ReadsJob, 'statements' | 'stopsAtFailure' | 'schema'> {
-  /** The client's statements from which `statements` were made. Their run times are recorded here. Absent for the node's own reads. */
+  /** The client's original statements. `read` records the duration of each statement on these objects. Absent for the node's internal reads. */
   readonly checked?: readonly CheckedStatement[]
 }
 
 /** The rows of one statement, or SQLite's error. */
 export type RowsOutcome = JsonRows | RowsResult | { readonly error: DbClusterError }
 
-/** Runs reads. @returns their outcomes, up to the first failure if `stopsAtFailure` is set; undefined if this source cannot answer */
+/** A function that runs reads and returns their outcomes, or undefined if it cannot serve them. `stopsAtFailure` ends the list at the first error. */
 export type ReadSource = (reads: Reads) => Promise<readonly RowsOutcome[] | undefined>
 
 /** The reader, the result limits and the deadline for a read. */
@@ -31,8 +31,8 @@ export interface ReadContext {
 }
 
 /**
- * Runs reads on the file of a replica. The node and its serving processes all use this function, whether the replica leads, follows or sleeps.
- * Reads never enter the Raft log, because nothing could cancel them there, and each replica would repeat them at each start.
+ * Runs reads directly on the SQLite file of a leader, a follower or a sleeping replica. Both the node and its serving processes use this function.
+ * Reads bypass the Raft log. A read in the log could not be cancelled, and every replica would run it again at every start.
  * @returns undefined for the few results that only rqlited can give
  * @throws DbClusterError `RESULT_TOO_LARGE`; `DATABASE_UNAVAILABLE` or `OVERLOADED` if a retry may help
  */
@@ -95,7 +95,7 @@ const failedRead = (
     case 'bytes':
       throw tooLarge(`more than ${bytesMax} bytes, the limit (sql.max_result_size of the node)`, false)
     case 'killed':
-      // The read has killed its reader process. Use an error that the router does not retry, because each retry would kill two more processes.
+      // The read has crashed its reader process. Throw an error that the router does not retry, because a retry would crash more reader processes.
       throw new DbClusterError('RESULT_TOO_LARGE', `the read needs more memory than a reader may have: ${message}`, {
         hint: 'read fewer rows at a time, and compute smaller values',
       })

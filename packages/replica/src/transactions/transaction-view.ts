@@ -19,14 +19,14 @@ const CONTROLS = { savepoint: 'SAVEPOINT', release: 'RELEASE', rollbackTo: 'ROLL
 
 /** The private view of an open transaction: the database plus the uncommitted writes. Its methods return undefined if views are unsupported. */
 export class TransactionView {
-  /** The data version that the transaction relies on. It is read at the first statement. */
+  /** The version of the data that the transaction saw at its first statement. Undefined before that statement. */
   version: number | undefined
   readonly #journal: Journal
   #view: PrivateView | undefined
   #isClosed = false
   /** Whether the view has writes that the transaction has not yet added to its journal, the list of writes to commit. */
   #isAhead = false
-  /** Whether a rolled-back write may have set the view's `changes()` or `last_insert_rowid()`. The commit would then compute other values. */
+  /** Whether `changes()` or `last_insert_rowid()` on the view may come from an undone write. The commit omits that write, so its values would differ. */
   #hasUndone = false
 
   constructor(journal: Journal) {
@@ -63,7 +63,7 @@ export class TransactionView {
     }
   }
 
-  /** Keeps the latest changes on the view. Call it after adding them to the journal. */
+  /** Marks the view's latest writes as accepted, so that the next statement does not discard them. Add the writes to the journal first. */
   accept(): void {
     this.#isAhead = false
   }

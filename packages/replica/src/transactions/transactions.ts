@@ -22,7 +22,7 @@ import {
   TransactionState,
 } from './transaction-state.js'
 
-/** The most open transactions on a node, and the most bytes of their writes. One app may use half of each limit, and one database a quarter. */
+/** A node's limits for open transactions: their number, and the total size of their writes. An app may use half, and a database a quarter. */
 const OPEN_MAX = 2_000
 const BYTES_MAX = 256 * 1024 * 1024
 /** A transaction without a request for this long is rolled back. */
@@ -30,8 +30,8 @@ const IDLE_MS = 10_000
 /** The shorter idle limit that applies while other writers wait for the transaction. */
 const IDLE_WANTED_MS = 2_000
 /**
- * A node limits its awake databases, and an open transaction keeps its database awake. So the transaction is rolled back once another app
- * has waited this long for that database to sleep and make room (I10 in docs/architecture.md).
+ * How long an open transaction may keep another app from waking a database. After that, the transaction is rolled back.
+ * A node limits how many databases are awake, and a database with an open transaction cannot sleep to make room (I10 in docs/architecture.md).
  */
 const PLACE_WANTED_MS = 3_000
 /** The longest time that a transaction may stay open. */
@@ -39,7 +39,7 @@ const OPEN_MAX_MS = 60_000
 /** How long a commit may continue after its request has timed out. */
 const COMMIT_GRACE_MS = 10_000
 
-/** Each response gives a transaction a new name. The node remembers this many outdated names, so that it can answer repeated requests. */
+/** How many used transaction names the node remembers in order to answer repeated requests. A name is an id that is valid for one request. */
 const NAMES_MAX = 10_000
 
 /** An open transaction, and the resources that it holds on this node. */
@@ -55,12 +55,12 @@ interface Held {
 }
 
 /**
- * The open transactions of the databases that this node leads. Each response gives a transaction a new name and invalidates the old name,
- * so a request that arrives twice runs once.
+ * Manages the open transactions of the databases that this node leads. A request identifies its transaction by a random, single-use name.
+ * Each response supplies the next name, so a request that arrives twice runs only once.
  */
 export class Transactions {
   readonly #components: Omit<OpenTransactionComponents, 'hold'>
-  /** Maps outdated transaction names to the transaction's state, to answer repeated requests. Each response assigns a new name. */
+  /** Maps each used transaction name (a single-use id) to the transaction's state, so that a repeated request can be answered. */
   readonly #states = new LruMap<TransactionState>(NAMES_MAX)
   readonly #idle = new Map<string, Held>()
   readonly #slots = new Shares(OPEN_MAX)
@@ -77,7 +77,7 @@ export class Transactions {
   async answer(execution: Execution, operation: InteractOperation, principal: Principal): Promise<InteractResult> {
     const { transaction, foreignKeys = true } = operation
     const state = transaction === undefined ? undefined : this.#stateOf(transaction, execution.clusterId)
-    // Check that this replica leads, because the router may send the request to a follower that has just started and knows no leader yet.
+    // Get a lease to verify that this replica is the leader. The router may have chosen a newly started follower that knows no leader yet.
     if (state === undefined) await execution.database.leaseForWrite('weak', execution.deadline)
     if (transaction === undefined)
       return this.#run(this.#begin(execution, holderOf(principal), foreignKeys), execution, operation, principal)
@@ -86,7 +86,7 @@ export class Transactions {
     if (held === undefined && this.#idle.has(transaction)) throw notFound('unknown')
     if (held === undefined) return state.answerAgain(transaction, operation, execution.deadline)
     if (operation.end !== 'commit' || !held.open.hasWriteLock) return this.#run(held, execution, operation, principal)
-    // Let the commit continue after its request has timed out, so that it reaches a definite outcome that the caller can look up later.
+    // Give the commit more time than its request. The commit can then finish after a timeout, and the caller can look up the outcome.
     const deadline = new Deadline(execution.deadline.leftMs() + COMMIT_GRACE_MS)
     const committing = this.#run(held, { ...execution, deadline }, operation, principal).finally(() => deadline.end())
     return execution.deadline.wait(committing).catch((error: unknown) => {
@@ -131,7 +131,7 @@ export class Transactions {
       const isUnknown = error.code === 'OUTCOME_UNKNOWN'
       if (isCommit && isUnknown) state.settle('inDoubt')
       else state.settle(isCommit && error.details?.applied === true ? 'committed' : 'rolledBack')
-      // If the deadline has passed, throw a timeout instead of OUTCOME_UNKNOWN. The outcome is known: without a commit, rqlited rolls everything back.
+      // If the deadline has expired, throw a timeout. OUTCOME_UNKNOWN would mislead, because a request without a commit is always rolled back.
       if (!isCommit && isUnknown) execution.deadline.check()
       // Turn a retryable error into a final one. The transaction has ended, so a retry by the router would fail too, and would hide the real cause.
       throw transaction !== undefined && mayRetry(error, !isCommit) ? endedBy(error) : error
@@ -172,8 +172,8 @@ export class Transactions {
   }
 
   /**
-   * Resumes the idle transaction that a request names. `commitInSteps` splits a client's commit into two requests, and the client never sees
-   * the new name that is assigned between them. So at that point, a commit or rollback without statements may still use the previous name.
+   * Resumes the idle transaction that a request refers to. The request must use the transaction's latest name, with one exception.
+   * Between the two requests of `commitInSteps`, the client knows only the previous name. That name then still works for a bare commit or rollback.
    */
   #take({ database }: Execution, state: TransactionState, operation: InteractOperation): Held | undefined {
     const { transaction = '' } = operation
@@ -187,7 +187,7 @@ export class Transactions {
     return held
   }
 
-  /** Keeps a transaction for its next request. @returns its new name */
+  /** Keeps a transaction open between requests. @returns the name by which the next request must refer to the transaction */
   #keep(held: Held): string {
     const { open } = held
     const name = randomBytes(16).toString('hex')

@@ -8,8 +8,8 @@ import { readForWrite } from '../lookups/read-for-write.js'
 const LATE_WRITE_MS = 10 * 60_000
 
 /**
- * Checks that no data has really changed since a transaction began to read. The data version is not enough, because failed writes change
- * the version too. As in SQLite, another client's failed write should not abort the transaction.
+ * Checks that the data is unchanged since a transaction's first read. Comparing data versions is too strict, because even a failed write
+ * changes the version. Another client's failed write would then abort the transaction, which does not happen in SQLite.
  */
 export class UnchangedData {
   readonly #database: LocalDatabase
@@ -22,7 +22,7 @@ export class UnchangedData {
     this.#effects = database.changes.effects
   }
 
-  /** Remembers the leader's process and term. Call it when the transaction has the lease for its first read. */
+  /** Records the leader's rqlited process and Raft term for comparison in `holds`. Call this once the transaction has its first read lease. */
   onLease(): void {
     const replica = this.#database.running
     this.#leader = replica && { incarnation: replica.hosted.incarnation, term: replica.lastView?.raft.term }

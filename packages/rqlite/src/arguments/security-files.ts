@@ -8,7 +8,7 @@ import type { ReplicaSpec } from './replica-spec.js'
 /** The paths of the credentials and certificates that rqlited reads. */
 export interface SecurityFiles {
   readonly directory: string
-  /** Users and passwords: https://rqlite.io/docs/guides/security/. */
+  /** The path of rqlited's file of users and passwords. For its format, see https://rqlite.io/docs/guides/security/. */
   readonly auth: string
   readonly certificate: string
   readonly privateKey: string
@@ -33,7 +33,7 @@ export const writeSecurityFiles = async (spec: ReplicaSpec, nowMs: number): Prom
   if (security === undefined) return
   const files = securityFiles(spec.directory)
   const raft = security.certificates(spec, nowMs, certificateLifetimeMs)
-  // Checking the certificate is enough, because it is written after all other files.
+  // If the certificate is up to date, so are the other files, because the certificate is written last.
   if ((await readFile(files.certificate, 'utf8').catch(() => '')) === raft.certificate) return
   const users = security.credentials(clusterId).map((credential) => ({ ...credential, perms: ['all'] }))
   await mkdir(files.directory, { recursive: true, mode: 0o700 })

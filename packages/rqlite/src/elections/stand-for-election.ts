@@ -6,7 +6,7 @@ import type { RqliteClient } from '../client/rqlite-client.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { raftPortOf } from './raft-port.js'
 
-/** The poll intervals. Keep them far below Raft's heartbeat timeout (500 ms or more), because `isMajorityUp` trusts a poll only for that long. */
+/** The poll intervals. Keep them far below Raft's heartbeat timeout (at least 500 ms): `isMajorityUp` gives up if a result is older than that. */
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const
 
 /**
@@ -20,7 +20,7 @@ export const standForElection = async (spec: ReplicaSpec, client: RqliteClient, 
   if (await canWin) await raftPortOf(spec).stand()
 }
 
-/** Starts an election early if this replica is the first of those that start together (`rank` 0), or the first replica of a new database. */
+/** Starts an election early if this replica is the designated candidate. The candidate has `rank` 0, or is the first replica of a new database. */
 export const standIfFirst = async (
   request: { readonly rank?: number; readonly start: ReplicaStart },
   spec: ReplicaSpec,
@@ -32,7 +32,7 @@ export const standIfFirst = async (
   else if (request.rank === 0 || start.kind === 'bootstrap') await standForElection(spec, client, signal)
 }
 
-/** Waits until this rqlited has bootstrapped its cluster as the only voter. An earlier election would make the bootstrap fail. */
+/** Waits until this rqlited has bootstrapped its cluster as the only voter. Starting an election before then would make the bootstrap fail. */
 const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boolean> => {
   const beganMs = performance.now()
   while (!signal.aborted) {
@@ -44,11 +44,11 @@ const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boo
 }
 
 /**
- * Waits until a majority of the voters is up, including this replica. Returns false if a leader may already exist, because an early
- * election would depose that leader. The replica then relies on Raft's normal election timeout.
- * No leader can exist if every voter was still down less than one heartbeat timeout ago, because voters wait that long before an election.
- * @param options.mayDepose skips the check for a leader. A database that is created from a file needs this, because its other replicas
- *   start first. Deposing its leader is harmless, because the database serves no requests yet
+ * Waits until this replica and enough other voters are up to form a majority.
+ * Returns false if a leader may already exist, because an early election would depose it. Raft's normal election timeout then applies.
+ * A voter waits one heartbeat timeout before its first election. So no leader exists if every voter was seen down within the last timeout.
+ * @param options.mayDepose the flag that skips the check for a leader. Set it when creating a database from a file, where the other replicas
+ *   start first. Deposing a leader is harmless then, because the database serves no requests yet
  */
 const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose = false } = {}): Promise<boolean> => {
   const { start, timing } = own
@@ -60,7 +60,7 @@ const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose =
   const downAtMs = all.map(() => Number.NEGATIVE_INFINITY)
   const look = async (index: number, address: Address): Promise<void> => {
     const nowMs = performance.now()
-    // Check the certificates of the other voters, because another database may use their ports. The local port is reserved, so it needs no check.
+    // Identify remote voters by their certificates, because another database may now listen on their ports. Our own port (index 0) is reserved.
     if ((await dial(address, index === 0 ? undefined : own, heartbeatMs / 4)) === 'absent') downAtMs[index] = nowMs
     else up.add(index)
   }

@@ -75,7 +75,7 @@ export const readWords = (
       'write `db history NAME` or `db history purge NAME`',
     )
   }
-  // Refuse filters with a purge. If they were ignored, the user would think that only part of the history is purged.
+  // Refuse filter options for `purge`, which always deletes the whole history. A user who gives a filter expects to delete only a part.
   const stray = READ_OPTIONS.find((name) => options[name] !== undefined)
   if (isPurge && stray !== undefined)
     throw invalid(`a purge takes no --${stray.replace('minRows', 'min-rows')}`, 'it always deletes the whole history')

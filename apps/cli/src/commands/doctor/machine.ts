@@ -20,7 +20,7 @@ export const failure = (thrown: unknown): Finding => {
   return { status: 'failed', message, hint }
 }
 
-/** Returns the warning that a data directory or a network is too old for this release, so that the node would serve nothing. */
+/** Returns the warning that a data directory or a network is too old for this release. A node serves no requests in that state. */
 export const tooOld = (what: string, level: number): Finding => ({
   status: 'warning',
   message: `${what} has level ${level}, and this release serves nothing until its network has level ${OLDEST_LEVEL}`,
@@ -50,7 +50,7 @@ const systemReport = (): SystemReport => process.report.getReport() as SystemRep
 /** Returns the version of glibc, or undefined on a system without glibc. */
 export const glibcVersion = (): string | undefined => systemReport().header.glibcVersionRuntime
 
-/** Loads SQLite's native binding on demand, because other commands do not need it. */
+/** Loads the reader package with SQLite's native binding. The import is dynamic, so that other commands run without the binding. */
 export const loadReader = (): Promise<typeof import('@dbcluster/reader')> => import('@dbcluster/reader')
 
 /** Checks that SQLite's native binding loads. A node needs it to read its databases. */
@@ -75,11 +75,11 @@ export const checkLibc = async (): Promise<Finding> => {
 /** The maximum number of awake replicas on the node. Sleeping replicas do not count, because they use no ports or file descriptors. */
 const awakeMaxOf = ({ maxAwake, maxDatabases }: NodeConfig['database']): number => Math.min(maxAwake, maxDatabases)
 
-/** The file descriptors to allow for each awake replica. A node needs up to 32 connections and three open files for it. */
+/** The file descriptors that a node needs for each awake replica: up to 32 connections, three open files, and a margin. */
 const FILES_PER_DATABASE = 40
 const FILES_BESIDE = 500
 
-/** Checks the limit of open files. Only the hard limit matters, because every Node.js process raises its soft limit to the hard limit. */
+/** Checks the limit on open files. The soft limit that is read here equals the hard limit, because Node.js raises the soft limit at startup. */
 export const checkFileDescriptors = (config: NodeConfig | undefined): Finding => {
   const limit = systemReport().userLimits?.open_files?.soft
   if (limit === undefined || config === undefined)
@@ -96,7 +96,7 @@ export const checkFileDescriptors = (config: NodeConfig | undefined): Finding =>
   }
 }
 
-/** A clock that shows a time before this date is wrong, because this program did not exist then. */
+/** The earliest plausible time for the system clock. This program did not exist before that date. */
 const EARLIEST_MS = Date.UTC(2026, 0)
 const CLOCK_SLACK_MS = 60_000
 
@@ -115,7 +115,7 @@ export const checkClock = async (config: NodeConfig | undefined): Promise<Findin
 const FREE_MIN_BYTES = 32 * 1024 * 1024
 const FREE_WISE_BYTES = 1024 * 1024 * 1024
 
-/** Whether the node can write to its data directory, or create it. @throws DbClusterError `VERSION_TOO_OLD` */
+/** Checks that the node can create or write to its data directory, and has enough free space. @throws DbClusterError `VERSION_TOO_OLD` */
 export const checkDataDirectory = async ({ node: { dataDir } }: NodeConfig): Promise<Finding> => {
   const level = readDataLevel(dataDir)
   let existing = dataDir

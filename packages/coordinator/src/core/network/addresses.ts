@@ -3,9 +3,9 @@ import type { CoreContext } from '../context.js'
 import type { PortHistory } from '../host-questions.js'
 
 /*
- * A Raft address stays reserved for one replica of a database, as long as any other replica may have that address in its configuration.
- * The reason is that Raft finds a voter by its address, and does not check which replica answers there. A new replica with an empty log could vote
- * instead of a voter that has left, and a member at two addresses would count twice. Both cases lose committed writes.
+ * These functions keep two replicas of a database from using the same Raft address. An address stays reserved while any Raft configuration may list it.
+ * Raft trusts whichever replica answers at a voter's address. So after a reuse, an empty replica could vote in the name of a former voter,
+ * or one replica could count as two voters. Either case can lose committed writes.
  */
 
 /** A Raft address. */
@@ -16,7 +16,7 @@ type UsedAddress = RaftEndpoint & Pick<ReplicaAssignment, 'peerId' | 'raftId'>
 
 type Roster = Pick<CoreContext, 'isMember'>
 
-/** All current and former replicas of a database. Addresses that the nodes reported themselves come first, because `placement` only copies them. */
+/** Lists a database's current and former replicas, with duplicates. The nodes' own reports come first, because `placement` only has copies. */
 export const replicasKnown = (record: DatabaseRecord): readonly ReplicaAssignment[] => {
   const reported = Object.entries(record.replicas).flatMap(([peerId, { value }]) =>
     value.address === undefined ? [] : [{ peerId, ...value.address }],
@@ -31,7 +31,7 @@ export const raftAddress = ({ host, raftPort }: RaftEndpoint): string =>
 export const isSameAddress = (a: RaftEndpoint, b: RaftEndpoint | undefined): boolean =>
   a.host === b?.host && a.raftPort === b.raftPort
 
-/** Returns the Raft id and address that a node has reported for its replica, or else those assigned to it when the database was created. */
+/** Returns the Raft id and address of a node's replica. Uses the node's own report, or else the values from the creation of the database. */
 export const subjectOf = (record: DatabaseRecord, peerId: string): Omit<ReplicaAssignment, 'peerId'> | undefined =>
   record.replicas[peerId]?.value.address ?? record.decree.replicas.find((replica) => replica.peerId === peerId)
 
@@ -50,8 +50,8 @@ export const usedAddresses = (record: DatabaseRecord): readonly UsedAddress[] =>
 }
 
 /**
- * The Raft ids of the replicas whose addresses may be reused. They have left the cluster, and every replica that can still run has seen that.
- * So a node that is down blocks the reuse until it returns, or until an operator removes it from the roster.
+ * Returns the Raft ids of former replicas whose addresses may be reused. Reuse is safe once every replica that can still run knows of the removal.
+ * So a node that is down blocks the reuse until the node returns, or until an operator removes the node from the roster.
  */
 export const forgottenReplicas = (roster: Roster, record: DatabaseRecord): ReadonlySet<string> => {
   const { placement, replicas } = record
@@ -68,7 +68,7 @@ export const forgottenReplicas = (roster: Roster, record: DatabaseRecord): Reado
   return new Set(known.filter((raftId) => !present.some((replica) => replica.raftId === raftId)))
 }
 
-/** Returns a database's Raft ports on one host: `own` lists those of the given replica, and `barred` those reserved for its other replicas. */
+/** Returns the Raft ports that a database has reserved on one host. `own` has the given replica's ports, and `barred` has all others. */
 export const usedPorts = (
   roster: Roster,
   record: DatabaseRecord,

@@ -17,8 +17,8 @@ const EXAMINED_PER_STEP = 200
 /** The interval between attempts to wake a database while its nodes have no room for another awake replica. */
 const WAKE_AGAIN_MS = 1_000
 /**
- * A node may run one repair for every 8 replicas that `max_awake` allows. Each repair keeps 4 replicas awake across the network
- * (3 members and the new one), so repairs use at most half of the capacity.
+ * Limits concurrent repairs: a node may run one repair for every 8 places. A place allows one awake replica (`max_awake`).
+ * A repair needs 4 places in the network, for 3 members and the new replica. So repairs use at most half of all places.
  */
 const PLACES_PER_REPAIR = 8
 /** The pauses before a database is woken again, if its repair made no progress. */
@@ -34,7 +34,7 @@ const FAILED = 'an attempt changed nothing: the node of the leader logs "A faile
 interface Job {
   need: RepairNeed
   state: 'waiting' | 'running' | 'stuck'
-  /** The database's Raft members when the job began. The repair counts as done only if they have changed when the job ends. */
+  /** The database's Raft members when the job began. A job that ends with the same members is not counted as a finished repair. */
   readonly firstMembers: string
   members: string
   /** How many times the database was woken since the last change of its members or of the network. */
@@ -45,9 +45,9 @@ interface Job {
 type Components = Pick<Hosting, 'replicas' | 'health'>
 
 /**
- * Queues this node's repairs, drains and moves, with the most endangered database first. The queue only decides when to wake a sleeping
- * database; the leader's node then repairs it. Waiting databases need no timers, because the queue reacts to changes: it examines a database
- * when its record changes, and all databases when a node goes down, returns or drains.
+ * Decides when this node wakes sleeping databases for a repair, a drain or a move. The most endangered database comes first.
+ * Once a database is awake, the node of its leader does the actual work.
+ * The queue does not poll. It examines a database when the record changes, and all databases when a node goes down, returns or drains.
  */
 export class RepairQueue extends Part {
   /** The repair progress that this node publishes. Moves of healthy replicas are not counted. Undefined when there is nothing to report. */
@@ -55,11 +55,11 @@ export class RepairQueue extends Part {
   readonly #view: Components & { readonly context: CoreContext }
   readonly #jobs = new Map<string, Job>()
   readonly #waiting = new UrgencyQueue()
-  /** The databases that the queue has woken for a repair. Their number is limited. The value is the time when the attempt is given up. */
+  /** Maps each database that was woken for a repair to the deadline of that attempt. `#wakeNext` limits the number of entries. */
   readonly #woken = new Map<string, number>()
   /** The urgency of each awake database that can be repaired, even if another node is responsible for the repair. */
   readonly #awake = new Map<string, number>()
-  /** The databases that must be examined again. The value is true if a node has changed, and false if only the database's record has. */
+  /** The databases to examine again. The value gives the cause: true for a change in a node's state, false for a change in the database's record. */
   readonly #stale = new Map<string, boolean>()
   readonly #deadlines = new Deadlines()
   #conditions = ''
@@ -92,8 +92,8 @@ export class RepairQueue extends Part {
   }
 
   /**
-   * Marks databases for examination when a node has changed. If a node goes down, returns or drains, all databases are marked.
-   * If only its ability to take new replicas has changed, only awake databases and those with a stuck repair are marked.
+   * Adds databases to `#stale` when the state of a node changes. If a node goes down, returns or drains, all databases are added.
+   * If a node merely gains or loses the ability to host new replicas, only awake databases and stuck repairs are added.
    */
   #watchNetwork(): void {
     const { context, replicas } = this.#view
@@ -112,7 +112,7 @@ export class RepairQueue extends Part {
     this.#room = room
   }
 
-  /** Examines one batch of the databases in `#stale`. @returns whether all are examined. Only then can the most urgent repair be chosen */
+  /** Examines one batch from `#stale`. Returns true if `#stale` is now empty, so that the caller can tell which repair is most urgent. */
   #examineStale(): boolean {
     if (this.context.nowMs < this.#examineAtMs) return false
     let left = EXAMINED_PER_STEP
@@ -138,8 +138,8 @@ export class RepairQueue extends Part {
     this.#awake.delete(name)
     if (need !== undefined && isAwake) this.#hurry(replica, need, hasNetworkChanged)
     const known = this.#jobs.get(name)
-    // Start no job if the database is awake and has a surplus voter: its repair is finished except for removing that voter.
-    // By then `need.owner` may be the node of the new replica, which should not take the repair over.
+    // Start no job for an awake database with too many voters, because only the last step of its repair remains: removing a voter.
+    // At that stage, `need.owner` may have changed to the new replica's node. That node should not take over the repair.
     const isOwn = need?.owner === context.self.peerId && !(isAwake && need.hasSurplus)
     if (record === undefined || need === undefined || !(isOwn || (known?.state === 'running' && isAwake)))
       return this.#end(name, need === undefined ? record : undefined)
@@ -182,7 +182,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Removes the repair job of a database. @param whole the database's record if no repair is needed any more; undefined if the job is only dropped */
+  /** Removes a database's repair job. Pass the record as `whole` if the database needs no more repair, so that the job can count as finished. */
   #end(name: string, whole: DatabaseRecord | undefined): void {
     const job = this.#jobs.get(name)
     if (job === undefined) return
@@ -192,7 +192,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** When repairs led by this node end, prompts as many waiting awake databases to start theirs, most urgent first. @returns whether any were waiting */
+  /** Gives newly freed repair slots to the most urgent awake databases. Returns true if any awake database was waiting for a slot. */
   #serveAwake(): boolean {
     const { replicas } = this.#view
     const watched = [...this.#awake].map(([name, urgency]) => ({ name, urgency, watch: replicas.get(name)?.watch }))
@@ -209,7 +209,7 @@ export class RepairQueue extends Part {
     while (this.#woken.size < limit) {
       const name = this.#waiting.first
       if (name === undefined) return
-      // Examine the database again, because the last node with room for a replica may have filled up since the database was queued.
+      // Check that the repair is still possible. While the database was queued, the nodes may have run out of room for a new replica.
       this.#examine(name, false)
       const job = this.#jobs.get(name)
       if (job?.state !== 'waiting') continue
@@ -242,7 +242,7 @@ export class RepairQueue extends Part {
   }
 }
 
-/** Whether a node has no waiting or running repair. Stuck repairs do not count. */
+/** Whether a node has no waiting or running repair. A node whose repairs are all stuck is idle too. */
 export const isIdle = (progress: RepairProgress | undefined): boolean =>
   progress === undefined || progress.waiting + progress.running === 0
 

@@ -20,8 +20,8 @@ interface Next extends Fence {
 }
 
 /**
- * Runs statements of an open transaction when its private view cannot. If the transaction only reads so far, they run on the replica's file.
- * Otherwise rqlited repeats the transaction's writes, runs the new statements, and rolls everything back. That costs a Raft log entry.
+ * Runs statements of an open transaction that its private view cannot run. If the transaction consists only of reads, the replica's file is used.
+ * Otherwise rqlited repeats the earlier writes, runs the new statements, and rolls everything back, at the cost of one Raft log entry.
  * @returns the outcomes of the new statements, and whether a failure among them ends the transaction
  * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`, or the error of a failed request to the replica
  */

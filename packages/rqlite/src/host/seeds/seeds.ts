@@ -9,7 +9,7 @@ import { recordMembership } from '../../process/raft-state.js'
 import { isWrittenBy, type LoneStart, openAlone } from './open-alone.js'
 import { receiveSeed, type SeedPace, sendSeed } from './send-seed.js'
 
-/** The folder for the initial files of new databases. No database can have this name. */
+/** The folder in the data directory for the initial files of new databases. Its name cannot collide with a database's folder. */
 const SEEDS = 'seeds'
 
 /** The options of {@link Seeds}. */
@@ -23,15 +23,15 @@ export interface SeedsInit extends Omit<LoneStart, 'signal'> {
 export interface SeedPreparation {
   /** Stops any process that still uses the replica's directory. */
   readonly stopStrays: () => Promise<void>
-  /** Called before the seed file is copied or sent, which can take minutes. The callback can let other replicas start in the meantime. */
+  /** Announces that the seed file is about to be transferred. That can last minutes, so the caller may let other replicas start meanwhile. */
   readonly onWait: () => void
   /** Aborts the preparation. The next attempt starts from the beginning. */
   readonly signal: AbortSignal
 }
 
 /**
- * Manages seeds, the SQLite files from which new databases are created. The node of the first replica has the file and sends it to the
- * other replicas. rqlited could do that too, but it would compress the whole file again for each replica.
+ * Manages seeds, the SQLite files from which new databases are created. The first replica's node sends the seed to the other replicas.
+ * The transfer is not left to rqlited, because rqlited would compress the whole file once for each replica.
  */
 export class Seeds {
   readonly #init: SeedsInit
@@ -56,8 +56,8 @@ export class Seeds {
   }
 
   /**
-   * At the first start of a replica, installs the initial file of its database, if there is one. The replica counts as a member
-   * only when it has the whole file.
+   * Installs the seed file before a replica's first start, if the database is created from a file.
+   * The replica is recorded as a member of its Raft cluster only after it has the whole file.
    * @returns how to start rqlited; undefined if the start was aborted
    */
   async prepareReplica(spec: ReplicaSpec, decree: Decree, how: SeedPreparation): Promise<ReplicaStart | undefined> {

@@ -8,20 +8,20 @@ import { isOfMember } from './start-of.js'
 /** The input of {@link prepareLineage}. */
 export interface LineageRequest {
   readonly start: ReplicaStart
-  /** How often the cluster has been recovered from a single replica. If this start is itself a recovery, the count includes it. */
+  /** How many times the cluster has been recovered from a single replica. A recovery that this start performs is already counted. */
   readonly recovery: number
-  /** The replica itself. */
+  /** The Raft id and address of the replica that is starting. */
   readonly self: RaftPeer
   /** Stops any process that still uses the directory. */
   readonly stopStrays: () => Promise<void>
 }
 
 /**
- * Stores a replica's recovery number before a start. The number counts how often its cluster was recovered from a single replica.
- * A new replica takes the number of the cluster that it joins. An existing member keeps its own.
+ * Stores a replica's recovery number before rqlited starts. This is the number of times that the cluster was recovered from a single replica.
+ * A new replica gets the number of the cluster that it joins. An existing member keeps its stored number.
  *
- * A recovery first saves the new number as pending, and then makes this replica the only voter on disk. The pending number takes effect
- * only after that second step, so the number matches the voters even after a crash.
+ * A recovery has three steps: save the new number as pending, make this replica the only voter on disk, and confirm the number.
+ * After a crash, the pending number is confirmed only if the second step was completed.
  * @returns the recovery number with which rqlited starts
  */
 export const prepareLineage = async (directory: string, request: LineageRequest): Promise<number> => {
@@ -42,7 +42,7 @@ export const prepareLineage = async (directory: string, request: LineageRequest)
 export const recoveryOnDisk = async (directory: string): Promise<number> =>
   recoveryIn(await readMarkedFile(replicaFiles(directory).history)) ?? 0
 
-/** Completes or discards a pending recovery. @returns the recovery number of the directory */
+/** Confirms a pending recovery number if this replica is the only voter on disk, or else discards it. @returns the number now in effect */
 const settleLineage = async (directory: string, { id }: RaftPeer): Promise<number> => {
   const { recover } = replicaFiles(directory)
   const ordered = recoveryIn(await readMarkedFile(recover))

@@ -5,12 +5,12 @@ import { refusalOf } from './refusal.js'
 import { candidates, majorsOf, moveTarget, type NetworkView, nodesUp, standingsOf } from './repair-facts.js'
 import { planRepair, type VoterStanding } from './repair-plan.js'
 
-/** The priorities of moving a replica and of draining a node. Lower numbers go first, and a database that lacks a replica is below both. */
+/** The urgency of a move and of a drain. Lower numbers go first, so these high values let databases with a missing replica go ahead. */
 const URGENCY = { move: 1_000, drain: 1_001 } as const
 
 /** Describes why the Raft members of a database must change. Every node with a replica computes this from the metadata. */
 export interface RepairNeed {
-  /** Lower numbers are repaired first. The database closest to losing its majority has the lowest; in a tie, the one with fewer replicas up. */
+  /** The repair order, lowest first. Databases are ranked by how many more failures they can survive, and then by how many replicas are up. */
   readonly urgency: number
   /** The database is healthy, and the balancer or an operator is moving one of its replicas. */
   readonly isMove: boolean
@@ -32,7 +32,7 @@ export const needOf = (view: NetworkView, record: DatabaseRecord): RepairNeed | 
   const spare = up.length - Math.floor(voters.length / 2) - 1
   const isMove = moveTarget(voters, wanted) !== undefined
   const urgency = up.length < wanted ? spare * 16 + up.length : isMove ? URGENCY.move : URGENCY.drain
-  // As owner, prefer a node that will keep its replica, because it can report progress until the repair ends.
+  // Prefer an owner whose replica stays in the cluster. Such a node can report progress until the repair ends.
   const [owner = up[0]] = nodesUp(voters.filter(({ condition }) => condition === 'sound'))
   const lacksNode = kind === 'seek' ? whyNoNewcomer(view.context, record, voters) : undefined
   const obstacle = spare < 0 ? 'a majority of the replicas is down' : lacksNode
@@ -54,7 +54,7 @@ const whyNoNewcomer = (
   if (majors.length > 1) return `the replicas run rqlite ${majors.join(' and ')}: upgrade rqlite on all their nodes`
   const refusals = candidates(context, voters, wantedReplicas(record)).map((peerId) => {
     const major = context.table.node(peerId)?.info.value.rqliteMajor ?? majors[0]
-    // Skip the capacity check for a node that replaces its own lost replica, or that is already starting the new replica.
+    // Skip the capacity check if the node already has a replica of this database: a lost one to replace, or a new one that is starting.
     const isHere =
       voters.some((voter) => voter.peerId === peerId) || record.replicas[peerId]?.value.status === 'starting'
     const refusal = majors.every((own) => own === major) ? refusalOf(context, peerId, !isHere) : `runs rqlite ${major}`
