@@ -157,11 +157,11 @@ export interface Options {
   readonly createKey: {
     /** What the key may do. The SDK's default is `write`. */
     readonly scope?: "read" | "write" | "admin" | undefined
-    /** A label for people. At most 128 characters. */
+    /** A human-readable label for the key. At most 128 characters. */
     readonly name?: string | undefined
     /** Limits the key to this database, which must exist. Deleting the database revokes the key. @default all databases of the app */
     readonly database?: string | undefined
-    /** An alternative to `database`: the key gives access to every database that has one of these names, now or later. At most 1000. */
+    /** Limits the key to databases with these names, including databases that are created later. Use either this field or `database`. At most 1000. */
     readonly databases?: ReadonlyArray<string> | undefined
     /** Whether the key may create databases. @default true for the scopes `write` and `admin`, except with `database` */
     readonly mayCreate?: boolean | undefined
@@ -169,13 +169,13 @@ export interface Options {
     readonly expiresAt?: Date | string | undefined
   }
   readonly createToken: {
-    /** @default 'read' */
+    /** What the token may do. @default 'read' */
     readonly scope?: "read" | "write" | undefined
     /** The token's lifetime, from a second to a day. The token expires no later than the credential that creates it. @default 15 minutes */
     readonly expiresInSeconds?: number | undefined
   }
   readonly listKeys: {
-    /** Only the keys that name this database. */
+    /** Lists only the keys that have this database in their `databases` list. */
     readonly database?: string | undefined
   }
   readonly revokeKey: {}
@@ -242,7 +242,7 @@ export interface Options {
   readonly previewRestore: {
     /** What the database held at this time. @default a branch: the present. A restore: the last backup, if the database is awake */
     readonly at?: Date | string | undefined
-    /** The id of the earlier network that made the backup. @default this network, or any other if it has no backup with a table */
+    /** The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. @default this network, or any other if it has no backup with a table */
     readonly network?: string | undefined
   }
   readonly restore: {
@@ -250,11 +250,11 @@ export interface Options {
     readonly at?: Date | string | undefined
     /** In place of a time: the state just before the write at this position, such as `1.0.5812`. At most 64 characters. */
     readonly before?: string | undefined
-    /** The name of the new database. The SDK's default is the name that was backed up. */
+    /** The name of the new database. In the SDK, it defaults to the name of the original database. */
     readonly as?: string | undefined
     /** Whether the restore may replace a database that has tables. @default false */
     readonly replace?: boolean | undefined
-    /** The id of the earlier network that made the backup. @default this network, or any other if it has no backup with a table */
+    /** The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. @default this network, or any other if it has no backup with a table */
     readonly network?: string | undefined
   }
   readonly history: {
@@ -394,7 +394,7 @@ export interface OutcomeResult {
 export interface TableSchema {
   readonly name: string
   readonly columns: ReadonlyArray<string>
-  /** The `CREATE` text. */
+  /** The CREATE statement that defines the table or view. */
   readonly sql: string
   readonly type: "table" | "view"
 }
@@ -405,7 +405,7 @@ export interface SchemaChange {
   readonly name: string
   /** `added` means that the object exists only in `database`, and `removed` that it exists only in `from`. */
   readonly change: "added" | "removed" | "changed"
-  /** The CREATE statement, with a line for each column. Each line begins with `+` (only in `database`), `-` (only in `from`), or a space. */
+  /** A diff of the CREATE statement, with one line per column. A line begins with `+` (only in `database`), `-` (only in `from`), or a space. */
   readonly lines: ReadonlyArray<string>
 }
 
@@ -417,11 +417,11 @@ export interface SchemaDiff {
 
 /** An API key as its administrators see it, without the secret and the hash. */
 export interface KeyInfo {
-  /** The part between `dbc_` and the secret. */
+  /** The key's id. In the full API key, the id stands between `dbc_` and the secret. */
   readonly id: string
   /** The key's label, if it has a label. */
   readonly name?: string
-  /** Deleting this database revokes the key. Absent if the key stays valid after its databases are deleted. */
+  /** The database that the key is tied to, if any. Deleting this database revokes the key. */
   readonly database?: string
   /** The key's app. Empty for a key that is defined only in configuration files. */
   readonly app: string
@@ -577,7 +577,7 @@ export interface DeleteResult {
   readonly keys?: ReadonlyArray<{
     /** The key's label, if it has a label. */
     readonly name?: string
-    /** The part between `dbc_` and the secret. */
+    /** The key's id. In the full API key, the id stands between `dbc_` and the secret. */
     readonly id: string
   }>
 }
@@ -955,9 +955,9 @@ export interface ReplicaMap {
 /** The identity and the permissions of a request's credential. */
 export interface WhoamiResult {
   readonly app: string
-  /** What a credential may do; each scope includes those before it. */
+  /** What a credential may do. `write` includes `read`, and `admin` includes both. */
   readonly scope: "read" | "write" | "admin"
-  /** `key:` and the id of the API key, or the subject of the token. */
+  /** The caller's identity. For an API key, this is `key:` followed by the key's id. For a token, it is the token's subject. */
   readonly subject: string
   /** The databases that the credential may access. Null means all databases of the app. */
   readonly databases: ReadonlyArray<string> | null
@@ -1048,7 +1048,7 @@ export interface RestorePreview {
   /** True only if the database is known to have had no write since `time`. */
   readonly isPresent: boolean
   /** @deprecated Use `isPresent`. */ readonly is_present: boolean
-  /** Explains how this state differs from the state at the requested time. */
+  /** Messages that explain how the restored data would differ from the data at the requested time. */
   readonly notes: ReadonlyArray<string>
 }
 

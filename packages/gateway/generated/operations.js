@@ -2,13 +2,18 @@
 
 const OutcomeResult = { outcome: { type: "string", enum: ["open", "committed", "rolled_back", "unknown"], description: "`open`: no commit has arrived, but one may be on its way. `unknown`: only the data can show it." } }
 
-const TableSchema = { name: { type: "string" }, columns: { type: "array", items: { type: "string" } }, sql: { type: "string", description: "The `CREATE` text." }, type: { type: "string", enum: ["table", "view"] } }
+const TableSchema = {
+  name: { type: "string" },
+  columns: { type: "array", items: { type: "string" } },
+  sql: { type: "string", description: "The CREATE statement that defines the table or view." },
+  type: { type: "string", enum: ["table", "view"] },
+}
 
 const SchemaChange = {
   type: { type: "string", enum: ["table", "index", "view", "trigger"] },
   name: { type: "string" },
   change: { type: "string", enum: ["added", "removed", "changed"], description: "`added` means that the object exists only in `database`, and `removed` that it exists only in `from`." },
-  lines: { type: "array", items: { type: "string" }, description: "The CREATE statement, with a line for each column. Each line begins with `+` (only in `database`), `-` (only in `from`), or a space." },
+  lines: { type: "array", items: { type: "string" }, description: "A diff of the CREATE statement, with one line per column. A line begins with `+` (only in `database`), `-` (only in `from`), or a space." },
 }
 
 const SchemaDiff = {
@@ -20,11 +25,11 @@ const SchemaDiff = {
 }
 
 const KeyInfo = {
-  id: { type: "string", description: "The part between `dbc_` and the secret." },
+  id: { type: "string", description: "The key's id. In the full API key, the id stands between `dbc_` and the secret." },
   name: { type: "string", description: "The key's label, if it has a label." },
-  database: { type: "string", description: "Deleting this database revokes the key. Absent if the key stays valid after its databases are deleted." },
+  database: { type: "string", description: "The database that the key is tied to, if any. Deleting this database revokes the key." },
   app: { type: "string", description: "The key's app. Empty for a key that is defined only in configuration files." },
-  scope: { type: ["string", "null"], enum: ["read", "write", "admin", null], description: "What a credential may do; each scope includes those before it." },
+  scope: { type: ["string", "null"], enum: ["read", "write", "admin", null], description: "What a credential may do. `write` includes `read`, and `admin` includes both." },
   databases: { type: ["array", "null"], items: { type: "string" }, description: "The databases that the key may access. Null means all databases of the app." },
   may_create: { type: "boolean" },
   expires_at: { type: ["string", "null"], format: "date-time", description: "The expiry time (RFC 3339). Null if the key never expires." },
@@ -114,7 +119,7 @@ const DeleteResult = {
     type: "array",
     items: {
       type: "object",
-      properties: { name: { type: "string", description: "The key's label, if it has a label." }, id: { type: "string", description: "The part between `dbc_` and the secret." } },
+      properties: { name: { type: "string", description: "The key's label, if it has a label." }, id: { type: "string", description: "The key's id. In the full API key, the id stands between `dbc_` and the secret." } },
       required: ["id"],
     },
     description: "The valid keys whose lists have the name. They can open the next database of this name. Absent: there are none.",
@@ -358,8 +363,8 @@ const ReplicaMap = {
 
 const WhoamiResult = {
   app: { type: "string" },
-  scope: { type: "string", enum: ["read", "write", "admin"], description: "What a credential may do; each scope includes those before it." },
-  subject: { type: "string", description: "`key:` and the id of the API key, or the subject of the token." },
+  scope: { type: "string", enum: ["read", "write", "admin"], description: "What a credential may do. `write` includes `read`, and `admin` includes both." },
+  subject: { type: "string", description: "The caller's identity. For an API key, this is `key:` followed by the key's id. For a token, it is the token's subject." },
   databases: { type: ["array", "null"], items: { type: "string" }, description: "The databases that the credential may access. Null means all databases of the app." },
   may_create: { type: "boolean" },
   operator: { type: "boolean", description: "Whether the credential proves that the caller has the cluster key." },
@@ -409,7 +414,7 @@ const RestorePreview = {
   generation: { type: "integer" },
   has_ended: { type: "boolean", description: "True if this generation of the database was deleted or replaced, or if its network is gone." },
   is_present: { type: "boolean", description: "True only if the database is known to have had no write since `time`." },
-  notes: { type: "array", items: { type: "string" }, description: "Explains how this state differs from the state at the requested time." },
+  notes: { type: "array", items: { type: "string" }, description: "Messages that explain how the restored data would differ from the data at the requested time." },
 }
 
 const HistoryEntry = {
@@ -694,7 +699,7 @@ export const DECLARED = {
       type: "object",
       properties: {
         database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
-        table: { type: "string", maxLength: 1024 },
+        table: { type: "string", maxLength: 1024, description: "The name of the table to drop." },
       },
       required: ["database", "table"],
       additionalProperties: false,
@@ -750,9 +755,16 @@ export const DECLARED = {
         key: {
           type: "object",
           properties: {
-            hash: { pattern: "^sha256:[0-9a-f]{64}$", type: "string", title: "\"sha256:\" and the SHA-256 of the secret, as 64 lower-case hex digits" },
-            scope: { type: "string", enum: ["read", "write", "admin"], default: "write", description: "What a credential may do; each scope includes those before it." },
-            name: { minLength: 1, maxLength: 128, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$", description: "A label for people.", type: "string", title: "a label for people, without control characters" },
+            hash: { pattern: "^sha256:[0-9a-f]{64}$", type: "string", title: "\"sha256:\" and the SHA-256 of the secret, as 64 lower-case hex digits", description: "The hash of an API key's secret." },
+            scope: { type: "string", enum: ["read", "write", "admin"], default: "write", description: "What a credential may do. `write` includes `read`, and `admin` includes both." },
+            name: {
+              minLength: 1,
+              maxLength: 128,
+              pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+              description: "A human-readable label for an API key.",
+              type: "string",
+              title: "a label for people, without control characters",
+            },
             expiresAtMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "Default: never." },
           },
           required: ["hash"],
@@ -1025,16 +1037,23 @@ export const DECLARED = {
     input: {
       type: "object",
       properties: {
-        hash: { pattern: "^sha256:[0-9a-f]{64}$", type: "string", title: "\"sha256:\" and the SHA-256 of the secret, as 64 lower-case hex digits" },
+        hash: { pattern: "^sha256:[0-9a-f]{64}$", type: "string", title: "\"sha256:\" and the SHA-256 of the secret, as 64 lower-case hex digits", description: "The hash of an API key's secret." },
         scope: { type: "string", enum: ["read", "write", "admin"], description: "What the key may do. The SDK's default is `write`." },
-        name: { minLength: 1, maxLength: 128, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$", description: "A label for people.", type: "string", title: "a label for people, without control characters" },
+        name: {
+          minLength: 1,
+          maxLength: 128,
+          pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$",
+          description: "A human-readable label for the key.",
+          type: "string",
+          title: "a label for people, without control characters",
+        },
         endsWith: { type: "string", maxLength: 256, description: "Limits the key to this database, which must exist. Deleting the database revokes the key. Default: all databases of the app." },
         app: { type: "string", maxLength: 32, description: "Lets an operator create the key for an app other than the credential's own." },
         databases: {
           maxItems: 1000,
           type: "array",
           items: { minLength: 1, maxLength: 64, type: "string" },
-          description: "An alternative to `database`: the key gives access to every database that has one of these names, now or later.",
+          description: "Limits the key to databases with these names, including databases that are created later. Use either this field or `database`.",
         },
         mayCreate: { type: "boolean", description: "Whether the key may create databases. Default: true for the scopes `write` and `admin`, except with `database`." },
         expiresAtMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "Default: never." },
@@ -1050,12 +1069,12 @@ export const DECLARED = {
   },
   createToken: {
     summary: "Creates a short-lived token for one database",
-    description: "The token is valid only while the database exists and the key that created it is valid.",
+    description: "The token ends early if the database is deleted or the caller's key becomes invalid.",
     input: {
       type: "object",
       properties: {
         database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
-        scope: { type: "string", enum: ["read", "write"], default: "read" },
+        scope: { type: "string", enum: ["read", "write"], default: "read", description: "What the token may do." },
         lifeMs: { type: "integer", description: "The token's lifetime, from a second to a day. The token expires no later than the credential that creates it. Default: 15 minutes." },
       },
       required: ["database"],
@@ -1069,7 +1088,7 @@ export const DECLARED = {
       type: "object",
       properties: {
         app: { type: "string", maxLength: 32, description: "For operators, who otherwise get all apps." },
-        opening: { type: "string", maxLength: 256, description: "Only the keys that name this database." },
+        opening: { type: "string", maxLength: 256, description: "Lists only the keys that have this database in their `databases` list." },
       },
       additionalProperties: false,
     },
@@ -1083,7 +1102,7 @@ export const DECLARED = {
     summary: "Revokes an API key permanently, on every node and gateway",
     input: {
       type: "object",
-      properties: { id: { pattern: "^[A-Za-z0-9]{1,64}$", type: "string", title: "the id of an API key: the part between \"dbc_\" and the next \"_\"" } },
+      properties: { id: { pattern: "^[A-Za-z0-9]{1,64}$", type: "string", title: "the id of an API key: the part between \"dbc_\" and the next \"_\"", description: "The id of an API key." } },
       required: ["id"],
       additionalProperties: false,
     },
@@ -1230,8 +1249,8 @@ export const DECLARED = {
     },
   },
   backupsOf: {
-    summary: "Lists all backups of a database, even if it was deleted",
-    description: "The oldest state comes first.",
+    summary: "Lists all backups of an existing or deleted database",
+    description: "The backup with the oldest data comes first.",
     input: {
       type: "object",
       properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
@@ -1280,7 +1299,7 @@ export const DECLARED = {
           type: "string",
           pattern: "^[0-9a-f]{32}$",
           title: "the id of a network: 32 hex digits",
-          description: "The id of the earlier network that made the backup. Default: this network, or any other if it has no backup with a table.",
+          description: "The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. Default: this network, or any other if it has no backup with a table.",
         },
       },
       required: ["database"],
@@ -1298,13 +1317,13 @@ export const DECLARED = {
         repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
         atMs: { minimum: 0, maximum: 8640000000000000, type: "integer", description: "What the database held at this time. Default: a branch: the present. A restore: the last backup, if the database is awake." },
         before: { type: "string", maxLength: 64, description: "In place of a time: the state just before the write at this position, such as `1.0.5812`." },
-        as: { type: "string", maxLength: 256, description: "The name of the new database. The SDK's default is the name that was backed up." },
+        as: { type: "string", maxLength: 256, description: "The name of the new database. In the SDK, it defaults to the name of the original database." },
         replace: { type: "boolean", default: false, description: "Whether the restore may replace a database that has tables." },
         network: {
           type: "string",
           pattern: "^[0-9a-f]{32}$",
           title: "the id of a network: 32 hex digits",
-          description: "The id of the earlier network that made the backup. Default: this network, or any other if it has no backup with a table.",
+          description: "The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. Default: this network, or any other if it has no backup with a table.",
         },
       },
       required: ["database", "as"],
