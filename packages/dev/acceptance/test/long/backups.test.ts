@@ -143,5 +143,6 @@ test('a node is killed while it stores a database: no half backup counts, and an
   await cluster.settled()
   await throughGateway('db', 'restore', 'large', '--as', 'large-again')
   expect(await contentOf('large-again')).toEqual(whole)
-  expect(await readdir(join(node.dataDir, 'backups'))).toEqual([])
+  // A scheduled backup of another database may have its copy there for a moment.
+  await eventually('no copy is left', async () => (await readdir(join(node.dataDir, 'backups'))).length === 0)
 })
