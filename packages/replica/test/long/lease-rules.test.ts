@@ -7,7 +7,7 @@ const SEEDS_MAX = 3_000
 /** The safety rules of SPEC.md, and how each is taken out of the compiled code. */
 // biome-ignore format: a table
 const RULES: readonly (readonly [rule: string, firstSeed: number, code: string, replacement: string])[] = [
-  ['L1 a lease needs a majority', 1, '>= majorityOf(voters)', '>= 2'],
+  ['L1 a lease needs a majority', 1, 'count >= majorityOf(voters)', 'count >= 2'],
   ['L2 a promise waits for those to other writers', 1, 'isWanted && this.#mayBeInUse(', 'false && this.#mayBeInUse('],
   ['L3 support counts from the heartbeat', 1, 'sentAtMs + CLOCK_SHARE', 'sentAtMs + 100 + CLOCK_SHARE'],
   ['L3 the holder allows for drift', 3, 'CLOCK_SHARE = 0.98', 'CLOCK_SHARE = 1'],
