@@ -32,7 +32,7 @@ export const afterDormancy = async (
 
 /**
  * Stops the rqlited processes that have outlived a killed run of a dormant node. The node adopts none, and the other nodes could not
- * write through one that leads.
+ * write while such a process leads.
  */
 export const stopOrphans = async (
   coordinator: Pick<Coordinator, 'level' | 'databases'>,

@@ -465,7 +465,7 @@ export interface ReplicaStatus {
   /** What that query was: `execute`, `query`, … */
   readonly lastOperation: string | null
   /** @deprecated Use `lastOperation`. */ readonly last_operation: string | null
-  /** Operations under way. */
+  /** The operations in progress. */
   readonly inFlight: number | null
   /** @deprecated Use `inFlight`. */ readonly in_flight: number | null
   /** Why it does not agree to sleep. Null also when it sleeps, or would. */

@@ -55,7 +55,7 @@ const ReplicaStatus = {
   size_bytes: { type: ["integer", "null"], description: "What it takes on disk, its log and snapshots included." },
   last_query: { type: ["string", "null"], format: "date-time", description: "RFC 3339. Null also when the node has served no query since its start." },
   last_operation: { type: ["string", "null"], description: "What that query was: `execute`, `query`, …" },
-  in_flight: { type: ["integer", "null"], description: "Operations under way." },
+  in_flight: { type: ["integer", "null"], description: "The operations in progress." },
   awake_because: { type: ["string", "null"], description: "Why it does not agree to sleep. Null also when it sleeps, or would." },
   write_stuck: { type: "boolean", description: "Present while it has been applying one write for over 30 s. Later writes wait for that one." },
   http_port: { type: "integer" },

@@ -17,7 +17,7 @@ export interface ReplicaActivity {
   readonly last_query: Timestamp | null
   /** What that query was: `execute`, `query`, … */
   readonly last_operation: string | null
-  /** Operations under way. */
+  /** The operations in progress. */
   readonly in_flight: number | null
   /** Why it does not agree to sleep. Null also when it sleeps, or would. */
   readonly awake_because: string | null

@@ -45,7 +45,7 @@ export class ValuePool {
       return known ?? value
     }
     if (typeof value !== 'object' || value === null) return value
-    // Copy the array to save memory: one that grew by `push` has allocated at least 17 items.
+    // Copy the array to save memory: an array that grew by `push` has allocated at least 17 items.
     if (Array.isArray(value)) return value.map((item) => this.#share(item))
     const fields = value as Fields
     for (const key of Object.keys(fields))

@@ -7,7 +7,7 @@ import type { Claim } from '../replica/place-claim.js'
 
 /** A database without a query for this long is idle. Any app may have its place. */
 const IDLE_MS = 1_000
-/** The app with most awake databases loses one that has been idle this long. */
+/** The app with the most awake databases must let a database sleep after this idle time. */
 const PAUSE_MS = 250
 /** When a replica has waited this long for a place, the node drains a busy database that has served at least as long. */
 const DRAIN_AFTER_MS = 2_000
