@@ -16,7 +16,7 @@ export const existing = (
   return record
 }
 
-/** Checks that a database exists or once existed, because its history remains after a deletion. @throws DbClusterError `DATABASE_NOT_FOUND` */
+/** Checks that a database exists or once existed. A deleted one counts because it can still have a history. @throws DbClusterError `DATABASE_NOT_FOUND` */
 export const checkHasExisted = (
   { coordinator }: Pick<AdminComponents, 'coordinator'>,
   name: string,

@@ -27,9 +27,9 @@ export const checkKey = (node: KeyComponents, { app }: Principal, key: NonNullab
 }
 
 /**
- * Creates the API key for the database of a `create` request. If the database already existed, the request must name an `owner` to get a key.
- * Otherwise another customer could gain access by choosing the same database name.
- * Call this right after checking the database, with no `await` in between. During a wait, a different database could get the name.
+ * Creates the API key that a `create` request asks for. For a database that already existed, creates the key only if the request has an `owner`.
+ * Without this rule, a customer could get a key to someone else's database just by choosing the same name.
+ * Do not `await` between checking the database and calling this function. In that gap, a different database could take over the name.
  * @throws DbClusterError the error from creating the key, or `OUTCOME_UNKNOWN` if this request has already created the database
  */
 export const keyOfSignUp = async (
@@ -44,7 +44,7 @@ export const keyOfSignUp = async (
     return key
   } catch (cause) {
     if (!created) throw cause
-    // Throw `OUTCOME_UNKNOWN`, because the database now exists, and any other error code would mean that nothing has changed.
+    // Report the partial success as `OUTCOME_UNKNOWN`. Any other code would tell the client that nothing has changed, but the database now exists.
     const message = `${database} is created, but perhaps not its key: ${toDbClusterError(cause).message}`
     throw new DbClusterError('OUTCOME_UNKNOWN', message, {
       hint: 'repeat the request, or make the key with POST /v1/keys',

@@ -2,22 +2,22 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, LIMITS, type OperationName } from '@dbcluster/protocol'
 import type { ReplicaHost } from '@dbcluster/rqlite'
 
-/** At most this many operations may wait for one database. Further operations are refused. */
+/** The maximum number of operations that may wait for one database. Further operations are refused. */
 const MAX_HELD = 1_000
 /**
- * An operation fails if it has waited this long for its database to wake. A wake usually takes half a second, but it can take
- * ten seconds when many databases wake at once on a busy machine.
+ * How long an operation may wait for its database to wake.
+ * A wake usually takes half a second, but it can take ten seconds when many databases wake at once on a busy machine.
  */
 const HELD_LIMIT_MS = 20_000
 /** Interval between wake requests to the coordinator. */
 const WAKE_REQUEST_INTERVAL_MS = 500
 
-/** Before a replica is stopped, the gate checks up to this many times whether its operations have ended. The checks last 250 ms in total. */
+/** How many times one attempt to stop a replica polls for the running operations to end. The polls take 250 ms in total. */
 const LEAVE_POLLS = 50
 const LEAVE_POLL_MS = 5
 /** The pause between two attempts to stop a busy replica. */
 const LEAVE_PAUSE_MS = 1_000
-/** A replica that is still busy after this long is stopped anyway. By then single queries have timed out, so only transactions are cut off. */
+/** How long to wait before stopping a replica that stays busy. This equals the query timeout, because only transactions can run longer. */
 const LEAVE_LIMIT_MS = LIMITS.queryTimeoutMs
 
 /** The activity of a database's replica on this node. */
@@ -47,9 +47,9 @@ interface Gate {
   queriedAtMs: number | undefined
   lastOperation: OperationName | undefined
   closed: boolean
-  /** The number of replica stops and leadership handovers that currently keep the gate closed. */
+  /** The number of tasks that currently keep the gate closed. Such a task stops the replica or transfers Raft leadership. */
   holds: number
-  /** The time at which the gate was closed to put this database to sleep, so that another app's database can wake. */
+  /** The time at which this database's eviction began. An eviction puts a database to sleep to make room for another app's database. */
   wantedSinceMs?: number | undefined
   readonly waiters: Set<Waiter>
   timer: NodeJS.Timeout | undefined
@@ -67,7 +67,7 @@ export class QueryGates {
   #lastTouchMs = Number.NEGATIVE_INFINITY
   readonly #waitsBecause: (name: string) => string | undefined
 
-  /** Creates the gates. @param waitsBecause a function that explains a wake timeout, by naming the nodes that have too many awake databases */
+  /** Creates the gates. @param waitsBecause a function that supplies the reason for a wake timeout: which nodes have too many awake databases */
   constructor(
     replicas: Pick<ReplicaHost, 'get'>,
     waitsBecause: (name: string) => string | undefined = () => undefined,
@@ -141,7 +141,7 @@ export class QueryGates {
     })
   }
 
-  /** Returns how many operations are in progress on a database, and when it was last used. */
+  /** Returns the number of operations in progress on a database, and the time of the last operation. */
   of(name: string): DatabaseActivity {
     const { inFlight = 0, queriedAtMs, lastOperation } = this.#gates.get(name) ?? {}
     if (queriedAtMs === undefined) return { inFlight, lastQueryAt: undefined, lastOperation, idleMs: undefined }
@@ -172,13 +172,13 @@ export class QueryGates {
     if (isWanted) gate.wantedSinceMs ??= performance.now()
   }
 
-  /** How long the gate has been closed so that another app's database can wake. Returns 0 if the gate is not closed for that reason. */
+  /** How long ago the database's eviction began, or 0 if there is none. An eviction puts it to sleep to make room for another app's database. */
   wantedMs(name: string): number {
     const sinceMs = this.#gates.get(name)?.wantedSinceMs
     return sinceMs === undefined ? 0 : performance.now() - sinceMs
   }
 
-  /** Opens the gate and resumes the waiting operations. During a replica stop or a leadership handover, they resume only afterwards. */
+  /** Opens the gate and resumes the waiting operations. If `leave` or `whenQuiet` is keeping the gate closed, the operations continue to wait. */
   open(name: string, passed: Passed): void {
     const gate = this.#gate(name)
     gate.closed = false
@@ -189,8 +189,8 @@ export class QueryGates {
   }
 
   /**
-   * Calls `go` to stop the replica once no operation is in progress, or after {@link LEAVE_LIMIT_MS} at the latest. While waiting, it closes
-   * the gate for short periods only. If the gate stayed closed, one slow operation would block all new ones.
+   * Waits until no operation is in progress, and then calls `go` to stop the replica. The wait is limited to {@link LEAVE_LIMIT_MS}.
+   * During the wait, the gate closes only for short periods. If it stayed closed, one slow operation would block all new ones.
    */
   async leave(name: string, go: () => Promise<void>): Promise<void> {
     const untilMs = performance.now() + LEAVE_LIMIT_MS
@@ -208,7 +208,7 @@ export class QueryGates {
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Runs `work` with the gate closed. Returns false instead if operations still run after a short wait. From `untilMs` on, `work` always runs. */
+  /** Closes the gate and waits briefly for operations to end. Runs `work` if they have ended or `untilMs` is reached. Returns whether `work` ran. */
   async #holdFor(name: string, work: () => PromiseLike<void>, untilMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     const gate = this.#gate(name)
     gate.holds += 1

@@ -13,7 +13,7 @@ import { atIndex, tooLarge, withoutIndex } from './failures.js'
 /** What one statement did, or why it failed. */
 export type StatementOutcome = { readonly result: WriteResult } | { readonly error: DbClusterError }
 
-/** The inputs for checking a result's size. `isApplied` lets the error say whether the statements have already changed the database. */
+/** The options of {@link checkResultSize}. `isApplied` is true if the statements have already changed the database. A size error then says so. */
 export interface ResultCheck {
   readonly limits: QueryLimits
   readonly isApplied: boolean
@@ -48,7 +48,7 @@ export const writeResult = (
   return onlyResult(outcomes, check)
 }
 
-/** Removes the outcomes of the DROPs that the node appends for temporary tables. If a DROP failed, the caller's last statement gets its error. */
+/** Keeps only the outcomes of the client's `count` statements. If the node then failed to drop a temporary table, the last outcome is that error. */
 const ofCaller = (outcomes: readonly StatementOutcome[], count: number): readonly StatementOutcome[] => {
   const failure = firstFailure(outcomes.slice(count))
   return failure === undefined ? outcomes.slice(0, count) : [...outcomes.slice(0, count - 1), { error: failure.error }]
@@ -73,7 +73,7 @@ export const batchResult = (outcomes: readonly StatementOutcome[], check: Result
   return { results }
 }
 
-/** Builds a transaction's result. @throws DbClusterError if a statement failed, unless `reportsFailure` is set and the error's HTTP status is 400 */
+/** Builds a transaction's result. With `reportsFailure`, it can include an HTTP 400 error. @throws DbClusterError for any other statement error */
 export const transactionResult = (
   outcomes: readonly StatementOutcome[],
   { limits, isApplied }: ResultCheck,

@@ -47,7 +47,7 @@ export const chooseDataDir = async (
   })
 }
 
-/** Returns the data directory of a running node. If no node runs, falls back to the first node, so that the connection error can show a path. */
+/** Returns the data directory of a running node. If none runs, returns the first node's directory, so that the later connection error names a path. */
 const runningNode = async ({ nodes }: ClusterFile): Promise<string> => {
   const dataDirs = nodes.map(({ data_dir }) => data_dir)
   for (const dataDir of dataDirs) if ((await ownerOf(dataDir)) !== undefined) return dataDir

@@ -15,7 +15,7 @@ const TEXT_MAX_CHARS = 80
 
 /** Matches an RFC 3339 timestamp. The seconds, the time zone and the whole time of day are optional. */
 const TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?) ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?)?$/i
-/** Matches the date formats of the `date` command and of email, and dates with slashes. */
+/** Matches dates in other formats: the output of the Unix `date` command, dates in email headers, and dates with slashes. */
 const OTHER_DATE = /^(?=.*\b\d{4}\b).*(?:[a-z]{3}|\d\/\d+\/\d)/i
 const CLOCK_AND_ZONE = /\d{1,2}:\d\d\S*(?: [AP]M)?|\b(?:GMT|UTC?|[ECMP][SD]T)\b\S*|\s[+-]\d{4}/gi
 
@@ -49,7 +49,7 @@ export const readTime = (text: string, nowMs: number, direction: 1 | -1): TypedT
   )
 }
 
-/** Parses a date. For an impossible day such as February 30, `ms` is NaN. `Date.parse` alone would return a day in March. */
+/** Parses a date. Returns NaN in `ms` for an impossible day such as February 30, which `Date.parse` would silently move into March. */
 const readDate = (text: string): TypedTime | undefined => {
   const [, day, clock, zone] = TIME.exec(text) ?? []
   if (day !== undefined) {

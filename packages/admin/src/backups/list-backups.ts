@@ -16,12 +16,12 @@ import { backupsOf } from './backups.js'
 import { ownPastOf } from './own-past.js'
 import { type RestorableComponents, restorableOf } from './restorable.js'
 
-/** The backups of this many databases are listed at the same time. */
+/** The number of databases whose backups are listed concurrently. */
 const LISTED_AT_ONCE = 16
 
 /**
  * Returns a backup summary for each database that exists or has a backup in the store, sorted by name.
- * Other nodes send this request during a backup check. They get only the list of databases that this node cannot back up.
+ * If the request comes from another node (during a backup check), returns only the databases that this node cannot back up.
  * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_STORE_FAILED`, `INVALID_VALUE`
  */
 export const listBackups = async (
@@ -62,7 +62,7 @@ export const listBackups = async (
     found.push(...summaries.filter(({ exists, backups }) => exists || backups > 0))
   }
   const { items, paged } = selection.cut(found, ({ database }) => database)
-  // Check at most one page of databases for damaged backups, because a longer list would need too many requests to the store.
+  // Look for damaged backups only in the first `databasesPerPage` databases. Checking more would take too many requests to the store.
   const checked = items.slice(0, LIMITS.databasesPerPage).flatMap(({ database }) => lasts.get(database) ?? [])
   const damaged = await backupsOf(node).catalog().damagedAmong(checked, deadline.signal)
   const databases = items.map((item) => ({

@@ -41,13 +41,13 @@ export const createKey = async (node: KeyComponents, principal: Principal, wante
     })
   }
   checkKeyQuota(node, grant.app, keys)
-  // Older clients compute a key's id from its hash. That id would be wrong for a key that reuses the metadata record of an invalid key.
-  // So reuse a record only if the new key has `name` or `life`. Older clients never set these fields.
+  // Decide whether the new key may reuse the metadata record of an invalid key. Reuse changes the new key's id.
+  // That would break older clients, which compute the id from the key's hash. Only newer clients create keys with `name` or `life`.
   const mayReuse = (grant.name ?? grant.life) !== undefined
   if (!mayReuse && keys.length >= LIMITS.keyRecordsPerApp) throw tooManyRecords(grant.app)
   const free = mayReuse ? freeRecord(node, keys, grant.owner) : undefined
   const reuse = free && { round: (free.grant?.reuse?.round ?? 0) + 1, id: `${free.id}${id}` }
-  // Do not add an `await` before this line, or a concurrent request could choose the same free record.
+  // Do not `await` between `keysOfApp` above and this call. A concurrent request could otherwise choose the same record to reuse.
   return (await coordinator.ask({ kind: 'putKey', id: free?.id ?? id, grant: { ...grant, ...(reuse && { reuse }) } }))
     .key
 }
@@ -126,7 +126,7 @@ const rightsByLife = ({ coordinator }: KeyComponents, database: string, wanted: 
 const firstUndeleted = (record: DatabaseRecord | undefined): number =>
   record === undefined ? 1 : record.deleted ? record.decree.generation + 1 : lifeOf(record)
 
-/** Finds a record to reuse: the oldest invalid key created by this node. Finds none while the app has fewer than `endedKeysKept` invalid keys. */
+/** Returns the oldest invalid key that this node created, for reuse of its record. Undefined until the app has `endedKeysKept` invalid keys. */
 const freeRecord = (
   node: KeyComponents,
   keys: readonly KeyRecord[],

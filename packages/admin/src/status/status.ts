@@ -40,7 +40,7 @@ interface StatusComponents
   readonly databases: LocalDatabases
 }
 
-/** After a wake, the status is polled up to `polls` times until it is no longer `waking`. Some replicas need longer to start than others. */
+/** How to poll after a wake until the database's status is no longer `waking`. Polling is needed because some replicas start later than others. */
 const SETTLE = { polls: 40, pauseMs: 50 } as const
 /** Time limit for other nodes to report all their replicas, with their sizes on disk. */
 const INVENTORY_WITHIN_MS = 5_000
@@ -70,7 +70,7 @@ export const databaseStatus = async (
     const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
     if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
     const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
-    // A node omits its replica from the response if it knows that the replica has been removed. Fall back to the status in our metadata.
+    // Use the status from our metadata if the peer responded without listing its replica. A peer does that once it knows the replica was removed.
     const known = answers.has(peerId) ? { status: toldCondition(record, peerId) } : {}
     return { ...unreachableReplica(peerId), ...assigned, ...known, ...reported }
   })
@@ -111,7 +111,7 @@ export const sleepOrWake = async (
   const { name } = record
   const change = async (): Promise<void> => {
     if (wanted === 'hibernate') return void (await context.deadline.wait(coordinator.ask({ kind: wanted, name })))
-    // Wait at the replica's gate as a query does, because a waiting request wakes the database.
+    // Wake the database the way a query does: by waiting at its gate. The gate then asks the coordinator for the wake.
     await gates.pass(name, context.deadline.signal)
     databases.get(name).requireRunning()
   }
@@ -145,7 +145,7 @@ export const inventory = async (
     request.names === undefined
       ? await selectionFor(network, context.principal, request).read(coordinator)
       : { items: request.names.flatMap((name) => coordinator.database(name) ?? []), paged: {} }
-  // Send the database names, because another node's metadata could select a different page. If there are too many names, filter only by app.
+  // Tell the peers which databases are on this page, because their metadata may differ from ours. If the list is too long, send only the app.
   const names = isPage && records.length <= LIMITS.databasesPerPage ? records.map(({ name }) => name) : undefined
   const operation = names ? { op: request.op, names } : { op: request.op, ...(request.app && { app: request.app }) }
   const holders = new Set(records.flatMap(holdersOf))

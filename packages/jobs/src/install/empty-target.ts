@@ -43,9 +43,9 @@ export const hasTables = async (
 }
 
 /**
- * Creates a database from a file, or replaces an existing database that has no tables. Clients create such databases just by using a name.
- * That can happen at any moment, so any generation may be replaced and `request.replacesUpTo` is ignored.
- * The empty database is first sealed against new tables, because the replacement would discard them.
+ * Creates a database from a file. If a database with that name exists and has no tables, it is replaced.
+ * Before the replacement, the old database is sealed: it refuses new tables, because they would be lost.
+ * The generation limit `request.replacesUpTo` is ignored, because a client can create a newer empty database at any time just by querying the name.
  * @throws DbClusterError `CONFLICT` if the existing database has a table, or any error of the coordinator's `seed` request
  */
 export const seedIfEmpty = async (
@@ -61,7 +61,7 @@ export const seedIfEmpty = async (
   const { replacesUpTo: _, ...wanted } = request
   const unsealed = new AbortController()
   const seeded = seedDatabase(node, { ...wanted, ifEmpty: true }, AbortSignal.any([signal, unsealed.signal]))
-  // In the background, seal the empty database against new tables when the coordinator asks. A failure cancels `seeded` if that is still pending.
+  // In the background, block new tables in the existing database when the coordinator asks. If blocking fails, cancel the pending `seed` request.
   void sealWhenDue(node, context, { database, request }).catch((error: unknown) => unsealed.abort(error))
   try {
     await seeded
@@ -81,7 +81,7 @@ export const seedDatabase = async (
 ): Promise<void> => {
   signal.throwIfAborted()
   const { name, seed } = request
-  // Ignore a failed cancellation. It fails only while the node stops, and then the `seed` request fails too.
+  // Ignore errors from `cancelSeed`. They occur only while the node shuts down, and then the `seed` request fails anyway.
   const cancel = (): void => void coordinator.ask({ kind: 'cancelSeed', name, seed }).catch(() => undefined)
   signal.addEventListener('abort', cancel)
   try {
@@ -117,7 +117,7 @@ const sealWhenDue = async (
   }
 }
 
-/** Runs a job's own operation on a database. The operation gets a new deadline, because the request that started the job may have timed out. */
+/** Runs a database operation on behalf of a job. The operation gets a new deadline, because the request that started the job may have timed out. */
 export const runOwn = async (
   node: TargetComponents,
   context: RequestContext,

@@ -95,7 +95,7 @@ const checkErasable = ({ coordinator, network }: EraseComponents, { name, databa
   )
 }
 
-/** Refuses a retry if the database name has ever been reused. The first attempt may have freed the name, and a new owner may have it now. */
+/** Refuses a retried erasure if the database is not the first with its name. A new owner may have taken the name since the first attempt. */
 const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: Subject): void => {
   const record = coordinator.database(name)
   if (record === undefined || lifeOf(record) === 1) return
@@ -105,7 +105,7 @@ const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: S
   )
 }
 
-/** Refuses the erasure while a job copies from or to the database. That job could restore erased rows, or make a copy that the report omits. */
+/** Refuses the erasure while a job copies from or to the database. That job could restore erased rows, or make a copy that goes unreported. */
 const checkUnused = async (node: EraseComponents, context: RequestContext, database: string): Promise<void> => {
   const other = (await runningJobsOfApp(node, context)).find(
     (job) => isJobActive(job) && (job.source === database || (job.source !== undefined && job.database === database)),
@@ -122,7 +122,7 @@ const erase = async (node: EraseComponents, subject: Subject, job: JobContext): 
   const keys = keysNaming(node, app, database)
   const takeOut = (some: readonly KeyNaming[]) =>
     Promise.all(some.map(({ recordId: id }) => coordinator.ask({ kind: 'putKey', id, without: database })))
-  // First revoke the access of API keys that would survive the deletion. Otherwise a request with such a key could recreate the database.
+  // Before the deletion, remove the database from the API keys that would stay valid. Otherwise a request with such a key could recreate it.
   await takeOut(keys.filter(({ outlasts }) => outlasts))
   const generation = await endGeneration(node, name)
   const pending = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId)

@@ -37,7 +37,7 @@ export interface KeyOperations {
     output: { readonly key: KeyInfo }
   }
 
-  /** Creates a short-lived token for one database. The token ends early if the database is deleted or the caller's key becomes invalid. */
+  /** Creates a short-lived token for one database. The token stops working if the database is deleted or the caller's key becomes invalid. */
   createToken: {
     traits: { scope: 'read'; repeatable: true; level: 4; http: 'POST /v1/tokens' }
     input: OnDatabase & {
@@ -128,6 +128,6 @@ export interface WhoamiResult {
   /** The databases that the credential may access. Null means all databases of the app. */
   readonly databases: readonly string[] | null
   readonly may_create: boolean
-  /** Whether the credential proves that the caller has the cluster key. */
+  /** Whether the caller is an operator, meaning someone who has the cluster key. */
   readonly operator: boolean
 }

@@ -8,13 +8,13 @@ import { CHANGED_MARKER, DIFFERS_MARKER } from './data-version.js'
 import { type NotedWrite, SHOWN_SQL_MAX_CHARS } from './note.js'
 import { isFull } from './size-limit.js'
 
-/** The error code that the history stores if a statement failed because its rewrite made a wrong assumption. The node retries the statement. */
+/** The history's error code for a statement that the node rewrote with a wrong guess, such as too few random values. The node retries it. */
 export const WRONG_GUESS = 'WRONG_GUESS'
 
 /** The position of a caller's statement in a request to rqlited. */
 export interface StatementPosition {
   readonly statement: CheckedStatement
-  /** The index of the SQL string that contains the statement, within the list of strings sent to rqlited. */
+  /** An index into the request's list of SQL strings. The string at this index contains the statement. */
   readonly at: number
   /** The statement as it is sent. */
   readonly sql: string
@@ -24,13 +24,13 @@ export interface StatementPosition {
 
 /** Describes the callers' statements in a request to rqlited. The methods are called only if the node keeps a history. */
 export interface SentWrites {
-  /** The subject of the credential that sent the statements. If several requests share a commit, this is a list with one subject per statement. */
+  /** Who sent the statements (the credential's `subject`). If several requests share a commit, this is a list with one sender per statement. */
   readonly callers: string | readonly string[]
   /** Whether the statements are applied as one transaction. */
   readonly isAtomic: boolean
   /** The position of each statement, including reads. */
   positions(): readonly StatementPosition[]
-  /** Parses each statement's outcome, stopping at a transaction's first failure. Rows may be omitted. @throws DbClusterError `OUTCOME_UNKNOWN` */
+  /** Parses the statements' outcomes, possibly without rows. For a transaction, stops at the first failure. @throws DbClusterError `OUTCOME_UNKNOWN` */
   outcomes(results: readonly RqliteResult[]): readonly StatementOutcome[]
 }
 
@@ -46,9 +46,9 @@ export const notedWrites = (
     const { sql: text, params = [] } = statements[at] as RqliteStatement
     const before = start ?? (text === sql ? 0 : text.indexOf(sql))
     const { plan, args = [] } = statement.given ?? statement
-    // The rewrite replaces a write that cannot run with a SELECT that only raises an error. Such a SELECT has no arguments.
+    // Count the arguments. A SELECT here has none: it is a stub that raises an error, sent in place of a write that cannot run.
     const count = sql.startsWith('SELECT ') ? 0 : plan.parameters.count
-    // Parameters added for random values renumber the caller's named parameters. The arguments as sent then no longer match the original SQL.
+    // Whether the sent arguments no longer match the original SQL. This happens to named arguments when the node adds parameters for random values.
     const isRenumbered = (statement.drawnBytes ?? 0) > 0 && !Array.isArray(args)
     writes.push({
       at,
@@ -72,10 +72,10 @@ export const entryOutcome = (
   try {
     outcomes = sent.outcomes(answer)
   } catch {
-    // Ignore the error. The code that sent the request parses the same results, and gets the error there.
+    // The error is safe to ignore here. The sender of the request also parses these results, and will get the same error.
     return undefined
   }
-  // The outcome is unknown if a local fault, such as a disk error, hit the initial data version check. Other replicas may have applied the request.
+  // Report "unknown" if a local fault, such as a disk error, stopped the request before any client statement. Other replicas may have applied it.
   if (outcomes.length === 0 && answer.some(({ error }) => error && isReplicaFault(error.code))) return undefined
   const results: (number | string)[] = []
   let isRolledBack = sent.isAtomic && outcomes.length < positions.length
@@ -88,7 +88,7 @@ export const entryOutcome = (
   return isRolledBack ? { results, isRolledBack } : { results }
 }
 
-/** Returns "rolled back" if a request threw a deferred foreign key violation. Returns undefined for other errors, because the outcome is unknown. */
+/** The outcome of a request that threw `error`: rolled back if a deferred foreign key was violated, and otherwise unknown (undefined). */
 export const failedOutcome = (error: unknown): EntryOutcome | undefined =>
   isDbClusterError(error) && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY'
     ? { results: [], isRolledBack: true }

@@ -17,7 +17,7 @@ import type { SentWrites } from './sent-writes.js'
 import { checkSize } from './size-limit.js'
 import { WriteFailures } from './write-failures.js'
 
-/** This prefix turns a statement's `check` query into a write. Without it, rqlite would take the SQL for a read, and skip the check. */
+/** A prefix that makes a statement's `check` query look like a write. rqlite would skip the query if the SQL looked like a read. */
 const CHECK = 'REPLACE INTO temp._dbcluster_insert'
 const COUNTS: RqliteStatement = { sql: 'SELECT changes(), last_insert_rowid()' }
 
@@ -36,7 +36,7 @@ const countsOfTried = (changed: number): RqliteStatement => ({
  */
 export const AS_QUERY = 'SELECT 1;'
 
-/** Whether the SQL calls `changes()` or `last_insert_rowid()`. If so, the node must add no statement before it, as that could alter their results. */
+/** Whether the SQL calls `changes()` or `last_insert_rowid()`. A helper statement placed before such SQL could alter what those calls return. */
 export const readsLastCounts = (sql: string): boolean =>
   firstCallOf(sql, ['last_insert_rowid', 'changes'], { withoutArguments: true }) !== undefined
 
@@ -45,7 +45,7 @@ export interface PlannedStatement extends CheckedStatement {
   readonly bound: RqliteStatement
   /** Decodes the statement's rows. @default the rows need no decoding */
   rows?(result: RqliteResult): RowsResult
-  /** Derives the row count and the last rowid from the returned rows. @default rqlite or an extra query reports the counts */
+  /** Derives the number of changed rows and the last rowid from the RETURNING rows. @default rqlite or an extra query reports the counts */
   readonly counts?: ((result: RqliteResult) => Counts) | undefined
   /** Translates an error about the rewritten statement into an error for the caller. */
   explain?(error: DbClusterError): DbClusterError
@@ -70,9 +70,9 @@ export interface WriteUnits {
 
 /** The options of {@link writeUnits}. */
 interface Layout {
-  /** A query from `checkVersion` that runs before all other statements. It fails if the data has changed since the transaction's reads. */
+  /** A query that fails if the data has changed since the transaction read it. `checkVersion` builds this query, and it is sent first. */
   readonly versionCheck?: RqliteStatement | undefined
-  /** Whether to add a proof, which is a checksum of the writes' effects. Set this only if the network's protocol level has proofs. @default false */
+  /** Whether to add the proof, a checksum by which replicas detect a missed write. All nodes must support this feature. @default false */
   readonly proves?: boolean
 }
 
@@ -104,15 +104,15 @@ export const writeUnits = (
   const needsTable =
     returnsRows || note !== undefined || planned.some((one) => mayKeepOldId(one) || one.check !== undefined)
   const statements: RqliteStatement[] = versionCheck === undefined ? [] : [versionCheck]
-  // Besides creating the temporary table, this statement prevents rqlite from treating the request as a read.
+  // Create the temporary table that the helper statements use. This also prevents rqlite from treating the whole request as a read.
   if (needsTable) statements.push(TEMPORARY)
-  // Reset the last rowid, which is stored with the idempotency key. Otherwise a restarted replica could store a different rowid than the others.
+  // Reset the last rowid, so that all replicas store the same rowid with the idempotency key. A restarted replica may have a different last rowid.
   if (note !== undefined) statements.push(...CLEAR_NOTES, FORGET_ID)
   if (failures !== undefined) statements.push(failures.start)
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
   const beganAtMs = Date.now()
   let clock = ''
-  /** Adds SQL that sets the current time as seen by triggers and views. Adds nothing if the previous statement used the same time. */
+  /** Adds SQL that sets the "current time" for triggers and views. Adds nothing if the previous statement used the same time. */
   const setTime = ({ moment }: PlannedStatement): void => {
     const sql = setClock(moment?.().nowMs ?? beganAtMs)
     if (sql !== clock) push({ sql })
@@ -138,14 +138,14 @@ export const writeUnits = (
     const at = push(
       noted === undefined || isQuery ? text : { ...text, sql: noted.marked(index, text.sql, returnsRows) },
     )
-    // Add a ROLLBACK, because a failure inside the SQL from `oneText` leaves its transaction open. After a success, the ROLLBACK does nothing.
+    // `oneText` begins a transaction, which stays open if a statement fails. So send a ROLLBACK next. After a success, the ROLLBACK does nothing.
     for (const sql of isOneText && after.length > 0 ? ['ROLLBACK'] : after) push(as({ sql }))
     const countsAt =
       asQuery && plan.kind === 'write' && one.counts === undefined
         ? push(one.changed === undefined ? COUNTS : countsOfTried(one.changed))
         : undefined
     if (note !== undefined && keepsCounts(one)) for (const sql of note(index)) push(as({ sql }))
-    // Record the write's outcome for the proof checksum. This precedes the size check, so that a failed check rolls the record back with the write.
+    // Record the write's outcome for the proof checksum. Do this before checking the database's size, so that a rollback there also undoes the record.
     for (const sql of noted?.after(index, !isQuery) ?? []) push({ sql })
     let commitAt: number | undefined
     if (lastCheck !== undefined && transaction) push(as({ sql: lastCheck }))
@@ -178,8 +178,8 @@ export const writeUnits = (
 }
 
 /**
- * Joins `check`, `sql` and `after` into one SQL string, so that a failure skips the rest. If they were sent separately and outside
- * a transaction, rqlite would continue after a failure.
+ * Joins `check`, `sql` and `after` into one SQL string, so that rqlite stops at the first statement that fails.
+ * Separate strings would not work: outside a transaction, rqlite runs the next string even after a failure.
  */
 const oneText = (check: string | undefined, sql: string, after: readonly string[]): string => {
   const first = check === undefined ? TEMPORARY.sql : `${CHECK} ${check}`
@@ -187,9 +187,9 @@ const oneText = (check: string | undefined, sql: string, after: readonly string[
 }
 
 /**
- * Returns a function that says whether to reset the last rowid before the statement at `index`. A reset keeps an insert from reporting a stale rowid.
- * There are no resets between the request's first insert and the request's last call of last_insert_rowid().
- * That call must see the same value as in plain SQLite, where an insert that adds no row leaves the last rowid unchanged.
+ * Returns a function that says whether to reset SQLite's last rowid before a statement. The reset keeps an insert from reporting a stale rowid.
+ * A reset is skipped if the request has both an earlier insert and a later call of last_insert_rowid().
+ * The reason: if the statement inserts no row, that call must still return the earlier insert's rowid, as in plain SQLite.
  */
 const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => boolean) => {
   const first = planned.findIndex(
@@ -222,7 +222,7 @@ const untilFailed = (
       },
     )
   }
-  // Find which of the callers' statements failed. A later failure (in storing idempotency keys or the data version) is blamed on the last one.
+  // Find the client statement that failed. If a helper statement at the end of the request failed, blame the last client statement.
   const index = units.findIndex(({ end }, at) => failed < end || at === units.length - 1)
   return units
     .slice(0, index + 1)
@@ -267,11 +267,11 @@ const failure = ({ explain }: PlannedStatement, result: RqliteResult | undefined
   return { error: writeError(explain?.(error) ?? error) }
 }
 
-/** Returns the error to report for a failed statement. If the replica is at fault and the write may have been applied, it is `OUTCOME_UNKNOWN`. */
+/** Converts a local fault, such as a full disk, to `OUTCOME_UNKNOWN` if other replicas may have applied the write. Keeps other errors unchanged. */
 export const writeError = (error: DbClusterError): DbClusterError =>
   isReplicaFault(error.code) && certaintyOf(error) === 'unknown' ? onOneReplica(error) : error
 
-/** The error for a write that this replica could not apply. The write is in the Raft log, so replicas with enough disk and memory apply it. */
+/** Builds the error for a write that failed because of a local fault. Healthy replicas still apply the write, because it is in the Raft log. */
 const onOneReplica = (cause: DbClusterError): DbClusterError =>
   new DbClusterError(
     'OUTCOME_UNKNOWN',

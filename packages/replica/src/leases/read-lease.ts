@@ -15,11 +15,11 @@ export interface ReadLease {
   /** The role in which the replica serves reads. `stale` is for the consistency `none`, and means that the file may lack recent writes. */
   readonly role: 'leader' | 'follower' | 'asleep' | 'stale'
   readonly file: DatabaseFile
-  /** The term of the leader, or the last term of a sleeping replica's log; 0 for `stale`. */
+  /** The leader's Raft term. For a sleeping replica, this is the last term in its log. For the role `stale`, it is 0. */
   readonly term: number
   /** The lease is valid for requests that arrive before this time, measured with `monotonicMs()`. */
   readonly untilMs: number
-  /** The ids of the heartbeat sessions that extend this lease. Unless revoked, the lease stays valid past `untilMs` while all of them last. */
+  /** The ids of the heartbeat sessions with the voters that back this lease. While all sessions continue, an unrevoked lease outlasts `untilMs`. */
   readonly epochs?: readonly string[]
 }
 

@@ -33,8 +33,8 @@ export const SCHEMA_TEXTS: ReadStatement = {
 export const SCHEMA_LIMITS = { resultRowsMax: 100_000, resultBytesMax: 32 * 1024 * 1024 }
 
 /**
- * Whether the node must look up a statement's result columns. rqlite converts some result values, and the node rewrites the columns to avoid that.
- * PRAGMA and EXPLAIN are exempt. They return only integers and untyped text, and rqlite leaves both unchanged.
+ * Whether the node must know a statement's result columns in advance. The node uses them to rewrite the SQL so that rqlite does not alter values.
+ * False for PRAGMA and EXPLAIN. They return only integers and untyped text, which rqlite never alters.
  */
 export const needsColumns = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (plan.kind === 'read' && !plan.explain && assert !== true)
@@ -43,7 +43,7 @@ export const needsColumns = ({ plan, assert }: CheckedStatement): boolean =>
 export const isDefinition = ({ kind, verb }: StatementPlan): boolean =>
   kind === 'ddl' && /^(?:CREATE|ALTER|DROP|ANALYZE)/.test(verb)
 
-/** Returns a function that runs statements on an empty in-memory database in a reader process. The DDL in `texts` creates its schema. */
+/** Returns a function that runs statements on a schema copy: an empty in-memory database that a reader process builds from the DDL in `texts`. */
 export const onSchemaCopy =
   ({ database, deadline, reader }: Execution, texts: RowsResult['rows']): SchemaSource =>
   async (statements) => {
@@ -54,7 +54,7 @@ export const onSchemaCopy =
     const schema = texts.map(([sql]) => String(sql))
     const together = await run(statements, schema)
     if (together !== undefined) return together
-    // This reader cannot run several statements in one call. Run them one by one, each on a new schema copy that includes the DDL so far.
+    // Fall back to one call per statement, because this reader cannot run several. Each call starts afresh, so add the executed DDL to `schema`.
     const outcomes: RowsOutcome[] = []
     for (const statement of statements) {
       const [outcome] = (await run([statement], schema)) ?? []
@@ -75,7 +75,7 @@ export const asDefinition = ({ sql, verb }: StatementPlan): ReadStatement => {
   return { sql: `${sql.slice(0, next.end)} SELECT * FROM (${sql.slice(next.end)}\n) LIMIT 0`, params: [] }
 }
 
-/** Returns a query with the same result columns as the statement. For a write, the query depends only on the table and the RETURNING clause. */
+/** Returns a query with the same result columns as the statement. A write becomes a SELECT of its RETURNING expressions from its table. */
 export const describedSql = (plan: StatementPlan): string => (plan.returning ? returningAsQuery(plan) : plan.sql)
 
 /** Finds columns that may get large values: generated columns, and those whose default is long or calls a function such as zeroblob(). */

@@ -9,14 +9,14 @@ import { noteOwnTimes } from '../own-time.js'
 
 /** A list of read-only statements. They all see the same snapshot, and the limits on rows and bytes apply to their results together. */
 export interface Reads extends Pick<ReadsJob, 'statements' | 'stopsAtFailure' | 'schema'> {
-  /** The client's original statements. `read` records the duration of each statement on these objects. Absent for the node's internal reads. */
+  /** The client's original statements, on which `read()` stores how long each took. Undefined for the node's internal reads. */
   readonly checked?: readonly CheckedStatement[]
 }
 
 /** The rows of one statement, or SQLite's error. */
 export type RowsOutcome = JsonRows | RowsResult | { readonly error: DbClusterError }
 
-/** A function that runs reads and returns their outcomes, or undefined if it cannot serve them. `stopsAtFailure` ends the list at the first error. */
+/** Runs reads and returns their outcomes. Returns undefined if it cannot serve the reads. With `stopsAtFailure`, it stops at the first error. */
 export type ReadSource = (reads: Reads) => Promise<readonly RowsOutcome[] | undefined>
 
 /** The reader, the result limits and the deadline for a read. */
@@ -32,7 +32,7 @@ export interface ReadContext {
 
 /**
  * Runs reads directly on the SQLite file of a leader, a follower or a sleeping replica. Both the node and its serving processes use this function.
- * Reads bypass the Raft log. A read in the log could not be cancelled, and every replica would run it again at every start.
+ * Reads bypass the Raft log. If a read were a log entry, it could not be cancelled, and every replica would replay it at every start.
  * @returns undefined for the few results that only rqlited can give
  * @throws DbClusterError `RESULT_TOO_LARGE`; `DATABASE_UNAVAILABLE` or `OVERLOADED` if a retry may help
  */

@@ -7,7 +7,7 @@ const TABLES = `SELECT name, type, sql, coalesce(rootpage, 0) = 0 FROM sqlite_sc
   AND sql IS NOT NULL ORDER BY rowid`
 const COLUMNS = `SELECT m.name, p.name FROM sqlite_schema AS m, pragma_table_xinfo(m.name) AS p
   WHERE p.hidden <> 1 AND m.type = 'table' AND m.rootpage > 0 AND m.name NOT LIKE 'sqlite\\_%' ESCAPE '\\' ORDER BY m.rowid, p.cid`
-/** Lists the columns of one view or virtual table. A single query for all of them would fail if any view or virtual table were broken. */
+/** Lists the columns of one view or virtual table. Each is queried separately, because one broken view or table would make a combined query fail. */
 const COLUMNS_OF_ONE = 'SELECT ?1, name FROM pragma_table_xinfo(?1) WHERE hidden <> 1 ORDER BY cid'
 
 /**

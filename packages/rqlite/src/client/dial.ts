@@ -4,7 +4,7 @@ import { connect as connectTls } from 'node:tls'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { raftClientTls } from './raft-tls.js'
 
-/** The default connection timeout. Raft could not work on a network with longer round trips. */
+/** The default connection timeout. It is long enough for any network on which Raft can work. */
 const DIAL_LIMIT_MS = 2_000
 
 export interface Address {

@@ -30,10 +30,10 @@ interface ShellOptions extends ConnectionOptions {
   readonly bail: boolean
 }
 
-/** The maximum length of `--idempotency-key`. The shell appends the number of each write, and the whole key must fit in 256 characters. */
+/** The maximum length of `--idempotency-key`. It leaves room for the sequence number that the shell appends, as a key may have 256 characters. */
 const KEY_MAX_CHARS = 200
 
-/** The exit code for a run that succeeded but has incomplete output. This happens when a retried write was already applied, and so returns no rows. */
+/** The exit code when all statements succeeded, but rows are missing from the output. Retrying an already applied write does not return its rows. */
 const LOST_ROWS_EXIT_CODE = 2
 
 /** `dbcluster db shell`: runs SQL from a prompt, from the arguments, or from a pipe. */

@@ -21,7 +21,7 @@ export interface Repair {
   readonly staying: readonly Site[]
   /** The chosen new replica. Set in every phase after `asking`. */
   readonly newcomer?: ReplicaAssignment
-  /** The time at which this node resends its instruction to the node that hosts the new replica. */
+  /** The time at which this node next resends `NODE_REPLACEMENT_CONFIRM` to the node that hosts the new replica. */
   readonly againMs: number
   /** The time at which the leader's node next tries to reach the newcomer. */
   readonly dialAtMs: number
@@ -32,11 +32,11 @@ export interface Watch {
   /** The time at which this node next polls Raft. */
   readonly pollAtMs: number
   readonly isPolling?: boolean
-  /** The time until which this node waits for a voter's removal to finish. Meanwhile, it starts no other membership change. */
+  /** The deadline for a pending removal of a voter. Until then, this node starts no other membership change. */
   readonly removingUntilMs: number
-  /** The Raft id of the voter that this node removed most recently. The node waits for missing voters to rejoin, but not for this one. */
+  /** The Raft id of the voter that this node removed most recently. Unlike other missing voters, it is not expected to rejoin. */
   readonly removed?: string
-  /** The time when a replica was first seen missing from Raft's voters although its node was up. Such a replica may just be changing its address. */
+  /** The time since which a live node's replica has been missing from Raft's voters. Repair is delayed, as the replica may just be changing address. */
   readonly absentSinceMs?: number | undefined
   /** The time since which the local rqlited has known no leader. */
   readonly leaderlessSinceMs?: number | undefined
@@ -51,7 +51,7 @@ export interface Watch {
   readonly awaitsSlot?: boolean
   /** The number of consecutive repair attempts that ended because the best node for the new replica was busy. */
   readonly busyTries?: number
-  /** The time of this node's first attempt to remove its own replica, the Raft leader. The removal is postponed while queries are running. */
+  /** The time at which the leader's node first tried to remove its own replica from the cluster. Running queries postpone that removal. */
   readonly handoverSinceMs?: number | undefined
   /** Set if the replica has woken from sleep. If it woke for a repair, `sleep` tracks the attempts to put the database back to sleep. */
   readonly woken?: { readonly atMs: number; readonly sleep?: { readonly triesLeft: number; readonly atMs?: number } }

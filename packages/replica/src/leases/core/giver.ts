@@ -2,10 +2,10 @@ import { type Emit, isOfLineage, type LeaseConfig, type MessageOf, type Sender }
 
 /** The holder of a lease may use only this fraction of the promised time. The rest is a safety margin, because the holder's clock may be slow. */
 const CLOCK_SHARE = 0.98
-/** How many lease recalls a holder may leave unconfirmed. Above this limit, this node stops resending, and ends all promises to that holder. */
+/** The maximum number of unconfirmed lease recalls per holder. Above it, this node discards the holder's recalls and promises once they expire. */
 const MISSED_RECALLS_MAX = 64
 
-/** The shared expiry time of all lease promises that this node gave to one holder. Each heartbeat from the holder can extend `untilMs`. */
+/** This node's state for one lease holder. All promises to the holder expire together at `untilMs`. The holder's heartbeats extend that time. */
 interface Support {
   readonly peerId: string
   readonly epoch: string
@@ -22,7 +22,7 @@ interface Given {
   readonly support: Support
 }
 
-/** The voter's side of the read lease protocol. It gives lease promises, extends them in response to heartbeats, and recalls them. */
+/** The voter's side of the read lease protocol. A voter promises a lease holder that only one named node may write, until recall or expiry. */
 export class Giver {
   readonly #config: LeaseConfig
   readonly #emit: Emit
@@ -30,7 +30,7 @@ export class Giver {
   readonly #supports = new Map<string, Support>()
   /** The lease promises that this node has given, keyed by database name and then by lease id. */
   readonly #given = new Map<string, Map<string, Given>>()
-  /** The lease promises that are not sent yet. A promise allows only one writer, so it must wait until promises for other writers have ended. */
+  /** The lease promises that wait to be sent. Each names the only node that may write, and waits until promises that name other nodes have ended. */
   readonly #unsent = new Set<Given>()
   #epochs = 0
 
@@ -50,7 +50,7 @@ export class Giver {
       if (nowMs - atMs > periodMs / 4)
         this.#emit({ type: 'send', to: from.peerId, message: { type: 'recall', name, id } })
     const [oldest] = support.recalls.values()
-    // Do not renew expired promises until the holder has confirmed every recall. A renewal could revive a promise that this node treats as ended.
+    // Do not renew expired promises while a recall is unconfirmed. A renewal covers all of the holder's promises, so it would revive the recalled one.
     if (oldest !== undefined && nowMs >= support.untilMs) return
     support.untilMs = Math.max(support.untilMs, (oldest?.atMs ?? nowMs) + periodMs)
     const untilMs = sentAtMs + CLOCK_SHARE * (support.untilMs - nowMs)
@@ -63,8 +63,8 @@ export class Giver {
     const { name, id, writer, version } = request
     const support = this.#supportOf(from, nowMs)
     if (support.recalls.has(id)) return
-    // Recall the promises for other writers. The newest request wins, because nodes ask only with good reason, such as leading the database.
-    // Also recall the sender's previous promise, to free memory. That promise is unused, because a node has only one lease per database.
+    // Recall the promises that let a different node write. The newest request wins, because its sender has a current need, such as being the leader.
+    // Also recall the previous promise to this sender, to free memory. The sender no longer uses it, because a node has only one lease per database.
     const isReplaced = (other: Given): boolean => other.support.peerId === from.peerId && other.id !== id
     this.#recall(name, nowMs, (other) => other.writer !== writer || isReplaced(other))
     const given: Given = { name, id, writer, version, support }
@@ -77,7 +77,7 @@ export class Giver {
     this.#forget(name, id)
   }
 
-  /** Recalls a database's lease promises, except those for `lineage`. A database gets a new lineage when it is replaced or recovered. */
+  /** Recalls a database's lease promises from all other lineages. A lineage identifies the Raft cluster, and changes on replacement or recovery. */
   keepOnly(name: string, lineage: string, nowMs: number): void {
     this.#recall(name, nowMs, ({ writer }) => !isOfLineage(writer, lineage))
   }
@@ -92,7 +92,7 @@ export class Giver {
     return this.#mayBeInUse(name, nowMs, isGrant)
   }
 
-  /** Sends the queued lease promises. A promise stays queued while another promise for a different writer may still be in use. */
+  /** Sends the queued lease promises. Each names the only node that may write, so it stays queued while a promise naming another may be in use. */
   sendDue(nowMs: number): void {
     for (const given of this.#unsent) {
       const { name, id, writer, version, support } = given
