@@ -20,7 +20,7 @@ export interface LoadProgress {
 export interface LoadedCopy extends ImportReport {
   readonly tables: number
   readonly rows: number
-  /** The indexes to rebuild in rqlited, whose SQLite version may compute different index entries. Absent if there are none. */
+  /** The indexes that rqlited must rebuild, because its SQLite version may compute their entries differently. Absent if there are none. */
   readonly computedIndexes?: readonly string[]
   /** The size of dbcluster's internal tables, such as the idempotency key table. Set only if `countCopy` is called with `withHidden`. */
   readonly hiddenBytes?: number
@@ -108,7 +108,7 @@ export interface JobRequest {
 
 /** The methods that the parent can call on a job's process. */
 export interface JobMethods {
-  /** Runs a job. The result is wrapped in an object, so that a result of `undefined` is not mistaken for an exit without a result. */
+  /** Runs a job. The result is wrapped in an object, so that the parent can tell a job that returns `undefined` from a process that exited early. */
   run(request: JobRequest): { readonly value: JobResults[JobType] }
 }
 

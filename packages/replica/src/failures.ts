@@ -13,7 +13,7 @@ import {
 
 /**
  * Converts a write's failure into the error for the client. A timeout or cancellation becomes `OUTCOME_UNKNOWN` if the write may still be applied.
- * That is always assumed for a cancelled request to another node, because the network does not report whether the request was sent.
+ * A cancelled request to another node always has an unknown outcome, because the network layer does not report whether the request was sent.
  */
 export const writeFailure = (thrown: unknown, deadline: Deadline, isTransaction = false): DbClusterError => {
   const error = toDbClusterError(thrown)
@@ -40,7 +40,7 @@ const unreadResult = (cause: DbClusterError): DbClusterError =>
     },
   )
 
-/** Converts a read's failure into the error for the client. An internal timeout or cancellation is replaced by `deadline.error`, if there is one. */
+/** Converts a read's failure into the error for the client. For a timeout or cancellation, prefers the error of the request's own deadline. */
 export const readFailure = (thrown: unknown, deadline: Deadline): DbClusterError => {
   const error = toDbClusterError(thrown)
   return (error.code === 'TIMEOUT' || error.code === 'CANCELLED' ? deadline.error : undefined) ?? error
@@ -96,7 +96,7 @@ const EXPLANATIONS: Readonly<Record<Marker, { readonly message: string; readonly
   },
 }
 
-/** Replaces a cryptic error with a clear one. Such errors come from checks that the node adds to the SQL, for example to keep replicas equal. */
+/** Translates the cryptic error of a failed guard into a clear one. Guards are checks that the node adds to SQL, e.g. to keep replicas identical. */
 export const explainMarker = (error: DbClusterError, plan?: StatementPlan): DbClusterError => {
   const lost = lostRowsIn(error.message)
   if (lost !== undefined) return losesRows(lost, error)

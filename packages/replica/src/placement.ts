@@ -21,7 +21,7 @@ export const lineageKeyOf = (record: DatabaseRecord | undefined): string =>
 export const nodesOfVoters = (voters: readonly { readonly id: string }[]): readonly string[] =>
   voters.map(({ id }) => peerOfRaftId(id)).sort()
 
-/** Whether a database still has the given lineage. Deleting, replacing or recovering a database ends its lineage. */
+/** Whether the database still runs on the given Raft cluster. False once the database has been deleted, replaced or recovered. */
 export const hasLineage = (record: DatabaseRecord | undefined, { clusterId, recovery }: Lineage): boolean =>
   record?.decree.clusterId === clusterId && lineageOf(record).recovery === recovery
 

@@ -19,7 +19,7 @@ interface Components {
 
 /**
  * Reserves the names of databases that are waiting to be restored from the backups of a lost network.
- * A reservation stores the name's current generation. It ends automatically when the metadata shows a higher generation, as after a restore.
+ * A reservation ends automatically once a newer generation of the database exists, for example because the restore has created one.
  */
 export class ReservedNames {
   readonly #components: Components
@@ -93,7 +93,7 @@ export class ReservedNames {
   }
 }
 
-/** The generation of the latest database with this name, even if it is deleted. Returns 0 if there is none, or its creation has not succeeded. */
+/** Returns the generation of the latest database with this name, even a deleted one. Returns 0 if that database is missing or not established. */
 export const lastGeneration = (coordinator: Components['coordinator'], name: string): number => {
   const record = coordinator.record(name)
   return record?.established === true ? record.decree.generation : 0

@@ -10,8 +10,8 @@ import { quarantineLeft } from './drained-node.js'
 const MAX_LEAVING = 100
 
 /**
- * Returns the members of the network as this node sees them. The list comes from the roster, because the metadata also keeps removed nodes.
- * Only operators see database names, because the databases may belong to any app.
+ * Returns the members of the network as this node sees them. The list comes from the roster, because the metadata still lists removed nodes.
+ * Database names are included only for operators, so that no app sees the names of another app's databases.
  */
 export const networkStatus = (
   { coordinator, network }: Pick<AdminComponents, 'coordinator' | 'network'>,

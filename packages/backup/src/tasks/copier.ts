@@ -23,7 +23,7 @@ export interface CopierConfig {
 /** The dependencies of a copier. */
 export interface CopierComponents extends Pick<BackupsComponents, 'copy' | 'nowMs'> {
   catalog(): BackupCatalog
-  /** Undefined while this node writes no history. */
+  /** Returns the writer that archives writes in the backup store, or undefined while this node archives none. */
   history(): HistoryWriter | undefined
 }
 
@@ -49,7 +49,7 @@ export class Copier {
     if (rest === undefined && history?.follows(subject) === true) return undefined
     const settle = async () =>
       history !== undefined && rest !== undefined && rest !== 'ended' ? history.settle(subject, signal) : 'unreadable'
-    // Try to bring the store up to date through the history first, if the history writer knows the newest image. This saves listing the backups.
+    // If the history writer already knows the newest backup image, just try to archive the writes since then. This avoids listing the backups.
     const isKnown = history?.knows(subject) === true
     const known = isKnown ? await settle() : 'unreadable'
     if (known !== 'unreadable') return known
@@ -85,8 +85,8 @@ export class Copier {
       if (copied === undefined) return undefined
       const { about, endedAtMs, position } = copied
       const isImage = history !== undefined && position !== undefined && copied.isImage === true
-      // Use the end of the copying as an image's timestamp, so that the image contains no write newer than its timestamp.
-      // A point-in-time restore relies on this rule to choose its starting image.
+      // Timestamp an image with the time at which copying finished, so that it contains no write newer than its timestamp.
+      // A point-in-time restore relies on this when it chooses the image to start from.
       const takenAtMs = endedAtMs ?? (isImage ? this.#components.nowMs() : nowMs)
       if (isImage) await history.cover(database, position.index, signal)
       const needsPosition =
@@ -111,7 +111,7 @@ export class Copier {
     return undefined
   }
 
-  /** Finds an up-to-date backup, so that no new one is needed. Another node may have made the backup, or this node before a restart. */
+  /** Looks in the store for a backup that is still up to date. For example, another node may have made one, or this node did before it restarted. */
   async #findCurrent(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const { clusterId, rest } = subject
     const found = await this.#components.catalog().latest(subject, signal)

@@ -45,7 +45,7 @@ export const ErrorOutput = Type.Object({
 /** The failure of one statement, in a response with the status 200. */
 const StatementError = Type.Omit(ErrorOutput.properties.error, ['request_id'])
 
-/** Maps each response format to the JSON layout of rows to request from the node. The gateway forwards the node's JSON without parsing it. */
+/** The row layout that the gateway requests for each response format. The node builds the final JSON, so the gateway need not parse the rows. */
 const JSON_ROWS_BY_FORMAT = { plain: 'arraysAndObjects', tagged: 'arrays' } as const
 
 /** A response that is a file or a part of a file. */
@@ -98,7 +98,7 @@ export const IRREGULAR: { readonly [O in OperationsWith<'http'>]?: EndpointInit<
     }),
     responseTypes: [EVENTS_TYPE],
   },
-  // Put each table's fields back in the documented order. The node's response is encoded as CBOR, which sorts them.
+  // Restore the documented order of the JSON keys. The node's response arrives as CBOR, and that encoding sorts the keys.
   schema: {
     respond: ({ tables }) => ({ tables: tables.map(({ name, columns, sql, type }) => ({ name, columns, sql, type })) }),
   },

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 
 /** The interval between two file parts while this node's databases are in use. With parts of 1 MiB, the rate is 20 MB/s. */
 const PART_INTERVAL_MS = 50
-/** Multiplies `PART_INTERVAL_MS` for transfers over libp2p. These cost more, because both sides copy each part several times in memory. */
+/** The factor by which `PART_INTERVAL_MS` grows over libp2p. A libp2p transfer costs more, because both sides copy each part several times. */
 const LIBP2P_FACTOR = 5
 /** Databases count as in use for this long after their last operation. */
 const USED_MS = 500
@@ -12,7 +12,7 @@ export class Throttle {
   readonly #quietMs: () => number
   #nextAtMs = 0
 
-  /** @param quietMs a function that returns the time since any database on this node was last used */
+  /** Creates a throttle. `quietMs` must return how long all databases on this node have been idle. */
   constructor(quietMs: () => number) {
     this.#quietMs = quietMs
   }

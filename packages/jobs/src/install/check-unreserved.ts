@@ -7,8 +7,8 @@ import { hasTables, type TargetComponents } from './empty-target.js'
 export type UnreservedComponents = TargetComponents & { readonly reserved: ReservedNames }
 
 /**
- * Refuses a request if the database name is reserved for a pending restore, and moves that restore to the front of the queue.
- * A database that already has tables is an exception, because the restore would not replace it. Its reservation ends, and the request proceeds.
+ * Refuses a request for a database that is waiting to be restored, and moves that restore to the front of the queue.
+ * If the database already has tables, the restore would not replace it. In that case, this function releases the name and allows the request.
  * @throws DbClusterError `DATABASE_UNAVAILABLE`
  */
 export const checkUnreserved = async (

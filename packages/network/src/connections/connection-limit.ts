@@ -16,8 +16,8 @@ export interface ConnectionLimitParts {
 }
 
 /**
- * Refuses connections beyond `maxConnections`. The limit neither counts nor refuses the peers that the {@link Redialer} keeps connected.
- * On a node, those peers are the other nodes, so connections from applications and from nodes cannot crowd each other out.
+ * Refuses connections beyond `maxConnections`. Peers that the {@link Redialer} keeps connected are exempt, and do not count toward the limit.
+ * On a node, the exempt peers are the other nodes. Applications and nodes therefore never compete for connections.
  */
 export class ConnectionLimit {
   readonly #parts: ConnectionLimitParts
@@ -63,8 +63,8 @@ export class ConnectionLimit {
   }
 
   /**
-   * Tracks a new handshake, and aborts the oldest one if too many are pending. Refusing new handshakes instead would let a flood of silent
-   * connections lock peers out. A real handshake takes only milliseconds, so it completes even during such a flood.
+   * Tracks a new handshake, and aborts the oldest one if too many are pending. This way, a flood of silent connections cannot lock real peers out.
+   * A real handshake takes only milliseconds, so it finishes before it becomes the oldest.
    */
   #begin(connection: MultiaddrConnection): false {
     this.#handshakes.add(connection)

@@ -30,7 +30,7 @@ export interface ConnectionsParts {
 
 /** Tracks libp2p connections by peer. On a node, a connection becomes usable once both sides have proven that they belong to the network. */
 export class Connections {
-  /** Undefined while the host is stopped. */
+  /** The running libp2p instance. Undefined while networking is stopped. */
   libp2p: Libp2p | undefined
   readonly #parts: ConnectionsParts
   /** A cache of the sorted ids of connected peers. Every request needs the list, and rebuilding it would convert each id to a string. */

@@ -17,7 +17,7 @@ export const TEMPORARY: RqliteStatement = {
  */
 export const FORGET_ID: RqliteStatement = { sql: 'REPLACE INTO temp._dbcluster_insert VALUES (0)' }
 
-/** The table that stores each statement's `changes()` and `last_insert_rowid()`. It is WITHOUT ROWID, so its own inserts keep the last rowid. */
+/** The table for each statement's row count and last rowid. It is WITHOUT ROWID, so inserting into it does not change `last_insert_rowid()`. */
 export const NOTES = 'temp._dbcluster_notes'
 
 /** Creates and empties {@link NOTES}. These statements are writes, so they also prevent rqlite from treating the request as a read. */
@@ -26,7 +26,7 @@ export const CLEAR_NOTES: readonly RqliteStatement[] = [
   { sql: `DELETE FROM ${NOTES}` },
 ]
 
-/** Returns the SQL that records the row count and last rowid of the statement at index `at`. That SQL must run directly after the statement. */
+/** A function that builds SQL to save a statement's row count and last rowid. `at` is the statement's index. Run the SQL right after the statement. */
 export interface CountNoter {
   (at: number, changes?: string, id?: string): readonly string[]
   /** The index of the last statement that calls `changes()`; -1 if there is none. */
@@ -44,8 +44,8 @@ export const countNoter = (statements: readonly { readonly plan: StatementPlan }
 }
 
 /**
- * Returns SQL that sets `changes()` back to the row count of the statement at index `at`. Recording that count has set `changes()` to 1.
- * To make `changes()` return N, the SQL overwrites a dummy row N times. `spare` is the key of that row.
+ * Builds SQL that restores `changes()` to N, the row count of the statement at index `at`. The SQL writes a dummy row (key `spare`) N times.
+ * This is needed because saving N in {@link NOTES} is itself an INSERT, which sets `changes()` to 1.
  */
 const restoreChanges = (at: number, spare: number): string =>
   `REPLACE INTO ${NOTES} WITH n(i) AS (SELECT changes FROM ${NOTES} WHERE at = ${at} UNION ALL SELECT i - 1 FROM n WHERE i > 1) SELECT ${spare}, 0, 0 FROM n WHERE i > 0`

@@ -24,7 +24,7 @@ interface Keyed {
   readonly key?: WriteKey | undefined
 }
 
-/** At most this many expired keys are deleted for each new key, so that the first write after a busy hour stays fast. */
+/** The maximum number of expired keys to delete when a new key is stored. The limit keeps a write fast even if many keys have expired. */
 const REMOVED_PER_KEY = 32
 
 const CREATE = [
@@ -36,7 +36,7 @@ const CREATE = [
 export const keepsCounts = ({ plan, key }: Keyed): boolean => key !== undefined && plan.kind === 'write'
 
 /**
- * Builds the SQL that stores idempotency keys with their row counts and rowids. The SQL runs after the writes, and fails if a key is in use.
+ * Builds the SQL that stores each request's idempotency key, row counts and rowids. Run it after the writes. It fails if a key is already in use.
  * @param statements the statements of one request, or of a group of requests
  */
 export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
@@ -52,7 +52,7 @@ export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
   ]
 }
 
-/** Builds the SQL for one row of the key table. `counts` is a space-separated list, with one `index:changes:rowid` per write that changed rows. */
+/** Builds the SQL for one row of the key table. Its `counts` column lists `index:changes:rowid` for each write that changed rows, space-separated. */
 const rowOf = (key: WriteKey, statements: readonly Keyed[]): string => {
   const first = statements.findIndex((one) => one.key === key)
   const positions = (isWanted: (one: Keyed) => boolean): string =>
@@ -62,13 +62,13 @@ const rowOf = (key: WriteKey, statements: readonly Keyed[]): string => {
   return `(x'${key.id}', x'${key.request}', ${key.nowMs + LIMITS.idempotencyKeyMs}, (${counts}))`
 }
 
-/** Builds the query for an unexpired key. The result has two columns: whether the key belongs to the same request, and the stored row counts. */
+/** Builds the query that looks up an unexpired idempotency key. Column 1 is true if the stored request hash matches. Column 2 has the row counts. */
 export const findKey = ({ id, request, nowMs }: WriteKey): ReadStatement => ({
   sql: `SELECT request = x'${request}', coalesce(counts, '') FROM ${KEYS_TABLE} WHERE id = x'${id}' AND expires_at > ${nowMs}`,
   params: [],
 })
 
-/** Rebuilds the results of a request's first `count` statements from the column `counts` of the key table. */
+/** Parses the key table's `counts` column (`text`) into one result per statement. `count` is the number of results to return. */
 export const storedCounts = (text: string, count: number): readonly WriteResult[] => {
   const stored = new Map(text.split(' ').map((one) => [one.split(':', 1)[0], one.split(':')]))
   return Array.from({ length: count }, (_, at) => {

@@ -36,14 +36,14 @@ export interface ReadRequest {
   readonly operation: ReadOperation
   readonly statements: readonly CheckedStatement[]
   readonly limits: QueryLimits
-  /** Whether SQLite also encodes the rows as JSON objects. Leave this off for a result that goes to another process, because the size doubles. */
+  /** Whether SQLite also encodes each row as a JSON object. This doubles the result's size, so avoid it for results sent to another process. */
   readonly withObjects?: boolean
 }
 
 /**
- * Runs an operation that only reads, and returns its result.
+ * Runs a read-only operation and returns its result. A batch, or a transaction with `reportsFailure`, reports SQL errors in the result.
  * @returns undefined if `source` cannot provide the rows
- * @throws DbClusterError if `source` throws or a statement fails. If the result has a field for a statement's error, as in a batch, it goes there
+ * @throws DbClusterError if `source` throws, or if a statement fails and the result cannot report that error
  */
 export const answerRead = async (source: ReadSource, request: ReadRequest): Promise<unknown> => {
   const { operation, statements, limits, withObjects = false } = request
@@ -64,7 +64,7 @@ export const answerRead = async (source: ReadSource, request: ReadRequest): Prom
 export const readChecked: typeof readStored = (source, checked, options) =>
   (checked.some(({ plan }) => readsCatalog(plan)) ? readCatalog : readStored)(source, checked, options)
 
-/** Runs reads of the schema, such as of `sqlite_schema`. The results show the SQL that the user wrote, without the node's rewrites. */
+/** Runs queries on catalog tables such as `sqlite_schema`. The results show the SQL that the user wrote, without the node's rewrites. */
 const readCatalog: typeof readStored = async (source, checked, options) => {
   const statements = await withCatalogAsWritten(source, checked)
   const outcomes = statements && (await readStored(source, statements, options))

@@ -48,10 +48,10 @@ const limits = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
 /** The size limit for all random values that the node generates for one request. The values are stored in the request's Raft log entry. */
 const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
 
-/** The rewrite errors that fail only one statement, while the rest of the batch still runs. They mean that rqlited cannot run that statement. */
+/** The error codes that mean that rqlited cannot run a statement. In a batch, only that statement fails, and the others still run. */
 const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
 
-/** Matches DDL after which the columns of `SELECT *` are uncertain. The DDL may succeed on an empty schema copy, yet fail on the real rows. */
+/** Matches DDL that can change the columns of a later `SELECT *`. The schema alone cannot tell if such DDL succeeds: existing rows may prevent it. */
 const MAY_FAIL_ON_ROWS = /^(?:ALTER|DROP) TABLE$/
 
 interface WriteOptions {
@@ -61,7 +61,7 @@ interface WriteOptions {
     readonly state: RewriteState
     /** The schema that the transaction began with. */
     readonly schema: () => Promise<KnownSchema>
-    /** The SQL dialect for the transaction's reads. It is separate from rqlited's dialect, because the reads run on a private view. */
+    /** The SQL dialect for the transaction's reads. The reads run on a private view, which may use a different SQLite version than rqlited. */
     readonly readDialect: Dialect
   }
 }
@@ -83,7 +83,7 @@ export const FIRST_STATE: RewriteState = { schema: undefined, past: NO_PAST, has
 /** The maximum number of attempts per request. Each retry corrects a wrong guess, such as too few random values. A few attempts usually suffice. */
 export const ATTEMPTS_MAX = 100
 
-/** Whether the rewrite of this statement assumes something, such as a row count. If the assumption is wrong, this or a later statement fails. */
+/** Whether the rewritten statement relies on a guess, such as a row count. A wrong guess causes an error in this statement or in a later one. */
 export const isGuess = (statement: CheckedStatement | undefined): boolean =>
   (statement?.drawnBytes ?? 0) > 0 || (statement?.after?.length ?? 0) > 0 || statement?.isReliedOn === true
 
@@ -92,7 +92,7 @@ export class Rewriter {
   readonly execution: Execution
   readonly statements: readonly CheckedStatement[]
   readonly options: WriteOptions
-  /** The facts learned from failed attempts, such as row counts. `#hints[i]` belongs to `statements[i]`, and is usually absent. */
+  /** What failed attempts have revealed about each statement, such as its row count. Indexed like `statements`; most statements have no entry. */
   readonly #hints: RetryHints[] = []
   /** The indexes of the batch's DDL statements that are known to fail. */
   readonly #failing = new Set<number>()
@@ -121,12 +121,12 @@ export class Rewriter {
     return isNew
   }
 
-  /** Makes later rewrites use the highest allowed estimate when they must guess how many random values a statement needs. */
+  /** Makes later rewrites generate as many random values as allowed whenever the required number is unknown. */
   guessHigh(): void {
     this.#failures = Number.POSITIVE_INFINITY
   }
 
-  /** The state after the first `count` statements of the last rewrite. */
+  /** Returns the {@link RewriteState} that results from rewriting only the first `count` statements. */
   async stateAfter(count: number): Promise<RewriteState> {
     if (count === this.statements.length) return this.#state
     const first = new Rewriter(this.execution, this.statements.slice(0, count), this.options)
@@ -136,7 +136,7 @@ export class Rewriter {
 
   /**
    * Returns the rewritten form of each statement of the request.
-   * @param way the value `withoutView` if an open transaction's reads will run on rqlited. By default, they run on the transaction's private view
+   * An open transaction's reads are rewritten for its private view. Pass `'withoutView'` to rewrite them for rqlited instead.
    * @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex`
    */
   async rewrite(way?: 'withoutView'): Promise<readonly CheckedStatement[]> {
@@ -148,7 +148,7 @@ export class Rewriter {
     const hasWrites = first.hasWrites || statements.some(({ plan }) => !isRead(plan))
     const readDialect = way === undefined ? earlier?.readDialect : undefined
     const staysOnView = ({ plan }: CheckedStatement): boolean => readDialect !== undefined && isRead(plan)
-    // Make reads deterministic if their transaction also writes. Otherwise a read could fail on just one replica, and roll the writes back there.
+    // In a transaction that writes, make the reads deterministic too. If a read failed on one replica, only that replica would roll back.
     const fixesReads = transaction && hasWrites
     const isFixed = ({ plan }: CheckedStatement): boolean =>
       fixesReads || !isRead(plan) || (hasWrites && callsUuid(plan))
@@ -214,7 +214,7 @@ export class Rewriter {
         ? alterColumn(plan, { schema, dialect, limits, definitions, triggers, usedChars })
         : undefined
       if (altered !== undefined) {
-        // Mark SQLite's changes() as unusable. The node alters the column with extra statements, and they overwrite the caller's row count.
+        // Record that changes() is now unreliable. The node emulates ALTER COLUMN with extra statements, which overwrite SQLite's row count.
         past = { ...past, changes: false }
         usedChars = altered.usedChars
       }
@@ -274,11 +274,11 @@ export class Rewriter {
 /** Whether a statement calls uuid(). rqlited lacks that function, so the node must supply the values even for a read. */
 const callsUuid = ({ sql }: StatementPlan): boolean => MAY_BE_RANDOM.test(sql) && calledFunctions(sql).includes('uuid')
 
-/** Whether a rewrite may need a guess, such as the number of random values. True for `INSERT … SELECT`, because a column default may be random. */
+/** Whether rewriting this statement may require a guess. For example, `INSERT … SELECT` may need random defaults for an unknown number of rows. */
 const mayDraw = ({ kind, isInsert, computed, sql }: StatementPlan): boolean =>
   kind === 'ddl' || (isInsert && computed.length > 0) || MAY_BE_RANDOM.test(sql)
 
-/** Whether DDL changes or drops a default that the node computes, such as random(). Rewrites of later INSERTs depend on those defaults. */
+/** Whether a DDL statement changes or drops a nondeterministic column default, such as random(). Later INSERTs then need a different rewrite. */
 const movesDefaults = ({ verb }: StatementPlan, before: KnownSchema, after = before): boolean => {
   const listOf = (schema: KnownSchema): string =>
     JSON.stringify([...schema].flatMap(([name, { defaults }]) => (defaults.length === 0 ? [] : [name, defaults])))

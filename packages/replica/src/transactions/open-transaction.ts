@@ -71,13 +71,13 @@ export class OpenTransaction {
   readonly #journal: Journal
   readonly #view: TransactionView
   readonly #trust: ViewTrust
-  /** Lets the database sleep again. Until this function is called, the database's gate counts the transaction as a running request. */
+  /** Tells the database's gate that the transaction has ended. Until then, the transaction counts as a running request and prevents sleep. */
   readonly #leave: () => void
   #unlock: (() => void) | undefined
   /** Detects changes by other writers. Undefined before the transaction's first statement. */
   #unchanged: UnchangedData | undefined
   #hasEnded = false
-  /** The objects that record how long each statement of the current request runs. They are kept here, because planning a statement again loses them. */
+  /** Maps each statement of the current request to the object that records its run time. `#runTogether` reattaches the objects after planning. */
   #ownTimes = new WeakMap<Statement, OwnTime | undefined>()
 
   /** Begins a transaction. If `foreignKeys` is false, the transaction does not enforce foreign keys. */
@@ -121,8 +121,7 @@ export class OpenTransaction {
   }
 
   /**
-   * Runs statements up to the first failure.
-   * @param commits whether to commit if all statements succeed
+   * Runs statements up to the first failure. If `commits` is true and all statements succeed, commits the transaction.
    * @throws DbClusterError `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, or the error of a failed request to the replica. Each ends the transaction
    */
   async run(given: Execution, statements: readonly Statement[], commits: boolean): Promise<Progress> {
@@ -140,7 +139,7 @@ export class OpenTransaction {
       if (commits) await this.#commit(execution)
       return { results }
     } catch (thrown) {
-      // Return a refusal instead of throwing it, so that the transaction stays open. The caller can then fix a deferred foreign key violation.
+      // Keep the transaction open if the commit is refused, as for a deferred foreign key violation. The client can fix the rows and retry.
       return { results, failure: atIndex(refusalOf(thrown), results.length) }
     }
   }
@@ -148,8 +147,8 @@ export class OpenTransaction {
   async #commit(execution: Execution): Promise<void> {
     const [{ writes }, { version }] = [this.#journal, this.#view]
     if (writes.length === 0) {
-      // There is nothing to commit, but the reads relied on a lease, which a faulty clock can break.
-      // So confirm through Raft that this replica is still the leader.
+      // There is nothing to commit. Still, confirm through Raft that this replica is the leader.
+      // The transaction's reads relied only on a lease, so a faulty clock could have let them see stale data.
       if (this.#unchanged !== undefined) await this.database.leaseForWrite('strong', execution.deadline)
       return
     }
@@ -173,7 +172,7 @@ export class OpenTransaction {
     }
   }
 
-  /** Runs statements, and records the writes in the journal. @throws DbClusterError with a `statementIndex` if one is refused before any has run */
+  /** Runs statements and adds their writes to the journal. @throws DbClusterError with `statementIndex` if a statement is rejected up front */
   async #runTogether(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
     const temporaries = new TemporaryTables(execution.planner, this.#journal.writes)
     const added = planStatements(temporaries, statements).map((one, at) =>
@@ -218,7 +217,7 @@ export class OpenTransaction {
     this.#unchanged.onLease()
   }
 
-  /** Runs the statements on the private view, to check that they finish in time. If the view's results are unreliable, reruns them without the view. */
+  /** Runs the statements on the private view, where a timeout can stop them. Falls back to `#attemptWithoutView` if the results are unreliable. */
   async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<OpenAttempt> {
     const view = this.#view
     const viewed = await view.run(execution, sent)
@@ -229,7 +228,7 @@ export class OpenTransaction {
     return attempt
   }
 
-  /** Runs the statements without the private view. Even reads then get their random values in advance, so this retries if a read runs out of values. */
+  /** Runs the statements without the private view. The node must then guess how many random values a read needs, and retries if it guessed too few. */
   async #attemptWithoutView(execution: Execution, rewriter: Rewriter): Promise<OpenAttempt> {
     const [view, { writes: earlier }, { hasWriteLock }] = [this.#view, this.#journal, this]
     for (let attempts = 1; ; attempts += 1) {
@@ -253,7 +252,7 @@ export class OpenTransaction {
     const depth = kind === 'savepoint' ? journal.savepoints.length : journal.depthOf(name)
     await this.#view.control(execution, kind, depth)
     if (kind === 'savepoint') journal.savepoint(name)
-    // Keep `PRAGMA defer_foreign_keys` in the journal. It is a setting of the connection, so a rollback does not undo it.
+    // Keep `PRAGMA defer_foreign_keys` in the journal after a rollback to a savepoint, because SQLite does not undo connection settings.
     else journal.add(journal.leave(depth, kind).filter(defersForeignKeys), journal.totals.state)
     this.#view.accept()
     return { results: [{ rowsAffected: 0, lastInsertId: 0 }] }
@@ -265,7 +264,7 @@ const isGuessingRead = (one?: CheckedStatement): boolean => one !== undefined &&
 const defersForeignKeys = ({ plan }: CheckedStatement): boolean =>
   plan.verb === 'PRAGMA' && /defer_foreign_keys/i.test(plan.sql)
 
-/** Returns the error if it is the refusal of one statement, after which the transaction stays open. @throws DbClusterError any other error */
+/** Returns the error if it rejects only one statement and leaves the transaction open. @throws DbClusterError for any other error */
 const refusalOf = (thrown: unknown): DbClusterError => {
   const error = toDbClusterError(thrown)
   if (!isStatementRefusal(error)) throw error

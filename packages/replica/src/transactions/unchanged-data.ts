@@ -4,12 +4,12 @@ import type { Execution } from '../execution.js'
 import type { LocalDatabase } from '../local-database.js'
 import { readForWrite } from '../lookups/read-for-write.js'
 
-/** How long a write with an unknown outcome may still reach the Raft log. No request to rqlited lasts longer than this. */
+/** The longest time that a write with an unknown outcome can take to reach the Raft log. Every request to rqlited ends within this time. */
 const LATE_WRITE_MS = 10 * 60_000
 
 /**
- * Checks that the data is unchanged since a transaction's first read. Comparing data versions is too strict, because even a failed write
- * changes the version. Another client's failed write would then abort the transaction, which does not happen in SQLite.
+ * Checks that the data is unchanged since a transaction's first read. The data version alone cannot show this, because even a failed write
+ * changes the version. As in SQLite, another client's failed write must not abort the transaction.
  */
 export class UnchangedData {
   readonly #database: LocalDatabase
@@ -22,7 +22,7 @@ export class UnchangedData {
     this.#effects = database.changes.effects
   }
 
-  /** Records the leader's rqlited process and Raft term for comparison in `holds`. Call this once the transaction has its first read lease. */
+  /** Remembers the rqlited process and Raft term, so that `holds()` can detect a restart or election. Call it after acquiring the first read lease. */
   onLease(): void {
     const replica = this.#database.running
     this.#leader = replica && { incarnation: replica.hosted.incarnation, term: replica.lastView?.raft.term }

@@ -29,7 +29,7 @@ export const runProgram = async (execution: Execution, program: Program): Promis
   const { atomicity, statements } = program
   const limited = (atomicity === 'transaction' ? limitTogether : limitEach)(statements, sizeLimit)
 
-  // An open transaction only needs the commit. It already holds the write lock, and each statement was rewritten and tried when it arrived.
+  // An open transaction skips to stage 4. It already holds the write lock, and its statements were rewritten and tried as they arrived.
   if (program.version !== undefined) return commitProgram(execution, program, limited)
   if (!program.foreignKeys) checkWithoutForeignKeys(statements)
 
@@ -53,7 +53,7 @@ export const runProgram = async (execution: Execution, program: Program): Promis
     let sent = await rewriter.rewrite()
     if (atomicity === 'batch' && sent.some(isGuess)) sent = await tryGuesses(rewriter)
 
-    // 4. Commit. If the write fails on a wrong assumption of the rewriter, such as a row count, rewrite it and send it again.
+    // 4. Commit. If the commit fails because the rewriter guessed wrong (a row count, for example), rewrite the statements and retry.
     let outcomes = await commitProgram(execution, program, sent)
     for (let attempt = 1; ; attempt += 1) {
       const better = await rewriteAfter(rewriter, { sent, outcomes }, attempt)
@@ -69,7 +69,7 @@ export const runProgram = async (execution: Execution, program: Program): Promis
   }
 }
 
-/** Chooses the mode of the schema lock. A write looks up its result columns before it commits, and the lock blocks ALTER and DROP in between. */
+/** Chooses the mode of the schema lock. The lock stops ALTER and DROP from changing a write's result columns after the node has looked them up. */
 const schemaLockOf = ({ statements }: Program): LockMode | undefined => {
   if (statements.some(({ plan }) => plan.kind === 'ddl' && /^(?:ALTER|DROP (?:TABLE|VIEW))/.test(plan.verb)))
     return 'exclusive'

@@ -15,8 +15,8 @@ const LINEAR = /^(?:abs|coalesce|concat|ifnull|iif|json|json_array|length|lower|
 const KINDS = /^(?:case|cast|literal|operation|parameter|parentheses|type)$/
 
 /**
- * Evaluates a `vector32()` call whose argument is constant, and replaces the call with a literal. CREATE and ALTER statements are left unchanged.
- * Nodes sometimes recreate stored definitions such as triggers, and a node of release 0.4 (level 4) could not recreate a rewritten one.
+ * Replaces a `vector32()` call with its value if the argument is constant. Skips CREATE and ALTER statements for compatibility with release 0.4
+ * (level 4). Nodes sometimes have to recreate schema objects such as triggers, and that release cannot do so after this replacement.
  * @returns false if this replacement does not apply to the call
  * @throws DbClusterError `SQL_ERROR` if the value is not a valid vector; `SQL_TOO_LARGE`
  */
@@ -33,7 +33,7 @@ export const foldVector = (statement: Statement, call: Expression): boolean => {
     return isConstant ? undefined : 'skip'
   })
   if (!isConstant) return false
-  // Count the worst case toward the statement's work limit: each token copies all `zeroblob()` bytes, and each `json_array()` doubles the size.
+  // Deduct the worst-case cost from the work budget. Assume that each token copies all `zeroblob()` bytes, and each `json_array()` doubles them.
   if (zeros > 0) spend(statement, zeros * (operand.end - operand.from) * 2 ** arrays)
   const expression = expressionWithArguments(statement, call, operand)
   if (expression === undefined) return true

@@ -82,8 +82,8 @@ export class Rewrites {
   }
 
   /**
-   * Returns the SQL of a rewrite, with markers from which the original SQL can be restored. Operands (token ranges of the original) appear
-   * once without a marker. `storedPiece` wraps each piece of generated text in a marker that records the replaced text.
+   * Renders a rewrite for storage in the schema. Each piece of generated SQL gets an SQL comment with the text that it replaces,
+   * so that the original can be restored. Operands copied from the original need no such comment, unless the template repeats or reorders them.
    */
   #stored({ from, end, template, order }: Rewrite): string {
     const operands = template

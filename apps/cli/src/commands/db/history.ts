@@ -75,7 +75,7 @@ export const readWords = (
       'write `db history NAME` or `db history purge NAME`',
     )
   }
-  // Refuse filter options for `purge`, which always deletes the whole history. A user who gives a filter expects to delete only a part.
+  // Refuse filter options for `purge`. It always deletes the whole history, but a user who adds a filter would expect it to delete only a part.
   const stray = READ_OPTIONS.find((name) => options[name] !== undefined)
   if (isPurge && stray !== undefined)
     throw invalid(`a purge takes no --${stray.replace('minRows', 'min-rows')}`, 'it always deletes the whole history')

@@ -72,7 +72,7 @@ export const chooseState = async (
   if (preview !== undefined) {
     const { time, generation, has_ended } = preview
     const text = `what ${source} held at ${time} (generation ${generation})`
-    // Request the previewed time if the generation still exists, because a backup or hibernation may store a newer state before the user confirms.
+    // Pin the restore to the previewed time, because a newer state may be stored before the user confirms. An ended generation cannot change.
     return { text, moment: has_ended ? moment : { atMs: Date.parse(time) }, remarks: remarksOn(name, preview) }
   }
   const text =
@@ -80,7 +80,7 @@ export const chooseState = async (
   if (network !== undefined) return { text, moment }
   const { backups } = await ask<'backupsOf'>({ op: 'backupsOf', database }, app)
   const backup = chooseBackup(backups, at ?? Number.POSITIVE_INFINITY)
-  // If the database has a history, keep the requested moment. Restoring to the backup's time would lose the writes after the backup.
+  // If the database has a history of writes, restore to the requested time. Using the backup's time would lose the writes made after the backup.
   const hasHistory = backups.some(({ image, generation }) => image === true && generation === backup?.generation)
   if (backup === undefined || (hasHistory && at !== undefined)) return { text, moment }
   const backedUp = `what the backup of ${backup.taken_at} (generation ${backup.generation}) has`

@@ -9,7 +9,7 @@ import { DrainProgress, quarantineOf, replicas } from './drain-progress.js'
 
 /** How often to check the progress of a drain. */
 const LOOK_EVERY_MS = 1_000
-/** How many times `node drain` polls silently for an empty quarantine folder before it explains the wait to the user. Most waits end sooner. */
+/** The number of polls after which `node drain` says that it is waiting for the quarantine folder to empty. The folder is usually empty sooner. */
 const QUIET_LOOKS = 5
 
 const NODE_ARGUMENT = 'name of the node, or the beginning of its peer id'

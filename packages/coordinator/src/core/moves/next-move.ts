@@ -26,8 +26,8 @@ interface Target extends Candidate {
 }
 
 /**
- * Chooses the next replica to move away from this node. It prefers moves that spread a database over more zones or hosts.
- * The moves eventually stop, because each one either improves the spread, or balances the load without changing the spread.
+ * Chooses the next replica to move away from this node. Prefers moves that spread a database over more zones or hosts.
+ * Replicas never move back and forth forever: each move either improves the spread, or keeps the spread and evens out the load.
  * @param skipped the databases that must not be moved
  * @param isSpread true if no database can be spread more widely. The search then stops at the first move that balances the load
  */
@@ -36,7 +36,7 @@ export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boo
   const targets = targetsOf(context)
   const mayMend = !isSpread && canSpreadDiffer(context)
   if (!mayMend && !targets.some(({ isEmptier }) => isEmptier)) return undefined
-  // Prefer sleeping replicas, whose move disturbs no user. Leaders come last, because their move blocks writes during an election.
+  // Try sleeping replicas first, because moving them disturbs nobody. Try leaders last, because moving one forces an election, which blocks writes.
   const awake = [...replicas.awake()].sort((a, b) => Number(a.watch.leads === true) - Number(b.watch.leads === true))
   let evening: BalancingMove | undefined
   for (const replica of [...replicas.inPhase('asleep'), ...awake]) {
@@ -47,7 +47,7 @@ export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boo
   return evening
 }
 
-/** Returns the cache key for a `nextMove` search that found nothing. The key omits exact node loads, so creating a database rarely changes it. */
+/** Returns a fingerprint of the target nodes, used to avoid repeating a fruitless `nextMove` search. Exact loads change too often to be included. */
 export const searchKey = (context: CoreContext): string =>
   JSON.stringify(targetsOf(context).map(({ load: _, ...target }) => target))
 
@@ -67,7 +67,7 @@ const targetsOf = (context: CoreContext): readonly Target[] => {
   })
 }
 
-/** Whether some placements spread a database more widely than others. True if there are several zones, or several hosts of which one is shared. */
+/** Whether the choice of nodes affects a database's spread. That needs several zones, or several hosts with at least two nodes on one of them. */
 const canSpreadDiffer = (context: CoreContext): boolean => {
   const sites = context.members.map(({ peerId }) => candidateOf(context, peerId))
   const hosts = new Set(sites.map(({ host }) => host)).size
@@ -99,7 +99,7 @@ const moveOf = (
   const present = crowding(own, staying)
   const better = targets.filter((target) => {
     if (staying.some(({ peerId }) => peerId === target.peerId)) return false
-    // `left` is the replica's earlier move away from this target. Move back only if that improves the spread and no operator ordered `left`.
+    // `left` is set if a replica once moved off this target. Go back only to improve the spread, and never undo an operator's move.
     const left = stateOf(target.peerId)?.move
     const gain = present - crowding(target, staying)
     return gain > 0 ? left?.by !== 'operator' : gain === 0 && target.isEmptier && left === undefined

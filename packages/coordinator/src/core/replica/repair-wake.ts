@@ -10,11 +10,11 @@ import type { Replica } from './replica.js'
 
 /** The longest time that a database stays awake to wait for its repair to begin. */
 export const KEPT_AWAKE_MS = 20_000
-/** How long a database that waits for a new replica is safe from being put to sleep to make room. Each node uses its own multiple, from 1 to 2. */
+/** How long a repair may wait for a new replica before its database can be put to sleep to make room. Each node scales this by a factor of 1 to 2. */
 const KEEPS_PLACE_MS = 3_000
-/** How long after a woken replica becomes ready the node checks whether it needs a repair. If it does, the wake counts as a wake for that repair. */
+/** The window in which a wake is attributed to a repair, if the database turns out to need one. It begins when the woken replica is ready. */
 const NEWS_MS = 1_000
-/** The number of attempts to put a repaired database to sleep, and the pause before each. The pause lets followers commit the last entry. */
+/** How many times to try putting a repaired database to sleep. Each try first waits `SLEEP_AGAIN_MS`, so that followers can commit the last entry. */
 const SLEEP_TRIES = 10
 const SLEEP_AGAIN_MS = 200
 
@@ -27,8 +27,8 @@ export const staysAwakeFor = (view: NetworkView, { saved, watch }: Replica): str
 }
 
 /**
- * Protects a database under repair from being put to sleep to make room. Returns the reason for the protection, or undefined if there is none.
- * A stalled repair is not protected. Otherwise two repairs on full nodes could wait forever for each other's database to sleep.
+ * Returns the reason why a database under repair must stay awake although another database needs its place. Returns undefined if it may sleep.
+ * A database whose repair has stalled may sleep. Otherwise two repairs on full nodes could wait forever for each other's place.
  */
 export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   const { repair, woken } = pass.replica.watch
@@ -38,7 +38,7 @@ export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   return pass.isDue(sinceMs + KEEPS_PLACE_MS * (1 + pass.context.stagger)) ? undefined : reason
 }
 
-/** Makes the next poll of Raft's status due now. Does nothing during a poll, because that poll's result will be compared with the newest metadata. */
+/** Schedules an immediate poll of Raft's status, unless one is running. That one suffices: its result is checked against the latest metadata. */
 export const pollSoon = (pass: ReconcileContext): void => {
   const { process, watch } = pass.replica
   if (process === 'ready' && watch.isPolling !== true) pass.watch({ pollAtMs: 0 })
@@ -66,7 +66,7 @@ export const noteRepairWake = (pass: ReconcileContext): void => {
 }
 
 /**
- * Decides whether the leader's node should now try to put a database back to sleep after its repair, and counts the attempt.
+ * Begins an attempt to put a repaired database back to sleep, if an attempt is due. Only the leader's node makes these attempts.
  * @returns how long the database must have been idle to fall asleep; undefined if no attempt is due
  */
 export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
@@ -80,7 +80,7 @@ export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
   const isDue = pass.isDue(atMs)
   pass.watch({ woken: { ...woken, sleep: isDue ? { triesLeft: triesLeft - 1 } : { triesLeft, atMs } } })
   if (!isDue) return undefined
-  // Require an idle time of half the uptime of the process, as a sign that nobody has used the database since it woke.
-  // The full uptime would never be reached, because the idle timer starts a little later than the process.
+  // The database should sleep only if nobody has used it since it woke. Assume so if it has been idle for half of rqlited's uptime.
+  // Requiring the full uptime would always fail, because the idle timer starts a little later than rqlited.
   return (nowMs - replica.processSinceMs) / 2
 }

@@ -72,7 +72,7 @@ export const purgeQuarantine = async (
   return purged
 }
 
-/** Frees space on a full disk: deletes all quarantined replicas that their clusters have replaced, regardless of age. */
+/** Frees space on a full disk. Deletes each quarantined replica, however recent, if its cluster already has a replacement for it. */
 export const purgeReplaced = async (dataDir: string, logger: Logger): Promise<void> => {
   for (const { directory } of await quarantined(dataDir)) {
     if (!(await wasReplaced(directory).catch(() => false))) continue

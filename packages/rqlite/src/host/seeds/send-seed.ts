@@ -16,11 +16,11 @@ import { noRoom } from '../room-watch.js'
 /** The retry intervals while the receiving replica is not listening yet. */
 const TRY_AGAIN = { shortestMs: 10, longestMs: 200 } as const
 const PART_BYTES = 1024 * 1024
-/** How many bytes are transferred before throttling begins, so that small files never wait. So few bytes do not delay the node's other work. */
+/** How many bytes are transferred before throttling begins, so that small files never wait. This amount is too small to delay other work. */
 const UNPACED_BYTES = 4 * PART_BYTES
 /** How often received data is synced. One large sync at the end would block the writes of other databases. */
 const SYNC_MS = 100
-/** A replica needs disk space for two copies of the file: the snapshot, and the database that rqlited builds from it. */
+/** The disk space that a replica needs, as a multiple of the file's size. rqlited keeps the file as a snapshot, and builds the database beside it. */
 const COPIES = 2
 
 /** Throttles the sending or receiving of a file, so that the node can serve other requests meanwhile. */
@@ -109,7 +109,7 @@ const write = async (request: IncomingMessage, { file: to, pace, signal }: Await
   const sync = async (): Promise<void> => {
     for await (const _ of ticks(SYNC_MS, undefined, { signal: written.signal })) await file.datasync()
   }
-  // Save a disk error and throw it below, because the kernel reports it only once. Ignore other errors, such as from syncing a closed file.
+  // Keep a disk error to throw below, because a later sync would not report it again. Ignore other errors, such as "file closed".
   const syncing = sync().catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'EIO' || error.code === 'ENOSPC') return error
     return undefined
@@ -151,8 +151,8 @@ export const sendSeed = async (spec: ReplicaSpec, seed: SentSeed): Promise<void>
 }
 
 /**
- * How many uploads in a row must be refused before the sender assumes success. Once a replica has the file, its rqlited takes over the port
- * and refuses uploads. A single refusal is not enough, because a replica also refuses an upload when its start is cancelled.
+ * The number of consecutive refused uploads after which the sender assumes that the replica already has the file.
+ * A replica with the file starts rqlited on the same port, and rqlited refuses every upload. One refusal may only mean a cancelled start.
  */
 const REFUSALS = 2
 

@@ -8,7 +8,7 @@ import { isOfMember } from './start-of.js'
 /** The input of {@link prepareLineage}. */
 export interface LineageRequest {
   readonly start: ReplicaStart
-  /** How many times the cluster has been recovered from a single replica. A recovery that this start performs is already counted. */
+  /** How many times the cluster has been recovered from a single replica. If `start` is itself a recovery, the count includes it. */
   readonly recovery: number
   /** The Raft id and address of the replica that is starting. */
   readonly self: RaftPeer
@@ -17,11 +17,11 @@ export interface LineageRequest {
 }
 
 /**
- * Stores a replica's recovery number before rqlited starts. This is the number of times that the cluster was recovered from a single replica.
- * A new replica gets the number of the cluster that it joins. An existing member keeps its stored number.
+ * Stores a replica's recovery number before rqlited starts. The recovery number counts how often the cluster was rebuilt from a single replica.
+ * A new replica adopts its cluster's recovery number. An existing member keeps the one that it has stored.
  *
- * A recovery has three steps: save the new number as pending, make this replica the only voter on disk, and confirm the number.
- * After a crash, the pending number is confirmed only if the second step was completed.
+ * A recovery (1) saves the new number as pending, (2) makes this replica the only voter in the Raft files, and (3) confirms the number.
+ * If a crash interrupts these steps, the next start confirms the pending number only if step 2 was completed.
  * @returns the recovery number with which rqlited starts
  */
 export const prepareLineage = async (directory: string, request: LineageRequest): Promise<number> => {
@@ -42,7 +42,7 @@ export const prepareLineage = async (directory: string, request: LineageRequest)
 export const recoveryOnDisk = async (directory: string): Promise<number> =>
   recoveryIn(await readMarkedFile(replicaFiles(directory).history)) ?? 0
 
-/** Confirms a pending recovery number if this replica is the only voter on disk, or else discards it. @returns the number now in effect */
+/** Confirms or discards a pending recovery. It is confirmed if the Raft files list only this replica. @returns the resulting recovery number */
 const settleLineage = async (directory: string, { id }: RaftPeer): Promise<number> => {
   const { recover } = replicaFiles(directory)
   const ordered = recoveryIn(await readMarkedFile(recover))

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
 import { createSpareTime } from './spare-time.js'
 
-/** The minimum for the default number of concurrent starts. Even on one processor, one start can compute while another waits for the disk. */
+/** By default, at least this many replicas may start at once. Even on one processor, one replica can compute while another waits for the disk. */
 const LEAST_AT_ONCE = 2
 
 /** A request to start a replica. */
@@ -28,7 +28,7 @@ export interface StartQueueInit {
   readonly hasTime?: () => boolean
 }
 
-/** Arrival times are rounded down to a multiple of this interval. Starts in the same interval count as simultaneous. */
+/** The length of the time slots by which queued starts are ordered. Starts that arrive in the same slot count as simultaneous. */
 const TOGETHER_MS = 500
 /** The longest time that a non-urgent start (`isSpare`) waits for the machine to become idle. */
 const SPARE_MS = 5_000
@@ -36,8 +36,8 @@ const LOOK_MS = 250
 
 /**
  * Limits how many replicas start at once, because starting costs processor time. Apps take turns, so a busy app delays another by only one start.
- * Within an app, every node orders the starts by approximate arrival time, then by name. A database's replicas thus start together
- * without any messages. That matters because a database cannot serve requests until a majority of its replicas runs.
+ * A database needs a majority of its replicas to serve requests, so its replicas should start on all nodes at about the same time.
+ * To achieve this without messages, all nodes order an app's starts in the same way: by approximate arrival time, then by database name.
  */
 export class StartQueue {
   readonly #limit: number

@@ -5,12 +5,12 @@ import { refusalOf } from './refusal.js'
 import { candidates, majorsOf, moveTarget, type NetworkView, nodesUp, standingsOf } from './repair-facts.js'
 import { planRepair, type VoterStanding } from './repair-plan.js'
 
-/** The urgency of a move and of a drain. Lower numbers go first, so these high values let databases with a missing replica go ahead. */
+/** The `urgency` values of a move and a drain. They are high because lower values go first, and replacing a missing replica matters more. */
 const URGENCY = { move: 1_000, drain: 1_001 } as const
 
 /** Describes why the Raft members of a database must change. Every node with a replica computes this from the metadata. */
 export interface RepairNeed {
-  /** The repair order, lowest first. Databases are ranked by how many more failures they can survive, and then by how many replicas are up. */
+  /** The sort key for repairs, lowest first. Databases closest to losing their quorum come first. Ties go to the one with fewer live replicas. */
   readonly urgency: number
   /** The database is healthy, and the balancer or an operator is moving one of its replicas. */
   readonly isMove: boolean
@@ -32,7 +32,7 @@ export const needOf = (view: NetworkView, record: DatabaseRecord): RepairNeed | 
   const spare = up.length - Math.floor(voters.length / 2) - 1
   const isMove = moveTarget(voters, wanted) !== undefined
   const urgency = up.length < wanted ? spare * 16 + up.length : isMove ? URGENCY.move : URGENCY.drain
-  // Prefer an owner whose replica stays in the cluster. Such a node can report progress until the repair ends.
+  // Choose the node that reports the repair's progress. Prefer one that keeps its replica, so that it can report until the end.
   const [owner = up[0]] = nodesUp(voters.filter(({ condition }) => condition === 'sound'))
   const lacksNode = kind === 'seek' ? whyNoNewcomer(view.context, record, voters) : undefined
   const obstacle = spare < 0 ? 'a majority of the replicas is down' : lacksNode
@@ -54,7 +54,7 @@ const whyNoNewcomer = (
   if (majors.length > 1) return `the replicas run rqlite ${majors.join(' and ')}: upgrade rqlite on all their nodes`
   const refusals = candidates(context, voters, wantedReplicas(record)).map((peerId) => {
     const major = context.table.node(peerId)?.info.value.rqliteMajor ?? majors[0]
-    // Skip the capacity check if the node already has a replica of this database: a lost one to replace, or a new one that is starting.
+    // Skip the capacity check if this database already counts toward the node's load, through either a lost replica or a starting one.
     const isHere =
       voters.some((voter) => voter.peerId === peerId) || record.replicas[peerId]?.value.status === 'starting'
     const refusal = majors.every((own) => own === major) ? refusalOf(context, peerId, !isHere) : `runs rqlite ${major}`

@@ -16,7 +16,7 @@ export interface VoterStanding extends Candidate {
   readonly condition: VoterCondition
   /** Whether the voter's node reports that the replica serves all committed writes. */
   readonly caughtUp: boolean
-  /** Whether this voter has lost its data but still reserves its old Raft ports. A replacement may find no free port until the voter is removed. */
+  /** Whether this voter has lost its data but still reserves its Raft ports. It may have to be removed first, to free ports for its replacement. */
   readonly barsPorts?: boolean
   /** The node to which the replica is being moved. */
   readonly movesTo?: string
@@ -46,8 +46,8 @@ export type RepairMove =
   | { readonly kind: 'wait' }
 
 /**
- * Decides the next step of a repair. To replace a dead voter, the order is: start the new replica, remove the dead voter, let the new one join.
- * That way, the same live voters form the quorum throughout. A live voter is removed only after the new replica has caught up.
+ * Decides the next step of a repair. A live voter is removed only after its replacement has joined and caught up.
+ * A dead voter is removed after its replacement starts but before the replacement joins, so that the same live voters form the quorum throughout.
  */
 export const planRepair = (facts: RepairFacts): RepairMove => {
   const { voters, wanted, newcomerReady } = facts
@@ -63,17 +63,17 @@ export const planRepair = (facts: RepairFacts): RepairMove => {
 }
 
 /**
- * Whether a voter leads a cluster of two. Even if its node counts as dead, such a leader is removed only after a third replica has joined.
- * Otherwise the leader might stop before the follower has the log entry of the removal. Then neither could win an election:
- * the old leader is no longer a member, and the follower's log is behind.
+ * Whether `voter` is the leader of a two-voter cluster. Such a leader must stay until a third replica has joined, even if its node counts as dead.
+ * If removed earlier, the leader might stop before it has replicated its own removal to the follower.
+ * Neither could then win an election: the old leader would no longer be a member, and the follower's log would be behind.
  */
 const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStanding | undefined): boolean =>
   voters.length === 2 && voter !== undefined && voter.raftId === leaderRaftId
 
 /**
- * Plans the removal of a dead voter, but waits if at least half of the other voters are still starting.
- * A voter that counts as dead may still have a running rqlited that votes. After the removal, the leader could need a starting replica's
- * vote instead. The leader may not know that replica's new address yet, and would then lose its quorum.
+ * Returns the step that removes a dead voter, or `wait` if at least half of the other voters are still starting.
+ * Waiting protects the quorum, because the rqlited of a supposedly dead voter may still be voting.
+ * Without that vote, the leader would depend on a starting replica, whose new address the leader may not know yet.
  */
 const removalOf = (dead: VoterStanding, voters: readonly VoterStanding[]): RepairMove => {
   const stay = voters.filter((voter) => voter !== dead)
@@ -97,7 +97,7 @@ const surplusMove = ({ voters, ownRaftId }: RepairFacts, dead: readonly VoterSta
   // Do not remove a replica that is still starting. Its join request could arrive after the removal and make it a voter again.
   if (!goes.caughtUp) return { kind: 'wait' }
   const serving = stay.filter((voter) => voter.caughtUp && voter.condition !== 'away').length
-  // Wait until a majority of the remaining voters is serving, so that the cluster keeps its quorum. For a move or drain, wait until all are.
+  // To keep the quorum, wait until a majority of the remaining voters is serving. A move or drain waits for all remaining voters.
   if (serving <= stay.length / 2 || (goes.condition === 'leaving' && serving < stay.length)) return { kind: 'wait' }
   return { kind: 'remove', raftId: goes.raftId, why: goes.condition === 'leaving' ? 'leaving' : 'surplus' }
 }
