@@ -32,12 +32,12 @@ export interface Kind<K extends JobKind> {
 }
 
 const FILES: Slots = { perNode: 16, perApp: 4, what: 'exports and imports' }
-/** The limits for jobs that branch or create a database. They are high because test suites make one branch per worker, usually a small one. */
+/** The limits for jobs that branch or create a database. The limits are high because users' test suites often make a small branch per worker. */
 const BRANCHES: Slots = { perNode: 64, perApp: 32, what: 'branches and sign-ups' }
 /** The limits for erasures. They are high because an erasure mostly waits for other nodes. */
 const ERASURES: Slots = { perNode: 64, perApp: 32, what: 'erasures' }
 
-/** The table of job kinds. A new kind also needs a name in `JOB_KINDS`. The row `create` has no `begin`, because `sign-up.ts` starts those jobs. */
+/** All job kinds. If you add a row, also add its name to `JOB_KINDS`. `create` has no `begin`, because `sign-up.ts` starts those jobs. */
 // biome-ignore format: a table
 export const KINDS: { readonly [K in JobKind]: Kind<K> } & { readonly create: Omit<Kind<never>, 'begin'> } = {
   create:       { slots: BRANCHES, audit: 'createDatabase',  firstPhase: 'copying' },

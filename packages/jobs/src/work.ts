@@ -3,7 +3,7 @@ import type { JobKind, Operation, TransferStatus } from '@dbcluster/protocol'
 /** The progress of a job, or its result. */
 export type Stage = Omit<TransferStatus, 'transfer' | 'job'>
 
-/** A job's note on disk that it is about to create a database. After a restart, the node uses the note to check whether the job succeeded. */
+/** A note that a job writes to disk just before it creates a database. After a restart, the node uses the note to determine the job's outcome. */
 export interface Intent {
   /** The generation that the target database had before the job; 0 if no database ever had that name. */
   readonly generation: number
@@ -27,7 +27,7 @@ export interface JobContext {
   intend(intent: Intent): Promise<void>
 }
 
-/** The work of a job. @returns its result, or the path of a file for the caller */
+/** A function that does the work of a job. @returns the job's result, or the path of a file for the caller to download */
 export type Work = (job: JobContext) => Promise<Stage | string>
 
 /** Runs a job on this node. @throws DbClusterError `CONCURRENCY_LIMITED`, or the job's error if the job fails before the first response */

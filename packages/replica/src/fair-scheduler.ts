@@ -1,8 +1,8 @@
 import type { Principal } from '@dbcluster/protocol'
 
-/** How many requests run at once when several callers compete. Each request takes one slot. The number is large enough to keep rqlited busy. */
+/** How many requests may run at once while several callers compete. This many are enough to keep rqlited busy. */
 export const SLOTS = 16
-/** After this time, a request frees its slot but keeps running. So a slow read or a wait for a quorum does not block other requests. */
+/** The longest time that a request occupies a slot. A slower request keeps running without a slot, so that it does not block other requests. */
 const BUSY_MS = 500
 /** A caller counts as active for this long after its last request. */
 const PRESENT_MS = 1_000
@@ -15,7 +15,7 @@ interface Slot {
 
 /**
  * Starts the requests of different callers in turns, so that a caller with hundreds of requests cannot starve the others.
- * A new caller waits at most for the running requests, plus one request per other caller. A caller without competition never waits.
+ * At worst, a new caller waits for the running requests and for one more request from each other caller. A sole caller never waits.
  * The queues have no size limit, because the node already limits how many requests it admits.
  */
 export class FairScheduler {
@@ -24,7 +24,7 @@ export class FairScheduler {
   readonly #busy = new Set<Slot>()
   /** The queue of waiting requests for each caller. The first caller in the map gets the next free slot. */
   readonly #waiting = new Map<string, Set<() => void>>()
-  /** The latest request (`#last`), and the latest one from a different caller (`#lastOther`). They show whether several callers are active. */
+  /** The latest request of each of the two most recent callers. `#notice` uses them to tell whether more than one caller is active. */
   #last: Slot | undefined
   #lastOther: Slot | undefined
   #timer: NodeJS.Timeout | undefined
@@ -59,7 +59,7 @@ export class FairScheduler {
   #mayStart(caller: string): boolean {
     if (this.#waiting.has(caller)) return false
     if (this.#busy.size < SLOTS && this.#waiting.size === 0) return true
-    // Start even without a free slot if this caller uses less than its fair share. An earlier caller may have filled all slots while running alone.
+    // Let a caller below its fair share start even if no slot is free. Another caller may have filled all slots while it had no competition.
     const busy = Array.from(this.#busy, (slot) => slot.caller)
     const callers = new Set([...busy, ...this.#waiting.keys(), caller]).size
     return busy.filter((other) => other === caller).length < Math.floor(SLOTS / callers)

@@ -4,7 +4,7 @@ import { keyOf, type RequestKey } from './entries/request-key.js'
 
 /**
  * How the statements of a write are committed. A `single` statement may share its commit with statements of other callers.
- * If one statement fails, a `transaction` is rolled back as a whole. A `batch` still applies its other statements, so a batch is never resent.
+ * If a statement fails, a `transaction` is rolled back as a whole, but a `batch` applies the rest. Resending a failed batch is therefore unsafe.
  */
 export type Atomicity = 'single' | 'batch' | 'transaction'
 
@@ -23,7 +23,7 @@ export interface Program {
   readonly version?: number
 }
 
-/** The program of an `execute`, a `batch`, a `transaction`, a `createTable` or a `dropTable`. */
+/** Converts a write operation to a {@link Program}. Accepts `execute`, `batch`, `transaction`, `createTable` and `dropTable`. */
 export const programOf = (operation: DataOperation, statements: readonly CheckedStatement[]): Program => {
   const { op } = operation
   if (op === 'export' || op === 'schema') throw new DbClusterError('INTERNAL', `${op} is not a write`)

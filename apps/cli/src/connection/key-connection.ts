@@ -15,8 +15,8 @@ export interface ConnectionOptions {
 /** The values that commands get from the environment of the process. */
 export interface ProcessInit extends Environment {
   /**
-   * The API key or token to send to a gateway. It comes from an environment variable, because every user of the machine can read the
-   * arguments of a process.
+   * The API key or token to send to a gateway.
+   * It comes from an environment variable, because a command-line argument would be visible to every user of the machine.
    */
   readonly credential: string | undefined
 }

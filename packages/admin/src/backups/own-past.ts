@@ -11,7 +11,7 @@ export interface PastCopy {
 export const firstGenerationOf = ({ life, since }: Principal, database: string): number | undefined =>
   life ?? (since !== undefined && Object.hasOwn(since, database) ? since[database] : undefined)
 
-/** Returns a filter that accepts only the copies that a credential may read. If a database name was reused, some copies may have another owner. */
+/** Returns a filter for the backups and other past copies that a credential may read. A reused database name can have other owners' copies. */
 export const ownPastOf = (
   { coordinator }: { readonly coordinator: Pick<Coordinator, 'record' | 'roster'> },
   principal: Principal,
@@ -19,8 +19,8 @@ export const ownPastOf = (
 ): ((copy: PastCopy) => boolean) => {
   const first = firstGenerationOf(principal, database)
   if (first === undefined) return () => true
-  // If the credential expires with its database (`life`), allow no generation newer than this node's record.
-  // The database may have been deleted meanwhile, and a new owner may have reused the name.
+  // If the credential ends when its database is deleted (`life` is set), reject generations that this node does not know yet.
+  // Such a generation could belong to a new owner, who reused the name after a deletion.
   const known = coordinator.record(internalName(principal.app, database))?.decree.generation ?? 0
   const last = principal.life === undefined ? Number.POSITIVE_INFINITY : known
   const own = coordinator.roster?.networkId

@@ -9,13 +9,13 @@ const ARGUMENTS_MAX = 100
 const ARGUMENT_MAX_CHARS = 1_000
 const CUT = '…'
 
-/** Matches the SQL that decodes an argument, such as `unhex(?1)`. `bindTyped` adds such SQL for blobs, infinities and some texts. */
+/** Matches an expression such as `unhex(?1)`. `bindTyped` encodes blobs, infinities and some texts, and adds these expressions to decode them. */
 const DECODING = /\(unhex\(\?(\d+)\)\|\|''\)|unhex\(\?(\d+)\)|\(\?(\d+)\*9e999\)/g
 
 /** A write statement. `sql` is the text that rqlited received, and `written` is the caller's original text. */
 export interface FoundWrite extends CommandStatement {
   readonly written?: string | undefined
-  /** The number of leading items of `args` that the caller supplied. It is -1 if `args` no longer matches the parameters in `written`. */
+  /** How many of `args` came from the caller; these come first. The value is -1 if `args` no longer matches the parameters in `written`. */
   readonly argumentCount?: number
 }
 
@@ -41,7 +41,7 @@ const restored = (values: SqlValue[], sent: string, written: string): readonly S
     if (written.includes(decoding)) continue
     if (infinity !== undefined && typeof value === 'number') values[at] = value * Number.POSITIVE_INFINITY
     else if (blob !== undefined && typeof value === 'string') values[at] = Buffer.from(value, 'hex')
-    // A quote means that an earlier use of this parameter has already decoded the text: only texts like `x'00'` are encoded, and hex has no quotes.
+    // Decode a text only once, even if its parameter occurs twice. A decoded text always looks like `x'00'`, so its quotes distinguish it from hex.
     else if (text !== undefined && typeof value === 'string' && !value.includes("'"))
       values[at] = Buffer.from(value, 'hex').toString()
   }

@@ -9,7 +9,7 @@ type Components = Pick<StoreComponents, 'coordinator'>
 
 /**
  * Restores the API keys from the backup of a lost network. A key that is tied to one database stays inactive until that database is restored.
- * Otherwise the key could open an unrelated database of the same name, because generation numbers restart at 1 in this network.
+ * Such a key identifies its database by name and generation. Generations restart at 1 in this network, so the key could match the wrong database.
  * @throws DbClusterError `NOT_ADMITTED`
  */
 export const restoreKeys = async (

@@ -6,8 +6,8 @@ import { type DatabaseRecord, DbClusterError, internalName, type JobInfo, succes
 import type { Intent, Stage } from '../work.js'
 
 /*
- * An install is a job that creates a database from a file (the seed). The seed's id is derived from the job's id, and is stored in the
- * new database's decree in the metadata. So every node can tell whether an install has succeeded, even if the job's node has died.
+ * These functions let any node tell whether an install (a job that creates a database from a file) has succeeded, even if the job's node has died.
+ * They derive the file's id from the job's id, and look for the file's id in the database's metadata. The file is called the seed.
  */
 
 type Records = Pick<Coordinator, 'record'>
@@ -35,7 +35,7 @@ export const isInstalled = (record: DatabaseRecord | undefined, seed: string): b
   record?.established === true && hasSeed(record, seed)
 
 /**
- * Waits while the nodes vote on creating the job's database. An earlier attempt of the job, on any node, may have started such a vote.
+ * Waits for the end of any vote on creating the job's database. An earlier attempt of the job may have started one, possibly on another node.
  * @returns whether the database was created from the job's file
  * @throws DbClusterError `OUTCOME_UNKNOWN`
  */

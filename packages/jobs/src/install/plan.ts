@@ -30,11 +30,11 @@ export interface InstallRequest {
   readonly settings?: SettingValues
   /** Identifies a sign-up (a request of the kind `create`), so that a repeat of the same request is recognized. */
   readonly signUp?: Decree['signUp']
-  /** Whether the caller chose which dbcluster network's backups to restore from, with `--network ID`. */
+  /** Whether the caller used `--network ID` to restore from the backups of a specific network. */
   readonly isFromNetwork?: boolean
 }
 
-/** What is known about the database in the file to install. */
+/** The known properties of the SQLite file that is being installed. */
 export interface SourceFacts {
   readonly settings?: SettingValues | undefined
   readonly foreignKeys?: boolean | undefined
@@ -50,7 +50,7 @@ export interface Situation {
   readonly source: SourceFacts
   /** The database that currently has the target name, if any. */
   readonly target: DatabaseRecord | undefined
-  /** Whether the target has tables; absent if unknown. This may become outdated, so the install checks again before it replaces the target. */
+  /** Whether the target has tables; absent if unknown. Tables may appear later, so the install checks again before it replaces the target. */
   readonly hasTables?: boolean
   /** The target's generation when the request arrived; 0 if the target did not exist. */
   readonly seenGeneration: number
@@ -66,7 +66,7 @@ export interface InstallPlan {
   readonly replaces: 'empty' | number
   /** Whether the new database enforces foreign keys. If undefined, the node's configuration decides. */
   readonly foreignKeys: boolean | undefined
-  /** The initial settings of the new database. If it replaces a database, it also keeps the settings of that database. */
+  /** The initial settings of the new database. They apply in addition to the settings of the replaced database, if there is one. */
   readonly settings: SettingValues
 }
 
@@ -76,8 +76,8 @@ type Rule = (situation: Situation) => boolean
 const isCopy = ({ kind }: InstallRequest): boolean => kind === 'branch' || kind === 'create'
 const isItself: Rule = ({ request }) => request.source === request.target
 /**
- * Whether the request is a restore that also restores the backup's settings. The result is false if the target was already configured.
- * It is also false if the restore uses `replace` to overwrite a database with the backup of a different database.
+ * Whether the request is a restore that should apply the backup's settings. A restore does so except in two cases:
+ * the target has ever had settings of its own, or `replace` overwrites the target with another database's backup.
  */
 const ifRestored: Rule = (situation) => {
   const { request, target } = situation
@@ -87,7 +87,7 @@ const ifRestored: Rule = (situation) => {
 const ifRestoredAsItself: Rule = (situation) => ifRestored(situation) && isItself(situation)
 
 const BRANCH_OF = `${LABEL_PREFIX}branch_of`
-/** The key of the label that marks a restored copy. */
+/** The key of the label that a database gets if it is restored under a new name. The label's value is the original name. */
 export const RESTORED_FROM = `${LABEL_PREFIX}${RESTORED_LABEL}`
 
 const HEIRS: Readonly<Record<Heir, Rule>> = {
@@ -137,7 +137,7 @@ const planCreation = (situation: Situation): InstallPlan['replaces'] => {
     throw notFound(request.target, 'a promotion replaces a database; a branch makes a new one')
   checkMayCreate({ principal: caller }, request.target)
   checkQuota(caller.app, quota)
-  // A query may create the target as an empty database while the job runs. Allow overwriting it if the caller has the right; 0 allows nothing.
+  // Decide whether the job may overwrite an empty target, in case a query creates one while the job runs. 0 forbids any overwriting.
   return mayFill(situation) ? 'empty' : 0
 }
 
@@ -146,7 +146,7 @@ const planReplacement = ({ request, caller, seenGeneration }: Situation, target:
   authorize(caller, OPERATIONS.delete.scope, request.target)
   checkUnprotected(target)
   checkWritable(target)
-  // It is no conflict if the target was missing at first and a query has created it since. That can happen while a deleted database is restored.
+  // Accept a target that a query has created since the job began. For example, an app may query a deleted database while it is being restored.
   const isCreatedByRequest = seenGeneration === 0 && seed === undefined
   if (generation !== seenGeneration && !isCreatedByRequest) throw changedMeanwhile(request)
   return generation
@@ -181,8 +181,8 @@ const firstSettings = (situation: Situation): SettingValues => {
   if (request.kind === 'branch' && request.source !== undefined) settings[BRANCH_OF] = request.source
   if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
     settings[RESTORED_FROM] = request.source
-  // The new database inherits the expiry time, unless it overwrites the target with `replace`.
-  // Even the target's own expiry must be copied, because an expiry is tied to one Raft cluster and the install creates a new cluster.
+  // Inherit the expiry time from the target, or else from the source. Inherit none if `replace` overwrites an existing target.
+  // The target's expiry does not carry over by itself: it applies to one Raft cluster, and the install creates a new cluster.
   const inherited = request.replace && target !== undefined ? undefined : (kept.expires_at ?? expires_at)
   const expiry = request.expiresAtMs ?? (Number(inherited) > nowMs ? inherited : undefined)
   return expiry === undefined ? settings : { ...settings, expires_at: expiry }
@@ -204,7 +204,7 @@ const checkLabelCount = ({ request, target }: Situation, settings: SettingValues
 
 const checkSize = (situation: Situation, settings: SettingValues): void => {
   const { request, caller, source, target, maxSizeBytes } = situation
-  // Restore a backup even if it exceeds its size limit. The restored database then refuses writes that make it grow.
+  // Skip the size check if a restore creates the database or brings its own `max_size`. An oversized database then refuses to grow further.
   if (request.kind === 'restore' && (target === undefined || settings.max_size !== undefined)) return
   const limitBytes = Number(settings.max_size ?? (target && settingValuesOf(target))?.max_size ?? maxSizeBytes)
   const { usedBytes = 0 } = source

@@ -14,7 +14,7 @@ import { type Description, needsColumns } from '../reads/describe.js'
 import type { StatementOutcome } from '../results.js'
 import type { PlannedStatement } from './write-units.js'
 
-/** The error text of `REFUSED`. That query always fails, and replaces a refused statement so that the transaction fails at the same position. */
+/** The text that identifies an error from `REFUSED`. The node sends `REFUSED` in place of a refused statement, to force a failure at that point. */
 const REFUSED_MARKER = 'dbcluster refused this statement'
 const REFUSED = { sql: `SELECT json_extract('{}','${REFUSED_MARKER}')` }
 
@@ -23,7 +23,7 @@ const OTHER_COLUMNS = /^table _dbc\d* has \d+ values for/
 
 /**
  * Rewrites reads and RETURNING clauses so that rqlite returns their values exactly as SQLite stores them.
- * @param descriptions the result columns of each statement. If a statement's columns are undefined, {@link plain} handles it instead
+ * @param descriptions the result columns of each statement. A statement without an entry is prepared by {@link plain} instead
  */
 export const withExactRows = (
   statements: readonly CheckedStatement[],
@@ -40,7 +40,7 @@ export const withExactRows = (
 // The object literals below put `...statement` last, because V8 is slow to add properties after a spread (microseconds for each).
 
 /**
- * Binds the arguments of a statement whose rows are not needed. A RETURNING clause becomes `RETURNING 1`, because rqlite cannot encode all values.
+ * Binds the arguments of a statement whose rows are not needed. Any RETURNING clause becomes `RETURNING 1`, since rqlite cannot encode some values.
  * Removing the clause would be wrong: SQLite might then visit the rows in another order, or assign other rowids.
  */
 const plain = (statement: CheckedStatement): PlannedStatement => {
@@ -99,7 +99,7 @@ const otherColumns = (): DbClusterError =>
     hint: 'an earlier definition in the batch has failed, or another request has changed the table. Nothing of this statement was applied: send it again',
   })
 
-/** Whether the node knows in advance that a statement of a batch will fail. If so, later statements must not rely on its schema change. */
+/** Whether the node knows in advance that this statement will fail. The node ignores such DDL when it predicts the columns of later statements. */
 export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean =>
   willFail === true || refusal !== undefined
 
@@ -107,8 +107,8 @@ export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean 
 export const STAR = /(?<!\()\*/
 
 /**
- * Replaces a statement's outcome with an error if failed DDL earlier in the batch may have made the predicted result columns wrong.
- * The node predicts columns by running the batch's DDL on an empty copy of the schema. DDL can succeed there and still fail in rqlited.
+ * Replaces a batch's unreliable results with errors after a DDL statement has failed unexpectedly.
+ * The node predicts result columns by running the DDL on an empty copy of the schema. If the DDL then fails in rqlited, predictions may be wrong.
  */
 export const afterFailedDefinition = async (
   outcomes: readonly StatementOutcome[],
@@ -136,16 +136,16 @@ export const afterFailedDefinition = async (
   })
 }
 
-/** Names the tables and views whose columns are uncertain after DDL has failed. These are all views, and the targets of the DDL in `statements`. */
+/** Returns the names of all views, plus the tables that the DDL in `statements` targets. After failed DDL, their columns are uncertain. */
 const doubtfulNames = (
   statements: readonly CheckedStatement[],
   { definitions = [] }: KnownSchema,
 ): readonly string[] => {
   const plans = statements.map(({ plan }) => plan).filter(({ verb }) => /TABLE|VIEW/.test(verb))
-  // A rename may affect any table, so return '' as a wildcard. The caller looks for each name as a substring, and '' matches any SQL.
+  // Return '' as a wildcard, because a rename may affect any table. The caller tests `sql.includes(name)`, which is always true for ''.
   if (plans.some(({ verb, sql }) => verb === 'ALTER TABLE' && /rename/i.test(sql))) return ['']
   const views = definitions.filter(({ type }) => type === 'view').map(({ name }) => name)
-  // Keep only the part of each name before any quote character. Quotes are doubled in SQL, so the caller's search could miss the full name.
+  // Cut each name at its first quote. The caller searches SQL text for these names, and a quote may be escaped there.
   return [...views, ...plans.map(({ target = '' }) => target)].map(
     (name) => name.toLowerCase().split(/["'`]/, 1)[0] ?? '',
   )

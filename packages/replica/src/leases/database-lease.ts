@@ -4,11 +4,11 @@ import { areSameVoters, type Basis, writerOf } from './core/types.js'
 import { noLease, type StandingLeases } from './standing-leases.js'
 
 /**
- * The timeout for acquiring the writer's lease, in lease periods. After a timeout, the router retries the request.
- * The timeout must exceed one period, because recalling the leases of other nodes can last that long.
+ * The timeout for acquiring the writer's lease, as a multiple of `periodMs`. After a timeout, the router retries the request.
+ * The value must exceed 1, because recalling the leases of other nodes can last a whole period.
  */
 const CLAIM_PERIODS = 3
-/** The longest wait for a lease after a commit. The limit is generous, because a timeout leaves the client with an unknown outcome. */
+/** The timeout for regaining a lease that was lost during a commit. It is long, because a timeout leaves the write's outcome unknown. */
 const FENCE_LIMIT_MS = 10_000
 /** How long a follower pauses before it requests a lease again. The pause grows with each unsuccessful request. */
 const FOLLOWER_PAUSES = { firstMs: 50, maxMs: 1_000 } as const
@@ -44,7 +44,7 @@ export class DatabaseLease {
   readonly #mutex = new Mutex()
   #mutexUsers = 0
   #claim: Promise<void> | undefined
-  /** The lease that this node held when it last verified that its file has every acknowledged write. */
+  /** The id and role of the last verified lease. To verify a lease, the node checks that its file has every acknowledged write. */
   #checked: { readonly id: string; readonly role: Role } | undefined
   #writes = 0
   #refusals = 0
@@ -70,7 +70,7 @@ export class DatabaseLease {
     return this.#writes === 0 && this.basis('leader') !== undefined
   }
 
-  /** Returns how long the lease stays valid. Returns undefined if this node has no lease in `role`, or has not verified that the file is current. */
+  /** Returns the lease's expiry time and heartbeat sessions. Undefined unless this node holds a lease in `role` and has verified its file. */
   basis(role: Role): Basis | undefined {
     return this.#held(role) && this.#leases.basis(this.#name)
   }
@@ -85,8 +85,8 @@ export class DatabaseLease {
   }
 
   /**
-   * Requests a read lease from the leader's node, without waiting. The lease names a data version.
-   * A later call of this method activates the lease if the local file has that version.
+   * Acquires a follower's read lease. This method never waits, so it must be called repeatedly. The first call sends a request to the leader's node.
+   * The response contains the leader's data version. A later call activates the lease if the local file has the same version.
    * @param versionHere a function that returns the data version of the local file, or undefined
    */
   follow(grantor: string, members: Members, versionHere: () => number | undefined): void {
@@ -100,14 +100,14 @@ export class DatabaseLease {
     if (this.#mutexUsers > 0 || nowMs < this.#requestAtMs) return
     this.#requestAtMs = nowMs + backoffMs(this.#refusals, FOLLOWER_PAUSES)
     this.#refusals += 1
-    // Give up a lease whose data version differs from the file's, and request a new one. The file may never have the lease's version,
-    // because a write with an unknown outcome may already have set a newer version.
+    // Any lease held here does not match the file's data version, so replace the lease. Waiting for a match could last forever:
+    // a write with an unknown outcome may already have moved the file past the lease's version.
     if (held !== undefined) this.end()
     this.#leases.dispatch({ type: 'wanted', name: this.#name, terms: { grantor, ...termsOf(members, grantor) } })
   }
 
   /**
-   * Acquires a read lease on a sleeping database, in two calls. The first call requests the lease. The second verifies the file under that lease.
+   * Acquires a read lease on a sleeping database. Call it twice: the first call requests the lease, and the second activates it if `prove` succeeds.
    * @param prove a function that verifies that the database sleeps and that the file has every write. It returns undefined on failure
    */
   async sleep<Proof extends Members>(prove: () => Promise<Proof | undefined>): Promise<Proof | undefined> {
@@ -138,8 +138,8 @@ export class DatabaseLease {
   }
 
   /**
-   * Waits until a committed write may be acknowledged. If this node lost the writer's lease during the commit, it acquires the lease again.
-   * Doing so ends any read leases that other nodes got in the meantime, because their files may lack the write.
+   * Waits until it is safe to acknowledge a committed write. If this node lost the writer's lease during the commit, it acquires the lease again.
+   * That step revokes any read leases that other nodes got in the meantime. Those nodes could otherwise serve reads that miss the write.
    * @param members a function that returns the cluster's current members, as the local replica reports them
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
@@ -149,8 +149,8 @@ export class DatabaseLease {
   }
 
   /**
-   * Ends every node's lease on this database. Call this before each change of voters, so that no lease outlives two changes.
-   * After two changes, a new majority might include none of the voters that granted a lease, and could write despite that lease.
+   * Ends every node's lease on this database. Call this before adding or removing a voter.
+   * A lease is safe only while every majority includes a voter that granted the lease. One change of voters preserves this overlap, but two may not.
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
   async endEverywhere(members: Members): Promise<void> {
@@ -176,7 +176,7 @@ export class DatabaseLease {
       const members = await leader.members()
       if (!this.#leases.reachesMajority(members.voters)) throw noLease(this.#name)
       const id = await this.#leases.acquire(this.#name, termsOf(members, peerId), untilMs)
-      // Verify the file only for a new lease. An unchanged id means that missed heartbeats merely suspended the lease that was already verified.
+      // Verify the file only if the lease is new. A lease that resumes after missed heartbeats keeps its id, and needs no second verification.
       if (id !== this.#checked?.id && areSameVoters(await leader.prove(), members.voters))
         this.#checked = { id, role: 'leader' }
     }

@@ -25,7 +25,7 @@ const KEPT_MAX_CHARS = 512 * 1024
 const COLUMN_CHARS = 128
 
 /**
- * Returns a function that runs statements against the leader's schema. It uses the replica's file if possible, or else a copy without rows.
+ * Returns a function that runs statements against the leader's schema. The function prefers the replica's file, and falls back to an empty copy.
  * @param isChanged true if the statements include DDL, which must run on the copy
  */
 export const schemaAtLeader =
@@ -52,10 +52,10 @@ export const keptWithSchema = async <T>(execution: Execution, key: string, load:
 }
 
 /**
- * Predicts the result columns of each statement in a request. A prediction reflects the DDL that precedes the statement in the request.
+ * Predicts the result columns of each statement in a request, taking the request's earlier DDL into account.
  * @param statements the statements in two forms: as the caller gave them, and as they are sent to rqlited
  * @param from the index of the first statement that needs a prediction
- * @returns the predictions by statement index. A DDL statement has an entry only if later predictions may depend on that statement
+ * @returns the predictions by statement index. DDL that was run to make the predictions also has an entry
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
 export const resultColumns = async (

@@ -16,9 +16,9 @@ export interface Attempt {
 }
 
 /**
- * Rewrites the statements for another attempt if the last rewrite caused a failure. Causes are too few random values, or an outdated schema.
- * @param attempt the number of this attempt, from 1
- * @returns undefined if the outcomes are final
+ * Rewrites the statements for a retry. A retry helps only if the last rewrite supplied too few random values or used an outdated schema.
+ * @param attempt the number of the attempt that has just ended, starting at 1
+ * @returns the statements to send next, or undefined if there should be no retry
  * @throws DbClusterError as {@link Rewriter.rewrite} does
  */
 export const rewriteAfter = async (

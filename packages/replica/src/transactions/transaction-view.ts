@@ -17,16 +17,16 @@ export interface Viewed extends Pick<ViewResult, 'isEstimate' | 'isInTransaction
 
 const CONTROLS = { savepoint: 'SAVEPOINT', release: 'RELEASE', rollbackTo: 'ROLLBACK TO' } as const
 
-/** The private view of an open transaction: the database plus the uncommitted writes. Its methods return undefined if views are unsupported. */
+/** An open transaction's private view: the database plus its uncommitted writes. If views are unsupported, `run` and `schema` return undefined. */
 export class TransactionView {
   /** The version of the data that the transaction saw at its first statement. Undefined before that statement. */
   version: number | undefined
   readonly #journal: Journal
   #view: PrivateView | undefined
   #isClosed = false
-  /** Whether the view has writes that the transaction has not yet added to its journal, the list of writes to commit. */
+  /** Whether the view contains writes that are not yet in the journal. The journal lists the writes that the transaction will commit. */
   #isAhead = false
-  /** Whether `changes()` or `last_insert_rowid()` on the view may come from an undone write. The commit omits that write, so its values would differ. */
+  /** Whether a rolled-back write may still affect the view's `changes()` or `last_insert_rowid()`. The commit would then compute other values. */
   #hasUndone = false
 
   constructor(journal: Journal) {
@@ -63,12 +63,12 @@ export class TransactionView {
     }
   }
 
-  /** Marks the view's latest writes as accepted, so that the next statement does not discard them. Add the writes to the journal first. */
+  /** Keeps the view's latest writes, which the next statement would otherwise discard. Call this after adding the writes to the journal. */
   accept(): void {
     this.#isAhead = false
   }
 
-  /** Runs SAVEPOINT, RELEASE or ROLLBACK TO on the view. The caller must then update the journal. @param depth the savepoint's index in the stack */
+  /** Runs a savepoint command on the view. Afterwards, update the journal and call `accept`. @param depth the savepoint's index in the stack */
   async control(execution: Execution, kind: keyof typeof CONTROLS, depth: number): Promise<void> {
     await this.#run(execution, { steps: [controlStep(kind, depth)] })
     this.#isAhead = true

@@ -22,16 +22,16 @@ import {
   TransactionState,
 } from './transaction-state.js'
 
-/** A node's limits for open transactions: their number, and the total size of their writes. An app may use half, and a database a quarter. */
+/** The maximum count and total write size of a node's open transactions. One app may use half of each limit, and one database a quarter. */
 const OPEN_MAX = 2_000
 const BYTES_MAX = 256 * 1024 * 1024
-/** A transaction without a request for this long is rolled back. */
+/** How long a transaction may go without a request before it is rolled back. */
 const IDLE_MS = 10_000
-/** The shorter idle limit that applies while other writers wait for the transaction. */
+/** The idle timeout of a transaction that is blocking other writers. */
 const IDLE_WANTED_MS = 2_000
 /**
- * How long an open transaction may keep another app from waking a database. After that, the transaction is rolled back.
- * A node limits how many databases are awake, and a database with an open transaction cannot sleep to make room (I10 in docs/architecture.md).
+ * How long an open transaction may delay the waking of another app's database before the transaction is rolled back.
+ * A node at its `max_awake` limit must put one database to sleep to wake another. An open transaction prevents that sleep (invariant I10).
  */
 const PLACE_WANTED_MS = 3_000
 /** The longest time that a transaction may stay open. */
@@ -39,7 +39,7 @@ const OPEN_MAX_MS = 60_000
 /** How long a commit may continue after its request has timed out. */
 const COMMIT_GRACE_MS = 10_000
 
-/** How many used transaction names the node remembers in order to answer repeated requests. A name is an id that is valid for one request. */
+/** How many used transaction ids the node remembers, so that it can answer duplicate requests. Each request uses a new id ("name"). */
 const NAMES_MAX = 10_000
 
 /** An open transaction, and the resources that it holds on this node. */
@@ -48,19 +48,19 @@ interface Held {
   readonly state: TransactionState
   /** Whether the transaction has timed out and released its resources. */
   isExpired: boolean
-  /** The name that the next request must use, and the timer for the idle timeout. Undefined while a request runs. */
+  /** Set only between requests. `name` is the transaction id that the next request must send, and `timer` enforces the idle timeout. */
   idle: { readonly name: string; timer: NodeJS.Timeout } | undefined
   /** Releases the transaction's resources. Idempotent. */
   end(): void
 }
 
 /**
- * Manages the open transactions of the databases that this node leads. A request identifies its transaction by a random, single-use name.
- * Each response supplies the next name, so a request that arrives twice runs only once.
+ * Manages the open transactions of the databases that this node leads. A request identifies its transaction by a random id, called a name.
+ * A name works only once, so a duplicate request does not run again. Each response contains a new name for the next request.
  */
 export class Transactions {
   readonly #components: Omit<OpenTransactionComponents, 'hold'>
-  /** Maps each used transaction name (a single-use id) to the transaction's state, so that a repeated request can be answered. */
+  /** The states of transactions, keyed by the ids that past requests have used. They let the node answer duplicate requests. */
   readonly #states = new LruMap<TransactionState>(NAMES_MAX)
   readonly #idle = new Map<string, Held>()
   readonly #slots = new Shares(OPEN_MAX)
@@ -77,7 +77,7 @@ export class Transactions {
   async answer(execution: Execution, operation: InteractOperation, principal: Principal): Promise<InteractResult> {
     const { transaction, foreignKeys = true } = operation
     const state = transaction === undefined ? undefined : this.#stateOf(transaction, execution.clusterId)
-    // Get a lease to verify that this replica is the leader. The router may have chosen a newly started follower that knows no leader yet.
+    // Verify that this replica is the leader: `leaseForWrite` throws otherwise. The router may have chosen a follower that has only just started.
     if (state === undefined) await execution.database.leaseForWrite('weak', execution.deadline)
     if (transaction === undefined)
       return this.#run(this.#begin(execution, holderOf(principal), foreignKeys), execution, operation, principal)
@@ -86,7 +86,7 @@ export class Transactions {
     if (held === undefined && this.#idle.has(transaction)) throw notFound('unknown')
     if (held === undefined) return state.answerAgain(transaction, operation, execution.deadline)
     if (operation.end !== 'commit' || !held.open.hasWriteLock) return this.#run(held, execution, operation, principal)
-    // Give the commit more time than its request. The commit can then finish after a timeout, and the caller can look up the outcome.
+    // Give the commit a later deadline than the request. If the request times out, the commit can still finish, and the caller can ask about it.
     const deadline = new Deadline(execution.deadline.leftMs() + COMMIT_GRACE_MS)
     const committing = this.#run(held, { ...execution, deadline }, operation, principal).finally(() => deadline.end())
     return execution.deadline.wait(committing).catch((error: unknown) => {
@@ -131,9 +131,9 @@ export class Transactions {
       const isUnknown = error.code === 'OUTCOME_UNKNOWN'
       if (isCommit && isUnknown) state.settle('inDoubt')
       else state.settle(isCommit && error.details?.applied === true ? 'committed' : 'rolledBack')
-      // If the deadline has expired, throw a timeout. OUTCOME_UNKNOWN would mislead, because a request without a commit is always rolled back.
+      // Report a timeout instead of OUTCOME_UNKNOWN if the deadline has expired. The outcome is known, because this request did not try to commit.
       if (!isCommit && isUnknown) execution.deadline.check()
-      // Turn a retryable error into a final one. The transaction has ended, so a retry by the router would fail too, and would hide the real cause.
+      // Make a retryable error final, because the transaction has ended. A retry would fail with a different error and hide the real cause.
       throw transaction !== undefined && mayRetry(error, !isCommit) ? endedBy(error) : error
     } finally {
       if (held.idle === undefined) held.end()
@@ -172,8 +172,8 @@ export class Transactions {
   }
 
   /**
-   * Resumes the idle transaction that a request refers to. The request must use the transaction's latest name, with one exception.
-   * Between the two requests of `commitInSteps`, the client knows only the previous name. That name then still works for a bare commit or rollback.
+   * Resumes the idle transaction that a request refers to. The request must normally send the transaction's latest id.
+   * While `commitInSteps` is midway, the client has not seen that id. So an empty commit or rollback may then send the previous id.
    */
   #take({ database }: Execution, state: TransactionState, operation: InteractOperation): Held | undefined {
     const { transaction = '' } = operation

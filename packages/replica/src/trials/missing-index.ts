@@ -4,11 +4,11 @@ import type { Execution } from '../execution.js'
 import { innerLoops, type Loop, loopsOf, type Routine, routinesOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
-/** At most `LOOPS_MAX` loops are examined per statement or trigger. An error's hint suggests at most `INDEXES_MAX` indexes. */
+/** The maximum number of loops to examine per statement or trigger, and the maximum number of indexes to suggest. */
 const LOOPS_MAX = 100
 const INDEXES_MAX = 5
 
-/** Matches DDL that runs quickly. The node replays the request's quick DDL, so that `EXPLAIN` sees the schema that the timed-out statement saw. */
+/** Matches DDL that is cheap to run again. `missingIndex` repeats such DDL to rebuild the schema that the timed-out statement saw. */
 const DEFINITION =
   /^(?:CREATE\s+(?:TRIGGER|VIEW|TABLE[^(]*\((?!.*\bselect\b))|ALTER\s+TABLE\b.*\b(?:ADD|RENAME)\b|DROP\s+INDEX)/is
 
@@ -19,12 +19,12 @@ const STORED_COLUMNS = `SELECT rootpage, tbl_name, coalesce(
     (SELECT json_group_array(json_array(name, type)) FROM pragma_table_xinfo(s.name) WHERE hidden <> 2))
   FROM sqlite_schema AS s WHERE rootpage > 1 AND tbl_name NOT GLOB 'sqlite_*'`
 
-/** Decodes a comparison's type affinity from the bytecode operand `p5`. If `p5 & mask` is at least `numeric`, SQLite converts text to numbers. */
+/** Constants for reading the type affinity in a comparison's operand `p5`. If `(p5 & mask) >= numeric`, SQLite converts text to numbers. */
 const AFFINITY = { mask: 0x47, numeric: 0x43 } as const
 /** Declared types that give a column no numeric affinity (https://sqlite.org/datatype3.html#determination_of_column_affinity). */
 const NOT_NUMERIC = /^(?!.*INT)(?:$|.*(?:CHAR|CLOB|TEXT|BLOB))/i
 
-/** Why a statement scans a table again and again. */
+/** Advice for a statement that scans a table repeatedly: the indexes to create, and the columns whose type prevents the use of an index. */
 export interface MissingIndex {
   /** The `CREATE INDEX` statements that would replace scans. Empty if there are none. */
   readonly statements: string

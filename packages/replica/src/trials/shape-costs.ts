@@ -4,23 +4,23 @@ import type { Execution } from '../execution.js'
 import { innerLoops, isExactSearch, type Loop, loopsOf, type Routine, routinesOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
-/** A statement's worst-case cost for any arguments and data. `lookups` is a few index lookups, `pass` is one scan, and `unbounded` is more. */
+/** A statement's worst-case cost: a few index lookups (`lookups`), one scan (`pass`), or possibly more than one scan (`unbounded`). */
 export type Cost = 'lookups' | 'pass' | 'unbounded'
 
 /** The size limits of one database's cost cache, in entries and in characters of SQL. */
 const KEPT_MAX = 500
 const KEPT_MAX_CHARS = 256 * 1024
-/** Limits on a request's uncached statements: their number, and the length of each. Beyond a limit, the request gets a trial without analysis. */
+/** The maximum count and length of the uncached statements to analyze per request. If either is exceeded, they all count as `unbounded`. */
 const NEW_SHAPES_MAX = 32
 const SHAPE_MAX_CHARS = 16 * 1024
-/** The most triggers and foreign key actions that a statement may call without needing a trial. Nested triggers multiply the cost. */
+/** How many triggers and foreign key actions a statement may call before it counts as `unbounded`. Nested triggers multiply the cost. */
 const CALLS_MAX = 8
-/** Matches SQL that contains a query or join, and so may run nested loops. A false match inside a string literal only causes an extra check. */
+/** Matches SQL that may run nested loops because it has a query or join. It can also match inside a string literal, which only wastes time. */
 export const HAS_QUERY = /\bselect\b|^with\b|^update\b.*\bfrom\b|\bin\b\s*[^\s(]/is
-/** SQLite opcodes that prevent a cost estimate. With them, the bytecode does not show how loops are nested or how often a row is visited. */
+/** Matches the SQLite opcodes that prevent a cost estimate, because they hide how loops are nested or how often a row is visited. */
 const INDIRECT = /^(?:InitCoroutine|Gosub|OpenDup|OpenAutoindex)$/
 
-/** Estimates the costs of statements from their bytecode, and caches them for one schema. */
+/** Estimates the costs of statements from their bytecode, and caches the estimates. An instance is valid only until the schema changes. */
 export class ShapeCosts {
   readonly #byShape = new LruMap<Cost>(KEPT_MAX, { size: { max: KEPT_MAX_CHARS, of: (_, shape) => shape.length } })
   /** Caches costs by plan object, to avoid tokenizing a statement again. This works because the planner returns the same object for the same SQL. */
@@ -77,10 +77,10 @@ const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Co
     calls > CALLS_MAX
       ? 'unbounded'
       : costOfLoops(routines, (_, { source }) => source?.opcode === 'VOpen' && source.p4 === clock)
-  // Detect a plain DELETE whose subroutines are all foreign key actions. A trigger would have its name in operand `p4` of its first instruction.
+  // Detect a DELETE without subqueries or triggers. Only a trigger's subroutine starts with a name in `p4`; a foreign key action's does not.
   const onlyCascades =
     /^DELETE/i.test(shape) && !HAS_QUERY.test(shape) && routines.slice(1).every(([first]) => !first?.p4)
-  // Count all index searches of a cascading delete as one scan, because the cascade deletes each row only once.
+  // Rate a cascading delete as one scan if it finds its child rows by index. However deep the cascade goes, it deletes each row only once.
   return cost === 'unbounded' && onlyCascades && costOfLoops(routines, isExactSearch) !== 'unbounded' ? 'pass' : cost
 }
 

@@ -1,8 +1,8 @@
 import { significantTokens, tokenAt } from '../lexer.js'
 
 /*
- * This file marks rewritten DDL, so that the original can be restored from the schema. An SQL comment precedes each piece of generated SQL.
- * The comment contains the piece's token count and the original text.
+ * These functions keep the original text of rewritten DDL in the schema, so that the text can be restored later.
+ * Each piece of generated SQL is preceded by an SQL comment. That comment contains the piece's token count and the text that the piece replaced.
  * Table and column names stay outside the comments, so that ALTER TABLE can rename them.
  */
 

@@ -20,12 +20,12 @@ import { RestoreQueue } from './restore-queue.js'
 
 /** How many restores run at the same time. This is half of a node's limit for concurrent jobs. */
 const AT_ONCE = 8
-/** The minimum time between polls for the databases that applications are waiting for. It is also the retry delay if no job slot is free. */
+/** The minimum interval for asking the nodes which databases to restore first. Also the delay before a retry if the node runs too many jobs. */
 const POLL_MS = 500
 /** How many times a restore is retried while the node has no free job slot. The retries take about 10 minutes. */
 const SLOT_POLLS_MAX = 1_200
 
-/** The options that select the state that `backup restore-all` restores. */
+/** The options of `backup restore-all`: which network to restore, and to what time. */
 export interface RestoreAllOptions {
   /** The id of the network to restore. It is needed if the store has backups of several networks. */
   readonly network?: string
@@ -46,8 +46,8 @@ interface Run extends Pick<OperatorLine, 'ask'> {
 type Failures = Record<'missing' | 'taken', string[]>
 
 /**
- * Restores the API keys and all databases of a lost network. The nodes reserve the database names first. The command can be repeated,
- * because the nodes know which databases are already restored.
+ * Restores the API keys and all databases of a lost network. The nodes first reserve the database names, so that applications cannot reuse them.
+ * It is safe to run the command again: it skips the databases that are already restored.
  * @returns whether every database has been restored from its backup
  */
 export const restoreAll = async ({ ask }: OperatorLine, { network, at }: RestoreAllOptions): Promise<boolean> => {
@@ -59,7 +59,7 @@ export const restoreAll = async ({ ask }: OperatorLine, { network, at }: Restore
   const { missing, taken } = await untilInterrupted((signal) =>
     restoreEach(found.databases, { ask, source, running, signal }),
   )
-  // Release the reservations of names that are already in use. Ignore a failure: those databases have tables, so a reservation cannot block them.
+  // Stop reserving the names that other databases already use. A failure is harmless, because a reservation never blocks a database with tables.
   await ask({ op: 'reservations', release: taken }).catch(() => undefined)
   if (taken.length > 0)
     process.stderr.write(
@@ -112,7 +112,7 @@ const restoreEach = async (all: readonly Database[], run: Run): Promise<Failures
   const next = async (): Promise<Database | undefined> => {
     if (performance.now() >= nextPollMs) {
       nextPollMs = performance.now() + POLL_MS
-      // Move the databases that applications are waiting for to the front. Ignore a failure, because only the order depends on this request.
+      // Move the databases that applications have requested to the front of the queue. A failed poll only affects the order, so ignore errors.
       polled = ask({ op: 'reservations' }).then(
         ({ requested }) => queue.prefer(requested),
         () => undefined,

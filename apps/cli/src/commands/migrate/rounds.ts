@@ -14,17 +14,17 @@ export interface Rounds {
   readonly note: (text: string) => void
 }
 
-/** Limits the rounds of migration. If a template is not selected for migration, new unmigrated copies of it could keep appearing forever. */
+/** The maximum number of migration rounds. Without a limit, new copies of an unmigrated template could keep the command running forever. */
 const ROUNDS_MAX = 10
 const POLL_MS = 250
 /** The longest wait for running jobs that copy a template or create a branch. */
 const WAIT_MAX_MS = 600_000
-/** How long to wait after migrating a template if the command cannot list all jobs. An unseen copy job usually ends in about a second. */
+/** How long to wait for copies of a just-migrated template if their jobs cannot be listed. Such a job usually lasts about a second. */
 const UNSEEN_MS = 10_000
 
 /**
  * Migrates the selected databases, templates first. Each further round migrates the databases that were created during the previous round.
- * The rounds end when one changes nothing, because from then on new databases are copies of fully migrated templates.
+ * The function stops after a round that changes no database. From then on, new databases are copies of fully migrated templates.
  */
 export const migrateInRounds = async (names: readonly string[], rounds: Rounds): Promise<Run> => {
   const { client, filters, migrate, note } = rounds
@@ -46,8 +46,8 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
     const unseenUntilMs = templates.length === 0 ? 0 : performance.now() + UNSEEN_MS
     const changed = new Set([...templates, ...(await work(todo.filter((name) => !isTemplate(name))))])
     const left = todo.filter((name) => !outcomes.has(name))
-    // Choose the databases whose copy jobs to wait for. A job that started before its source was migrated creates an unmigrated copy.
-    // In round 1, include unchanged databases too, because a previous run of this command may have just migrated them.
+    // Wait for the jobs that are copying a just-migrated database. A job that started before the migration creates an unmigrated copy.
+    // In round 1, treat all selected databases as just migrated, because a previous run of this command may have changed them.
     const sources = round === 1 ? new Set(todo) : changed
     if (left.length > 0 || sources.size === 0) return end(left)
     try {
@@ -68,7 +68,7 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
   }
 }
 
-/** Guesses which databases are templates, because nothing marks them. A wrong guess only costs another round of migrations. */
+/** Guesses which databases are templates, since there is no template flag. A wrong guess only costs another round of migrations. */
 const findTemplates = async ({ client, filters }: Rounds): Promise<(name: string) => boolean> => {
   const recent = await client.jobs.list({ limit: LIMITS.jobsListed }).catch(() => undefined)
   const sources = recent?.jobs.flatMap(({ kind, source }) => (kind === 'create' && source) || []) ?? []

@@ -10,7 +10,7 @@ import { wake } from '../replica/waking.js'
 
 /*
  * Recovers a database that has permanently lost its majority, at an operator's request. The surviving replica with the newest log
- * continues as a cluster of one. The other old replicas cannot join that cluster, because it begins a new lineage.
+ * continues as a cluster of one. The other old replicas cannot connect to it, because their certificates predate the recovery.
  */
 
 /** How long nodes may take to report their replicas. */
@@ -51,8 +51,8 @@ export function* recovering(
     chosen: chosen?.peerId ?? null,
   }
   if (!confirmed || chosen === undefined) return { details: { ...details, recovered: false } }
-  // Choose the number of this recovery. If the chosen replica is already recovering, continue with that recovery's number.
-  // Otherwise use a new number. Never reuse the number of a failed attempt, even if the replica of that attempt is lost.
+  // Each recovery of a database has a sequence number. If the chosen replica is already recovering, keep its number.
+  // Otherwise choose a number above those of all earlier attempts. That includes failed attempts whose replica is lost.
   const recovery = chosen.recovering ?? latestRecovery(context.usable(name) ?? record) + 1
   context.send(chosen.peerId, { type: 'DATABASE_RECOVER_DO', ...about, recovery })
   while (recoveryOf(context.usable(name) ?? record) < recovery) {
@@ -69,7 +69,7 @@ export function* recovering(
 
 const recoveryOf = ({ placement }: DatabaseRecord): number => placement?.recovery ?? 0
 
-/** The number of the latest recovery that an operator started, even if it failed. */
+/** Returns the highest sequence number among the database's recoveries, including failed ones. */
 const latestRecovery = (record: DatabaseRecord): number =>
   Math.max(recoveryOf(record), ...Object.values(record.replicas).map(({ value }) => value.recovery ?? 0))
 
@@ -88,10 +88,10 @@ export const onSurveyed = (
   const { stopped } = ownReplica(hosting, name)
   const record = context.usable(name)
   const ordered = replica?.recovering ?? 0
-  // Report this replica's recovery (number `ordered`) only if it is unfinished. The metadata has the number of the last finished recovery.
+  // Report the recovery that this replica was told to perform, unless the metadata shows that the recovery has finished.
   const recovering = record !== undefined && ordered > recoveryOf(record) ? { recovering: ordered } : undefined
   const isSilent = (view ?? stopped ?? recovering) === undefined
-  // Wake the replica to learn its last log index. A replica that was forced to sleep while it had no leader has not recorded that index.
+  // Wake a sleeping replica whose last log index is unknown. The index is not recorded if a replica is forced to sleep without a leader.
   // Send no response yet: the asking node repeats its request.
   if (isSilent && replica?.phase === 'asleep') return replicas.update(name, wake)
   const isWaking = replica?.failures === 0 && context.nowMs < (replica.wakingSinceMs ?? -SURVEY_MS) + SURVEY_MS / 2
@@ -116,8 +116,8 @@ const unusableReplica = (replica: Replica | undefined): string | undefined => {
 }
 
 /**
- * Restarts the local replica as a cluster of one, at an operator's request. It does so even if this recovery is already recorded on disk.
- * The record does not prove that the restart happened, because rqlited may have failed or the node may have stopped.
+ * Restarts the local replica as a cluster of one, at an operator's request. The restart happens even if this recovery's number is already on disk.
+ * The attempt that stored the number may be incomplete, because rqlited may have failed or the node may have stopped.
  */
 export const onRecover = (
   pass: ReconcileContext,
@@ -129,7 +129,7 @@ export const onRecover = (
   if (record === undefined || reason !== undefined)
     return pass.log('warn', 'A database is not recovered from this replica', { recovery, reason })
   pass.log('warn', 'An operator recovers a database from this replica alone', { recovery })
-  // Start a new run (awake period), so that reports about the previous run do not put the replica to sleep.
+  // Increase `run`, which numbers the database's awake periods. Otherwise stale reports from the last period could put the replica to sleep.
   const run = 1 + Math.max(saved.run, ...Object.values(record.replicas).map(({ value }) => runOf(value)))
   pass.save({ run, asleep: false })
   const recovering = Math.max(recovery, saved.recovery ?? 0)

@@ -14,13 +14,13 @@ export interface Sender {
 export interface LeaseConfig extends Sender {
   /** How long the response to one heartbeat keeps lease promises valid. */
   readonly periodMs: number
-  /** This node makes no lease promises before this time, because promises from before its restart may still be valid. */
+  /** The earliest time at which this node may make lease promises. Until then, promises from before the node's restart may still be valid. */
   readonly startsAtMs: number
 }
 
 /** The terms of a lease. A majority of `voters` promises to let only `writer` acknowledge writes. */
 export interface Terms {
-  /** The writer's name, from {@link writerOf}. A voter never has valid lease promises for two writers of one database. */
+  /** The only writer that the lease allows, as named by {@link writerOf}. A voter backs only one writer per database at a time. */
   readonly writer: string
   /** The peer ids of the voters in Raft's configuration, sorted. */
   readonly voters: readonly string[]
@@ -28,14 +28,14 @@ export interface Terms {
   readonly grantor?: string
 }
 
-/** The heartbeat sessions that keep a lease valid. A session is an unbroken series of responses from one voter, and its id is called an epoch. */
+/** The heartbeat sessions that keep a lease valid. A session is an unbroken series of responses from one voter. `epochs` lists the session ids. */
 export interface Basis {
   readonly epochs: readonly string[]
-  /** The expiry time of the lease, which ends as soon as any of the sessions in `epochs` ends. Further heartbeats can extend this time. */
+  /** The time at which the lease expires unless more heartbeats are answered. It is the earliest expiry time among the sessions. */
   readonly untilMs: number
 }
 
-/** A lease that this node no longer uses. `givers` lists the nodes to notify, so that they can drop their promises for this lease. */
+/** A lease that this node no longer uses. The nodes in `givers` must be told to drop their promises for this lease. */
 export interface Ended {
   readonly name: string
   readonly id: string
@@ -52,7 +52,7 @@ export type Effect =
 
 export type Emit = (effect: Effect) => void
 
-/** Builds the name of a writer for lease promises. The name includes the lineage, so it changes when the database is replaced or recovered. */
+/** Builds the id by which a lease names its writer. `lineage` identifies the Raft cluster, and changes if the database is replaced or recovered. */
 export const writerOf = (lineage: string, who: string): string => `${lineage}/${who}`
 
 export const isOfLineage = (writer: string, lineage: string): boolean => writer.startsWith(writerOf(lineage, ''))

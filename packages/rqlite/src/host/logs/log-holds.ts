@@ -3,18 +3,18 @@ import type { ReplicaStart } from '../../arguments/replica-spec.js'
 /** How long a replica keeps its whole Raft log after a start. This gives the node time to find out which entries the backup store still lacks. */
 const UNKNOWN_HOLD_MS = 10 * 60_000
 
-/** Tracks which Raft log entries each replica must keep because the history has not archived them yet. This state is only in memory. */
+/** Tracks, in memory only, which Raft log entries each replica must keep until they are archived in the backup store. */
 export class LogHolds {
   readonly #holdsAtFirst: boolean
   readonly #holds = new Map<string, number | undefined>()
   readonly #launchedAtMs = new Map<string, number>()
 
-  /** If `holdsAtFirst` is true, a newly started replica keeps its whole log until `set` is first called for it, but for at most 10 minutes. */
+  /** With `holdsAtFirst`, a newly started replica keeps its whole log. This ends at the replica's first `set` call, or after 10 minutes. */
   constructor(holdsAtFirst: boolean) {
     this.#holdsAtFirst = holdsAtFirst
   }
 
-  /** The index after which the replica must keep its log entries. Undefined if the history needs no entries. */
+  /** Returns a log index: the replica must keep all later entries. Returns undefined if no entries need to be kept for archiving. */
   of(name: string): number | undefined {
     if (this.#holds.has(name) || !this.#holdsAtFirst) return this.#holds.get(name)
     return performance.now() - (this.#launchedAtMs.get(name) ?? Number.NEGATIVE_INFINITY) < UNKNOWN_HOLD_MS
@@ -29,7 +29,7 @@ export class LogHolds {
     return isChange
   }
 
-  /** Records a replica's start. A recovery reuses log indexes, so a recovered replica that had to keep some entries keeps all until the next `set`. */
+  /** Records that a replica has started. After a recovery, log indexes are reused, so any stored index is reset to 0 (keep the whole log). */
   onLaunch(name: string, { kind }: ReplicaStart): void {
     if (kind === 'recover' && this.#holds.get(name) !== undefined) this.#holds.set(name, 0)
     this.#launchedAtMs.set(name, performance.now())

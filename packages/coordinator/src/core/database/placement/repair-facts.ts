@@ -14,7 +14,7 @@ export interface NetworkView {
 /** The peer id in a Raft id, which has the form `peerId.incarnation.random`. */
 export const peerOfRaftId = (raftId: string): string => raftId.split('.')[0] ?? ''
 
-/** Returns the condition of each voter in `raftIds`, as far as this node knows. Pass the voters of Raft's configuration to override the metadata. */
+/** Returns the condition of each voter in `raftIds`, as far as this node knows. `raftIds` defaults to the voters listed in the metadata. */
 export const standingsOf = (
   view: NetworkView,
   record: DatabaseRecord,
@@ -26,11 +26,11 @@ export const standingsOf = (
     const peerId = peerOfRaftId(raftId)
     const reported = replicas[peerId]?.value
     const state = reported?.clusterId === decree.clusterId ? reported : undefined
-    // Find the replica that the node's reported `state` describes. If `state` has no address, it describes the node's original replica in the decree.
+    // Find out which replica the node's report is about. A report without an address is about the replica made at the database's creation.
     const subject = state && (state.address ?? decree.replicas.find((replica) => replica.peerId === peerId))
     const status = subject?.raftId === raftId ? state?.status : undefined
-    // A voter has been replaced if its node now reports a different replica. The reported replica must be the newer of the two,
-    // because a voter enters the placement only after its node has reported that voter.
+    // Treat the voter as replaced if its node now reports a different replica. That report cannot be older than the voter,
+    // because the placement lists a voter only after the voter's node has reported it.
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
     const barsPorts = status === 'lost' && state?.former !== undefined
     const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(view, raftId)
@@ -39,7 +39,7 @@ export const standingsOf = (
   })
   const move = pendingMove(record)
   if (move === undefined || !view.context.isMember(move.to) || nodeCondition(view, move.to) !== 'sound') return voters
-  // Ignore the move if its target is already a voter and there is no surplus voter to remove. The target has then replaced a different voter.
+  // Ignore an obsolete move. If the target node has a voter but there is no surplus voter, that node has already replaced some other voter.
   if (voters.some(({ peerId }) => peerId === move.to) && voters.length <= wantedReplicas(record)) return voters
   return voters.map((voter) =>
     voter.peerId === move.from && voter.condition === 'sound'
@@ -48,7 +48,7 @@ export const standingsOf = (
   )
 }
 
-/** The node to which a replica is being moved. Undefined if there is no move, or if the database also needs another change of its voters. */
+/** Returns the node to which a replica is being moved. Undefined if there is no move, or if a voter must first be added or replaced. */
 export const moveTarget = (voters: readonly VoterStanding[], wanted: number): string | undefined => {
   const needsMore = voters.some(
     ({ condition, movesTo }) => condition === 'dead' || (condition === 'leaving' && !movesTo),
@@ -56,7 +56,7 @@ export const moveTarget = (voters: readonly VoterStanding[], wanted: number): st
   return needsMore || voters.length < wanted ? undefined : voters.find(({ movesTo }) => movesTo)?.movesTo
 }
 
-/** Nodes that may host the next new replica: the target of a move, or else all live members without a working replica. */
+/** Returns the nodes that may host a new replica. During a move, only its target qualifies. Otherwise, live nodes without a working replica do. */
 export const candidates = (
   context: CoreContext,
   voters: readonly VoterStanding[],
@@ -70,7 +70,7 @@ export const candidates = (
   })
 }
 
-/** Returns the sorted peer ids of the nodes that are up and host a voter. If the leader's node is dead, the first of them repairs the database. */
+/** Returns the sorted peer ids of the live nodes that host a voter. The first node in the list does the repair if the leader's node is dead. */
 export const nodesUp = (voters: readonly VoterStanding[]): readonly string[] => {
   const up = voters.filter(({ condition }) => condition === 'sound' || condition === 'leaving')
   return up.map(({ peerId }) => peerId).sort()
@@ -83,7 +83,7 @@ const conditionOf = (view: NetworkView, raftId: string): VoterCondition => {
   return isKnown ? nodeCondition(view, peerOfRaftId(raftId)) : 'dead'
 }
 
-/** Classifies a node as dead, away, leaving or sound. The voters on the node inherit this condition. */
+/** Classifies a node as `dead`, `away` (not responding), `leaving` (being drained) or `sound` (healthy). */
 export const nodeCondition = ({ context, health }: NetworkView, peerId: string): VoterCondition => {
   if (health.isDead(peerId)) return 'dead'
   if (health.misses(peerId) || !context.isLive(peerId)) return 'away'
@@ -91,9 +91,9 @@ export const nodeCondition = ({ context, health }: NetworkView, peerId: string):
 }
 
 /**
- * Returns the major versions of rqlite that the voters' nodes run now, in ascending order. Skips dead voters, because a repair removes them first.
- * A new replica can join only if it runs the same major version as all voters, because the snapshot format differs between versions.
- * The version in the decree cannot be used for that check, because nodes may have been upgraded since.
+ * Returns the major rqlite versions on the voters' nodes, in ascending order. Skips dead voters, which a repair removes before it adds a replica.
+ * A new replica must run the same major version as all voters, because snapshot formats differ.
+ * The versions come from the nodes' current records, because an upgrade makes the version in the decree outdated.
  */
 export const majorsOf = (context: CoreContext, voters: readonly VoterStanding[]): readonly number[] => {
   const living = voters.filter(({ condition }) => condition !== 'dead')
