@@ -1,9 +1,9 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
 /*
- * How many of the 32 hex digits in a seed file's id can identify a network. When a database is restored under its own name,
- * these leading digits record which network made the backup.
- * The seed id carries this fact because older nodes would refuse a new field in the database's metadata.
+ * The length of the network prefix in a seed id. A seed id has 32 hex digits, and names the file that a database was created from.
+ * When a database is restored under its own name, the prefix identifies the network that made the backup.
+ * A separate metadata field for the network is not possible, because older nodes would refuse it.
  */
 const NETWORK_CHARS = 12
 

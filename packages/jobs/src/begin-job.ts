@@ -48,7 +48,7 @@ export const beginJob = async (
   const lookUp = (): Promise<JobList> => listJobs(node, context, { op: 'jobs', app: subject.app, job })
   const list = await lookUp()
   // A retry is "in doubt" if an earlier attempt of the same request may be running on an unreachable node.
-  // If the request was forwarded (`hops > 0`), trust `repeated`: the forwarding node sets it only for a retry that is in doubt.
+  // For a forwarded request (`hops > 0`), the first node has already checked for unreachable nodes. It forwards `repeated` only if there were any.
   const isInDoubt = repeated && (kind === 'import' || mayChange(kind)) && (hops > 0 || list.unreachable.length > 0)
   const marked = { ...operation, digest, ...(isInDoubt && { repeated }) }
   const known = earlierAttempt(node, subject, list)
@@ -82,7 +82,7 @@ const begin = (
   return kind.begin(node, { ...context, request: { ...context.request, operation } }, { ...operation, start })
 }
 
-/** Adds the generation of the job's database to `subject`. If the database is deleted, uses the generation that it would have if created again. */
+/** Adds the database's generation to `subject`. For a deleted database, adds the next generation, which a new database of that name would get. */
 export const withGeneration = ({ coordinator }: Pick<Components, 'coordinator'>, subject: JobSubject): JobSubject => {
   const record = coordinator.record(internalName(subject.app, subject.database))
   const generation = record === undefined ? 1 : record.decree.generation + Number(record.deleted)
@@ -97,7 +97,7 @@ const digestOf = (operation: JobOperation): string => {
   return createHash('sha256').update(canonicalText(request)).digest('hex').slice(0, 32)
 }
 
-/** The error for a failed retry. The outcome is unknown, because the first attempt may still succeed on another node. */
+/** Builds the error for a retry that failed here. The code is `OUTCOME_UNKNOWN`, because the first attempt may succeed on an unreachable node. */
 const inDoubt = ({ job }: JobSubject, cause: unknown): DbClusterError => {
   const { code, message } = toDbClusterError(cause)
   const why = code === 'INTERNAL' ? 'it was ended inside the node' : message

@@ -32,7 +32,7 @@ const POLL_MS = 100
 
 /**
  * Serves a sign-up: a request to create a database, optionally from a template. It starts an install job, and waits for the job.
- * Any node can recognise a repeated request, even if the job's node is gone, because the database's record stores a hash of the request.
+ * The database's record stores a hash of the request. So any node can recognise a retry, even if the node that ran the job is gone.
  * @throws DbClusterError `CONFLICT`, `OUTCOME_UNKNOWN`, `DATABASE_NOT_FOUND` if the template is missing, or any error of the install job
  */
 export const signUp = async (
@@ -47,7 +47,7 @@ export const signUp = async (
   } catch (thrown) {
     const { code, message, hint, details } = toDbClusterError(thrown)
     if (details?.job === undefined) throw thrown
-    // Remove the job id from the error, so that the client may retry with a new job. An error with a job id counts as final.
+    // Remove the job id from the error. Clients never retry an error that has a job id, but a sign-up may be retried with a new job.
     const { job: _, ...rest } = details
     throw new DbClusterError(code, message, { hint, details: rest, cause: thrown })
   }
@@ -93,7 +93,7 @@ class SignUpRequest {
     return fromPresent(node, context, from, (source) => this.#make(source))
   }
 
-  /** Refreshes the database's record in case this node missed a deletion. A no-op `changeSettings` fetches the record from a majority. */
+  /** Fetches the database's record from a majority of nodes, in case this node missed a deletion. Calling `changeSettings` with no change does that. */
   async #catchUp(): Promise<void> {
     const { coordinator } = this.#node
     const known = coordinator.database(this.#name)
@@ -137,7 +137,7 @@ class SignUpRequest {
     return network.connectedPeers().includes(record.decree.replicas[0]?.peerId ?? '')
   }
 
-  /** Starts the install job, unless one already runs for the same request. Then polls until the job ends, because unpolled jobs are cancelled. */
+  /** Starts the install job, or joins a running job for the same request. Polls the job until it ends, because a job that nobody polls is cancelled. */
   async #runJob(source: Source): Promise<void> {
     const { jobs } = this.#node
     const { principal, deadline } = this.#context

@@ -12,7 +12,6 @@ import { serveViews } from './views/serve-views.js'
 
 /** A reader process exits when its memory has grown by more than this many bytes. The largest allowed result needs about half as much. */
 const GROWTH_MAX_BYTES = 200 * 1024 * 1024
-/** The limit of memory growth for a process that holds private views. */
 const VIEWS_GROWTH_MAX_BYTES = 512 * 1024 * 1024
 
 /**
@@ -54,8 +53,8 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
     const response = read(job)
     if (performance.now() - startedMs <= SLOW_READ_MS) return response
     isBehindSlowRead = true
-    // While the flag is set, the reads that arrived together with this slow read are skipped. The pool can give them to another process.
-    // A microtask clears the flag at the right moment, because the channel delivers all of those reads synchronously.
+    // Skip the other reads that arrived together with this slow read, so that the pool can give them to another process.
+    // The channel delivers those reads in one synchronous loop, so this microtask clears the flag just after the last of them.
     queueMicrotask(() => {
       isBehindSlowRead = false
     })

@@ -24,7 +24,7 @@ export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'ret
   readonly deadline: Deadline
   /** Describes the writes for the database's history. Absent for writes that are only tried and then rolled back. */
   readonly writes?: SentWrites | undefined
-  /** Whether the results show that no data has changed. @default only a rollback counts as unchanged */
+  /** A callback that decides from rqlited's results whether the request left all data unchanged. @default only a rollback counts as unchanged */
   readonly changesNothing?: (results: readonly RqliteResult[]) => boolean
 }
 
@@ -49,8 +49,8 @@ export class LocalDatabase {
   readonly schema = new SchemaCache()
   readonly size = new SizeWatch()
   /**
-   * The time (`monotonicMs`) until which new transactions get their write results from rqlited instead of a private view.
-   * This period starts when a view and rqlited disagree about the result of a write.
+   * Until this time (`monotonicMs`), new transactions distrust private views, and get the results of their writes from rqlited.
+   * The time is set whenever a view and rqlited disagree about the result of a write.
    */
   distrustsViewsUntilMs = 0
 
@@ -83,12 +83,12 @@ export class LocalDatabase {
     known?.checkTerm()
     if (known !== undefined && hosted !== undefined && known.hosted.incarnation === hosted.incarnation) return known
     this.#running = hosted && new RunningReplica(this.name, hosted)
-    // End the lease if rqlited has stopped or restarted. The lease relies on a check of the file, and that check is now outdated.
+    // End the lease if rqlited has stopped or restarted. The file was verified as up to date only for the previous rqlited process.
     if (known !== undefined) this.leases.standing.end()
     return this.#running
   }
 
-  /** The seal, which blocks new tables while an import replaces an empty database. @throws DbClusterError `NOT_REPLICA` unless the replica runs */
+  /** The seal: a mark that keeps a database empty until an import replaces it. @throws DbClusterError `NOT_REPLICA` unless the replica runs */
   get seal(): Seal {
     return sealOf(this.#components.coordinator, this.name, this.requireRunning().hosted)
   }
@@ -152,7 +152,7 @@ export class LocalDatabase {
       deadline.check()
       checkWritable(this.#components.coordinator.database(this.name))
       const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
-        // `RESULT_TOO_LARGE` acknowledges the write, just as a success does. A node may acknowledge only if it still has the writer's lease.
+        // This error tells the client that the write was applied. So, as after a success, verify that this node still has the writer's lease.
         if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, deadline)
         throw error
       })
@@ -163,7 +163,7 @@ export class LocalDatabase {
 
   /**
    * Gets a read {@link lease} on behalf of another process of this node.
-   * @param holder the process to notify of a revocation. Without a holder, the lease cannot be extended, and a follower lends no lease
+   * @param holder the process to notify when the lease is revoked. Required on a follower, and for any lease that is to be extended
    */
   async lend(consistency: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
     const revocations = this.#revocations
@@ -176,7 +176,7 @@ export class LocalDatabase {
     return epochs === undefined ? lent : { epochs, ...lent }
   }
 
-  /** Revokes the leases of the serving processes. @returns a promise that resolves when the leases are out of use; undefined if they already are */
+  /** Revokes the serving processes' leases. @returns a promise that resolves once no process uses a lease, or undefined if no wait is needed */
   revoke(): Promise<unknown> | undefined {
     this.#revocations += 1
     this.changes.announce()
@@ -185,7 +185,7 @@ export class LocalDatabase {
 
   /**
    * Lets a task in another process use the file while the database sleeps. If the database wakes, the task's signal is aborted.
-   * @returns the task's result. Returns undefined if no lease is available, or if the database began to wake (even if the task failed)
+   * @returns the task's result, or undefined if no lease is available. If the database begins to wake, returns undefined and ignores any task error
    */
   async whileAsleep<T>(
     consistency: Consistency,

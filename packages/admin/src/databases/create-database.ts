@@ -41,8 +41,8 @@ export type Quota = Readonly<Record<'limit' | 'used', number>>
 
 /**
  * Returns the database quota of the app that owns the database `name`.
- * Databases that `jobs` are still creating count as used, except for `name` itself.
- * Databases that queries are still creating do not count, so concurrent queries can exceed the limit.
+ * `used` includes the databases that running jobs are creating, other than `name`.
+ * It omits databases that are being created implicitly by their first query. Concurrent queries can therefore exceed the limit.
  */
 export const quotaOf = ({ coordinator, admission }: QuotaComponents, name: string, jobs: readonly JobInfo[]): Quota => {
   const { app } = splitInternalName(name)

@@ -14,7 +14,7 @@ export class Attempts {
     this.#backoff = backoff
   }
 
-  /** Whether the next attempt may run. Also true if the clock was set back to before the pause began, so that the clock change causes no long wait. */
+  /** Whether the next attempt may run. If the clock jumps back to before the pause began, the pause is ignored, to avoid a long wait. */
   isDue(nowMs: number): boolean {
     return nowMs >= this.#pause.untilMs || nowMs < this.#pause.fromMs
   }

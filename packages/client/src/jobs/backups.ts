@@ -17,7 +17,7 @@ type PreviewOptions = OptionsOf<'previewRestore'> & CallOptions
 export interface ClientBackups extends DatabaseList<BackupSummary, BackupListRequest> {
   /** Lists all backups of a database, even of a deleted database. The backup with the oldest data comes first. */
   of(name: string, options?: CallOptions): Promise<readonly BackupInfo[]>
-  /** Backs up a database now. The result identifies the backup in `backup`. `isNew` is false if the previous backup already had the same data. */
+  /** Backs up a database now. In the result, `backup` identifies the backup, and `isNew` is false if the previous backup already had the same data. */
   create(name: string, options?: BackupOptions): Promise<JobStatus>
   /**
    * Restores a database from a backup and the writes archived after it. The result has the restored state (`reached`), the `backup` used, and

@@ -2,8 +2,8 @@ import { earlierSourcesOf, sourcesOf } from '@dbcluster/metadata'
 import { compareText, type DatabaseRecord, type ErasureReport, finalName, splitInternalName } from '@dbcluster/protocol'
 
 /**
- * Finds the direct and indirect copies of a database. A deleted copy is listed until it is erased, because its backups still exist.
- * It is listed even if a new database has taken its name.
+ * Finds the copies of a database, including copies of copies.
+ * Deleted copies are included, even if their names have been reused, because their backups still exist. Erased copies are left out.
  * @param records the records of all databases of the app
  */
 export const findCopies = (records: readonly DatabaseRecord[], database: string): ErasureReport['copies'] => {

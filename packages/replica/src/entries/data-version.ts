@@ -6,26 +6,26 @@ import type { CheckedStatement } from '../check-statements.js'
 import type { StatementOutcome } from '../results.js'
 
 /**
- * The upper bound for the data version, a random number that each write replaces.
+ * The upper bound for data versions. A database's data version is a random number that changes with each write.
  * Open transactions compare versions to detect other clients' writes. Followers compare them to check that their file is up to date.
  *
  * The version is stored in the file header as `application_id` (https://sqlite.org/pragma.html#pragma_application_id).
- * There it needs no table, and is committed together with the write.
+ * Using the header avoids an extra table, and the header is committed together with the write.
  */
 const VERSION_MAX = 2 ** 31
 
-/** Returns a random data version. Avoids small numbers and four-letter codes, which an import would mistake for a user's own `application_id`. */
+/** Returns a random data version. It is never a small number or four ASCII letters: an import treats those as a user's own `application_id`. */
 export const newVersion = (): number => {
   const version = randomInt(2 ** 24, VERSION_MAX)
   const text = String.fromCharCode(version >> 24, (version >> 16) & 0xff, (version >> 8) & 0xff, version & 0xff)
   return /\W/.test(text) ? version : newVersion()
 }
 
-/** Builds the statement that sets a new data version. It runs last in a request, so a reader that sees the version sees all the request's writes. */
+/** Builds the statement that sets a new data version. Send it last in a request, so that the version changes only after all writes are visible. */
 export const raiseVersion = (version = newVersion()): RqliteStatement => ({ sql: `PRAGMA application_id=${version}` })
 
 /**
- * Whether a statement certainly changed no data. The answer is valid only if the query {@link SIDE_EFFECTS} returns no row.
+ * Whether a statement certainly changed no data. The caller must also run {@link SIDE_EFFECTS} to rule out hidden changes, such as a trigger's.
  * A successful insert always counts as a change, because it may raise an AUTOINCREMENT counter even if it adds no row.
  */
 export const isWithoutEffect = ({ plan }: CheckedStatement, outcome: StatementOutcome): boolean => {
@@ -39,8 +39,8 @@ const hasWord = (word: string): string => `lower(sql) GLOB '*[^a-z0-9_]${word}[^
 const HAS_FAIL = "lower(sql) GLOB '*[^a-z0-9_'']fail[^a-z0-9_]*'"
 
 /**
- * A query that returns a row if the schema contains the keyword `FAIL`, or a trigger that may run before the triggering statement.
- * In such a schema, a write can change data even though it fails or reports 0 changed rows.
+ * A query that returns a row if the schema lets a write change data even though the write fails or reports 0 changed rows.
+ * Two things allow that: the keyword `FAIL`, and a trigger that may run before or instead of the write.
  */
 export const SIDE_EFFECTS = `SELECT 1 FROM sqlite_schema WHERE ${HAS_FAIL} OR type = 'trigger' AND (${hasWord('instead')} OR ${hasWord('ignore')} OR ${hasWord('before')} OR NOT ${hasWord('after')}) LIMIT 1`
 

@@ -7,7 +7,7 @@ import { noteIdIn, withNote } from './note.js'
 import { entryOutcome, failedOutcome, notedWrites, type SentWrites } from './sent-writes.js'
 import { UNDO } from './write-units.js'
 
-/** Estimates of memory use: a remembered outcome takes OUTCOME_BYTES, plus RESULT_BYTES for each statement result in it. */
+/** The estimated memory use of one stored outcome. Each statement result in the outcome adds `RESULT_BYTES`. */
 const OUTCOME_BYTES = 256
 const RESULT_BYTES = 8
 /** How long {@link Notebook.annotate} may run before it yields to the event loop for other requests. The time is checked after each log entry. */
@@ -21,17 +21,19 @@ export interface NotebookInit {
   readonly waitMaxMs?: number
 }
 
-/** Sends a request to rqlited. */
 type Execute = (statements: readonly RqliteStatement[]) => Promise<readonly RqliteResult[]>
 
-/** Records the callers and outcome of each write for the history. The callers go into an SQL comment (the note); the outcome is kept in memory. */
+/**
+ * Records, for the database's history, who sent each write and what its outcome was.
+ * The senders' names reach the Raft log in an SQL comment, called the note. The outcomes are kept in memory.
+ */
 export class Notebook {
   readonly #halfBytes: number
   readonly #waitMaxMs: number
   /** A random prefix, so that ids are unique across nodes and restarts. */
   readonly #idPrefix = randomBytes(9).toString('base64url')
   #count = 0
-  /** The requests that wait for rqlited's response, by note id. The map needs no size limit, because the node limits its concurrent requests. */
+  /** The requests that rqlited has not answered yet, by id. The map cannot grow without bound, because the node limits concurrent requests. */
   readonly #pending = new Map<string, Promise<unknown>>()
   #newer = new Map<string, EntryOutcome>()
   #older = new Map<string, EntryOutcome>()
@@ -103,8 +105,8 @@ export class Notebook {
 
 /**
  * Whether a log entry is a trial, which is a transaction that fails on purpose so that it is rolled back.
- * A replay can skip trials. They change only two values: the connection's last rowid, and the current time as seen by triggers.
- * Later entries never rely on either value, because a restart of rqlited resets both.
+ * A replay can skip trials. Only two effects survive the rollback: the connection's last rowid, and the clock value that triggers read.
+ * Later entries cannot depend on these values, because a restart of rqlited could reset them at any time.
  */
 const isTrial = ({ isTransaction, statements }: DecodedCommand): boolean =>
   isTransaction && statements.at(-1)?.sql === UNDO.sql

@@ -13,10 +13,10 @@ const ALL_BYTES =
 
 const HIDDEN_NAMES = [...HIDDEN_TABLES, `${KEYS_TABLE}_expiry`].map((name) => `'${name}'`).join()
 const PAGES = 'SELECT pgsize FROM temp.dbstat WHERE name'
-/** Selects up to two `sqlite_schema` pages to exempt from the limit, so that the node can create its idempotency table in a full database. */
+/** A query for up to two `sqlite_schema` pages that do not count towards the limit. The node needs this room to define its idempotency table. */
 const SCHEMA_PAGES = `${PAGES}='sqlite_schema' AND EXISTS(${PAGES}='${KEYS_TABLE}') LIMIT 2 OFFSET 1`
 
-/** Queries the size to compare with the limit: all used pages except the node's hidden tables. It is slow if there are many idempotency keys. */
+/** A query for the bytes that count towards the limit: all used pages, minus the node's hidden tables. Many idempotency keys make it slow. */
 export const USED_BYTES = `SELECT (${ALL_BYTES}) - coalesce(sum(pgsize), 0) FROM (${PAGES} IN (${HIDDEN_NAMES}) UNION ALL SELECT * FROM (${SCHEMA_PAGES}))`
 
 /** SQLite's error message contains this text when {@link checkSize} fails. */
@@ -29,7 +29,7 @@ const DELETION_SPARE_BYTES = 1024 * 1024
 export interface SizeLimit {
   /** The setting `max_size`. */
   readonly limitBytes: number
-  /** The size that is tolerated for now. Normally `limitBytes`, but a database that was larger when the limit was set may keep its current size. */
+  /** Equals `limitBytes`, unless the database already exceeds the limit. Then this is its current size, so that it can change without growing. */
   readonly allowedBytes: number
 }
 
@@ -42,7 +42,7 @@ interface Limited {
 
 /**
  * Computes and caches a database's {@link SizeLimit}. A database that exceeds its limit is measured again before each write.
- * Any change of settings clears the cache, because the database may have grown while its limit was briefly removed.
+ * Any change of settings clears the cache, even if the limit looks the same. The limit may have been removed and set again while the database grew.
  */
 export class SizeWatch {
   #known: { readonly limit: SizeLimit; readonly basis: unknown } | undefined
@@ -70,9 +70,9 @@ export const limitEach = <T extends Limited>(statements: readonly T[], limit: Si
   limit === undefined ? statements : statements.map((one) => withCeiling(one, ceilingOf([one], limit)))
 
 /**
- * Adds a size check after the last write of a transaction. If the transaction uses a temporary table, every write from there on is checked.
- * Temporary tables are dropped before the end, so a final check alone would not count them.
- * @param eachFrom the index from which every write is checked in any case, so that the error names the statement that exceeded the limit
+ * Adds a size check after the last write of a transaction. Once the transaction uses a temporary table, each further write gets a size check.
+ * A single check at the end would miss temporary tables, because they have been dropped by then.
+ * @param eachFrom a statement index. Every write at or after this index gets its own size check, so that an error can name the exact write
  */
 export const limitTogether = <T extends Limited>(
   statements: readonly T[],
@@ -86,7 +86,7 @@ export const limitTogether = <T extends Limited>(
   return statements.map((one, at) => (at >= from && mayGrow(one) ? withCeiling(one, ceilingBytes) : one))
 }
 
-/** For a group of several callers' writes, keeps only the strictest size check, and moves that check to the last statement. */
+/** Merges the size checks of writes that commit as a group. Only the last statement is checked, against the lowest ceiling in the group. */
 export const limitGroup = <T extends Limited>(statements: readonly T[]): readonly T[] => {
   const ceilings = statements.flatMap(({ ceilingBytes }) => ceilingBytes ?? [])
   if (ceilings.length === 0) return statements
@@ -128,7 +128,7 @@ const mayGrow = ({ plan }: Limited): boolean => !isRead(plan) && plan.verb !== '
 
 const deletes = ({ plan }: Limited): boolean => plan.verb === 'DELETE' || plan.verb.startsWith('DROP')
 
-/** Returns the maximum database size after these statements. An oversized database refuses inserts, but accepts updates that do not grow it. */
+/** Returns the size that these statements must not exceed. If the database is over its limit, inserts fail, but updates and deletes can pass. */
 const ceilingOf = (statements: readonly Limited[], { limitBytes, allowedBytes }: SizeLimit): number | undefined => {
   const writes = statements.filter(mayGrow)
   if (writes.length === 0) return undefined

@@ -4,12 +4,12 @@ import type { StatementPlan } from '@dbcluster/sql'
 import { CLEAR_NOTES, countNoter, NOTES, TEMPORARY } from './counts.js'
 
 /*
- * Outside a transaction, rqlite continues after a failed write, and later SQL cannot see the failure. So each write records its outcome
- * in a temporary table. These outcomes go into the proof, a checksum that replicas compare.
- * If a write fails on only some replicas, their proofs therefore differ from the others.
+ * This module lets replicas detect a write that failed on only some of them.
+ * Outside a transaction, rqlite continues after a failed write, and later SQL cannot see the failure.
+ * So extra SQL saves each write's outcome in a temporary table. The outcomes then go into the proof, a checksum that replicas compare.
  */
 
-/** The SQL prefix that records a write's success as a number in an unused SQLite setting. Writing to a table instead would overwrite `changes()`. */
+/** The PRAGMA that marks a write as successful, by storing a number in an unused setting. Unlike an INSERT, it leaves `changes()` intact. */
 const MARK = 'PRAGMA temp.journal_size_limit='
 const READ_MARK = "(SELECT journal_size_limit FROM temp.pragma_journal_size_limit('temp'))"
 
@@ -20,7 +20,7 @@ const NO_CHANGES = `DELETE FROM ${NOTES} WHERE 0`
 export class WriteFailures {
   /** The first statement of the request. */
   readonly start: RqliteStatement = { sql: [...CLEAR_NOTES.map(({ sql }) => sql), NO_CHANGES].join(';') }
-  /** The base of the numbers that mark success: the write at index i stores base + i. The base is random, so marks of older requests do not match. */
+  /** The write at index i marks its success by storing `#firstMark + i`. The value is random, so that a mark left by an older request cannot match. */
   readonly #firstMark = randomInt(1, 2 ** 40)
   readonly #note: ReturnType<typeof countNoter>
   readonly #count: number
@@ -42,13 +42,13 @@ export class WriteFailures {
 
   /**
    * Appends a PRAGMA to the SQL of a write. The PRAGMA runs only if the write succeeds, and records that success.
-   * If the request returns rows, a harmless write is also prepended. Without that write, rqlite might run only the last statement of the text.
+   * If `returnsRows` is set, also prepends a dummy write. Otherwise rqlite might treat the SQL as a query, and run only its last statement.
    */
   marked(at: number, sql: string, returnsRows: boolean): string {
     return `${returnsRows ? `${TEMPORARY.sql};` : ''}${sql};${MARK}${this.#firstMark + at}`
   }
 
-  /** Returns SQL that resets `changes()` before a write that rqlite runs as a query. For such a write, `changes() > 0` is the only sign of success. */
+  /** Returns SQL that resets `changes()`. Send it before a write that rqlite runs as a query, because only `changes() > 0` shows its success. */
   beforeQuery(at: number): readonly string[] {
     return at > this.#note.lastUse ? [NO_CHANGES] : []
   }

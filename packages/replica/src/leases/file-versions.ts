@@ -3,7 +3,7 @@ import type { Proof } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../components.js'
 import type { RunningReplica } from './running-replica.js'
 
-/** File versions are computed modulo this number, because the lease that a leader sends to a follower has 31 bits for the version. */
+/** The number of possible file versions. A version must fit into 31 bits of the leader's lease message. */
 const VERSIONS = 2 ** 31
 
 /** Identifies the content of a running replica's SQLite file by two numbers: the data version, and the checksum of all writes (the proof). */
@@ -17,7 +17,7 @@ export class FileVersions {
   }
 
   /**
-   * Returns the sum of the file's data version (`entries/data-version.ts`) and its checksum of writes. Leader and follower compare it for a lease.
+   * Returns the file's version: the data version plus the checksum of writes. A follower needs the same version as the leader to get a read lease.
    * @returns undefined if the file cannot be read now
    */
   of(replica: RunningReplica, file: DatabaseFile): number | undefined {
@@ -30,8 +30,8 @@ export class FileVersions {
   }
 
   /**
-   * Whether the file has all writes up to some point, with none skipped. Returns false if the file's checksum of writes is unreadable.
-   * Returns true if the file cannot be opened at all, so that the caller's own read fails and reports the cause.
+   * Whether the file shows a real past state of the database: it may lag, but has skipped no write. An unreadable checksum of writes gives false.
+   * A file that cannot be opened gives true, so that the caller tries to read it and gets the actual error.
    */
   isPastState(replica: RunningReplica, file: DatabaseFile): boolean {
     let version: number | undefined

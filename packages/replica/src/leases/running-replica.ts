@@ -10,7 +10,6 @@ const POLL_LIMIT_MS = 2_000
 const CATCH_UP_LIMIT_MS = 2_000
 /** The time limit of a read through Raft. After a timeout, the next caller starts a new read. */
 const BARRIER_LIMIT_MS = 10_000
-/** How long a status report of rqlited counts as recent. */
 const RECENT_MS = 100
 
 /** A Raft status report from rqlited. */
@@ -28,7 +27,7 @@ export class RunningReplica {
   #fileRenewedMs = 0
   #view: View | undefined
   #polling: Promise<View> | undefined
-  /** The latest read that {@link readBarrier} sent. It may miss newer writes, so later callers wait for `#nextBarrier` instead. */
+  /** The latest read through Raft. New callers of {@link readBarrier} cannot share this read, because it may predate writes that they must see. */
   #barrier: Promise<unknown> | undefined
   #nextBarrier: Promise<void> | undefined
   #hasCaughtUp = false
@@ -65,7 +64,7 @@ export class RunningReplica {
     return this.#hasCaughtUp
   }
 
-  /** The Raft id of the last known leader. A stale id is harmless: the wrong node refuses the request, and the caller then calls {@link forget}. */
+  /** Returns the last known leader's Raft id. If the id is outdated, that node refuses the request, and the caller must call {@link forget}. */
   async leaderId(deadline: Deadline): Promise<string | undefined> {
     return this.#view?.raft.leaderId ?? (await this.viewNow(deadline))?.raft.leaderId
   }
@@ -86,8 +85,8 @@ export class RunningReplica {
   }
 
   /**
-   * Returns the file for lookups that prepare a write, such as reading the schema. A write with an unknown outcome can change the file
-   * at any time. This method therefore calls {@link renewFile}, though at most once per {@link RECENT_MS}.
+   * Returns the file for reads that prepare a write, such as a schema lookup.
+   * Calls {@link renewFile} at most once per {@link RECENT_MS}, in case an earlier write with an unknown outcome has changed the file since.
    */
   writerFile(): DatabaseFile {
     const nowMs = monotonicMs()
@@ -96,7 +95,7 @@ export class RunningReplica {
     return this.renewFile()
   }
 
-  /** Returns a Raft status up to {@link RECENT_MS} old. The voter list in it may lag further. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  /** Returns a Raft status that is at most {@link RECENT_MS} old. Its list of voters may be older. @throws DbClusterError `DATABASE_UNAVAILABLE` */
   async recentRaft(): Promise<RaftView> {
     return (await this.#recentView()).raft
   }
@@ -114,7 +113,7 @@ export class RunningReplica {
     return raft
   }
 
-  /** Returns a lease for `strong` reads that arrived before this call. @throws DbClusterError `TIMEOUT`, or any error of {@link readBarrier} */
+  /** Returns a `strong` lease, valid only for reads that are already waiting. @throws DbClusterError `TIMEOUT`, or any error of {@link readBarrier} */
   async provenLease(deadline: Deadline): Promise<ReadLease> {
     const untilMs = monotonicMs()
     await deadline.wait(this.readBarrier())
@@ -131,7 +130,7 @@ export class RunningReplica {
     })
   }
 
-  /** Makes the reader check the file again, by giving `file` a new object identity. Call this after a possible commit or Raft snapshot. */
+  /** Replaces `file` with a new object, which tells the reader that the file may have changed. Call this after a possible commit or Raft snapshot. */
   renewFile(): DatabaseFile {
     this.#file = { ...this.#file }
     return this.#file
@@ -148,8 +147,8 @@ export class RunningReplica {
   }
 
   /**
-   * Proves that this replica leads and has applied every acknowledged write, by sending a read through Raft. Concurrent callers share
-   * one read, but never a read that began before their call.
+   * Sends a read through Raft, to prove that this replica is the leader and has applied every acknowledged write.
+   * Callers that arrive while such a read is running wait for the next read, and share it.
    * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, or any other error of the read
    */
   async readBarrier(): Promise<void> {
@@ -222,7 +221,7 @@ export class RunningReplica {
   /** Turns the timeout of a request to rqlited into `DATABASE_UNAVAILABLE`, because the caller still has time to try another replica. */
   #unavailable(thrown: unknown): DbClusterError {
     const error = toDbClusterError(thrown)
-    // Treat `INTERNAL` like a timeout, because an rqlited that has just started responds before it has any state to report.
+    // Treat `INTERNAL` like a timeout. It occurs when rqlited has just started and has no status to report yet.
     if (error.code !== 'TIMEOUT' && error.code !== 'INTERNAL') return error
     return new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${this.#name} on this node does not answer`, {
       hint: 'it may be starting or overloaded; the other replicas are tried meanwhile',

@@ -11,8 +11,8 @@ export interface SleepingLease extends ReadLease {
 }
 
 /**
- * Gets a lease on the file of a sleeping database, without waking the database. A majority of the replicas must confirm that it is asleep.
- * That confirmation proves that the file is up to date. Reads with the consistency `none` do not need it.
+ * Gets a lease on the file of a sleeping database, without waking the database.
+ * Unless the consistency is `none`, a majority of the replicas must confirm that the database is asleep. This proves that the file is up to date.
  * @returns undefined if the database is awake or waking, if the local replica had not applied its whole log, or if no majority confirms
  */
 export const sleepingLease = async (
@@ -23,7 +23,7 @@ export const sleepingLease = async (
   const { coordinator } = components
   const untilMs = monotonicMs() + LEASE_MS
   const known = coordinator.ownReplica(name).stopped
-  // If the replica is still stopping, `proveAsleep` waits until it has stopped.
+  // `known` is undefined while the replica is still stopping. Then even a `none` read calls `proveAsleep`, which waits for the stop.
   const proven =
     consistency === 'none' && known !== undefined
       ? known

@@ -49,7 +49,7 @@ export const TOP_SORTS = {
 
 export type TopSort = keyof typeof TOP_SORTS
 
-/** Reads the counters of the databases with the most requests. If not all databases fit on one page, it also reads a page of awake databases. */
+/** Reads the usage counters for one page of the busiest databases. If there are more databases, adds one page of the busiest awake ones. */
 export const takeSample = async (ask: AskNetwork, filters: DatabasePageRequest): Promise<Sample> => {
   const request = { op: 'databases', sort: 'requests', limit: LIMITS.databasesPerPage, ...filters } as const
   const { databases, total, silent_nodes } = await ask<'databases'>(request)
@@ -62,7 +62,7 @@ export const takeSample = async (ask: AskNetwork, filters: DatabasePageRequest):
 /** Computes the rates per second between two samples. A database gets rates of 0 if its counters cannot be compared. */
 export const ratesBetween = (before: Sample, after: Sample): Rates => {
   const seconds = (after.atMs - before.atMs) / 1_000
-  // The samples are not comparable if a node responded only for `after`. All of that node's past activity would seem to fall into this interval.
+  // Do not compare the samples if a node is missing from `before` but present in `after`. All its past activity would be counted as new.
   const isComparable = before.silentNodes.every((peerId) => after.silentNodes.includes(peerId))
   const databases = [...after.databases].map(([name, now]): DatabaseRates => {
     const earlier = before.databases.get(name)

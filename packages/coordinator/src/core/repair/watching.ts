@@ -25,7 +25,7 @@ import { abandonRepair, cancel, hasJoined, instruct, seekNewcomer } from './repl
 
 /** The interval between polls of Raft while the members of the cluster change. */
 const BUSY_POLL_MS = 150
-/** The poll interval until a starting rqlited first responds. The start can be slow if rqlited tries outdated addresses of other replicas. */
+/** The interval between polls while rqlited starts. It may not respond for a while if it tries outdated addresses of other replicas. */
 const START_POLL_MS = 500
 /** The timeout for a poll of Raft, and for the removal of a voter. */
 const ANSWER_MS = 15_000
@@ -35,9 +35,9 @@ const UNAVAILABLE_MS = 10_000
 const ABSENT_MS = 1_000
 /** How long to wait for a starting replica to reappear among Raft's voters. rqlited tries to join for this long (see `joinLimitMs`). */
 const STARTING_MS = 12_000
-/** The pause between a node's attempts to remove its own replica, the Raft leader. An attempt is refused while queries are running. */
+/** How long the leader's node waits before it tries again to remove its own replica. The removal is refused while queries are running. */
 const HANDOVER_PAUSE_MS = 1_000
-/** How long a draining node waits for queries and transactions to finish before it removes its own replica, the Raft leader. */
+/** How long a node that is being drained waits for queries and transactions to finish. It then removes its leader replica anyway. */
 const HANDOVER_MS = 60_000
 
 /** Polls the Raft state of the local rqlited periodically, while the replica is awake. */
@@ -53,8 +53,8 @@ export const pollRaft = (pass: ReconcileContext): boolean => {
   // Do not poll while the database falls asleep. A poll can add an entry to the Raft log, and replicas that have stopped would miss that entry.
   const fallsAsleep = phase === 'stopping' || closing !== undefined
   if (process === 'down' || fallsAsleep || !pass.isDue(watch.pollAtMs)) return false
-  // While a new replica joins, the leader confirms each poll with a read through Raft. Other replicas skip that read, because it fails
-  // if the cluster has no leader. The whole poll would then fail instead of reporting that the leader is missing.
+  // While a new replica joins, the leader adds a read through Raft to each poll, to confirm that the list of voters is committed.
+  // Followers never add that read here. Without a leader it would fail the poll, and they would not learn that the leader is missing.
   poll(pass, watch.repair?.phase === 'joining' && watch.leads === true)
   return true
 }
@@ -64,7 +64,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const { record, context, saved, nowMs } = pass
   const isBusy = pass.replica.watch.repair !== undefined
   const isComingUp = view === undefined && pass.replica.process === 'starting'
-  // Poll more often while there are too many voters. If the leader removes itself, this node may take over and must publish the new placement.
+  // With too many voters, the leader may remove itself. Poll more often then, so that this node soon notices if it must publish the new placement.
   const mayLeadSoon = record !== undefined && pass.placed.length > wantedReplicas(record)
   const pauseMs = Math.min(
     context.config.repairLookMs,
@@ -75,14 +75,14 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   pass.watch({ pollAtMs: isBusy ? nowMs + BUSY_POLL_MS : nextMs, leads: view?.isLeader === true })
   pass.watch({ isPolling: false, awaitsSlot: false, ...(view && { dataBytes: view.dataBytes }) })
   if (record === undefined || view === undefined) return
-  // Clear `takesName`, the flag for a pending rename of the replica's directory. The rename precedes rqlited's start, so it is done by now.
-  // Do not wait for the replica to be ready, because that may require a majority of the replicas to be up.
+  // rqlited has responded, so any pending rename of its directory (`takesName`) is done: the rename happens before rqlited starts.
+  // Clear the flag now, before the readiness check below. The replica may not become ready until a majority of the replicas is up.
   pass.become({ takesName: false })
   // Stop if an operator has recovered the database from another replica. This replica's list of voters is then obsolete.
   if ((saved.recovery ?? 0) < (record.placement?.recovery ?? 0)) return
   noteLeader(pass, view)
-  // Wait until rqlited is ready before publishing a placement. Until then, `saved.recovery` (the cluster's number of recoveries) may be wrong.
-  // A placement with the wrong count would make this replica look obsolete.
+  // Publish no placement until rqlited is ready. A placement includes `saved.recovery`, the number of recoveries, which may be wrong until then.
+  // Publishing a wrong number would make this replica look obsolete.
   if (pass.replica.process !== 'ready') return
   confirmPlacement(pass, view)
   if (isFleetingAbsence(pass, view)) return pass.watch({ pollAtMs: nowMs + BUSY_POLL_MS })
@@ -176,8 +176,8 @@ const isFleetingAbsence = (pass: ReconcileContext, view: RaftSeen): boolean => {
 }
 
 /**
- * Whether this node may change the cluster's members. Usually only the leader's node may, but an rqlited can keep leading after its node dies.
- * In that case, the live node with the lowest peer id sends the changes to the orphaned leader. The first change removes that leader.
+ * Whether this node may change the cluster's members. Normally only the leader's node may do so.
+ * If that node is dead but its rqlited still leads, the live node with the lowest peer id acts instead. Its first change removes the leader.
  */
 const mayAct = ({ context }: ReconcileContext, view: RaftSeen, voters: readonly VoterStanding[]): boolean => {
   if (view.isLeader) return true
@@ -186,7 +186,7 @@ const mayAct = ({ context }: ReconcileContext, view: RaftSeen, voters: readonly 
 }
 
 /**
- * Builds a placement from Raft's voters. Raft's last log index serves as the placement's version (`epoch`): every change of voters raises it.
+ * Builds a placement from Raft's voters. The placement's `epoch` is Raft's last log index, because that index grows with every change of voters.
  * @returns undefined if the placement has not changed, or if this node does not know the address of a voter
  */
 const newPlacement = (
@@ -230,8 +230,8 @@ const nextAction = (pass: ReconcileContext, facts: RepairFacts): (() => void) | 
 }
 
 /**
- * Removes a voter. While the leader removes itself, the node holds new queries back. Otherwise open transactions would break, and writes
- * would have an unknown outcome.
+ * Removes a voter. If the voter is this node's own replica (the leader), the node waits for running queries and holds new ones back.
+ * Removing a busy leader would break open transactions, and leave writes with an unknown outcome.
  */
 const remove = (
   pass: ReconcileContext,

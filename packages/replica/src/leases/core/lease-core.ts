@@ -25,7 +25,7 @@ export class LeaseCore {
   readonly #config: LeaseConfig
   readonly #holder: Holder
   readonly #giver: Giver
-  /** Messages that this node has sent to itself. A node requests a lease from a database's voters, and is itself one of those voters. */
+  /** Messages that this node has sent to itself. They occur because a lease request goes to all voters of a database, including this node. */
   readonly #local: Message[] = []
   readonly #effects: Effect[] = []
 

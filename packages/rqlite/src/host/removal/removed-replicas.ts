@@ -37,7 +37,7 @@ export interface RemovedReplica {
 /** Finds the replicas in a node's quarantine whose databases were deleted or replaced. */
 export class RemovedReplicas {
   readonly #dataDir: string
-  /** The replica in each quarantine directory, or undefined if the directory has no {@link RemovedReplica}. Cached, because the files never change. */
+  /** Caches the result of `lookInto` for each quarantine directory. The results stay valid, because quarantined files never change. */
   #known = new Map<string, RemovedReplica | undefined>()
 
   constructor(dataDir: string) {
@@ -101,7 +101,7 @@ const positionOf = async (directory: string, appliedIndex: number | undefined): 
   const recovery = await recoveryOnDisk(directory)
   const index = appliedIndex ?? (await readStopRecord(directory))?.lastIndex
   if (index !== undefined) return { recovery, index }
-  // If the write-ahead log is empty, the SQLite file equals the snapshot. rqlited empties the write-ahead log at each snapshot and each start.
+  // rqlited empties the write-ahead log at each snapshot and each start. So an empty one means that the file is at the snapshot's index.
   if ((await sizeOf(wal)) === 0) return { recovery, index: await snapshotIndexByName(directory) }
   return { recovery, index: await raftLogEnd(directory), estimated: true }
 }

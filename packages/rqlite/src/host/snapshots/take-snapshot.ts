@@ -29,9 +29,9 @@ export interface SnapshotOf {
 }
 
 /**
- * Takes a snapshot, and flushes it to disk. Until the flush ends, an earlier snapshot is kept as a fallback (`wayBack`) if the disk has room.
- * After a failed or interrupted snapshot, the next snapshot copies the whole database, because an incremental one could miss changes.
- * A marker file records each unfinished snapshot, so this rule also applies after a restart.
+ * Takes a snapshot, and syncs it to disk. If the disk has room, an earlier snapshot (`wayBack`) is kept as a fallback until the sync ends.
+ * If the previous snapshot failed or was interrupted, this one copies the whole database, because an incremental snapshot could miss changes.
+ * An unfinished snapshot leaves a marker file behind, so it is detected even after a restart.
  * @throws Error if rqlited took no snapshot, or if the snapshot could not be verified
  */
 export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
@@ -47,7 +47,7 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
     const timeoutMs = SNAPSHOT_LIMIT_MS + Math.floor(((await bytesOf(database)) + (await bytesOf(wal))) / BYTES_PER_MS)
     await client.snapshot({ timeoutMs, trailingEntries })
   }
-  // With rqlite 10, skip the fallback copy and the marker file. That version uses a different snapshot format, and makes and syncs snapshots itself.
+  // rqlite 10 needs neither the fallback snapshot nor the marker file below. It has another snapshot format, and makes and syncs snapshots itself.
   if (!capabilities.failedSnapshotLeavesHole)
     return request(wanted, of.isWhole === true)
       .then(() => syncSnapshots(directory))
@@ -58,13 +58,13 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   await writeFile(snapshotOpen, '', { mode: 0o600 })
   await withSync(directory, wayBack, async () => {
     if (wayBack === undefined) return request(wanted, isWhole)
-    // Keep all log entries after the fallback snapshot, because a recovery replays them. Raft can only be told to keep the last N entries.
-    // No N is safe for a full snapshot, because any number of entries may arrive while it runs. So a full snapshot keeps the whole log.
+    // A recovery needs every log entry since the fallback snapshot, but Raft accepts only a count of recent entries to keep.
+    // That count is unpredictable for a full snapshot, because any number of entries may arrive meanwhile. In that case, keep the whole log.
     await request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
     await requireProof()
   })
   await rm(snapshotOpen, { force: true })
-  // Without a fallback, the snapshot cannot be undone and must be synced in any case. So this check, which may throw, comes after the sync.
+  // Without a fallback snapshot, call `requireProof` only now. An earlier throw would skip the sync, and leave the only snapshot unsynced.
   if (wayBack === undefined) await requireProof()
 }
 

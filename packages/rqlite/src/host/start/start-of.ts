@@ -9,7 +9,7 @@ export const isOfMember = ({ kind }: ReplicaStart): boolean =>
 
 /**
  * Decides how to start a replica, based on the request and on the replica's directory. A replica that is already a cluster member restarts.
- * An interrupted bootstrap or join is repeated. rqlited allows the repetition even if the cluster already lists the replica.
+ * An interrupted bootstrap or join runs again. This is safe even if the first attempt has already added the replica to the cluster.
  * @returns undefined if the replica should have Raft state, but has none
  */
 export const startOf = async (
@@ -18,7 +18,7 @@ export const startOf = async (
 ): Promise<ReplicaStart | undefined> => {
   if (start.kind === 'warm' || (start.kind === 'bootstrap' && decree.seed === undefined)) return start
   const state = await raftStateOf(directory)
-  // A replica that is created from a seed file becomes a member once the file is loaded. From then on, it only needs a restart.
+  // This bootstrap loads a seed file. The state `member` means that an earlier start has already loaded the file, so a restart is enough.
   if (start.kind === 'bootstrap') return state === 'member' ? { kind: 'restart' } : start
   // Restart if the replica is already a member. An earlier join may have succeeded without the node noticing.
   if (start.kind === 'join') return state === 'member' ? { kind: 'restart' } : start
@@ -29,7 +29,7 @@ export const startOf = async (
   return { kind: 'join', addresses: membersOf(start, assignment.raftId, first) }
 }
 
-/** Returns the addresses to contact when a join is retried. Uses the database's first replica if it is still a voter, and otherwise the other voters. */
+/** Returns the addresses for retrying a join: the address of `first`, or the other voters' addresses if `first` is no longer a voter. */
 const membersOf = (start: ReplicaStart, own: string, first: ReplicaAssignment): readonly string[] => {
   const voters = (start.kind === 'restart' ? start.voters : undefined) ?? []
   const present = voters.find(({ id }) => id === first.raftId)

@@ -6,8 +6,8 @@ const SLOT_LIMIT_MS = 3_000
 const ON_ITS_WAY: ReadonlySet<ReplicaPhase> = new Set(['launching', 'starting'])
 
 /**
- * Resolves when the costly part of a start is over: rqlited answers, fails, or times out. It does not wait until the replica is
- * ready, because readiness depends on other replicas, which may themselves be waiting in a start queue.
+ * Waits until a starting rqlited answers, fails, or times out. The costly part of the start is then over.
+ * Waiting for full readiness could block the start queue: readiness needs other replicas, and they may still be queued themselves.
  */
 export const whenUp = (process: ReplicaProcess): Promise<void> =>
   new Promise((resolve) => {
