@@ -32,7 +32,7 @@ export const listJobs = async (
 ): Promise<JobList> => {
   const { principal, hops } = context
   const { job, state, limit = LIMITS.jobsListedDefault } = operation
-  // Listing needs the `admin` scope, because it reveals job ids. Anyone with a job's id and any credential for its database can cancel the job.
+  // Listing needs the `admin` scope, because it reveals job ids. With a job's id, any user of the same database can cancel that job.
   if (job === undefined) authorize(principal, 'admin')
   const members = hops > 0 ? [] : (coordinator.roster?.members ?? [])
   const others = members.map(({ peerId }) => peerId).filter((peerId) => peerId !== network.peerId)

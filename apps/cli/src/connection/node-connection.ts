@@ -5,7 +5,7 @@ import { ownerOf } from '../dev/leftovers.js'
 import { type NodeAccess, notRunning, readNodeAccess } from './data-directory.js'
 
 const CONNECT_MS = 10_000
-/** The connect timeout if the node seems to be stopped. Connecting is still worth a try, because a container may hide the node's process. */
+/** The connect timeout if the node's process was not found. The node may still be running, for example in a container. */
 const CONNECT_TO_STOPPED_MS = 2_000
 
 /** A connection to a local node, together with the node's addresses and credentials. */

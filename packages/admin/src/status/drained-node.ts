@@ -1,4 +1,4 @@
-/** Decides which quarantined data a drained node deletes. Once the node has left the network, no request to erase that data could reach it. */
+/** Decides which quarantined data a drained node deletes before it leaves the network. Later erasures cannot reach data that stays on the node. */
 import type { Coordinator } from '@dbcluster/coordinator'
 import { toldCondition, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, NodeRecord, NodeStatus } from '@dbcluster/protocol'
@@ -27,7 +27,7 @@ export const judge = (
   others: ReadonlySet<string>,
 ): Verdict => {
   if (record === undefined || (generation === undefined && isReplaced !== true)) return 'kept'
-  // A `generation` means that the database was deleted or replaced. If it had other replicas, their nodes keep copies too, so this copy can go.
+  // `generation` is set if the database was deleted or replaced. Delete this copy only if other nodes had replicas, since they keep copies too.
   if (generation !== undefined) return wantedReplicas(record) > 1 ? 'goes' : 'kept'
   if (record.deleted || record.decree.clusterId !== clusterId) return 'goes'
   const isSafe = (peerId: string): boolean =>

@@ -41,7 +41,7 @@ const BACKUP_OPTIONS: OptionNames<BackupOptions> = { ...JOB_OPTIONS, requestId: 
 /** Sends the file of a job. Calls `onLastPart` before it sends the last part. */
 type SendFile = (transfer: string, onLastPart: () => void) => Promise<void>
 
-/** The error codes that mean that contact with a job was lost. With nodes before 0.4.0, only the code distinguishes this from a failed job. */
+/** Error codes for lost contact with a job. Nodes before 0.4.0 do not mark a job's own errors, so the client must decide by the code. */
 const LOST = ['NODE_UNREACHABLE', 'TIMEOUT', 'TRANSFER_NOT_FOUND', 'SHUTTING_DOWN']
 /** Error codes that mean that a node refused a request for the job's status. The job itself continues. */
 const REFUSED = ['UNAUTHENTICATED', 'RATE_LIMITED', 'CONCURRENCY_LIMITED', 'OVERLOADED']
@@ -91,7 +91,7 @@ export const runJob = async (
   } catch (error) {
     const ended = end()
     const { code, details } = error as DbClusterError
-    // Wait until the node has the cancellation, because the calling program may exit right after this call.
+    // Wait until the node has received the cancellation, because the application may exit as soon as `runJob` rejects.
     if (signal?.aborted) await ended
     const isUnmarkedFailure = job === undefined && !LOST.includes(code) && !REFUSED.includes(code)
     if (!mayComplete || isJobFailure({ details }) || isUnmarkedFailure) throw error
@@ -103,9 +103,9 @@ export const runJob = async (
 }
 
 /**
- * Starts a job with an id, so that retries are safe. If an older server rejects an id that this function generated, retries without an id.
- *
- * `signal` cannot abort a request in flight, because cancelling the job requires the response. The response arrives within a second.
+ * Starts a job. The job gets an id, so that a repeated request cannot start a second job.
+ * Older servers reject job ids. The request is then sent again without the id, unless the caller chose the id.
+ * `signal` is checked only before sending, because a job cannot be cancelled until the response has arrived. That takes at most a second.
  */
 export const beginJob = async (
   ask: AskNodes,
@@ -143,12 +143,12 @@ const lookUp = async (
 ): Promise<OperationResults[JobKind] | undefined> => {
   const list = await ask<'jobs'>({ op: 'jobs', job }).catch(() => undefined)
   const known = decisiveJob(list?.jobs ?? [])
-  // Detect whether this client cancelled the job itself, after the error `last`. If so, `last` is more useful to throw than `CANCELLED`.
+  // `runJob` cancels the job when a request fails. In that case, report the request's error (`last`) instead of the resulting `CANCELLED`.
   const isOwnEnd =
     known?.error?.code === 'CANCELLED' &&
     last instanceof Error &&
     (last as DbClusterError).code !== 'TRANSFER_NOT_FOUND'
-  // Treat the status as unknown if the failure may belong to another attempt of this job. Our attempt could still run on an unreachable node.
+  // A job id can have several attempts. If the failed attempt may not be ours, the status is unknown: ours could be running on an unreachable node.
   if (known?.error !== undefined && list?.unreachable.length !== 0 && known.status.transfer !== transfer)
     return undefined
   if (known?.error !== undefined) throw isOwnEnd ? last : fromErrorBody(known.error)

@@ -33,7 +33,7 @@ export type InstallComponents = UnreservedComponents &
   JobListComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
 
-/** If an app may still create this many databases, the quota check skips counting its running jobs. No app can run this many jobs at once. */
+/** A number of databases that an app's running jobs can never reach. If this much of the app's quota is free, its jobs need not be counted. */
 const AMPLE_QUOTA = 2_500
 
 /**
@@ -66,7 +66,7 @@ export class Install {
 
   /**
    * Checks the app's database quota and starts the job. There is no `await` between the two steps, so no other job can use up the quota.
-   * @param fromNetwork the network that made the backup, if the target is restored from its own backup
+   * @param fromNetwork the id of the network that made the backup. Set it only when restoring a database under its original name
    */
   start(source: Source, start: StartJob, fromNetwork?: string): Promise<TransferStatus> {
     this.#plan()
@@ -101,8 +101,8 @@ export class Install {
   }
 
   /**
-   * Plans the install again, now that the file's size and settings are known, and asks the network to create the database.
-   * @param intend a callback that saves messages about the remaining steps. The user sees them if this node stops after creating the database
+   * Asks the network to create the database from the fetched file. First repeats the planning, because the file's size and settings are now known.
+   * @param intend the callback that saves a list of the steps that follow the creation. The user sees that list if the job is interrupted
    * @returns messages for the user about steps that failed after the creation
    */
   async #install(
@@ -141,18 +141,18 @@ export class Install {
       onBegun?.()
       return [...(await this.#reindex(computedIndexes)), ...(await this.#set(later))]
     }
-    // If the node archives writes in the backup store, the installed file also becomes the database's first backup image.
+    // Create the database. If the history is enabled, also store the file as the first backup, on which later writes can be replayed.
     return backups?.withFirstImage({ database: this.#name, seed, file }, make) ?? make()
   }
 
-  /** Returns the setting that marks the new database as a copy of its source, if it is one. An erasure uses these marks to list the copies. */
+  /** Returns the `COPY_OF` setting if the new database is a copy of another one. An erasure uses this setting to list a database's copies. */
   #copyOfSetting(): SettingValues {
     const { source, target } = this.#request
     const isCopy = source !== undefined && source !== target
     return isCopy ? { [COPY_OF]: source } : {}
   }
 
-  /** Refuses a target name that is reserved for a pending restore, unless this install restores the target from its own backup. */
+  /** Throws if the target database is waiting to be restored from a backup. The restore itself (`source === target`) is allowed. */
   async #checkUnreserved(): Promise<void> {
     const { source, target } = this.#request
     if (source !== target) await checkUnreserved(this.#node, this.#context, target)
@@ -175,7 +175,7 @@ export class Install {
     })
   }
 
-  /** Plans the install of the fetched file. A file above the size limit is checked again without its idempotency keys, which do not count. */
+  /** Plans the install of the fetched file. Stored idempotency keys do not count toward the size limit, so a file that is too large is remeasured. */
   async #planFile(
     source: Fetched & { readonly file: string; readonly usedBytes: number },
     jobs: readonly JobInfo[],
@@ -190,7 +190,7 @@ export class Install {
     }
   }
 
-  /** Lists the jobs on all nodes that get the app's database quota before job `id`. A job has priority if it is older or already replicating. */
+  /** Lists the app's jobs that have priority over job `id` for the database quota: older jobs, and jobs that are already replicating. */
   async #jobsAhead(id: string): Promise<readonly JobInfo[]> {
     const { coordinator } = this.#node
     const { limit, used } = quotaOf(this.#node, this.#name, [])
@@ -203,9 +203,9 @@ export class Install {
   }
 
   /**
-   * Rebuilds the indexes on computed values. The SQLite that wrote the file may have computed different values than rqlited's SQLite does.
-   * Without the rebuild, rqlited could not change the affected rows.
-   * @returns a message for the user for each index that could not be rebuilt. Such a failure does not fail the import
+   * Rebuilds the indexes on computed values, because the file may come from a SQLite that computes those values differently.
+   * rqlited cannot change a row if the stored index entry differs from the entry that rqlited computes.
+   * @returns a warning for each index that could not be rebuilt. The import still succeeds
    */
   async #reindex(indexes: readonly string[]): Promise<readonly string[]> {
     const record = this.#node.coordinator.database(this.#name)
@@ -251,7 +251,7 @@ const leftUndone = (name: string, indexes: readonly string[], later: SettingValu
   ),
 ]
 
-/** Postpones `hibernation_timeout: 0` (never sleep) until after the creation, because nodes may lack room for an always-awake database. */
+/** Splits settings into those applied at creation and those applied later. "Never sleep" comes later, because the nodes may lack room for it. */
 const splitSettings = (settings: SettingValues): Record<'first' | 'later', SettingValues> => {
   const { hibernation_timeout, ...first } = settings
   return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }

@@ -22,10 +22,10 @@ import {
 } from '@dbcluster/replica'
 import type { JobOrder } from '../work.js'
 
-/** If a follower needs longer than this to catch up, the leader's node does the export. */
+/** How long to wait for the local follower to catch up. After this time, the leader's node does the export instead. */
 const CATCH_UP_MAX_MS = 1_000
 const POLL_MS = 20
-/** The error codes for which a follower's failed export is not retried on the leader's node. The export would fail there too. */
+/** The error codes that make a failed export on a follower final. A retry on the leader's node would fail in the same way. */
 const CERTAIN: ReadonlySet<string> = new Set(['CANCELLED', 'CONCURRENCY_LIMITED', 'TABLE_NOT_FOUND'])
 
 interface Components extends CopyComponents, Pick<AdminComponents, 'limits' | 'network' | 'planner'> {
@@ -97,7 +97,7 @@ const beginExport = (
   const { copies, gates } = node
   return start(async ({ directory, signal, report }) => {
     const [copy, to] = [join(directory, 'copy.sqlite'), join(directory, `export.${format}`)]
-    // Count the copy as a running request, so that an awake database does not fall asleep meanwhile. This does not wake a sleeping one.
+    // Keep the database from falling asleep while it is copied. If it is already asleep, `enterAsleep` does not wake it.
     const leave = gates.enterAsleep(name, 'export')
     const copied = await copyWhole(node, name, { to: copy, signal, files: 2, isComplete: true }).finally(leave)
     if (copied === undefined) throw changedMeanwhile(name)
@@ -130,7 +130,7 @@ const exportAtFollower = async (
     return await beginExport(node, name, operation)
   } catch (error) {
     if (CERTAIN.has(toDbClusterError(error).code)) throw error
-    // Throw if the request's deadline has expired. Otherwise only the attempt on the follower has failed, and the leader's node can still export.
+    // The export failed on this follower. Let the leader's node try, unless the request's deadline has expired.
     context.deadline.check()
     return undefined
   }
@@ -153,7 +153,7 @@ const hasCaughtUp = async (
     timeoutMs: CATCH_UP_MAX_MS,
   })
   const { applied } = result as OperationResults['locate']
-  // Compare log indexes only within one Raft cluster. The leader's node may already have a newer database of this name.
+  // Give up unless the leader's log index is from the same Raft cluster as ours. The database may have been replaced meanwhile.
   if (applied === undefined || !hasLineage(record, applied)) return false
   while (performance.now() < untilMs) {
     context.deadline.check()

@@ -13,19 +13,19 @@ export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs'
 }
 
 /**
- * Reads the stored lease period and computes `startsAtMs`, the time by which all leases from before the node's restart have expired.
- * A later call gives a later `startsAtMs`, so call this as soon as the node's previous process has certainly ended.
+ * Reads the stored lease period, and computes how long a restarted node must wait for its old leases to expire (`startsAtMs`).
+ * The wait begins with this call. So call it early, but only after the node's previous process has ended.
  * @param periodMs the time for which one heartbeat response keeps leases valid
  */
 export const openLeaseMemory = async (file: string, periodMs: number, logger: Logger): Promise<LeaseMemory> => {
   const storedMs = await readLongestPeriodMs(file)
-  // Keep the field `confirmed` for a downgrade: release 0.4.0 treats a file without it as damaged.
+  // Write the unused field `confirmed` so that a downgrade works. Release 0.4.0 treats the file as damaged if the field is missing.
   const store = (): Promise<void> =>
     writeJsonFile(file, { longestPeriodMs: periodMs, confirmed: [] }).catch((error: unknown) =>
       logger.warn('Could not store the period of the leases', { file, error: toDbClusterError(error).message }),
     )
   if (storedMs > 0 && storedMs < periodMs) await store()
-  // Create the file only on the first use of leases. A node whose release is too new for its network uses none, and must not change its files.
+  // Create the file at the first lease, not at startup. A dormant node (too new for its network) uses no leases, and must leave its files unchanged.
   const storeConfirmed = (): void => {
     if (storedMs === 0) void store()
   }

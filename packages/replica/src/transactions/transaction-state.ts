@@ -14,7 +14,7 @@ const OUTCOMES: Readonly<Record<Phase, OutcomeResult['outcome']>> = {
   inDoubt: 'unknown',
 }
 
-/** The reasons why a request can find no open transaction, each with its error message and hint. The error names the reason in `details.fate`. */
+/** The message and hint of `TRANSACTION_NOT_FOUND` for each possible cause. The key becomes the error's `details.fate`. */
 const FATES = {
   renamed: [
     'this name of the transaction was used already',
@@ -35,9 +35,12 @@ const FATES = {
 export class TransactionState {
   readonly clusterId: string
   #phase: Phase = 'open'
-  /** The name by which the latest request addressed the transaction. Each response renames it, so a commit sent in two requests leaves two names. */
+  /**
+   * The transaction name that the latest request used. A name is a single-use id: each response gives the client a new one.
+   * If a commit is split into two requests ({@link announcesCommit}), the list has the names from both.
+   */
   #lastNames: readonly string[] = []
-  /** Lets callers wait for the commit. It exists from the commit's start or announcement ({@link announcesCommit}) until the commit's end. */
+  /** A promise that resolves when the pending commit ends. The field is set when a request starts or announces a commit. */
   #commit: { readonly done: Promise<void>; readonly resolve: () => void } | undefined
   #isCommitting = false
 
@@ -45,7 +48,7 @@ export class TransactionState {
     this.clusterId = clusterId
   }
 
-  /** Records that a request has started. `name` is the name by which the request addresses the transaction. */
+  /** Records that a request has started. `name` is the single-use transaction id that the request carries. */
   onRequest(name: string, operation: InteractOperation): void {
     this.#isCommitting = operation.end === 'commit'
     const announced = onlyEnds(operation) ? this.#lastNames : []
@@ -58,7 +61,7 @@ export class TransactionState {
     this.#commit = { done, resolve }
   }
 
-  /** Sets the phase after a request has ended or the transaction has expired. If the transaction expired while idle, `idleName` is its last name. */
+  /** Sets the phase when a request ends or the transaction expires. On expiry, `idleName` is the transaction id that the client would use next. */
   settle(phase: Phase, idleName?: string): void {
     this.#phase = phase
     if (phase === 'open') this.#lastNames = []
@@ -80,7 +83,7 @@ export class TransactionState {
   }
 
   /**
-   * Answers a request that uses an old name of the transaction (each response renames it). A repeated commit or rollback succeeds again.
+   * Answers a request whose single-use transaction id (`name`) is no longer valid. A repeat of a successful commit or rollback succeeds again.
    * @throws DbClusterError `TRANSACTION_NOT_FOUND`; `OUTCOME_UNKNOWN` if a commit has begun and its outcome is not known
    */
   async answerAgain(name: string, operation: InteractOperation, deadline: Deadline): Promise<InteractResult> {
@@ -100,7 +103,7 @@ export class TransactionState {
 export const onlyEnds = ({ statements, end }: InteractOperation): boolean =>
   end !== undefined && statements.length === 0
 
-/** Whether a request signals that the next request will be the commit. `commitInSteps` signals this by `immediate: false` on the last statements. */
+/** Whether a request is the first half of a split commit. `commitInSteps` sends the statements with `immediate: false`, and then the commit. */
 export const announcesCommit = ({ transaction, immediate, end }: InteractOperation): boolean =>
   transaction !== undefined && immediate === false && end === undefined
 

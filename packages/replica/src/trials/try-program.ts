@@ -17,8 +17,8 @@ export const tryProgram = async (rewriter: Rewriter): Promise<readonly Statement
   const { execution, options } = rewriter
   const outcomes = await runTrial(rewriter)
   if (outcomes === undefined || options.atomicity === 'batch' || firstFailure(outcomes) === undefined) return undefined
-  // Report a missing table or column right away, without sending the statement to rqlited. The trial has not shown how long the statement runs.
-  // If it were sent, a concurrent migration could add the table or column, and the statement could then run without a time limit.
+  // Do not send a single write to rqlited if its trial failed on a missing table or column. The write never ran, so its duration is unknown.
+  // A concurrent migration could make the write valid, and rqlited would then run it without a time limit.
   if (options.atomicity === 'single') return outcomes.some(isForOtherSchema) ? outcomes : undefined
   // The transaction failed in the trial. Do not send it to rqlited, because the statements after the failure are untested.
   // Before reporting the failure, read through Raft to confirm that the trial did not use stale data.
@@ -36,8 +36,8 @@ export const tryGuesses = async (rewriter: Rewriter): Promise<readonly CheckedSt
 }
 
 /**
- * Runs the write on a private view, and repeats that after each wrong guess of the rewriter.
- * @returns the outcomes, or undefined if views cannot give a reliable result or the attempts are used up
+ * Runs the write on a private view. If a guess of the rewriter proves wrong, corrects the guess and tries again.
+ * @returns the outcomes. Undefined if a view cannot give a reliable result, or after `ATTEMPTS_MAX` attempts
  */
 const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[] | undefined> => {
   const { execution, options } = rewriter
@@ -52,7 +52,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
       const outcomes = result.outcomes.map((outcome, at) => outcomeOnView(sent[at] as CheckedStatement, outcome))
       if (!learns(rewriter, sent, { outcomes, transaction })) return result.isEstimate ? undefined : outcomes
     } catch (error) {
-      // `SQLITE_BUSY_SNAPSHOT` means that the state that the view was reading is no longer available. Retry with a new view.
+      // Retry with a new view after `SQLITE_BUSY_SNAPSHOT`, which means that the view's snapshot of the database is gone.
       if (toDbClusterError(error).code !== 'SQLITE_BUSY_SNAPSHOT') throw error
     } finally {
       view?.close()
@@ -61,7 +61,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
   return undefined
 }
 
-/** Corrects the rewriter's first wrong guess, and returns whether there was one. Ignores later failures, because that guess may have caused them. */
+/** Returns whether a trial revealed a wrong guess of the rewriter. Corrects only the first such guess, since it may have caused later failures. */
 const learns = (
   rewriter: Rewriter,
   sent: readonly CheckedStatement[],

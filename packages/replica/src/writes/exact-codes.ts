@@ -21,7 +21,7 @@ import { firstFailure, type StatementOutcome } from '../results.js'
  * A primary key and a unique index give the same message, and a trigger's RAISE can give any message.
  */
 
-/** Selects all unique keys, in the order that SQLite checks them, and all triggers with RAISE. Each key is spelled as in an error message. */
+/** The query for all unique keys and all triggers with RAISE. Keys come in the order that SQLite checks them, as `table.column, table.column`. */
 const KEYS_AND_TRIGGERS = {
   sql: `WITH t AS MATERIALIZED (SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0)
     SELECT 'pk', t.name || '.' || c.name, -1 FROM t, pragma_table_info(t.name) AS c
@@ -38,7 +38,7 @@ const UNIQUE = 'UNIQUE constraint failed: '
 /** The constraints of a schema, indexed by their error messages. */
 interface Constraints {
   readonly byMessage: ReadonlyMap<string, ErrorCode>
-  /** For each RAISE whose message is an expression: the string literals in the expression. An error matches a RAISE if it contains every literal. */
+  /** The fixed parts of each computed RAISE message. For example, `'bad id ' || NEW.id` gives `['bad id ']`. A matching error has all parts. */
   readonly raisedParts: readonly (readonly string[])[]
 }
 
@@ -51,7 +51,7 @@ type SchemaTexts = RowsResult['rows']
 /** Whether a statement can change rows. DROP TABLE can, through foreign key actions and the triggers that those actions fire. */
 const changesRows = ({ kind, verb }: StatementPlan): boolean => kind === 'write' || verb === 'DROP TABLE'
 
-/** Reads the schema before a batch runs, if ALTER or DROP follows a write. Afterwards, the constraint that explains a failed write may be gone. */
+/** Reads the schema before a batch that has ALTER or DROP after a write. Such a batch could remove the constraint that made the write fail. */
 export const schemaToKeep = async (
   execution: Execution,
   statements: Program['statements'],
@@ -106,7 +106,7 @@ interface Step {
   readonly error: DbClusterError | undefined
 }
 
-/** Finds the constraints that existed when each write of a batch failed. It replays the batch's DDL on `copy`, the schema before the batch. */
+/** Returns the constraints in force at each failed write of a batch. To find them, it replays the batch's DDL on a copy of the initial schema. */
 const constraintsAtEach = async (
   copy: SchemaSource,
   steps: readonly Step[],
@@ -131,7 +131,7 @@ const codeOf = (message: string, { byMessage, raisedParts }: Constraints): Error
     : undefined
 }
 
-/** Reads the constraints, including any that a rolled-back transaction had defined. @param undone the DDL of that transaction */
+/** Reads the constraints that the schema would have after running `undone`, the DDL statements of a rolled-back transaction. */
 const constraintsAfter = (execution: Execution, undone: readonly StatementPlan[]): Promise<Constraints> => {
   const load = async (): Promise<Constraints> => {
     const source = schemaAtLeader(execution, undone.length > 0)

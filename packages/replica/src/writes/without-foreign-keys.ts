@@ -13,7 +13,7 @@ import type { CommitOptions } from '../local-database.js'
 import type { StatementOutcome } from '../results.js'
 
 const BEGIN_WRITE: RqliteStatement = { sql: 'BEGIN IMMEDIATE' }
-/** A plain BEGIN takes no lock, so it fails only if a transaction is already open. */
+/** Opens a transaction if none is open, and fails otherwise. Unlike `BEGIN_WRITE`, it needs no lock, so it has no other reason to fail. */
 const BEGIN: RqliteStatement = { sql: 'BEGIN' }
 const ROLLBACK: RqliteStatement = { sql: 'ROLLBACK' }
 /** The statements that {@link withForeignKeysOff} puts before those of its caller. */
@@ -47,8 +47,8 @@ export const tryWithoutForeignKeys = async (
   execution: Execution,
   statements: readonly RqliteStatement[],
 ): Promise<readonly RqliteResult[]> => {
-  // Put a BEGIN before each statement. If a failure ends the transaction, rqlite still runs the remaining statements, and without a BEGIN
-  // they would be committed. While the transaction is open, the extra BEGIN fails harmlessly.
+  // Put a BEGIN before each statement, so that nothing is ever committed. A failure can end the transaction, and rqlite would then run
+  // the remaining statements in autocommit mode. While the transaction is still open, each extra BEGIN fails harmlessly.
   const guarded = statements.flatMap((statement) => [BEGIN, statement])
   const [, ...all] = await withForeignKeysOff(execution, [BEGIN_WRITE, ...guarded, ROLLBACK])
   const results = all.filter((_, at) => at % 2 === 1)
@@ -57,11 +57,9 @@ export const tryWithoutForeignKeys = async (
 }
 
 /**
- * Commits a transaction with foreign keys off. Migration tools need this to rebuild a table, because DROP TABLE would otherwise delete
- * the child rows. All statements are sent as one SQL string, so execution stops at the first failure.
- * SQLite does not report which statement failed. To find it, `setClock` stores a different timestamp in the connection before each statement.
- * A rollback does not undo that, so the last stored timestamp identifies the failed statement.
- * @param check a query that comes first, and fails if the transaction must not run
+ * Commits a transaction with foreign keys off. Migration tools need this to rebuild a table, because DROP TABLE would otherwise delete child rows.
+ * All statements are sent as one SQL string, so execution stops at the first failure.
+ * @param check the query to run first. If it fails, none of the statements runs
  * @returns the outcomes up to the first failure
  */
 export const runWithoutForeignKeys = async (
@@ -70,13 +68,13 @@ export const runWithoutForeignKeys = async (
   check = 'SELECT 1',
 ): Promise<readonly StatementOutcome[]> => {
   const nowMs = Date.now()
-  // If a statement already ran in a trial, reuse the timestamp that it had there.
+  // Give each statement a different timestamp. A statement that ran in a trial keeps its timestamp from that trial.
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
   // The SQL string must begin with a write, because rqlite runs only the last statement of a string that begins with a read.
   let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
   const keys = storeKeys(statements)
-  // Reset `last_insert_rowid()`, because its value is stored with the idempotency key and must be equal on all replicas.
-  // Otherwise a replica could store the row id of an earlier request, while a restarted replica would have forgotten that id.
+  // Reset `last_insert_rowid()`, so that all replicas store the same row id with the idempotency key.
+  // The value left by the previous request can differ between replicas, because a restart clears it.
   if (keys.length > 0) text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
   const note = countNoter(statements)
   const positions = statements.map((statement, at): StatementPosition => {
@@ -112,6 +110,8 @@ const outcomesOf = (
   [text, , noted, clock]: readonly RqliteResult[],
 ): readonly StatementOutcome[] => {
   if (text?.error !== undefined) {
+    // Find the failed statement by its timestamp, because SQLite's error does not identify it.
+    // `setClock` stores each statement's timestamp just before the statement runs, and the last stored value survives the rollback.
     const before = statements.slice(0, Math.max(0, clocks.indexOf(Number(clock?.rows[0]?.[0]))))
     return [...before.map(() => ({ result: { rowsAffected: 0, lastInsertId: 0 } })), { error: writeError(text.error) }]
   }
@@ -124,7 +124,7 @@ const outcomesOf = (
   })
 }
 
-/** Returns a SQL expression for `changes()`. The expression fails if the statement changes a different number of rows than in its trial. */
+/** Returns SQL that evaluates `changes()`. If `changed` (the row count from a trial) is given, the SQL raises an error for any other count. */
 const changesOf = (changed: number | undefined): string =>
   changed === undefined
     ? 'changes()'

@@ -61,8 +61,8 @@ const resultOf = ({ last_backup, damaged, failures, gaps }: Checked): string => 
     ...(last_backup === null ? ['NO BACKUP'] : []),
     ...(damaged.length > 0 ? [`${damaged.length} DAMAGED`] : []),
     ...(failures.length > 0 ? ['FAILING'] : []),
-    // Count a gap in the history as a fault only while it is open, that is, until a new backup follows it.
-    // Nobody can repair a closed gap, so counting it would make every check fail until the gap expires.
+    // Report a gap in the history only if no backup has been made since the gap began.
+    // Older gaps cannot be repaired, so reporting them would make this command fail until they expire.
     ...(gaps.some(({ to }) => to === null) ? ['OPEN GAP'] : []),
   ]
   return faults.length === 0 ? 'ok' : faults.join(', ')

@@ -93,14 +93,11 @@ export const checkPeers = async (config: NodeConfig, signal: AbortSignal): Promi
 
 const NO_PEERS: Finding = { status: 'skipped', message: 'discovery.bootstrap_peers names no other node' }
 
-/** How far a test token is backdated. Tokens expire after a minute plus `auth.clock_tolerance`, so only a peer whose clock is behind accepts it. */
+/** The age of the expired token that detects a peer whose clock is behind. It must exceed a token's lifetime: a minute plus the clock tolerance. */
 const BEHIND_MS = 10 * 60_000
 const CENTURY_MS = 100 * 365 * 86_400_000
 
-/**
- * Checks a peer's keys and clock. A node does not report its time, so this sends tokens with different times and sees which ones
- * the node accepts.
- */
+/** Checks a peer's keys and clock. Peers do not report their time, so the clock is tested with tokens dated in the past and in the future. */
 const checkPeer = async (
   peer: string,
   keys: NetworkKeys,

@@ -100,7 +100,7 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
       // Accept a whole API key as well as its id, because an operator who finds a leaked key may have only the key itself.
       const wanted = /^dbc_([A-Za-z0-9]+)_/.exec(id)?.[1] ?? id
       const { key } = await withNetwork({ ...init, ...connection }, async (ask) => {
-        // Check that the key exists, because the nodes accept any id. Otherwise a mistyped id would report success and leave a leaked key valid.
+        // Check that the key exists, because `revokeKey` succeeds for any id. After a typo, the user would wrongly believe that a leaked key is revoked.
         const { keys: known } = configured ? { keys: [] } : await ask({ op: 'listKeys' })
         if (!configured && !known.some((one) => one.id === wanted)) throw unknownKey(wanted)
         return await ask({ op: 'revokeKey', id: wanted })

@@ -8,9 +8,9 @@ import type { Outcome } from './each.js'
 /** The result of one `dbcluster migrate` command. */
 export interface Run {
   readonly outcomes: readonly Outcome[]
-  /** The databases that were skipped because the command stopped early. Either too many databases failed, or `unfinished` gives the reason. */
+  /** The databases that were skipped because the command stopped early. If `unfinished` is not set, the cause was too many failures. */
   readonly notTried: readonly string[]
-  /** Set if the command may have missed databases that were created while it ran. The text tells the user why. */
+  /** A message that explains why newly created databases may still be unmigrated. Absent if there is no such risk. */
   readonly unfinished?: string
 }
 
@@ -55,7 +55,7 @@ export const statementLines = ({ outcomes }: Run, { list }: Migrations): readonl
     ])
 }
 
-/** Lists warnings, applied migrations that are missing from the folder, and failures. Databases with the same message are grouped. */
+/** Lists the warnings, the failures, and any applied migrations that the folder lacks. Databases with the same message are grouped. */
 export const problemLines = ({ outcomes, notTried, unfinished }: Run): readonly string[] => {
   const failed = outcomes.filter(({ error }) => error !== undefined)
   const ahead = outcomes.filter(({ error, missing }) => error === undefined && missing.length > 0)

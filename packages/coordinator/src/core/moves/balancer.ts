@@ -8,9 +8,9 @@ import type { Hosting } from '../replica/reconcile-context.js'
 import type { Moves } from './moves.js'
 import { type BalancingMove, fillOf, nextMove, searchKey } from './next-move.js'
 
-/** The network must be stable for this many checks in a row before the first move, so that a rolling restart causes no moves. */
+/** How many checks in a row must find the network stable before a replica is moved. The delay prevents moves during a rolling restart. */
 const CALM_INTERVALS = 10
-/** How long the result "nothing to move" is cached, in check intervals. The search is then repeated, because it may have skipped a busy database. */
+/** How many check intervals the search result "nothing to move" stays cached. It must expire, because a search skips busy databases. */
 const SEARCH_AGAIN_INTERVALS = 100
 /** The longest pause after moves that failed. */
 const PAUSE_MAX_MS = 3_600_000
@@ -31,8 +31,8 @@ export class Balancer extends Part {
   #epoch: number | undefined
   #move: BalancingMove | undefined
   /**
-   * The cached search result. If set, no move would spread a database over more zones or hosts. `isEven` adds that no move would improve the load.
-   * The result expires at `untilMs`, or when the list of nodes that could receive a replica (`key`) changes.
+   * The cached result of `#search`. It is set if no move can spread a database over more zones or hosts.
+   * `isEven` is true if no move can balance the load either. The cache is valid until `untilMs`, unless the possible target nodes (`key`) change.
    */
   #known: { readonly key: string; readonly untilMs: number; readonly isEven: boolean } | undefined
   readonly #failed = new Set<string>()
@@ -58,7 +58,7 @@ export class Balancer extends Part {
     context.isDue(this.#checkAtMs)
     this.#calmChecks = this.#isCalm() ? this.#calmChecks + 1 : 0
     this.#epoch = context.roster?.epoch
-    // Drop the cached "nothing to move" while the network is unstable. A repair may make a move necessary, by putting two replicas in one zone or host.
+    // Clear the cached search result while the network is unstable. A repair could put two replicas in one zone or host, and one must then move.
     if (this.#calmChecks === 0) this.#known = undefined
     if (this.#calmChecks < CALM_INTERVALS) this.#state = undefined
     else if (this.#state === undefined) this.#state = this.#search() && 'waiting'
@@ -88,7 +88,7 @@ export class Balancer extends Part {
     })
   }
 
-  /** Searches for the next move. The result "nothing to move" is cached in `#known`, because a search may visit all local replicas. */
+  /** Searches for the next move. A search may visit all local replicas, so one that finds nothing is cached in `#known`. */
   #search(): BalancingMove | undefined {
     const { nowMs, config } = this.context
     const key = searchKey(this.context)
@@ -114,7 +114,7 @@ export class Balancer extends Part {
     const pauses = { firstMs: CALM_INTERVALS * config.balanceIntervalMs, maxMs: PAUSE_MAX_MS }
     this.#checkAtMs = nowMs + (hasFailed ? backoffMs(this.#failures, pauses) : config.balanceIntervalMs)
     this.#failures = hasFailed ? this.#failures + 1 : 0
-    // After a failure, do not publish `waiting`, so that other nodes can move replicas while this node pauses.
+    // After a failed move, this node pauses. It must not announce `waiting` meanwhile, because other nodes would wait for it to go first.
     this.#state = hasFailed ? undefined : 'waiting'
     this.#move = undefined
     if (this.#failed.size >= FAILED_MAX) this.#failed.clear()

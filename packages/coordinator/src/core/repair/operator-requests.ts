@@ -9,7 +9,7 @@ import type { RosterChanges } from '../network/roster/roster-changes.js'
 
 /** How long a request may take. */
 const LIMIT_MS = 15_000
-/** How long a network recovery waits for the surviving members to send the next page of their stored votes and promises. */
+/** How long a network recovery waits for more data while it collects the votes and promises of the surviving members. */
 const SURVIVORS_MS = 3_000
 
 interface Components {
@@ -53,7 +53,7 @@ export function* forgetting(
   if (!context.admitted) return context.notAdmitted('forget nodes')
   const untilMs = context.nowMs + LIMIT_MS
   while (context.isMember(peerId)) {
-    // Extend the time limit while the roster change makes progress. The change copies the members' stored votes, and is slow with many databases.
+    // Time out only after `LIMIT_MS` without progress. A roster change can be slow, because it copies the stored votes for every database.
     if (context.nowMs >= Math.max(untilMs, rosterChanges.advancedAtMs + LIMIT_MS))
       return timeout(
         `no majority of the network agreed to forget ${node}`,

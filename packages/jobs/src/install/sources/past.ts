@@ -66,8 +66,8 @@ export const fromPast = async (
       plan.copy.stored?.network,
     )
   }
-  // Send the chosen copy's timestamp, because the other node sees only its own quarantine and might otherwise choose a different copy.
-  // Add 1 ms if our plan has warnings for the user (`notes`). The other node repeats those warnings only if the time is not an exact match.
+  // Request the chosen copy by its timestamp. The other node sees only its own quarantine, so the user's time might select a different copy there.
+  // An exact timestamp produces no warnings. So if our plan has warnings (`notes`), add 1 ms to make the other node report them too.
   const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
   return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
     .result as TransferStatus
@@ -125,12 +125,12 @@ const findPast = async (
   return { ...plan, isPresent: shipped !== undefined && reaches(plan, shipped, operation) }
 }
 
-/** Whether a plan includes all writes up to the end of the log. */
+/** Whether the restored state would contain every write up to `end`, the current end of the Raft log. */
 const reaches = ({ copy, replay, notes }: RestorePlan, end: HistoryPosition, { atMs, before }: Moment): boolean => {
   const { generation, position, image } = copy.info
   if (before !== undefined || generation !== end.generation || position?.recovery !== end.recovery) return false
-  // A backup that ends before the log does may still have all writes, because the later entries may be reads.
-  // Without `atMs`, the plan has a warning in `notes` if the backup lacks writes. So empty `notes` mean that the backup is complete.
+  // With nothing to replay, the backup alone must contain every write. It does if it reaches `end`, or if only reads follow it in the log.
+  // Empty `notes` show the second case: if no time was requested, the planner adds a note when the backup lacks writes.
   if (replay === undefined)
     return position.index >= end.index || (image === true && atMs === undefined && notes.length === 0)
   const { segments, lastIndex } = replay.chain
@@ -150,7 +150,7 @@ const positionOf = (node: PastComponents, { atMs, before }: Moment): HistoryPosi
   return position
 }
 
-/** Returns the generation of an awake database, or else undefined. It asks no other node, so a slow response cannot change what is restored. */
+/** Returns a database's generation if it is awake and available. This uses only local metadata, so that a slow node cannot affect a restore. */
 const servingGeneration = ({ coordinator, network }: PastComponents, name: string): number | undefined => {
   const record = coordinator.database(name)
   if (record === undefined) return undefined
@@ -167,8 +167,8 @@ const createsTable = (record: HistoryRecord): boolean =>
   )
 
 /**
- * Lists the backups that `network` made of a database. The `empty` flag is removed, so that a backup without tables can be restored too.
- * With the flag, the restore would skip that backup, and could bring back an older, deleted database of the same name.
+ * Lists the backups that `network` made of a database, without the `empty` flag that marks a backup with no tables.
+ * A restore skips flagged backups, so it could otherwise bring back an older, deleted database of the same name.
  */
 const ofNetwork = async (
   { backups }: PastComponents,

@@ -7,7 +7,7 @@ import { withForeignKeysOff } from '../../writes/without-foreign-keys.js'
 
 const SCHEMA_SAYS_ROLLBACK = { sql: "SELECT 1 FROM sqlite_schema WHERE sql LIKE '%rollback%' LIMIT 1", params: [] }
 
-/** A harmless write that makes rqlite run all statements of a SQL text. If a text begins with a read, rqlite runs only the last statement. */
+/** A harmless write to put at the start of a SQL string. If the string began with a read, rqlite would run only the last statement. */
 const AS_WRITE = 'CREATE TEMP TABLE IF NOT EXISTS _dbcluster_insert(id INTEGER PRIMARY KEY)'
 
 /**

@@ -20,8 +20,8 @@ interface Next extends Fence {
 }
 
 /**
- * Runs statements of an open transaction that its private view cannot run. If the transaction consists only of reads, the replica's file is used.
- * Otherwise rqlited repeats the earlier writes, runs the new statements, and rolls everything back, at the cost of one Raft log entry.
+ * Runs statements of an open transaction when the private view cannot run them. A transaction with only reads uses the replica's file.
+ * For any other transaction, rqlited repeats the writes so far, runs the new statements, and rolls back. This costs one Raft log entry.
  * @returns the outcomes of the new statements, and whether a failure among them ends the transaction
  * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`, or the error of a failed request to the replica
  */

@@ -18,7 +18,7 @@ const REPLAYS = 'replays'
 const RUNNING_MAX = 2
 const WAITING_MAX = 64
 
-/** A replay aborts when free disk space falls below `FLOORS * roomFloorBytes`. The host stops its replicas only later, at `roomFloorBytes`. */
+/** The free disk space that a replay needs, in multiples of `roomFloorBytes`. On a filling disk, replays thus abort before replicas must stop. */
 const FLOORS = 4
 
 /** The options of {@link Replays}. */
@@ -94,8 +94,8 @@ export class Replays {
       throw new DbClusterError('OVERLOADED', `${WAITING_MAX} replays are waiting on this node`, {
         hint: 'try again when some restores have ended',
       })
-    // Forward `signal` to the queue only until the replay starts. The queue frees the slot of an aborted task at once, but a running
-    // replay must keep its slot until its process and files are gone.
+    // Give the queue a separate signal that can abort only while the replay is waiting. With `signal` itself, an abort would free
+    // the slot of a running replay too early, before the replay's process and files are gone.
     const waiting = new AbortController()
     const giveUp = (): void => waiting.abort(signal.reason)
     signal.addEventListener('abort', giveUp, { once: true })

@@ -25,7 +25,7 @@ export interface Replaced {
   readonly replaced: true
 }
 
-/** The worst `rank` as a backup source. It is for a replica whose state is unknown, or whose file may have missed a write. */
+/** The `rank` with the lowest priority. A replica gets this rank if its state is unknown, or if its file may have missed a write. */
 const LAST_RANK = 15
 
 /** Reads a replica's state just before the replica is removed. Returns undefined unless the whole database was deleted or replaced. */
@@ -41,7 +41,7 @@ export const lastStateOf = async (
   const order = hosted === undefined ? await orderAsleep(directory) : orderAwake(view)
   const own = hosted?.raftId ?? (await readMember(directory))?.raftId
   const at = own === undefined ? -1 : order.indexOf(own)
-  // Record how much of the log the SQLite file contains. The file can lag behind, because rqlited resets it to the last snapshot at startup.
+  // Record the last log index that the SQLite file contains. The log may be ahead, because rqlited resets the file to the last snapshot at startup.
   const applied = view && { appliedIndex: Math.max(view.fsmIndex, view.snapshotIndex) }
   return { generation, rank: at < 0 ? LAST_RANK : at, ...applied, ...(settings && { settings }) }
 }
@@ -52,7 +52,7 @@ const orderAwake = (view: RaftView | undefined): readonly string[] => {
   return [leaderId, ...others.sort()]
 }
 
-/** Ranks sleeping replicas in the order of the voter list. Any order works, because they all have the same data. */
+/** Returns the Raft ids of a sleeping database's voters, for ranking. Their order does not matter, because sleeping replicas have the same data. */
 const orderAsleep = async (directory: string): Promise<readonly string[]> =>
   (await readStopRecord(directory))?.voters.map(({ id }) => id) ?? []
 

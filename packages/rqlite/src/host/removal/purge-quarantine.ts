@@ -1,7 +1,7 @@
 import { isDbClusterError, type Logger } from '@dbcluster/protocol'
 import { purgeQuarantine } from './quarantine.js'
 
-/** The upper bound on the interval between purges. The interval is the retention time, clamped between `LEAST_MS` and this value. */
+/** The longest and the shortest interval between two purges. */
 const LOOK_EVERY_MS = 3_600_000
 const LEAST_MS = 60_000
 

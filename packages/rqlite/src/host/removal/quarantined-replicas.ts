@@ -45,10 +45,7 @@ export class Remains {
     })
   }
 
-  /**
-   * Deletes the quarantined replicas that match both predicates.
-   * @returns the number of deleted replicas
-   */
+  /** Deletes the quarantined replicas that match both predicates. @returns the number of deleted replicas */
   async erase(mayBeErased: (name: string) => boolean, isErased: (remnant: Remnant) => boolean): Promise<number> {
     let count = 0
     for (const { name, directory } of await quarantined(this.#dataDir)) {

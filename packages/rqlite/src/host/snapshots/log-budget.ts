@@ -8,20 +8,20 @@ import { rewriteRaftLog } from '../../internals/rewrite-raft-log.js'
 import { snapshotIndexOnDisk } from '../../internals/voters-on-disk.js'
 
 /**
- * How many entries the log keeps after a snapshot, so that members can catch up after a short outage. This is rqlited's usual default.
- * It is set explicitly because automatic snapshots are turned off, and in that mode rqlited's default is to keep the whole log.
+ * How many entries the log keeps after a snapshot, so that members can catch up after a short outage.
+ * The value is rqlited's default with automatic snapshots. dbcluster turns those off, so rqlited would keep the whole log without this value.
  */
 export const TRAILING_ENTRIES = 10_240
 
-/** The log file of a sleeping replica is shrunk only if it is larger than both this size and the database. */
+/** The size above which `freeLog` shrinks a log file. The file must also be larger than the database. */
 const ASLEEP_BYTES = 1024 * 1024
 
-/** The most unarchived read entries that a log may have for `freeLog` to shrink it. These entries are kept, so that the history has no gap. */
+/** The maximum number of unarchived entries that `freeLog` keeps to avoid a gap in the history. A log with more is not shrunk. */
 const ASLEEP_READS_MAX = 500
 
 /** The size limits of a Raft log. */
 export interface LogLimits {
-  /** How many bytes the log keeps after a snapshot. See the field of the same name in `SnapshotPolicy`, which also documents `heldBytes`. */
+  /** The target size of the log after a snapshot. `SnapshotPolicy` describes both `logBytes` and `heldBytes`. */
   readonly logBytes: number
   readonly heldBytes: number
   /** The log index after which all entries must be kept, because the history has not archived them yet. Undefined if the history needs none. */
@@ -30,7 +30,7 @@ export interface LogLimits {
 
 /** How many Raft log entries to keep at the next snapshot. */
 export interface LogBudget {
-  /** How many entries to keep so that lagging members can catch up. The number also leaves a margin for entries added just before the truncation. */
+  /** How many entries to keep so that lagging members can catch up. They also serve as a safety margin if the log grows during the snapshot. */
   readonly trailingEntries: number
   /** Additional entries that are kept because the history has not archived them yet. */
   readonly heldEntries: number
@@ -58,7 +58,7 @@ export const logBudget = async (directory: string, limits: LogLimits): Promise<L
   }
 }
 
-/** Returns how many unarchived entries to keep for the history. The limit is `heldBytes`, or less on a nearly full disk: new writes come first. */
+/** Returns how many unarchived entries to keep. They must fit in `heldBytes`, and in the free disk space so that new writes have room. */
 const heldEntriesOf = async (directory: string, limits: LogLimits, entryBytes: number): Promise<number> => {
   const { heldAfter, heldBytes } = limits
   if (heldAfter === undefined) return 0
@@ -70,7 +70,7 @@ const heldEntriesOf = async (directory: string, limits: LogLimits, entryBytes: n
 }
 
 /**
- * Shrinks a large Raft log file by rewriting it, which rqlited never does. The replica must be stopped, and its snapshot must be synced to disk.
+ * Shrinks a large Raft log file by rewriting it. rqlited never shrinks the file. Call this only on a stopped replica with a synced snapshot.
  * @param heldAfter the last index that the history has archived. If the log has a later write, the file is left unchanged
  * @throws Error if the log cannot be read or written. The log is then unchanged
  */
@@ -84,7 +84,7 @@ export const freeLog = async (directory: string, heldAfter: number | undefined):
   if (entries.length === 0) await rewriteRaftLog(directory, heldAfter + 1)
 }
 
-/** Returns the log's size limit: the larger of `atLeast` and the database's size. Sending a bigger log would cost more than sending a snapshot. */
+/** Returns the log's size limit: the database's size, but at least `atLeast`. Beyond that, a snapshot is the cheaper way to update a follower. */
 const allowedBytes = async (directory: string, atLeast: number): Promise<number> => {
   const database = await stat(replicaFiles(directory).database).catch(() => undefined)
   return Math.max(atLeast, database?.size ?? 0)

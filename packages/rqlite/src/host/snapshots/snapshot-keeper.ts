@@ -13,7 +13,8 @@ export interface SnapshotPolicy {
   /** A snapshot is due after this many new log entries, even if they changed nothing. @default 8_192 */
   readonly entries: number
   /**
-   * The target size of the Raft log after a snapshot. If the database is larger, its size is the target. A snapshot is due at twice the target.
+   * The target size of the Raft log after a snapshot. A larger database raises the target to the size of the database.
+   * A snapshot is due when the log exceeds twice the target.
    * @default 8 MiB
    */
   readonly logBytes?: number
@@ -29,12 +30,12 @@ export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
   heldBytes: 1024 * 1024 * 1024,
 }
 
-/** The number of checks per status request to rqlited. The checks in between look only at files, which is cheaper. */
+/** How often a check for a due snapshot asks rqlited for its status: once in this many checks. The others only read files, which is cheaper. */
 const LOOKS_PER_STATUS = 6
 /** The maximum number of checks to skip after failed snapshots. Each failure doubles the wait, because the cause (say, a long read) may persist. */
 const MOST_LOOKS_SKIPPED = 32
 
-/** Limits how long open private views can postpone a snapshot: for `looks` checks, or until the WAL reaches `walTimes * walBytes`. */
+/** The limits on postponing a snapshot for open private views. `walTimes` is a WAL size in multiples of `walBytes`; `looks` counts attempts. */
 const POSTPONED_MAX = { walTimes: 16, looks: 60 } as const
 
 /** Whether a snapshot succeeded, or `postponed` if private views prevented the attempt. */
@@ -47,7 +48,7 @@ export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly restsAt?: () => number | undefined
   /** Returns whether the replica's file contains every write. Starts a rebuild if a write is missing. Never rejects. @default no check */
   readonly prove?: () => Promise<boolean>
-  /** Returns the log index after which entries must be kept. The history still needs those entries. @default it needs none */
+  /** Returns the last log index that the history has archived. All later entries must stay in the log. @default it needs none */
   readonly heldAfter?: () => number | undefined
   /** Takes a snapshot. @param isRequired whether to take the snapshot even if that invalidates open private views */
   readonly take: (isRequired: boolean) => Promise<SnapshotOutcome>
@@ -62,7 +63,7 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
   let skip = 0
   let failures = 0
   let postponed = 0
-  /** An idle replica's log indexes (`restsAt` and `heldAfter`) at the last check. While both stay the same, no further check is needed. */
+  /** The values of `restsAt` and `heldAfter` when the replica was last found idle. The loop skips its work until one of them changes. */
   let checked: string | undefined
   for (let look = 1; ; look += 1) {
     try {
@@ -95,7 +96,7 @@ const isDue = async (
   { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
-  // The marker file means that rqlited may still be writing a snapshot. Snapshots run one at a time, so completing a new one removes that doubt.
+  // A leftover marker file means that the last snapshot may be unfinished. Take a new one: rqlited completes it only after the old one has ended.
   if (isMarked(directory)) return true
   const held = await bytesOf(replicaFiles(directory).wal)
   if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)
