@@ -69,7 +69,7 @@ export class AuditTrail {
   }
 }
 
-/** The action to log for an operation, if any. Skips `reservations` calls that release no names, as they are polls or part of `restoreNetwork`. */
+/** Returns the audit action of an operation, if any. `reservations` has one only if it releases names; other calls poll or belong to a restore. */
 const actionOf = (operation: Operation): AuditAction | undefined => {
   if (operation.op !== 'reservations') return OPERATIONS[operation.op].audit
   return operation.release?.length ? 'releaseNames' : undefined
@@ -103,7 +103,7 @@ export const aboutCall = ({ from, request, principal }: Call): About => {
 /** Database names in the audit log are truncated to this length. Only invalid names are longer. */
 const DATABASE_MAX_CHARS = 80
 
-/** The maximum logged length of a settings change or a list of released database names. Even invalid changes are logged, and they can be huge. */
+/** The maximum length of the `settings` and `names` fields of an audit entry. Invalid requests are logged too, and they can be huge. */
 const CHANGE_MAX_CHARS = 1_500
 /** The order in which settings are logged. Labels come last, so that truncating a long entry removes only labels. */
 const LABELS_LAST = [...SETTING_NAMES.filter((name) => name !== 'labels'), 'labels']

@@ -27,11 +27,11 @@ import type { Intent, Stage, Work } from './work.js'
 export const STATUS_WAIT_MS = 1_000
 /** If a job's caller sends no request for this long, the runner cancels the job and deletes its files. */
 export const IDLE_MS = 60_000
-/** The runner looks for abandoned jobs this many times within `IDLE_MS`. */
+/** The number of checks for abandoned jobs per `IDLE_MS`. */
 const IDLE_POLLS = 12
-/** The records of ended jobs are kept for a day. If there are more than `perApp` or `perNode` records, the oldest are deleted sooner. */
+/** The limits on the age and the number of stored records of ended jobs. The oldest records are deleted first. */
 const KEPT = { ms: 24 * 3_600_000, perApp: 256, perNode: 10_000 } as const
-/** The error codes that callers retry. A job that fails with one before its first response is forgotten, so that the retry can reuse the job id. */
+/** Errors after which a caller retries with the same job id. To free that id, the runner forgets the job, unless it has already reported a status. */
 const RETRIED_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NOT_LEADER', 'NO_LEADER', 'DATABASE_UNAVAILABLE'])
 
 /** Settings and collaborators of a {@link JobRunner}. */
@@ -54,7 +54,7 @@ export interface JobRunnerInit {
 /** The id of a job, and what the job works on. */
 export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest' | 'generation'>
 
-/** Who started a job. `part` names the quota of concurrent jobs that applies within the app. The other fields go to the audit log. */
+/** The caller of a job, as the audit log records it. `part` is an extra field that selects the caller's share of the app's job limit. */
 type JobCaller = Omit<JobRecord['audit'], 'action'> & Pick<Holder, 'part'>
 
 /** Admits, runs and cancels the jobs of a node. Each job's outcome is stored and written to the audit log once. */
@@ -77,7 +77,7 @@ export class JobRunner {
     this.#timer = setInterval(() => this.#cleanUp(idleMs), idleMs / IDLE_POLLS).unref()
   }
 
-  /** Loads the stored jobs at startup. An interrupted job is not resumed. It succeeds if its database was created, and fails otherwise. */
+  /** Loads the stored jobs at startup, without resuming any. An interrupted job counts as failed, unless the database it was creating was completed. */
   async load(metadata: Pick<Coordinator, 'record'>): Promise<void> {
     for (const record of (await this.#store?.load()) ?? []) {
       const job = this.#add(record)
@@ -120,7 +120,7 @@ export class JobRunner {
     return [...this.#jobs.values()].map(({ info }) => info)
   }
 
-  /** Cancels an erased database's jobs, up to `generation`. Also deletes their files and records, because even a stored message may quote rows. */
+  /** Cancels and deletes the jobs of an erased database, up to `generation`. Job records are deleted too, because their messages may quote rows. */
   async erase({
     app,
     database,
@@ -136,7 +136,7 @@ export class JobRunner {
     }
   }
 
-  /** Tells the jobs that the node is stopping. Call it before stopping the coordinator, or a job could mistake the shutdown for a lost vote. */
+  /** Tells the jobs that the node is stopping. Call this before the coordinator stops, so that no job mistakes the shutdown for a failed vote. */
   drain(): void {
     this.#stopping.abort(interrupted())
   }
@@ -188,7 +188,7 @@ export class JobRunner {
 
   async #fail(job: Job, cause: DbClusterError): Promise<void> {
     const { info } = job
-    // The node is stopping, but other nodes may still complete the change that the job began. So store no outcome until after the restart.
+    // During shutdown, store no outcome for a job that has begun to change a database. Other nodes may complete that change before the restart.
     if (this.#stopping.signal.aborted && job.record.intent !== undefined)
       return job.refuse(info.kind === 'erase' ? cause : undecided(info))
     if (!job.isKnown && RETRIED_CODES.has(cause.code)) {
@@ -199,12 +199,12 @@ export class JobRunner {
     return this.#end(job, { state: 'failed', error: { ...error, details: { ...error.details, job: info.job } } })
   }
 
-  /** Logs an internal error, and returns a general error for the client. The original text may contain paths, and does not help the client. */
+  /** Logs an internal error, and returns a generic error for the client. The original message is hidden, because it may reveal file paths. */
   #unexpected({ info, record }: Job, { message, stack, cause }: DbClusterError): ErrorBody {
     const about = { job: info.job, request_id: record.audit.requestId, error: message, stack }
     this.#init.logger.error('A job failed unexpectedly', about)
-    // Report a shortage, such as a full disk, only if the job cannot have changed a database yet (it has no `intent`).
-    // A shortage error tells the client to retry, and a retry is unsafe after a change.
+    // Report a lack of resources (such as a full disk) only if the job has not begun to change a database, that is, has no `intent`.
+    // Such an error tells the client to retry, which is unsafe once a database may have changed.
     const shortage = record.intent === undefined ? shortageOf(cause) : undefined
     if (shortage !== undefined) return shortage
     const hint = 'report it with the id of the job; the log of the node has the cause'
@@ -229,7 +229,7 @@ export class JobRunner {
     await this.#store?.delete(job.record)
   }
 
-  /** Cancels the jobs whose callers are gone, and forgets old ones. */
+  /** Cancels abandoned jobs, and deletes the records of old jobs. */
   #cleanUp(idleMs: number): void {
     const counts = new Map<string, number>()
     const keptSinceMs = this.#init.nowMs() - KEPT.ms
@@ -240,7 +240,7 @@ export class JobRunner {
       const count = (counts.get(app) ?? 0) + 1
       counts.set(app, count)
       const isOld = Date.parse(ended_at ?? '') < keptSinceMs || count > KEPT.perApp
-      // An expired record stays while the job's caller is active and may retry. Only the hard limit `KEPT.perNode` overrides this rule.
+      // Keep an expired record while its caller still sends requests, because the caller may retry. But never keep more than `KEPT.perNode` records.
       if (newer >= KEPT.perNode || (isOld && job.idleMs > idleMs)) void this.#forget(job)
     }
   }

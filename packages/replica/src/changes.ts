@@ -1,10 +1,10 @@
 /** Notifies live queries when the data of a replica may have changed, or when a read lease on the replica may have ended. */
 export class Changes {
-  /** Whether a write has failed but might still be applied. The next live query then waits for Raft to apply pending writes, and clears the flag. */
+  /** Whether Raft might still apply a write that was reported as failed. If true, the next live query first waits for Raft's pending writes. */
   isUnsettled = false
   /** Counts the writes of this node that may have changed a row or the schema. */
   effects = 0
-  /** The number of writes that await rqlited's response. A write still counts after its caller has given up and released the write lock. */
+  /** The number of writes that await rqlited's response. This includes writes whose callers have stopped waiting and released the write lock. */
   openWrites = 0
   /** The last time (from `monotonicMs`) at which a write ended with an unknown outcome. */
   unknownAtMs = Number.NEGATIVE_INFINITY

@@ -8,7 +8,7 @@ export interface CopySource {
   readonly path: string
   /** Aborted when rqlited is about to start or stop. */
   readonly ending: AbortSignal
-  /** Whether to take the copy between two requests, so that it never contains half of a batch. @default false */
+  /** Whether to copy the database as it is between two write requests, so that the copy never contains a partly applied batch. @default false */
   readonly betweenRequests?: boolean
 }
 

@@ -25,7 +25,7 @@ export const filesOption = (): Option => dataDirOption().default('./data')
 /** Creates `--data-dir` for commands that use a local node. If the user omits the option, `chooseDataDir` finds a node. */
 export const nodeOption = (): Option => dataDirOption(' (default: ./data, or a node of `npm start`)')
 
-/** Creates `--url` for commands that also work over HTTP. `credential` is the phrase in the help text that says which key is needed. */
+/** Creates the `--url` option for commands that also work over HTTP. `credential` describes the required API key in the help text. */
 export const gatewayOption = (credential: string): Option =>
   new Option(
     '--url <url>',

@@ -4,7 +4,7 @@ import { existing } from '../find-database.js'
 import { type KeyListComponents, keysNaming } from '../keys/keys.js'
 
 /**
- * Deletes a database. The result lists the API keys that would also open a new database of this name, if the caller is allowed to see keys.
+ * Deletes a database. If the caller may see API keys, the result lists the keys that stay valid for a future database with the same name.
  * @throws DbClusterError `DATABASE_NOT_FOUND`, and the errors of the coordinator's `delete` request
  */
 export const deleteDatabase = async (

@@ -37,7 +37,7 @@ export const settingsResult = (record: DatabaseRecord): SettingsResult => ({
 
 /**
  * Changes the given settings atomically, and waits until the connected nodes have applied the change.
- * The optional `life` is the database's first generation. It keeps the change from reaching a new database that reuses the name after a deletion.
+ * `life` optionally identifies the database by its first generation, so that a database that was deleted and recreated is not changed by mistake.
  * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`, and the errors of the coordinator's `changeSettings` request
  */
 export const changeSettings = async (
@@ -56,7 +56,7 @@ export const changeSettings = async (
     change,
     ...(life !== undefined && { life }),
   })
-  // Serving processes keep the old value of this setting until their read leases expire, so wait that long.
+  // Wait for the read leases to expire, because serving processes use the old value of `integer_arguments` until then.
   if ('integer_arguments' in change) await pause(LEASE_MS)
   return settingsResult(changed.record)
 }

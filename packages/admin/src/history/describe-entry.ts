@@ -13,7 +13,7 @@ const ENTRY_MAX_CHARS = 512 * 1024
 export interface DescribeOptions {
   /** Whether to show literals, arguments and comments. If false, each statement is shown with those removed. @default false */
   readonly values?: boolean | undefined
-  /** Shows only writes that contain this text. Ignores case, spacing and identifier quotes. Applies before the output is truncated. @default all */
+  /** Shows only writes that contain this text, ignoring case, spacing and identifier quotes. Filtering happens before truncation. @default all */
   readonly match?: string | undefined
   /** Shows only writes that are known to have changed at least this many rows. @default all */
   readonly minRows?: number | undefined
@@ -63,7 +63,7 @@ const writesOf = ({ command, outcome }: HistoryRecord): readonly (FoundWrite & {
   const statements = decodeCommand(command)?.statements ?? []
   const note = noteIn(statements)
   if (note === undefined) return unnotedWrites(statements)
-  // Hide a group commit (the writes of several requests) that was rolled back. The node resent the writes, so later entries show their outcomes.
+  // Hide an entry that combined several requests and was rolled back. The node sent those writes again, so they appear in later entries.
   if (note.isGroup && outcome?.isRolledBack === true) return []
   return note.writes.map(({ at, before, after, ...noted }) => {
     const { sql, args } = statements[at] as CommandStatement
@@ -84,7 +84,7 @@ const writeOutcomeOf = (outcome: EntryOutcome | undefined, index: number): Write
 const hideValues = (): ((write: FoundWrite, writeOutcome: WriteOutcome) => Pick<HistoryWrite, 'sql' | 'args'>) => {
   const known = new Map<string, string>()
   return ({ sql: sent, written = sent }, { error }) => {
-    // Invalid SQL may have unbalanced quotes, so its values cannot be found reliably. Show only the text before the first possible value.
+    // Cut invalid SQL off before the first possible literal. Its quotes may be unbalanced, so the literals cannot be hidden one by one.
     if (error === 'SQL_ERROR') return { sql: fingerprintOf(written, true) }
     const sql = known.get(written) ?? fingerprintOf(written)
     known.set(written, sql)
@@ -92,7 +92,7 @@ const hideValues = (): ((write: FoundWrite, writeOutcome: WriteOutcome) => Pick<
   }
 }
 
-/** Summarizes the writes that were cut from the list as one item. Its `rows` is the total number of rows that these writes changed. */
+/** Builds the summary item that ends a truncated list of writes. `rows` is the total number of rows that the omitted writes changed. */
 const summaryOf = (writes: readonly Omit<HistoryWrite, 'sql'>[]): HistoryWrite => {
   const [{ caller, outcome }] = writes as readonly [Omit<HistoryWrite, 'sql'>]
   const applied = writes.filter((write) => write.outcome === 'applied')

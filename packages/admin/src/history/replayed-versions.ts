@@ -1,5 +1,5 @@
 /**
- * Finds the data versions that history entries set and expect, by matching the SQL of `entries/data-version.ts` in `@dbcluster/replica`.
+ * Extracts data versions from the SQL of history entries. `entries/data-version.ts` in `@dbcluster/replica` generates that SQL.
  * If that SQL changes, keep the old patterns here too, because stored entries still contain the old SQL.
  */
 import { open } from 'node:fs/promises'
@@ -20,11 +20,11 @@ interface VersionChange {
   /** Whether the entry is a transaction, which sets the data version only if it commits. */
   readonly isTransaction: boolean
   readonly to: number
-  /** Returns the data version that the entry expects to find. Only the commit of an open transaction expects one; other entries give undefined. */
+  /** Returns the data version that the database must have before this entry. Undefined unless the entry commits an open (interactive) transaction. */
   from(): number | undefined
 }
 
-/** Prepares history records for a replay. Skips rolled-back transactions, and labels each committed one with the data version expected after it. */
+/** Prepares history records for a replay. Drops rolled-back transactions. Adds to each committed transaction the data version that it sets. */
 export async function* withVersions(records: AsyncIterable<HistoryRecord>): AsyncGenerator<ReplayEntry> {
   for await (const record of records) {
     const change = record.outcome && changeOf(record)
@@ -35,7 +35,7 @@ export async function* withVersions(records: AsyncIterable<HistoryRecord>): Asyn
 
 /**
  * Repairs a backup image whose data version is 0. Release 0.3.0 wrote such images when it backed up a sleeping database.
- * The image gets the version that the next commit in the history expects, so that this commit succeeds in a replay.
+ * A replayed commit fails unless it finds the data version that it expects. So this function writes the expected version into the image.
  * @param records the history after the image
  * @returns warnings for the user
  */
@@ -65,8 +65,8 @@ interface Check {
 }
 
 /**
- * Finds a commit that reveals the backup image's data version. If a commit expects a version that no earlier record set, the image had that version.
- * Commits with a known outcome are preferred. The search ends at the first write that certainly took effect, since that write changed the version.
+ * Infers a backup image's data version from the records after the image. Looks for a commit that expects a version which no preceding record set.
+ * Prefers a commit that is known to have succeeded. Stops at the first write that was certainly applied, because it replaced the image's version.
  */
 const firstCheck = async (records: AsyncIterable<HistoryRecord>): Promise<Check | undefined> => {
   const later = new Set<number>()

@@ -2,19 +2,19 @@ import { UNDO } from '@dbcluster/replica'
 import type { CommandStatement } from '@dbcluster/rqlite'
 import { APPLICATION_ID_TABLE, isRead, originalDefinition, planStatement, splitStatements } from '@dbcluster/sql'
 
-/** Matches the internal statements that a node adds to a request and forbids to callers. Internal reads are left to `onlyReads`. */
+/** Matches statements that only the node can have added, because callers may not send them. `onlyReads` filters out the node's reads separately. */
 const OWN = new RegExp(
   `^(?:BEGIN|COMMIT|ROLLBACK|PRAGMA (?:(?:temp\\.)?journal_size_limit|application_id|foreign_keys)=|CREATE TEMP TABLE |CREATE TABLE ${APPLICATION_ID_TABLE}\\(|CREATE \\w+ IF NOT EXISTS _dbcluster_|(?:REPLACE INTO|INSERT INTO|DELETE FROM) (?:temp\\.)?_dbcluster_)`,
 )
-/** Matches the PRAGMA that precedes each of the caller's statements when the node joins several statements into one SQL text. */
+/** Matches a separator PRAGMA. When the node joins a caller's statements into one SQL text, it puts this PRAGMA before each statement. */
 const CLOCK = /^PRAGMA journal_size_limit=/
 const SETS_APPLICATION_ID = `DROP TABLE IF EXISTS ${APPLICATION_ID_TABLE}`
-/** Matches statements that may either read or write, and so must be parsed. For all others, the first word shows whether they write. */
+/** Matches statements whose first word does not show whether they write. These statements must be parsed. */
 const MAY_READ = /^(?:WITH|PRAGMA)\b/i
 const READS = /^(?:SELECT|VALUES|EXPLAIN)\b/i
 
 /**
- * Extracts the callers' writes from a Raft log entry that has no note. (A note is an SQL comment that lists those writes.)
+ * Extracts the callers' writes from a Raft log entry that lacks a note (the SQL comment in which the node normally lists those writes).
  * Statements that the node added are left out. DDL is returned as the caller wrote it, and other writes as the node rewrote them.
  * Returns an empty list for the entry of a trial, because a trial commits nothing.
  */
@@ -27,8 +27,8 @@ export const unnotedWrites = (statements: readonly CommandStatement[]): readonly
 }
 
 /**
- * Returns the caller's writes among the statements of one SQL text. Everything between a write and the next `CLOCK` PRAGMA is skipped,
- * because the node added those statements to recreate triggers or indexes.
+ * Picks the caller's writes from the statements of one SQL text. After a write, the node may have added statements that recreate triggers
+ * or indexes. To omit those, this function skips ahead to the next separator (`CLOCK`) after each write.
  */
 const writesAmong = (parts: readonly string[]): readonly string[] => {
   const writes: string[] = []
@@ -52,7 +52,7 @@ const onlyReads = (sql: string): boolean => {
   try {
     return isRead(planStatement(sql, { sqlMaxBytes: Number.POSITIVE_INFINITY }))
   } catch {
-    // Treat SQL that cannot be parsed as a write, because showing a read does less harm than hiding a write.
+    // If parsing fails, assume that the statement writes. Showing a read in the history does less harm than hiding a write.
     return false
   }
 }

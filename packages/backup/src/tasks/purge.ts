@@ -18,7 +18,7 @@ interface PurgeComponents extends Stores, Pick<BackupsComponents, 'stateOf' | 'g
 /** The options of a purge. */
 export interface PurgeOptions {
   readonly signal: AbortSignal
-  /** The last generation of the database to purge. That generation must already be deleted or replaced. @default everything before the current state */
+  /** Purges generations up to and including this one, which must already be deleted or replaced. @default everything before the current state */
   readonly through?: number | undefined
   /** Called with the fraction of the work that is done, from 0 to 1. */
   readonly onProgress?: ((progress: number) => void) | undefined
@@ -41,10 +41,10 @@ export const purgeDatabase = async (
   if (position === undefined) return erasePurged(catalog, database, signal).then(() => ({ backups: 0, segments: 0 }))
   onProgress?.(DONE.image)
   const mark = { network: catalog.network, database, position, purgedAtMs: nowMs() }
-  // Record the purge in the store first. This mark stops nodes from uploading the data again, and lets the cleaner finish an interrupted purge.
+  // Write the purge markers before deleting anything. They stop nodes from uploading the data again, and let a cleanup finish an interrupted purge.
   for (const key of [purgeKeyOf(mark), noticeKeyOf(mark)]) await new Marks(catalog.store).write(key, signal)
-  // Wait until this node has told the other nodes which writes it has archived. Otherwise the node that last led a sleeping database
-  // might think that the store lacks those writes, and upload them after the purge.
+  // Wait until this node has told the others which writes it has archived. If the database is asleep, its last leader's node
+  // could otherwise consider those writes unarchived, and upload them again after the purge.
   await parts.writer?.reporter.sent()
   const packed = await merger.merge(signal, { marks: [mark], dropsDamaged: true })
   onProgress?.(DONE.merge)
@@ -56,7 +56,7 @@ export const purgeDatabase = async (
 
 const after = (generation: number): HistoryPosition => ({ generation: generation + 1, recovery: 0, index: 0 })
 
-/** Backs up the database, if it still exists. @returns the position before which everything is purged; undefined if the database never existed */
+/** Backs up the database, if it still exists. @returns the history position to purge up to; undefined if the database never existed */
 const imageForPurge = async (
   { catalog, copier, stateOf, generationOf }: PurgeComponents,
   database: string,

@@ -5,8 +5,8 @@ import type { KnownStore } from '../store/known-store.js'
 const POLL_EVERY_MS = 10_000
 const CLEAN_EVERY_MS = 6 * 3_600_000
 /**
- * The minimum delay before the first cleanup. The actual delay is 1 to 2 minutes, because a node is busy right after its start.
- * It is much shorter than `CLEAN_EVERY_MS`, so that a node that restarts often still cleans up.
+ * The minimum delay before the first cleanup; the actual delay is up to twice as long. The delay avoids the busy time after a node's start.
+ * It is kept short, so that even a node that restarts often gets to clean up.
  */
 const FIRST_CLEAN_MS = 60_000
 
@@ -17,7 +17,7 @@ interface UpkeepComponents extends Pick<BackupsComponents, 'logger' | 'random'> 
   recheck(): Promise<void>
 }
 
-/** Regularly deletes old backups, and checks that the backup store is still the same one. Resolves once `signal` has stopped both loops. */
+/** Runs two loops until `signal` aborts. One deletes old backups, and the other checks that the backup store has not been replaced. */
 export const runUpkeep = async (components: UpkeepComponents, signal: AbortSignal): Promise<void> => {
   await Promise.all([keepCleaning(components, signal), keepPolling(components, signal)])
 }
@@ -39,7 +39,7 @@ const keepCleaning = async (
   }
 }
 
-/** Regularly checks that the backup store was not replaced. Errors are ignored: `KnownStore` logs a replacement, and backups log other faults. */
+/** Regularly checks that the backup store has not been replaced. Ignores errors, because `KnownStore` or the next backup will log them. */
 const keepPolling = async ({ store, recheck }: UpkeepComponents, signal: AbortSignal): Promise<void> => {
   if (store === undefined) return
   do await store.poll(recheck, signal).catch(() => undefined)

@@ -24,7 +24,7 @@ export interface OpenExportOptions {
   readonly signal?: AbortSignal | undefined
 }
 
-/** The names of {@link OpenExportOptions}. */
+/** The keys of {@link OpenExportOptions}, used to reject unknown options. */
 export const OPEN_EXPORT_OPTIONS: OptionNames<OpenExportOptions> = { onProgress: '', signal: '' }
 
 /**

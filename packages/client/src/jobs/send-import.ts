@@ -9,12 +9,12 @@ import { JOB_OPTIONS, type JobOptions, runJob } from './run-job.js'
 
 /** How many parts of a file the client uploads at once. The number is small, because the node buffers these parts in memory. */
 const PARTS_AT_ONCE = 2
-/** How often the client sends a keep-alive request while it reads a slow source. A node cancels a job that gets no request for a minute. */
+/** The interval between keep-alive requests while the client reads a slow source. Without requests, the node cancels the job after a minute. */
 const KEEP_ALIVE_MS = 20_000
 
 /** Options to send, watch or cancel an import. */
 export interface SendImportOptions extends JobOptions {
-  /** The file's size. Set it if the client cannot measure the source, such as a stream. A node without room can then refuse before the upload. */
+  /** The file's size, for sources of unknown length such as streams. It lets a node that lacks disk space refuse the import before the upload. */
   readonly bytes?: number | undefined
   /** Called at each phase of the import, and about once a second. During the upload, `status.bytes` is the number of bytes received so far. */
   readonly onProgress?: ((status: JobStatus) => void) | undefined
@@ -64,7 +64,7 @@ const keepAlive = (ask: AskNodes, transfer: string): (() => void) => {
   return () => {
     if (performance.now() - askedAtMs < KEEP_ALIVE_MS) return
     askedAtMs = performance.now()
-    // Ignore an error here: the request for the next part gets the same error.
+    // Ignore a failed keep-alive request. If the job has failed, the upload of the next part reports the error.
     ask<'transfer'>({ op: 'transfer', transfer }).catch(() => undefined)
   }
 }

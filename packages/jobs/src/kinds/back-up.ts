@@ -5,7 +5,7 @@ import { atOneHolder, type RequestContext } from '@dbcluster/replica'
 import type { JobOrder } from '../work.js'
 
 /**
- * Starts a backup without waking the database. The job needs every write, so it runs on the leader's node, or at any replica if all are asleep.
+ * Starts a backup job on the leader's node, which has the latest writes. A sleeping database is backed up from any replica, without being woken.
  * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`, or the job's error if the job fails within its first second
  */
 export const backUp = (
@@ -27,7 +27,7 @@ export const backUp = (
   )
 }
 
-/** Adds the node's name to an error. The store may fail on one node only, and the caller does not know which node made the backup. */
+/** Adds this node's name to a backup error. The caller needs the name, because the backup store may be failing for only this node. */
 const onThisNode = (node: StoreComponents, cause: unknown): DbClusterError => {
   const { code, message, hint, details } = toDbClusterError(cause)
   const { peerId } = node.network

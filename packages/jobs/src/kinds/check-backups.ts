@@ -17,7 +17,7 @@ import type { JobContext, JobOrder } from '../work.js'
 
 type Components = StoreComponents & RebuildComponents
 
-/** The error codes that the check reports as damage to the history. Any other error aborts the check. */
+/** The error codes that `checkBackups` reports as a damaged history. Any other error from a replay makes the job fail. */
 const DAMAGE: ReadonlySet<string> = new Set(['BACKUP_DAMAGED', 'BACKUP_NOT_FOUND', 'FILE_INVALID'])
 
 /**
@@ -83,7 +83,7 @@ const checkHistory = async (
     const subject = { network: backups.catalog().network, database: name, backups: checked, only }
     return { damaged, replayed, gaps: await backups.historyReader.gaps(subject, work.signal) }
   } catch (thrown) {
-    // Add damage to the report instead of throwing. Even listing the history can find damage, because it reads the first segment of each Raft log.
+    // Report a damaged history instead of throwing. The error can occur outside a replay, because listing the history also reads some of its files.
     const { code, message } = toDbClusterError(thrown)
     const last = checked.at(-1)
     if (code !== 'BACKUP_DAMAGED' || last === undefined) throw thrown

@@ -3,7 +3,7 @@ import type { NetworkConfig } from '../config.js'
 import type { NetworkCounts } from '../network.js'
 import type { Connections } from './connections.js'
 
-/** The traffic between two measurements of memory use, as a fraction of `guestMaxBytes`. Measuring is costly, because it visits every stream. */
+/** How much traffic triggers the next measurement of memory use, as a fraction of `guestMaxBytes`. Each measurement must visit every stream. */
 const COUNT_EVERY = 1 / 16
 
 /** The memory that one incoming stream takes. */

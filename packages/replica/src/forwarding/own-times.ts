@@ -14,6 +14,6 @@ export const withOwnTimes = (
     ? response
     : { ownMs: checked.map(({ ownTime }) => ownTime?.ms ?? 0), ...response }
 
-/** Records the run time of each statement, as the other node reported it in the response to a forwarded request. */
+/** Records how long each statement of a forwarded request ran. The durations come from the other node's response. */
 export const takeOwnTimes = ({ checked }: RequestContext, { ownMs = [] }: ForwardResponse): void =>
   noteOwnTimes(checked, ownMs)

@@ -12,7 +12,7 @@ import type { RunningReplica } from './running-replica.js'
 import { leaseOnStopped, type SleepingLease, sleepingLease } from './sleeping-file.js'
 import type { StandingLeases } from './standing-leases.js'
 
-/** The read rate at which a follower or a sleeping replica requests a lease. For a single read, a lease costs more than it saves. */
+/** The minimum read rate for a follower or a sleeping replica to request a read lease. Below this rate, a lease is not worth the extra messages. */
 export const IN_USE = { reads: 2, withinMs: 60_000 } as const
 
 type Components = Pick<DatabaseComponents, 'coordinator' | 'reader' | 'replicas'>
@@ -37,8 +37,8 @@ export class ReplicaLeases {
   }
 
   /**
-   * A lease for `weak` reads of a running replica.
-   * @returns undefined if the leader's node has to answer
+   * Returns a lease for `weak` reads of a running replica.
+   * @returns undefined if the read must be forwarded to the leader's node
    * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
    */
   async awake(replica: RunningReplica, deadline: Deadline): Promise<ReadLease | undefined> {
@@ -49,7 +49,7 @@ export class ReplicaLeases {
       try {
         await this.#lead(replica, deadline)
       } catch (error) {
-        // If too few nodes responded to grant a lease, read through Raft. Raft may still work, because rqlited keeps running if its node crashes.
+        // Fall back to a read through Raft if too few nodes granted the lease. The rqlited of a crashed node keeps running, so Raft may still work.
         if (toDbClusterError(error).details?.lease === false) return replica.provenLease(deadline)
         throw error
       }
@@ -60,14 +60,14 @@ export class ReplicaLeases {
   }
 
   /**
-   * Returns a lease for reads with the consistency `none`. The file may lack the newest writes, but must not have skipped a write.
+   * Returns a lease for reads with the consistency `none`. The replica may lag behind the leader, but must not have skipped a write.
    * @throws DbClusterError `DATABASE_UNAVAILABLE`, `NOT_LEADER`, `TIMEOUT`
    */
   async stale(replica: RunningReplica, deadline: Deadline): Promise<ReadLease> {
     const lease = await replica.staleLease(deadline)
     if (replica.hosted.proof?.isSettled === true && !replica.follows) return lease
     if (this.#versions.isPastState(replica, lease.file)) return lease
-    // The replica may have failed to apply a write. A leader can check that by reading through Raft. A follower cannot, so it refuses the read.
+    // This replica may have skipped a write. Only a leader can rule that out (by reading through Raft), so a follower refuses the read.
     if (!replica.follows) return replica.provenLease(deadline)
     throw new DbClusterError('DATABASE_UNAVAILABLE', `the replica of ${this.#name} on this node may lack a write`, {
       hint: 'it waits for the leader to confirm that the write has failed everywhere; the other replicas are tried meanwhile',
@@ -75,8 +75,8 @@ export class ReplicaLeases {
   }
 
   /**
-   * Acquires the writer's lease, so that the leader can read its own SQLite file while it processes a write.
-   * @returns true if the lease is still valid at the end of this call. Only then may a read rely on the lease
+   * Acquires the writer's lease (a majority's promise that no other node writes), so that the leader can read its SQLite file during a write.
+   * @returns whether the lease is still valid. If false, reads must not rely on the lease
    * @throws DbClusterError as {@link awake} does
    */
   async forWrite(replica: RunningReplica, deadline: Deadline): Promise<boolean> {
@@ -105,7 +105,7 @@ export class ReplicaLeases {
     return lease && { ...lease, ...(standing.basis('asleep') ?? proven) }
   }
 
-  /** The data version that the leader sends with a follower's lease; undefined if no follower may get a lease now. */
+  /** Returns the data version that a follower's file must have to use a read lease. Returns undefined if the leader cannot grant a lease now. */
   versionToGrant(replica: RunningReplica): number | undefined {
     if (!this.standing.mayGrant || !this.policy.grants(() => replica.readBarrier())) return undefined
     const { proof } = replica.hosted
@@ -162,8 +162,8 @@ export class ReplicaLeases {
   }
 
   #follow(replica: RunningReplica): void {
-    // Request no lease until the replica has applied its log. Its file may still be empty, and so have the data version 0.
-    // If the leader's data has version 0 too, the empty file would wrongly count as up to date.
+    // Wait for the replica to apply its Raft log before requesting a lease. Until then the SQLite file may be empty, with data version 0.
+    // The leader's file can have version 0 too, and the empty file would then be mistaken for an up-to-date one.
     if (!replica.hasCaughtUp) return void replica.catchUp()
     const record = this.#components.coordinator.database(this.#name)
     const leader = record && nodeOf(record, replica.lastView?.raft.leaderId)
@@ -188,7 +188,7 @@ export class ReplicaLeases {
     }
   }
 
-  /** Ends the writer's lease if the Raft term has changed. Another leader may meanwhile have sent a snapshot that replaced this replica's file. */
+  /** Ends the writer's lease if the Raft term has changed, because a snapshot from another leader may have replaced the local SQLite file. */
   #checkTerm({ lastView }: RunningReplica): void {
     if (lastView !== undefined && lastView.raft.term !== this.#term && this.standing.leads) this.standing.end()
   }

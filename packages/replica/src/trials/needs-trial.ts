@@ -4,7 +4,7 @@ import type { Execution } from '../execution.js'
 import { knownSchema } from '../lookups/known-schema.js'
 import { type Cost, HAS_QUERY, ShapeCosts } from './shape-costs.js'
 
-/** A request with at most this many table scans needs no trial. */
+/** The maximum number of table scans that a request may make without a trial run. */
 const PASSES_MAX = 8
 
 /** Matches DDL that can make later statements more expensive than the current schema suggests. */
@@ -41,7 +41,7 @@ export const needsTrial = async (execution: Execution, statements: readonly Chec
   const unclear = plans.filter((_, at) => costs[at] !== 'lookups')
   if (unclear.some(({ kind, recursive }) => recursive || kind === 'ddl')) return true
   const found = await effects.shapes[foreignKeys ? 'withKeys' : 'withoutKeys'].of(execution, unclear)
-  // Require a trial if a possible table scan follows an `INSERT … SELECT`. Each such insert can double the number of rows to scan.
+  // Require a trial if an `INSERT … SELECT` comes before a statement that may scan a table. Each such insert can double the table's size.
   const grows = unclear
     .slice(0, -1)
     .some((plan, at) => plan.isInsert && found[at] === 'pass' && HAS_QUERY.test(plan.sql))
@@ -66,8 +66,8 @@ const plainCost = (plan: StatementPlan, effects: Effects, foreignKeys: boolean):
   }
   if (effects.withTriggers.has(table) || HAS_QUERY.test(sql)) return 'unbounded'
   if (isParent && (!isInsert || effects.insertsSearch || /\b(?:replace|update)\b/i.test(sql))) return 'unbounded'
-  // Inserting many rows can be slow if the table has a foreign key and is also the target of one. After one row violates a foreign key,
-  // SQLite searches the child tables for each further row. Counting `(` in the SQL gives an estimate of the number of rows.
+  // Treat a many-row INSERT as slow if its table is both a parent and a child in foreign keys. Once one row violates a foreign key,
+  // SQLite searches the child tables for every later row. The number of `(` in the SQL approximates the number of rows.
   if (isParent && effects.children.has(table) && sql.split('(', PASSES_MAX + 3).length > PASSES_MAX + 2)
     return 'unbounded'
   return isInsert ? 'lookups' : 'pass'

@@ -9,14 +9,14 @@ import type { StatementOutcome } from '../results.js'
 
 /** The most statements in one group. */
 const GROUP_MAX_STATEMENTS = 128
-/** A group takes no more statements once its SQL and arguments have reached this many characters. */
+/** The size at which a group of writes is full, in characters of SQL and arguments. */
 const GROUP_MAX_CHARS = 1024 * 1024
 /** The most statements that can wait in the queue of one database. Further writes fail with `OVERLOADED`. */
 const QUEUE_MAX_STATEMENTS = 4_096
 
 /** The maximum time that a commit waits for more writes. The wait lets the callers of the previous commit add their next writes. */
 const RETURN_LIMIT_MS = 10
-/** Caps the backoff exponent n. After n waits in a row have collected too few writes, the next 2^n commits do not wait for more writes. */
+/** The maximum of `#uselessWaits`. It limits the backoff: at most 2^6 commits in a row skip the wait for more writes. */
 const USELESS_WAITS_MAX = 6
 
 /** Sends statements as one entry of the Raft log. */
@@ -46,23 +46,23 @@ export class GroupCommit {
   readonly #proves: () => boolean
   #queue: Queued[] = []
   #isSending = false
-  /** The current wait for more writes, if any. When the queue has grown to `length` writes, `end` is called to stop the wait. */
+  /** Set while the next commit waits for more writes. `length` is the queue length to wait for, and `end()` stops waiting. */
   #awaited: { readonly length: number; readonly end: () => void } | undefined
-  /** The number of consecutive useless waits for more writes. A wait is useless if most callers of the previous commit do not write again. */
+  /** How many times in a row waiting for more writes was useless, meaning that fewer than half of the expected writes arrived. */
   #uselessWaits = 0
   /** The number of upcoming groups to send immediately, without waiting for more writes. */
   #waitsToSkip = 0
 
-  /** Creates an empty queue. While `proves` returns true, each log entry gets a checksum (the "proof") that lets replicas detect a missed write. */
+  /** Creates an empty queue. `proves` returns whether to add a checksum to a log entry, so that replicas can detect a missed write. */
   constructor(commit: Commit, proves = (): boolean => false) {
     this.#commit = commit
     this.#proves = proves
   }
 
   /**
-   * Commits one write whose result is small.
+   * Queues one write, and waits until its group is committed. Use this only for writes with a small result.
    * @param caller the name under which the database's history records this write
-   * @returns the outcome of the write, or the error of the whole commit. The error is `OUTCOME_UNKNOWN` if the deadline passes after sending
+   * @returns the write's result or error. The error is `OUTCOME_UNKNOWN` if the deadline expires after the write was sent
    * @throws DbClusterError `OVERLOADED`, `TIMEOUT`, `CANCELLED`
    */
   async write(planned: PlannedStatement, deadline: Deadline, caller: string): Promise<StatementOutcome> {
@@ -112,7 +112,7 @@ export class GroupCommit {
     return group
   }
 
-  /** Commits a group of writes. The commit gets as much time as the write with the most time left, and continues even if a caller cancels. */
+  /** Commits a group of writes, using the latest of their deadlines. The commit continues even if a caller cancels. */
   async #send(group: readonly Queued[]): Promise<void> {
     const deadline = new Deadline(Math.max(1, ...group.map((one) => Math.ceil(one.deadline.leftMs()))))
     for (const one of group) one.isSent = true
@@ -129,7 +129,7 @@ export class GroupCommit {
 
   /**
    * Sends the group as one transaction, which SQLite runs twice as fast as separate statements.
-   * @returns undefined if a statement failed. Nothing was applied in that case, so the statements must be sent again to run independently
+   * @returns undefined if a statement failed and the transaction was rolled back. The caller must then resend the writes as independent statements
    */
   async #asTransaction(group: readonly Queued[], deadline: Deadline): Promise<readonly StatementOutcome[] | undefined> {
     try {
@@ -157,10 +157,10 @@ export class GroupCommit {
   }
 
   /**
-   * Waits briefly, so that the callers of the previous commit can add new writes to the next group. Otherwise busy callers would
-   * split into two groups, each waiting for the other's commit. If most callers do not write again, the next few waits are skipped.
+   * Delays the next commit briefly, so that callers who just got a response can add their next writes. Without the delay, busy callers would
+   * form two groups that take turns committing. If few writes arrive during the delay, the next few commits are not delayed.
    * @param answered the number of writes in the previous commit
-   * @param tookMs the duration of the previous commit. The wait is never longer, because an extra commit would then be cheaper
+   * @param tookMs the duration of the previous commit. This caps the delay, because waiting longer would cost more than an extra commit
    */
   async #awaitReturn(answered: number, tookMs: number): Promise<void> {
     if (this.#waitsToSkip > 0) {

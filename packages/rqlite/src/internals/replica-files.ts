@@ -20,15 +20,15 @@ export interface ReplicaFiles {
   readonly stopped: string
   /** The replica's state at its removal. Exists only in quarantined directories. */
   readonly removed: string
-  /** Counts the launches of this replica. */
+  /** The file that counts how often this replica was started. */
   readonly launch: string
   /** The file that counts how often the replica's cluster was recovered from a single replica. */
   readonly history: string
-  /** A marker file that exists from the request for a recovery until the recovery is complete. */
+  /** A marker file that is created when a recovery is requested, and removed when the recovery is complete. */
   readonly recover: string
   /** A marker file that is created before a snapshot, and removed once the snapshot is known to have succeeded. */
   readonly snapshotOpen: string
-  /** A marker file that exists until a snapshot is synced to disk. It stores the OS boot id to detect a power cut, and which state to restore then. */
+  /** A marker file that exists while a snapshot is not yet synced to disk. It has the OS boot id (to detect a power cut) and names a fallback state. */
   readonly snapshotUnsynced: string
   /** The file that names the newest snapshot that has been synced to disk. */
   readonly snapshotSynced: string

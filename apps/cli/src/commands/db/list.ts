@@ -86,7 +86,7 @@ export const addListCommand = (db: Command, environment: ProcessInit): void => {
 const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<InventoryResult> => {
   const { url, unhealthy, sort = 'name', limit, cursor } = options
   const filters = filtersOf(options)
-  // Let the server apply --limit only if the CLI need not filter (--unhealthy) or sort the list afterwards. The server sorts only by name.
+  // Send --limit to the server only if the CLI uses the list as it arrives. The server cannot filter by --unhealthy, and sorts only by name.
   const isOnePage = limit !== undefined && sort === 'name' && unhealthy !== true
   const request = { ...filters, ...(isOnePage && { limit }), ...(cursor !== undefined && { cursor }) }
   const pages = await (url === undefined
@@ -103,11 +103,11 @@ const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<Invento
   return { databases, silent_nodes, ...(isOnePage && { next_cursor: pages[0]?.next_cursor ?? null }) }
 }
 
-/** Whether a replica is missing, stuck or still starting. Starting counts, because a rolling restart waits until `--unhealthy` lists nothing. */
+/** Whether a replica is missing, stuck or still starting. Starting replicas are included, so that a rolling restart can wait on `--unhealthy`. */
 export const lacksReplica = ({ replicas_up, replication_factor, replicas }: DatabaseOverview): boolean =>
   replicas_up < replication_factor || replicas.some(({ write_stuck }) => write_stuck)
 
-/** Replaces the `inventory` operation for an app, since only operators may use it. Requests each database's status, without waking any. */
+/** Emulates the operator-only `inventory` operation with an app's credential. Requests the status of each database, which wakes none of them. */
 const inventoryOfApp = async (ask: AskNetwork, request: ListRequest): Promise<readonly InventoryResult[]> => {
   const pages = await fetchPages<'list'>(ask, { op: 'list', ...request })
   const names = pages.flatMap((page) => page.databases)

@@ -14,7 +14,7 @@ export interface MigrationFolder {
 /** Limits the total size of the migration files, because they are all held in memory at once. */
 const FOLDER_MAX_BYTES = 256 * 1024 * 1024
 const SQL_FILE = /\.sql$/i
-/** Matches a file at the top level, a `migration.sql` or `up.sql` in a subfolder (Prisma, Drizzle, Diesel), or a Flyway file at any depth. */
+/** Matches migration paths: any top-level file; `DIR/migration.sql` or `DIR/up.sql` (Prisma, Drizzle, Diesel); Flyway files at any depth. */
 const MIGRATION = /^[^/]*$|^[^/]*\/(?:migration|up)\.sql$|\/(?:V\d[\d._]*|R)__[^/]*$/i
 /** The files that Drizzle and Prisma use to decide which migrations run, and in which order. */
 const TOOL_FILES = ['meta/_journal.json', 'migration_lock.toml']

@@ -5,12 +5,12 @@ import type { ReconcileContext } from './reconcile-context.js'
 import { keepsPlaceFor } from './repair-wake.js'
 import { isRecovering, runOf } from './replica.js'
 
-/** Each 25 MiB of data adds 1 to a replica's `wakeCost`. Large databases wake slowly, because rqlite 8 rewrites the whole file at each start. */
+/** The amount of data that adds 1 to a replica's `wakeCost`. Large databases wake slowly, because rqlite 8 rewrites the whole file at each start. */
 const WAKE_COST_BYTES = 25 * 1024 * 1024
-/** The maximum of `wakeCost`. A high cost delays eviction, but even the largest database must be evicted when nobody uses it. */
+/** The maximum of `wakeCost`. A higher cost delays eviction, so without this cap a huge idle database could stay awake far too long. */
 const WAKE_COST_MAX = 8
 
-/** The eviction policy's view of a replica that has a place or waits for one. A place is the node's permission to run an rqlited. */
+/** What the eviction policy knows about a replica that has or wants a place (the node's permission to run an rqlited). */
 export interface Claim {
   readonly app: string
   /**
@@ -29,13 +29,13 @@ export interface Claim {
   /** Whether the replica is exempt from eviction. */
   readonly isPinned: boolean
   /**
-   * Whether this replica can start without risking a deadlock. In a deadlock, partly started databases fill the nodes and wait for each other.
-   * A start is safe if it lets the database serve. It is also safe if no node with a lower peer id has a waiting replica of this database.
+   * Whether this replica can start without risking a deadlock, in which partly started databases use up the capacity that the others need.
+   * True if its start gives the database enough replicas to serve, or if this node has the lowest peer id among the database's waiting replicas.
    */
   readonly isInOrder: boolean
-  /** How much the database needs this replica. `new`: no other replica has permission to run. `needed`: too few have it. `spare`: enough have it. */
+  /** How many other replicas of the database have permission to run: none (`new`), too few to serve (`needed`), or enough (`spare`). */
   readonly demand: 'needed' | 'spare' | 'new'
-  /** Why the database is not fully awake. `starting`: some replica is not ready yet. `waiting`: none is starting, but one awaits permission to run. */
+  /** Why the database is not fully awake: a replica is still `starting`, or else a replica is `waiting` for permission to run. */
   readonly laggard: 'waiting' | 'starting' | undefined
   /** The relative cost of waking the replica again: 1 for a small database, at most `WAKE_COST_MAX`. */
   readonly wakeCost: number
@@ -47,7 +47,7 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   if (!replica.hasPlace && !wantsPlace(pass)) return undefined
   const isUrgent = saved.role !== undefined || isRecovering(replica)
   const run = replica.wish?.run ?? saved.run
-  // Creating a database starts all its replicas. So until the database first sleeps, a replica that has reported no state counts as `starting`.
+  // In a new database (run 1), assume that replicas without a reported state are `starting`, because the creation starts all of them.
   const unreported =
     record !== undefined && run === 1 ? { clusterId: saved.clusterId, status: 'starting' as const } : undefined
   const peers = peersOf(pass).map(({ peerId }) => ({ peerId, state: pass.stateOf(peerId) ?? unreported }))
@@ -82,9 +82,9 @@ export const wantsPlace = (pass: ReconcileContext): boolean => {
 }
 
 /**
- * Whether this replica must wait for a seal. Before an import replaces an empty database, the empty one is sealed so that it refuses new tables.
- * Sealing wakes the empty database. If this replica started first, the node might have no capacity left for that wake.
- * The node that hosts the first new replica sets the seal. The other nodes wait until the first replica reports a status.
+ * Whether this replica of an imported database must delay its start until the empty database that it replaces is sealed (refuses new tables).
+ * Sealing has to wake the empty database, and starting this replica first could use up the capacity for that.
+ * The node of the import's first replica does the sealing. For the other nodes, a status report from that replica is the signal to start.
  */
 export const awaitsSeal = (pass: ReconcileContext): boolean => {
   const { known, context, hosting } = pass
@@ -103,7 +103,7 @@ export const peersOf = ({ known, record, others, context, hosting }: ReconcileCo
     ({ peerId }) => peerId !== context.self.peerId && context.isLive(peerId) && !hosting.health.misses(peerId),
   )
 
-/** Whether a replica has reported that it may run its rqlited. `run` is the number of an awake period; reports from earlier periods are ignored. */
+/** Whether a replica has reported having permission to run its rqlited. Ignores reports from before the database's awake period number `run`. */
 export const hasPlace = (state: ReplicaState | undefined, run: number): boolean =>
   (state?.status === 'active' || state?.status === 'starting') && state.waits !== true && runOf(state) >= run
 

@@ -17,8 +17,8 @@ export interface ImageTools {
 }
 
 /**
- * Takes a snapshot, and copies the SQLite file without its write-ahead log. Only a snapshot changes that file, so the copy has
- * exactly the entries up to the snapshot's index. The caller must prevent the host from taking another snapshot meanwhile.
+ * Takes a Raft snapshot, and copies the SQLite file without its write-ahead log. rqlited updates that file only during snapshots, so the copy
+ * is the exact state at the snapshot's index. The caller must prevent the host from taking another snapshot meanwhile.
  * @returns the log index of the snapshot; undefined if there is no snapshot, or if the file changed during the copy
  * @throws Error if the copy fails or is aborted. The partial copy is removed
  */
@@ -26,8 +26,8 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
   const { snapshots, hasOwnSnapshots, signal } = tools
   const [{ file }, subject] = [hosted, subjectOf(hosted)]
   const { directory, client } = subject
-  // If Raft would refuse a snapshot, add a command to its log by reading through Raft.
-  // Raft refuses snapshots until a command follows the last membership change. A new database has no such command yet.
+  // Raft refuses to take a snapshot if its log has no command after the last membership change, as in a new database.
+  // In that case, send a read through Raft. The read is logged as a command, which makes the snapshot possible.
   if (await snapshots.isRefused(subject))
     await client
       .readThroughRaft({ timeoutMs: VIEW_LIMIT_MS, signal })
@@ -39,7 +39,7 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
   // Check that the snapshot has been applied. A snapshot received from the leader appears on disk before rqlited loads it into the SQLite file.
   if (snapshot === undefined || ((await viewOf(client))?.fsmIndex ?? 0) < snapshot.index) return undefined
   const before = await statOf(file)
-  // Give up if the SQLite file changed after the snapshot. In that case rqlited has begun another snapshot that is not visible on disk yet.
+  // Give up if the SQLite file is newer than the snapshot. A newer file means that rqlited has already begun its next snapshot.
   if (before === undefined || (hasOwnSnapshots && before.mtimeMs > snapshot.takenAtMs)) return undefined
   let isExact = false
   try {
@@ -48,7 +48,7 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
     const after = await statOf(file)
     const isSameFile = after?.ino === before.ino && after.mtimeNs === before.mtimeNs
     // The copy is exact if neither the file nor the snapshot changed meanwhile, and `prove` confirms that the file has missed no write.
-    // Taking a snapshot also calls `prove`, but that is not enough: a snapshot that fails the check stays on disk if it cannot be undone.
+    // `prove` already ran when the snapshot was taken. It must run again, because a snapshot that it rejected may still be on disk.
     isExact = isSameFile && (await newestSnapshotName(directory))?.index === snapshot.index && (await hosted.prove())
     return isExact ? snapshot.index : undefined
   } finally {

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { removeFile, replicaFiles } from '../../internals/replica-files.js'
 import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from '../../process/marked-files.js'
 
-/** The folder with a second copy of each replica's launch counter. No database can have this name. */
+/** The name of the folder with a second copy of each replica's launch counter. It cannot clash with the name of a database's folder. */
 const MARKS = 'marks'
 
 /** Identifies the replica and the launch that last used a directory. */
@@ -17,9 +17,9 @@ export interface LaunchMark {
 type Member = Omit<LaunchMark, 'launch'>
 
 /**
- * Detects that a replica's directory was emptied, or replaced by a copy from before its last launch. A newer copy is not detected.
- * Each launch is counted both inside and outside the directory. If the inside count is lower, the replica is treated as lost and never started.
- * Such a replica must not vote, because it may lack acknowledged writes.
+ * Detects that a replica's directory was emptied or restored from an old copy. Such a replica may lack acknowledged writes, so it must not start.
+ * A launch counter is stored both inside and outside the directory. An old copy has a lower counter than the one outside.
+ * A copy that was made after the last launch has the same counter, and so goes undetected.
  */
 export class LaunchMarks {
   readonly #dataDir: string
@@ -37,7 +37,7 @@ export class LaunchMarks {
     if (inside === undefined) return 'its directory was emptied, or is another one'
     if (inside.raftId !== member.raftId || inside.clusterId !== member.clusterId)
       return `its directory is of ${inside.raftId} of the cluster ${inside.clusterId}`
-    // Accept a higher count inside the directory. That count is written first, so it can be one ahead after a crash.
+    // The launch counter inside the directory may be ahead of the outside copy, because a crash can happen between writing the two.
     if (inside.launch >= outside.launch) return undefined
     return `its directory is a copy from its launch ${inside.launch}, before the last one, ${outside.launch}`
   }
@@ -67,7 +67,7 @@ export class LaunchMarks {
   }
 }
 
-/** Reads which replica a directory belongs to. Undefined until the launch mark is written, just before the first launch. */
+/** Returns the ids of the replica that owns a directory. Returns undefined if no launch has been recorded there yet. */
 export const launchedMember = async (directory: string): Promise<Member | undefined> =>
   asMark(await readMarkedFile(replicaFiles(directory).launch))
 
