@@ -69,7 +69,7 @@ const atItsNode = async (
 ): Promise<ResultOnJob> => {
   try {
     const { result } = await forward(network, nodeOfTransfer(transfer), context, { readOnly: true })
-    // Throttle after the request has succeeded, so that requests for unknown jobs cannot slow down real ones.
+    // Throttle only successful requests. Otherwise requests for unknown jobs could slow down the transfers of existing jobs.
     if (op === 'readPart' || op === 'writePart') await jobs.forwardThrottle.wait({ overLibp2p: true })
     return result as ResultOnJob
   } catch (error) {
@@ -79,7 +79,7 @@ const atItsNode = async (
     const seed = seedOf({ app, job })
     if (op === 'transfer' && coordinator.databases(`${app}_`).some((record) => isInstalled(record, seed)))
       return { transfer, job, ...INSTALLED }
-    // Tell the user to start a new job. The default hint suggests a retry of this request, but a job does not survive the loss of its node.
+    // Replace the default hint, which suggests a retry. The job is lost with its node, so the user must start a new job.
     throw new DbClusterError(error.code, `the node that works on the file cannot be reached: ${error.message}`, {
       hint: 'begin again; after an import, see first whether the database is there',
       cause: error,

@@ -46,7 +46,7 @@ export interface CheckedStatement extends Timed {
   readonly check?: string | undefined
   /** Statements that run after this one, in the same transaction, to recreate triggers or indexes. */
   readonly after?: readonly string[] | undefined
-  /** SQL that emulates this ALTER COLUMN statement, which SQLite lacks, on an empty copy of the schema. The copy is used to predict result columns. */
+  /** SQL that emulates ALTER COLUMN, which SQLite lacks. The node runs this SQL on an empty copy of the schema to predict result columns. */
   readonly onCopy?: readonly string[] | undefined
   /** The size limit of the database. The transaction fails if the database is larger after this statement. */
   readonly ceilingBytes?: number | undefined
@@ -54,7 +54,7 @@ export interface CheckedStatement extends Timed {
   readonly writtenSql?: string
   /** The write as the caller sent it, before the node rewrote it. The history shows this form. @default this statement */
   readonly given?: Pick<CheckedStatement, 'plan' | 'args'>
-  /** The reason why the node refused this statement. The statement is skipped and reports this error, but the rest of its batch or trial still runs. */
+  /** The error that is reported instead of running this statement. The other statements of the batch or trial still run. */
   readonly refusal?: DbClusterError
   /** How many random bytes the node generated in advance for the statement's rows. The statement fails if it needs more. */
   readonly drawnBytes?: number
@@ -66,7 +66,7 @@ export interface CheckedStatement extends Timed {
   readonly changed?: number | undefined
   /** The idempotency key of the request that contains the statement. */
   readonly key?: WriteKey | undefined
-  /** Returns the time, random bytes and retry hints that all runs of this statement share. @default the current time and new random bytes */
+  /** Returns a fixed time, random bytes and retry hints, so that a repeated rewrite reuses them. @default the current time and new random bytes */
   readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'> & { readonly hints?: RetryHints }
 }
 
@@ -75,7 +75,7 @@ export interface CheckedOperation {
   readonly statements: readonly CheckedStatement[]
   /** Whether all statements are reads. */
   readonly onlyReads: boolean
-  /** Whether the operation changes nothing, and is therefore safe to repeat. Unlike `onlyReads`, this is false if it commits an open transaction. */
+  /** Whether the operation is safe to repeat: it contains only reads, and does not commit an open transaction. */
   readonly readOnly: boolean
 }
 

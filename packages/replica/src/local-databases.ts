@@ -8,7 +8,7 @@ import type { StandingLeases } from './leases/standing-leases.js'
 import { LocalDatabase } from './local-database.js'
 import { holdersOf, lineageKeyOf } from './placement.js'
 
-/** A {@link LocalDatabase} without a running replica is dropped after being unused for this long. That is safe, because no request lasts so long. */
+/** How long an unused {@link LocalDatabase} stays in memory if its replica is not running. This is longer than any request can last. */
 const UNUSED_MS = 10 * 60_000
 
 interface Entry {
@@ -57,7 +57,7 @@ export class LocalDatabases {
   }
 
   /**
-   * Converts Raft log entries into history records, omitting trial writes. A record includes the write's outcome if this node remembers the outcome.
+   * Converts Raft log entries into history records, and adds the outcome of each write if this node remembers it. Trial writes are omitted.
    * Waits up to 1 s for outcomes that rqlited has not reported yet. Repeated calls return the same outcomes.
    * @param _name the database name. It is unused, because the ids of writes are unique across all databases, including deleted ones
    */

@@ -22,7 +22,7 @@ export interface CopyComponents
 export interface CopiedState {
   /** The number of the database's last run (awake period) before it fell asleep. Absent if the database was copied while awake. */
   readonly asleepSinceRun?: number
-  /** The Raft log position up to which the copy has all writes. The copy may also have later writes. Can be absent if `isComplete` was set. */
+  /** The copy has all writes up to this Raft log position, and possibly later ones. The position may be absent if the option `isComplete` was set. */
   readonly position?: CopyPosition
   /** Set if the copy is exactly the state at `position`, without any later writes. */
   readonly isImage?: true
@@ -30,7 +30,7 @@ export interface CopiedState {
 
 /** The options of `copyWhole`. */
 export interface CopyOptions extends CopyTarget {
-  /** Set this if the running replica is known to have all acknowledged writes. @default only if it leads, and has applied its log */
+  /** Whether to assume that the running replica has all acknowledged writes. @default only if it leads, and has applied its log */
   readonly isComplete?: boolean
   /** Whether the copy must be exactly the state at one Raft log index. If so, a running replica takes a snapshot. @default false */
   readonly asImage?: boolean | undefined
@@ -120,7 +120,7 @@ export const appliedByLeader = async (
   if (replica === undefined) return undefined
   const deadline = new Deadline(LEADER_LIMIT_MS)
   const view = await replica.viewNow(deadline).finally(() => deadline.end())
-  // Give up if the database is falling asleep (its gate is closed). The Raft log must not grow then, but `appliedIndex` would add an entry.
+  // A closed gate means that the database is falling asleep, so its Raft log must not grow. Give up then, because `appliedIndex` adds an entry.
   if (view?.raft.isLeader !== true || gates.isClosed(name)) return undefined
   return replica.appliedIndex().catch((error: unknown) => {
     if (['NOT_LEADER', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined

@@ -34,7 +34,7 @@ export const shipHistory = (
   })
 
 /**
- * Uploads the log entries that the backup store still lacks. They are read from a replica in this node's quarantine.
+ * Uploads Raft log entries from a quarantined replica on this node, if the backup store still lacks them.
  * @throws DbClusterError `BACKUPS_OFF`, `NOT_REPLICA`, `BACKUP_STORE_FAILED`
  */
 export const shipEnded = async (
@@ -65,7 +65,7 @@ export const shipLastWrites = async (
   )
 }
 
-/** Uploads the last writes of a deleted or replaced database to the backup store. They are read from the quarantined replicas among `copies`. */
+/** Uploads the last writes of a deleted or replaced database to the backup store. Uses only those `copies` that are quarantined replicas. */
 export const shipQuarantined = async (
   node: StoreComponents,
   context: RequestContext,

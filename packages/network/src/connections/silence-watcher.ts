@@ -4,11 +4,11 @@ import { Listeners } from '../listeners.js'
 import type { Connections } from './connections.js'
 
 /**
- * A peer counts as silent after this many timer ticks, which together last `silenceMs`. The watcher counts ticks instead of time,
- * so that a stall of this process counts as one tick at most.
+ * The number of timer ticks without data after which a peer is considered silent. Together, these ticks last `silenceMs`.
+ * Measuring elapsed time instead would make peers look silent whenever this process stalls. A stall adds at most one tick.
  */
 const SILENT_TICKS = 6
-/** A peer is probed after this many ticks without data. One tick is not enough, because the first tick may come right after the request. */
+/** The number of ticks without data after which a peer is probed. With 1, a probe could follow a request almost immediately. */
 const PROBE_TICKS = 2
 
 interface Watched {
@@ -74,7 +74,7 @@ export class SilenceWatcher {
   #tick(): void {
     const connected = this.#parts.connections.peers()
     for (const [peerId, watched] of [...this.#peers]) {
-      // Do not count a disconnected peer as silent. A connection attempt either fails by its own timeout, or proves that the peer responds.
+      // Reset the tick count of a disconnected peer. Connecting has its own timeout, and a successful connection shows that the peer responds.
       if (!connected.includes(peerId)) this.heard(peerId)
       if (watched.listeners.size === 0 && !watched.owesResponse) {
         this.#peers.delete(peerId)

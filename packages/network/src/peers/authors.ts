@@ -13,9 +13,9 @@ interface Author {
 }
 
 /**
- * Detects replayed gossip messages. An "author" is the peer that created a message. Each start of its process begins a "run" with a new id.
- * While an author is connected, only messages from the run named in its handshake are accepted. While it is disconnected, messages from any run
- * are accepted, unless that run is known to have ended. This design needs no clock, and authors need to store nothing across restarts.
+ * Detects replayed gossip messages, without a clock or any state on disk. Each message names its author (a peer) and a run (one process lifetime).
+ * If the author is connected, a message must come from the run that the author named in its handshake.
+ * If the author is disconnected, a message may come from any run that is not known to have ended.
  */
 export class Authors {
   readonly #authors = new PeerMap<Author>(

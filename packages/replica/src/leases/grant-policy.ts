@@ -1,8 +1,8 @@
 import { monotonicMs } from '@dbcluster/base'
 
-/** Followers get no lease for this long after a write. A lease would be useless, because Raft takes 50 to 100 ms to tell followers of the commit. */
+/** The minimum delay between a write and the next lease for a follower. Followers need 50 to 100 ms to learn that the write is committed. */
 export const QUIET_MS = 100
-/** After a write, followers get no lease until either threshold is reached. The reason is that recalling a lease costs the next write a round trip. */
+/** How many reads, or how much time, must follow a write before followers get leases. The next write needs a round trip to recall those leases. */
 export const PAYS_AFTER = { reads: 24, ms: 1_000 } as const
 
 /** Decides when the leader's node grants leases to followers. */
@@ -11,14 +11,14 @@ export class GrantPolicy {
   #reads = 0
   /** The number of writes that returned an error. rqlited may still apply such a write later. */
   #failedWrites = 0
-  /** The number of failed writes that rqlited can no longer apply late. A successful read through Raft proves this for all writes before it. */
+  /** How many of the failed writes were followed by a successful read through Raft. After such a read, rqlited can no longer apply them. */
   #settledWrites = 0
 
   onRead(): void {
     this.#reads += 1
   }
 
-  /** Records the end of a write request. `isSettled` is false if the request failed, because rqlited may then still apply the write later. */
+  /** Records the end of a write request. Set `isSettled` to false after an error, because rqlited may still apply the failed write later. */
   onWritten(isSettled: boolean): void {
     this.#lastWriteMs = monotonicMs()
     this.#reads = 0

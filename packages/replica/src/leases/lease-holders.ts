@@ -45,7 +45,7 @@ const returnedOrExpired = (revoked: Promise<unknown>): Promise<void> =>
       cancel()
       resolve()
     }
-    // If the revocation fails, keep waiting for the timer, because the holder may still use its lease.
+    // If the revocation fails, the holder may still use its lease. So ignore the error, and wait until the lease expires.
     revoked.then(returned, () => undefined)
   })
 

@@ -3,12 +3,12 @@ import { type Held, isSame } from './core/holder.js'
 import { LeaseCore, type LeaseEvent } from './core/lease-core.js'
 import { type Basis, type Effect, type LeaseConfig, type Message, majorityOf, type Terms } from './core/types.js'
 
-/** Heartbeats stop when no lease was used for this long. The leases do not end, but are suspended until the heartbeats resume. */
+/** How long heartbeats continue after the last use of any lease. Once they stop, all leases are suspended until heartbeats resume. */
 const IDLE_MS = 10_000
 const TICKS_PER_PERIOD = 8
 /** How many times per lease period a waiting node repeats its request for a lease. */
 const REQUESTS_PER_PERIOD = 4
-/** Limits the random pause before a node asks again for a lease that was recalled. The limit is a fraction of `periodMs`, and doubles per retry. */
+/** The maximum random delay before requesting a recalled lease again, as a fraction of `periodMs`. The maximum doubles with each retry. */
 const FIRST_PAUSE_SHARE = 1 / 200
 
 /** What the leases need from their node. */
@@ -21,9 +21,9 @@ export interface StandingLeasesComponents {
   reaches(peerId: string): boolean
   /** Sends a packet to another node. The packet may be lost, delayed or duplicated. */
   send(peerId: string, packet: LeasePacket): void
-  /** Revokes the leases of the serving processes. If a lease may still be in use, returns a `Promise` for the end of that use. It never rejects. */
+  /** Revokes the serving processes' leases. The result resolves once they are unused, and never rejects. Undefined means that no wait is needed. */
   endReads(name: string): Promise<unknown> | undefined
-  /** Returns the data version that a follower's file needs for a lease from this node. Returns undefined if no follower may get a lease now. */
+  /** Returns the data version that a follower's file must have before the follower can use a lease. Undefined if no lease may be granted now. */
   versionToGrant(name: string): number | undefined
 }
 
@@ -33,7 +33,7 @@ export class StandingLeases {
   readonly #components: StandingLeasesComponents
   readonly #core: LeaseCore
   readonly #outbox = new Map<string, Message[]>()
-  /** One callback per pending `#waitFor`, run after every event. A database adds at most one for acquiring its lease, and one for each write. */
+  /** The callbacks of pending `#waitFor` calls. All run after every event, but they are few: at most one per database, plus one per write. */
   readonly #waiters = new Set<() => void>()
   #usedAtMs = Number.NEGATIVE_INFINITY
   #isTicking = false
@@ -53,12 +53,12 @@ export class StandingLeases {
     return this.#core.holder.held(name, this.#use())
   }
 
-  /** Returns the expiry time of this node's lease, and the heartbeat sessions behind it. Undefined means that the lease must not serve reads. */
+  /** Returns a lease's expiry time, and the ids of the heartbeat sessions that keep the lease valid. Undefined means that it must not serve reads. */
   basis(name: string): Basis | undefined {
     return this.#core.holder.basis(name)
   }
 
-  /** Returns the expiry time of each voter's lease promises, keyed by epoch. An epoch is the id of the heartbeat session with one voter. */
+  /** Returns a map with one entry per voter: from the id of its heartbeat session (the epoch) to the time at which its lease promises expire. */
   supports(): Readonly<Record<string, number>> {
     this.#use()
     return this.#core.holder.supports()

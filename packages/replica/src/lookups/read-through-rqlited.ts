@@ -28,7 +28,7 @@ const readPlain = async (execution: Execution, statements: readonly ReadStatemen
 }
 
 /**
- * Runs a client's reads in rqlited. Throws if the data changes between two reads, which is possible because rqlited runs them one by one.
+ * Runs a client's reads in rqlited, which executes them one by one. Throws if a write changes the data between two of the reads.
  * Also throws if the schema changes meanwhile, because the result columns were predicted from the old schema.
  */
 const readExact = async (execution: Execution, checked: readonly CheckedStatement[]): Promise<RowsOutcome[]> => {
@@ -59,7 +59,7 @@ const readExact = async (execution: Execution, checked: readonly CheckedStatemen
   })
 }
 
-/** Rewrites a read for rqlited. Throws a retryable error if rqlited cannot run the SQL, because a retry may be able to use the file instead. */
+/** Rewrites a read for rqlited. If rqlited does not support the SQL, throws a retryable error: the next attempt may read the file directly. */
 const forRqlited = ({ dialect }: Execution, statement: CheckedStatement): CheckedStatement => {
   try {
     return dialect.rewrite(statement)

@@ -1,9 +1,9 @@
 import type { ViewOutcome } from '@dbcluster/reader'
 
 /*
- * `EXPLAIN` lists the bytecode of a statement, followed by a routine for each trigger and foreign key action (https://sqlite.org/opcode.html).
- * `EXPLAIN QUERY PLAN` is not enough, because it omits these routines.
- * Bytecode differs between SQLite versions. That is harmless here, because it comes from private views, which all use the same version.
+ * This module analyzes the output of `EXPLAIN`: the bytecode of a statement, its triggers and its foreign key actions (https://sqlite.org/opcode.html).
+ * `EXPLAIN QUERY PLAN` would omit the triggers and the foreign key actions.
+ * Bytecode differs between SQLite versions, but only one version matters here: the version that runs the private views.
  */
 
 /** One row of `EXPLAIN`. */
@@ -46,7 +46,7 @@ export const routinesOf = (explained: ViewOutcome | undefined): readonly Routine
 /** The loops of a routine, sorted by the address of their last instruction. */
 export const loopsOf = (routine: Routine): readonly Loop[] => {
   const sources = new Map(routine.filter(({ opcode }) => OPENS_TABLE.test(opcode)).map((open) => [open.p1, open]))
-  // Skip the last instruction, which jumps back to the start but is not a loop. It ends the setup code that SQLite puts after the main code.
+  // SQLite puts a routine's setup code at the end, followed by a jump back to the start. Skip that last jump, because it is not a loop.
   return routine.slice(0, -1).flatMap((last) => {
     const isOverRows = NEXT_ROW.test(last.opcode)
     if (last.p2 > last.address || !(isOverRows || OTHER_JUMP.test(last.opcode))) return []

@@ -9,13 +9,13 @@ import { fileInUse } from '../reads/read.js'
 import { missingIndex } from './missing-index.js'
 
 /**
- * The time limit for SQL on a private view, as a fraction of the request's remaining time. The rest is reserved for rqlited, which needs less.
- * If the view times out, the node instead spends the reserve looking for a missing index to suggest in the error.
+ * The fraction of a request's remaining time that SQL may spend on a private view. The rest is left for rqlited, which runs the SQL faster.
+ * If the SQL times out on the view, the node uses the rest to find a missing index that the error can suggest.
  */
 const TIME_SHARE = 0.8
 
 interface ViewRun extends Pick<ViewJob, 'steps' | 'stopsAtFailure'>, Partial<Pick<ViewJob, 'limits'>> {
-  /** The statements on which to record how long each step ran, in the order of `steps`. @default the steps are not timed */
+  /** One object per entry of `steps`. The duration of each step is recorded in the matching object. @default the steps are not timed */
   readonly timed?: readonly Timed[]
 }
 
@@ -48,8 +48,8 @@ export const runOnView = async (
 }
 
 /**
- * Whether a statement that failed on the view might still succeed in rqlited. There are two cases: the view refused a new table because of
- * a pending import, or the view found a syntax error and has an older SQLite than rqlited.
+ * Whether a statement that failed on the private view might still succeed in rqlited. A syntax error qualifies if rqlited has a newer SQLite.
+ * So does the refusal to create a table while an import is pending.
  */
 const isForRqlited = ({ dialect }: Execution, message: string): boolean =>
   mentionsSeal(message) ||

@@ -17,8 +17,8 @@ interface Written {
 }
 
 /**
- * Runs a write. After a failure, looks up the idempotency key to find out whether an earlier request has already applied the write.
- * The error alone does not identify a retry. A retry may fail because its key is already stored, or because its row or table already exists.
+ * Runs a write. If the write fails, looks up its idempotency key to find out whether an earlier request has already applied it.
+ * The error alone cannot show this: a duplicate request can also fail with an ordinary SQL error, such as "table already exists".
  * @throws DbClusterError as {@link runProgram} does; `CONFLICT` if the key was used for other SQL; `ALREADY_APPLIED` if a repeated write returns rows
  */
 export const writeOnce = async (execution: Execution, program: Program): Promise<Written> => {
@@ -33,7 +33,7 @@ export const writeOnce = async (execution: Execution, program: Program): Promise
 }
 
 /**
- * Returns the stored row counts of an earlier request with the same idempotency key.
+ * After a write has failed with `error`, returns the stored row counts of an earlier request with the same idempotency key.
  * @returns undefined if the caller should get the original error
  */
 const replay = async (
@@ -44,8 +44,8 @@ const replay = async (
   if (key === undefined || mayRetry(error, false) || error.details?.applied === true) return undefined
   const results = await lookUp(execution, key).catch((cause: unknown) => {
     const failure = readFailure(cause, execution.deadline)
-    // The lookup failed, so an earlier request may have been applied. Throw the lookup's error, since the write's error implies "not applied".
-    // The exception is a write that failed with `OUTCOME_UNKNOWN`. Keep that error, unless the lookup found that the key was used for other SQL.
+    // It is unknown whether an earlier request applied the write. So throw `failure`, because `error` would tell the caller "not applied".
+    // An `OUTCOME_UNKNOWN` error makes no such claim, and is kept. But always throw a `failure` that reports a key reused for other SQL.
     if (error.code !== 'OUTCOME_UNKNOWN' || failure.details?.idempotency_key !== undefined) throw failure
     return undefined
   })
@@ -53,7 +53,7 @@ const replay = async (
   return results && { outcomes: results.map((result) => ({ result })), isReplayed: true }
 }
 
-/** Looks up an idempotency key through Raft, because an earlier leader may have committed the write. @returns undefined if the key is unused */
+/** Returns the row counts stored for a key. Reads through Raft to see the writes of former leaders too. @returns undefined if the key is unused */
 const lookUp = async (execution: Execution, key: RequestKey): Promise<readonly WriteResult[] | undefined> => {
   const [outcome] = await readAtLeader(execution, 'strong', { statements: [findKey(key)], stopsAtFailure: true })
   if (outcome === undefined) throw new DbClusterError('INTERNAL', 'a read has no result')
@@ -77,7 +77,7 @@ const lookUp = async (execution: Execution, key: RequestKey): Promise<readonly W
 const returnsRows = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (isRead(plan) && assert !== true && !hasNoEffect(plan))
 
-/** Creates the error for a retry that cannot return the original write's rows, which are not stored. An empty result would imply "no row matched". */
+/** Creates the error for a duplicate write that should return rows. The rows were not stored, and an empty result would imply "no row matched". */
 const alreadyApplied = (idempotencyKey: string, results: readonly WriteResult[]): DbClusterError => {
   const counts = results.map(({ rowsAffected, lastInsertId }) => ({
     rows_affected: rowsAffected,

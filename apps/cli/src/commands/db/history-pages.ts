@@ -62,7 +62,7 @@ export class HistoryFollower {
   async poll(): Promise<HistoryPage> {
     const { match: _, values: __, ...unfiltered } = this.#selection
     const after = this.#head === undefined ? {} : { after: this.#head }
-    // Find the newest write, ignoring `match`, so that the next poll can start after it. Otherwise each poll would rescan the writes that did not match.
+    // Find the newest write without the `match` filter. The next poll starts after that write, and so does not rescan writes that were filtered out.
     const newest = await readHistory(this.#fetchPage, { ...unfiltered, ...after, limit: 1 })
     const head = newest.entries[0]?.position
     const page =

@@ -79,7 +79,7 @@ const awakeMaxOf = ({ maxAwake, maxDatabases }: NodeConfig['database']): number 
 const FILES_PER_DATABASE = 40
 const FILES_BESIDE = 500
 
-/** Checks the limit on open files. The soft limit that is read here equals the hard limit, because Node.js raises the soft limit at startup. */
+/** Checks the limit on open files. Reading the soft limit is enough, because Node.js raises it to the hard limit at startup. */
 export const checkFileDescriptors = (config: NodeConfig | undefined): Finding => {
   const limit = systemReport().userLimits?.open_files?.soft
   if (limit === undefined || config === undefined)

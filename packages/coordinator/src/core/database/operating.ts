@@ -2,7 +2,7 @@ import { DbClusterError, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequests } from '../caller-requests.js'
 import { Part } from '../context.js'
 
-/** The interval at which this node resumes each waiting request. The request then sends its messages to other nodes again. */
+/** How often a waiting multi-step request is resumed, so that it can resend its messages to other nodes. */
 const AGAIN_MS = 100
 /** The maximum number of multi-step requests in progress. Each of them keeps a caller waiting. */
 const MAX_REQUESTS = 2_000
@@ -13,8 +13,8 @@ export interface Survivor extends NodeMessageOf<'DATABASE_RECOVER_TOLD'> {
 }
 
 /**
- * A generator that runs a multi-step request and returns the answer for the caller. Each `yield` waits for the next timer tick,
- * or for another node's report about a replica. If the request times out, the work that it has started continues.
+ * A generator that runs a multi-step request and returns the answer. A timeout does not cancel work that the request has already started.
+ * Each `yield` pauses the request until the next timer tick, or until another node sends a {@link Survivor} report.
  */
 export type Steps = Generator<undefined, Answer, Survivor | undefined>
 

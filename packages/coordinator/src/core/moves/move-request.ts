@@ -10,7 +10,7 @@ import { candidateOf, worstPlacedFirst } from '../database/placement/spread.js'
 /** The time limit for the replica's current node to accept the move. */
 const LIMIT_MS = 10_000
 
-/** Handles an operator's request to move a replica. It waits only until the move begins. To see the end, watch the database's record. */
+/** Handles an operator's request to move a replica. Answers as soon as the move has begun. The database's record shows when the move is complete. */
 export function* moving(view: NetworkView, request: CallerRequest<'move'>): Steps {
   const { context } = view
   const { name, to } = request

@@ -13,7 +13,7 @@ type Components = Pick<Hosting, 'replicas' | 'health'>
 
 /**
  * Tracks the replicas that are moving away from this node. To start a move, this node writes the destination into the database's record.
- * The leader's node then replaces the replica through Raft. The destination stays in the record, so that the balancer does not undo the move.
+ * The leader's node then replaces the replica through Raft. The record keeps the destination afterwards, so that balancing does not undo the move.
  */
 export class Moves extends Part {
   readonly #view: Components & { readonly context: CoreContext }
@@ -58,7 +58,7 @@ export class Moves extends Part {
       const record = context.usable(name)
       const own = this.#ownState(name)
       if (record === undefined || own?.move === undefined || !isPlaced(record, context.self.peerId)) {
-        // The move ends when this node has finished removing the replica, or at the time limit.
+        // Stop tracking the move, unless this node is still removing its replica and the deadline has not expired.
         if (this.#view.replicas.get(name)?.phase !== 'removing' || this.#isLate(name)) this.#untilMs.delete(name)
         continue
       }

@@ -4,12 +4,12 @@ import type { ReconcileContext } from './reconcile-context.js'
 import { wake, wakeFor } from './waking.js'
 
 /*
- * A replica needs a place (the node's permission to run an rqlited) before it starts. A sleeping replica waits for its place in the
- * phase `asleep`. That keeps its file readable, and lets the node cancel the wake if no query needs it any more.
- * Two kinds of replica wait in the phase `up`: new ones, and those whose database is already awake on other nodes.
+ * These rules get a replica its place: the node's permission to run an rqlited. A sleeping replica normally stays in the phase `asleep` until then.
+ * In that phase, its file is readable, and the node can cancel a wake that no query needs any more.
+ * A replica waits in the phase `up` instead if it is new, or if its database is already awake on other nodes.
  */
 
-/** Lets a replica start without queuing if the node has plenty of free capacity. If the wake request is outdated, drops the request instead. */
+/** Drops the replica's wake request if it is outdated. Otherwise lets the replica start without queuing, if the node has plenty of free capacity. */
 export const seekPlace = (pass: ReconcileContext): boolean => {
   const { wish } = pass.replica
   if (wish !== undefined && (wish.run <= pass.saved.run || pass.isDue(wish.untilMs))) {
@@ -26,13 +26,13 @@ export const occupy = (pass: ReconcileContext): void => {
   const { phase, wish, failures } = pass.replica
   pass.become({ hasPlace: true })
   if (phase === 'asleep' && wish !== undefined) wakeFor(pass, wish.run)
-  // Do not report `starting` after a failure, because the failure must stay visible until the replica serves.
+  // Report `starting` only if the replica has not failed. The report would hide the failure, which must stay visible until the replica serves.
   else if (pass.record !== undefined && failures === 0) pass.report({ status: 'starting' })
 }
 
 /**
- * Tells the other nodes whether this replica of a new database must wait for capacity. If it must, the creation gets more time.
- * The replica that bootstraps the cluster always reports, because the others start after it. The others report only if some replica must wait.
+ * While a database is being created, tells the other nodes whether this replica is waiting for capacity. Waiting extends the creation's timeout.
+ * The first replica always sends this report, because the others start only after it. The others send it only if some replica lacks capacity.
  */
 export const reportWait = (pass: ReconcileContext): boolean => {
   const { replica, known, context } = pass
@@ -57,7 +57,7 @@ export const awaitsBootstrap = (pass: ReconcileContext): boolean => {
 const bootstrapperOf = ({ known }: ReconcileContext): string | undefined =>
   known?.established === false ? known.decree.replicas[0]?.peerId : undefined
 
-/** Wakes a database whose `hibernation_timeout` is 0. Also wakes a database that has just replaced another: starting it renames its directory. */
+/** Wakes a database that must never sleep (`hibernation_timeout` is 0). Also wakes a replacement database, whose directory is renamed at startup. */
 export const keepAwake = (pass: ReconcileContext): boolean => {
   const { phase, wish, takesName } = pass.replica
   if (phase !== 'asleep' || wish !== undefined || !pass.hosting.sync.synced) return false

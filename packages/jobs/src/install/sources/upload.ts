@@ -12,7 +12,7 @@ export interface UploadComponents
   readonly dialect: Dialect
 }
 
-/** The most copies that an import has on disk at once: the loaded database, rqlited's file and its snapshot. The uploaded file is deleted earlier. */
+/** The peak number of copies on disk during an import: the loaded database, rqlited's file and a snapshot. By then, the upload is deleted. */
 const COPIES_MAX = 3
 
 /**

@@ -24,12 +24,12 @@ export interface Held extends Terms {
 interface Lease extends Held {
   readonly name: string
   readonly asked: Set<string>
-  /** The promises received so far, as a map from a voter's peer id to an epoch. An epoch identifies the heartbeat session that the promise needs. */
+  /** Maps each voter that has promised to the id of a heartbeat session (an epoch). The promise is valid only during that session. */
   readonly promises: Map<string, string>
   version: number | undefined
-  /** True once a majority of the voters has promised. Only then may the node check that the replica's file is up to date. */
+  /** True once a majority of the voters has promised to allow no other writer. The node checks the file's freshness only after that. */
   isGathered: boolean
-  /** The time at which a caller first found this lease unusable, although a majority had promised. Cleared once the lease is usable again. */
+  /** The time at which `want` first found the lease unusable while `isGathered` was true. Cleared once the lease is usable again. */
   stalledSinceMs: number | undefined
 }
 
@@ -38,7 +38,7 @@ export class Holder {
   readonly #config: LeaseConfig
   readonly #emit: Emit
   readonly #leases = new Map<string, Lease>()
-  /** The latest heartbeat response of each voter, by peer id. A response extends all promises of its heartbeat session (`epoch`) until `untilMs`. */
+  /** The latest heartbeat response of each voter, by peer id. Lease promises made in the heartbeat session `epoch` are valid until `untilMs`. */
   readonly #supports = new Map<string, { readonly epoch: string; readonly untilMs: number }>()
   /** The time at which this node last sent a heartbeat to each voter. */
   readonly #heartbeatsMs = new Map<string, number>()
@@ -62,8 +62,8 @@ export class Holder {
   }
 
   /**
-   * Returns the expiry time of a lease, and the ids of the heartbeat sessions (epochs) that can extend that time.
-   * A majority of the voters is enough, so the voters with the longest-lasting promises are chosen. A follower always includes the writer's node.
+   * Returns the expiry time of a lease, and the ids (epochs) of the heartbeat sessions that keep the lease valid.
+   * Both come from the majority of voters whose promises expire last. For a follower's lease, that majority always includes the writer's node.
    */
   basis(name: string): Basis {
     const lease = this.#leases.get(name)
@@ -78,7 +78,7 @@ export class Holder {
     }
   }
 
-  /** Returns the expiry time of each voter's lease promises, keyed by epoch. An epoch is the id of the heartbeat session with one voter. */
+  /** Returns a map with one entry per voter: from the id of its heartbeat session (the epoch) to the time at which its lease promises expire. */
   supports(): Readonly<Record<string, number>> {
     return Object.fromEntries([...this.#supports.values()].map(({ epoch, untilMs }) => [epoch, untilMs]))
   }
@@ -154,7 +154,7 @@ export class Holder {
 
   #ask(lease: Lease, voter: string, nowMs: number): void {
     const { name, id, writer, voters, grantor } = lease
-    // If the voter has already promised, send only the heartbeats that are due. An extra heartbeat for each lease would swamp a slow node.
+    // A voter that has already promised needs only the regular heartbeats. Sending an extra heartbeat for each lease would swamp a slow node.
     if (lease.promises.has(voter)) return this.sendHeartbeats(nowMs)
     if (voter !== this.#config.peerId) this.#sendHeartbeat(voter, nowMs)
     lease.asked.add(voter)
@@ -168,8 +168,8 @@ export class Holder {
   }
 
   /**
-   * Whether an unusable lease should be replaced by a new one. A new lease can succeed only if a majority of the voters responds to heartbeats.
-   * For a follower's lease, the writer's node must respond too, and the lease must have been unusable for half of `periodMs`.
+   * Whether an unusable lease should be replaced. This is true if a majority has promised and a majority responds to heartbeats now.
+   * A follower's lease has two more conditions: the writer's node responds, and the lease has been unusable for half of `periodMs`.
    */
   #isStuck({ stalledSinceMs, isGathered, grantor, voters }: Lease, nowMs: number): boolean {
     const supports = (voter: string): boolean =>

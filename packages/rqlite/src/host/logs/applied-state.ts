@@ -2,7 +2,7 @@ import { LiveRaftLog } from '../../internals/live-raft-log.js'
 import type { Hosted } from '../hosted.js'
 import { viewOf } from '../view-of.js'
 
-/** How long rqlited's status is cached while the log does not grow. In that time, the only possible change is a loss of leadership. */
+/** The maximum age of a cached rqlited status. The cache is used only while the log is unchanged, so it can miss only a loss of leadership. */
 const STATUS_AGE_MAX_MS = 10_000
 
 /** How far a running replica has applied its log. */
@@ -16,8 +16,8 @@ export interface AppliedState {
 }
 
 /**
- * Asks rqlited how far it has applied its log. The request is slow, so a recent result (`last`) is reused if the log has not grown.
- * Reading the log alone would not be enough, because an isolated leader appends entries that are never committed.
+ * Asks rqlited how far it has applied its log. The log file cannot show this, because it may contain entries that are never committed.
+ * Asking is slow, so the previous result (`last`) is reused if it is recent and the log has not grown.
  * @returns undefined when rqlited does not answer
  */
 export const appliedStateOf = async (

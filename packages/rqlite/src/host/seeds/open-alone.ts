@@ -19,8 +19,8 @@ export interface LoneStart {
 }
 
 /**
- * Checks that rqlited can open a database's initial SQLite file. Starts a temporary cluster of one voter, and deletes that cluster afterwards.
- * The check runs before other replicas get the file, because a schema from a newer SQLite would keep all replicas from starting.
+ * Checks that rqlited can open a database's initial SQLite file, by starting a temporary cluster with one voter.
+ * Call this before sending the file to other replicas. If its schema needs a newer SQLite, none of them could start.
  * @throws DbClusterError if rqlited rejects the file
  */
 export const openAlone = async (spec: ReplicaSpec, { binary, logger, processes, signal }: LoneStart): Promise<void> => {

@@ -23,7 +23,7 @@ export interface SeedsInit extends Omit<LoneStart, 'signal'> {
 export interface SeedPreparation {
   /** Stops any process that still uses the replica's directory. */
   readonly stopStrays: () => Promise<void>
-  /** Announces that the seed file is about to be transferred. That can last minutes, so the caller may let other replicas start meanwhile. */
+  /** Called before the seed file is transferred. The transfer can last minutes, so the callback may let other replicas start meanwhile. */
   readonly onWait: () => void
   /** Aborts the preparation. The next attempt starts from the beginning. */
   readonly signal: AbortSignal

@@ -19,7 +19,7 @@ import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotOutcome, type Snap
 import { checkRoomForSnapshot, type SnapshotOf, takeSnapshot } from './take-snapshot.js'
 
 /**
- * Runs the snapshot function `take`, unless a snapshot would invalidate an open private view. With `isRequired`, runs it anyway after a short wait.
+ * Calls `take` to take a snapshot, unless that would invalidate an open private view. If `isRequired` is true, open views only delay the call briefly.
  * @returns whether `take` was called
  */
 export type BetweenViews = (path: string, isRequired: boolean, take: () => Promise<void>) => Promise<boolean>
@@ -34,11 +34,11 @@ export interface SnapshotsInit {
   readonly releaseFile: (path: string) => Promise<unknown>
   /** Coordinates snapshots with open private views. @default there are no views */
   readonly betweenViews?: BetweenViews
-  /** Returns the Raft log index after which all entries must be kept, because the history has yet to archive them. @default it needs none */
+  /** Returns a Raft log index. Later entries must stay in the log, because the history has not archived them yet. @default it needs none */
   readonly heldAfter?: (name: string) => number | undefined
   /**
-   * Called when the disk has no room for the full snapshot that must follow an interrupted snapshot.
-   * The callback can restart the replica. A restart undoes the interrupted snapshot, so that the replica can take snapshots again.
+   * Called when a replica can take no more snapshots: an interrupted snapshot requires a full one next, but the disk has no room for that.
+   * The callback can solve this by restarting the replica, because a restart undoes the interrupted snapshot.
    */
   readonly onStuck?: (name: string) => void
 }
@@ -54,7 +54,7 @@ export interface SnapshotSubject {
   readonly prove?: () => Promise<boolean>
 }
 
-/** Before a new replica joins, a log with at least `worthFrom` entries is truncated to `trailingEntries`. */
+/** The limits for truncating the Raft log before a new replica joins: how many entries to keep, and the shortest log that is worth truncating. */
 const NEWCOMER = { trailingEntries: 128, worthFrom: 1_024 } as const
 
 const STATUS_LIMIT_MS = 2_000
@@ -63,8 +63,8 @@ const STATUS_LIMIT_MS = 2_000
 const READ_GRACE_MS = 1_000
 
 /**
- * Whether the newest committed log entry may be a membership change. Raft refuses a snapshot in that state, so do not request one.
- * Even a refused request empties rqlited's write-ahead log, and the next snapshot must then copy the whole database.
+ * Whether the newest committed log entry may be a membership change. If so, callers should not request a snapshot, because Raft may refuse it.
+ * A refusal is costly: rqlited still empties its write-ahead log, so the next snapshot must copy the whole database.
  */
 export const isChangeOfMembersLast = ({ fsmIndex, commitIndex }: RaftView): boolean => fsmIndex < commitIndex
 
@@ -126,8 +126,8 @@ export class Snapshots {
   }
 
   /**
-   * Copies an existing snapshot as a fallback, in case a power cut damages the next snapshot. This runs in advance, because new private views
-   * must wait while a snapshot is being taken. Errors are ignored here, because the next snapshot reports them.
+   * Copies an existing snapshot as a fallback, in case a power cut damages the next one. Ignores errors, because taking that snapshot reports them.
+   * Copying is a separate, earlier step, because no private view can open while a snapshot is being taken.
    */
   async #prepareWayBack({ name, directory }: SnapshotSubject, isCutNeeded = false): Promise<void> {
     const { capabilities, logger } = this.#init
@@ -168,17 +168,17 @@ export class Snapshots {
 
   /**
    * Takes a snapshot and truncates the log, so that a new replica receives the snapshot instead of replaying the whole log.
-   * A replica that is replaying old entries knows only the cluster's former members, so it cannot vote for a current member.
+   * During such a replay, the new replica would have an outdated member list, and could not vote for members that joined later.
    */
   async takeForNewcomer(subject: SnapshotSubject): Promise<void> {
     const { lastLogIndex } = await subject.client.status()
-    // Keep a margin of extra entries. Without it, concurrent writes could push entries that the history still needs out of the kept range.
-    // Removing just entry 1 is enough to make Raft send the snapshot, so a large margin does no harm.
+    // Raft counts the entries to keep from the end of the log. Add a margin, so that concurrent writes do not push out unarchived entries.
+    // A large margin does no harm, because Raft sends the snapshot to a new replica as soon as the log lacks entry 1.
     const margin = Math.floor((this.#init.heldAfter?.(subject.name) ?? 0) / 2)
     const take = (): Promise<boolean> => this.take(subject, Math.max(NEWCOMER.trailingEntries, margin))
     if (lastLogIndex < NEWCOMER.worthFrom || !(await take())) return
-    // Stop if the log was truncated. If it was not, the fallback copy for power cuts is an old snapshot that still needs the log entries.
-    // In that case, renew the fallback copy and try again.
+    // If entry 1 is gone, the log was truncated. Otherwise the entries are still needed by an old snapshot, which is kept in case of a power cut.
+    // Then replace that old snapshot, and try again.
     if ((await LiveRaftLog.read(subject.directory, (log) => log.indexAt(0)).catch(() => 1)) > 1) return
     await this.#prepareWayBack(subject, true)
     await take()
@@ -239,9 +239,9 @@ export class Snapshots {
 }
 
 /**
- * Whether the snapshot on disk lacks a change of voters. If so, the caller takes a full snapshot.
- * An incremental snapshot is not enough, because rqlite 10 skips it while the WAL is empty.
- * Filling the WAL with a dummy write is no option: followers cannot write, and neither can a database that is falling asleep.
+ * Whether the voters have changed since the snapshot on disk. This can be true right after requesting an incremental snapshot,
+ * because rqlite 10 skips those while the WAL is empty. The caller then takes a full snapshot.
+ * A dummy write would prevent the skip, but neither a follower nor a database that is falling asleep can write.
  */
 const hasSkippedVoters = async (directory: string, { fsmIndex }: RaftView): Promise<boolean> => {
   const index = (await snapshotIndexOnDisk(directory)) ?? 0
