@@ -69,6 +69,6 @@ export interface DatabaseComponents {
   readonly limits: QueryLimits
   /** The size limit in bytes for databases without their own `max_size`. 0 means no limit. */
   readonly maxSizeBytes: number
-  /** Whether the node archives writes. If true, the node records in each Raft entry who sent the writes, and remembers their outcomes. */
+  /** Whether the node archives writes in the backup store. If so, it also records who sent each write and what the outcome was. */
   readonly keepsHistory: boolean
 }

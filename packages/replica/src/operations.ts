@@ -69,7 +69,7 @@ export class Operations {
     this.transactions.close()
   }
 
-  /** Answers a read from the replica's SQLite file. If the file cannot answer and `fallback` is given, sends the read to rqlited. */
+  /** Answers a read from the replica's SQLite file. If that is not possible and `fallback` is given, sends the read to rqlited instead. */
   async #read(request: DataRequest, operation: ReadOperation, fallback?: Execution): Promise<unknown> {
     const { record, statements, deadline, principal } = request
     const { reader, limits } = this.#components

@@ -1,8 +1,8 @@
 import type { Command } from 'commander'
 
 /**
- * Makes `url` the default of `--url` in all commands. The default does not apply with `--data-dir`, or with an option that
- * conflicts with `--url`, because both select a local node.
+ * Sets the default value of `--url` for all commands. The default is not used if the user has selected a local node.
+ * `--data-dir` selects a local node, and so does every option that conflicts with `--url`.
  */
 export const useDefaultUrl = (program: Command, url: string | undefined): void => {
   if (url === undefined || url === '') return
@@ -20,8 +20,8 @@ export const useDefaultUrl = (program: Command, url: string | undefined): void =
 export const hasSeveralUrls = (url: unknown): boolean => typeof url === 'string' && url.includes(',')
 
 /**
- * Makes a command with several URLs exit as soon as its output is written. Such a command probes the URLs to find a reachable server.
- * An unanswered probe would delay the exit by 10 s, because `fetch` keeps trying to connect even after an abort.
+ * Forces the process to exit after its output is written, if `--url` lists several URLs. The client probes those URLs to find a reachable server.
+ * An unanswered probe would keep the process alive for 10 s, because `fetch` keeps trying to connect even after an abort.
  * @returns a function to call when the command has ended
  */
 export const exitWithoutProbes = (program: Command): (() => void) => {

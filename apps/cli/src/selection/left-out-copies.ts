@@ -4,7 +4,7 @@ import { listed } from '../terminal/listed.js'
 
 type NamesOf = (filters: ListFilters) => Promise<readonly string[]>
 
-/** Warns about restored copies that fit a `--match` pattern but are skipped. `selected` lists the databases that are not skipped, if known. */
+/** Warns that a `--match` pattern has skipped databases because they are restored copies. `selected` has the names that it did select, if known. */
 export const noteCopies = async (
   filters: ListFilters,
   namesOf: NamesOf,
@@ -13,14 +13,14 @@ export const noteCopies = async (
   if (filters.copies === true || filters.match?.some(isPattern) !== true) return
   const known = new Set(selected)
   const others = (await namesOf({ ...filters, copies: true })).filter((name) => !known.has(name))
-  // Repeat the listing without copies, and subtract it from `others`. Otherwise a database created just now would be reported as a copy.
+  // `others` may include ordinary databases that were created a moment ago. List the ordinary databases again, to avoid reporting them as copies.
   const own = new Set(others.length === 0 ? [] : await namesOf(filters))
   const copies = others.filter((name) => !own.has(name))
   if (copies.length > 0)
     process.stderr.write(`Left out as restored copies, which --copies selects: ${listed(copies)}\n`)
 }
 
-/** Lists database names through `replicaMap`, the cheapest request that covers all apps. If `isOwn` is set, the names have no app prefix. */
+/** Returns a function that lists database names with `replicaMap`, the cheapest request that covers all apps. `isOwn` strips the app prefix. */
 export const namesInMap =
   (ask: AskNetwork, isOwn: boolean): NamesOf =>
   async (filters) => {

@@ -46,7 +46,7 @@ export const withTargets = async <T>(
   )
 }
 
-/** Finds the app from the prefix of a name or pattern (`myapp_tenant-*`). The prefix is optional in the single-app cluster of `npm start`. */
+/** Determines the app from the prefix of a name or pattern, such as `myapp_tenant-*`. A cluster from `npm start` has one app, so it needs no prefix. */
 const findApp = async (
   { names, filters }: { readonly names: readonly string[]; readonly filters: ListFilters },
   init: DatabaseConnectionInit,
@@ -73,7 +73,7 @@ const findApp = async (
 const select = async (client: Client, filters: ListFilters): Promise<readonly string[]> => {
   const names = await namesOf(client, filters)
   const { match = [], exclude = [], labels = {}, prefix } = filters
-  // If a name from --match is not in the result, look it up separately. The database may exist, but be excluded by another filter.
+  // Check whether each exact name in --match exists. A name that is missing from `names` may just have been excluded by another filter.
   const absent = match.filter((one) => !isPattern(one) && !names.includes(one))
   const existing = absent.length === 0 ? [] : await namesOf(client, { match: absent })
   const missing = absent.find((one) => !existing.includes(one))
@@ -95,9 +95,9 @@ const select = async (client: Client, filters: ListFilters): Promise<readonly st
 }
 
 /**
- * Refuses an `--exclude` that matches nothing because it has an app prefix, such as `myapp_users`. Users copy such names from `db list`,
- * but with `--app` or `--url` they must write `users`.
- * @returns `names`
+ * Throws if an `--exclude` has no effect because the user wrote the app prefix: `myapp_users` instead of `users`.
+ * This mistake is likely, because `db list` shows the prefix. With `--app` or `--url`, however, names must be written without it.
+ * @returns `names`, unchanged
  */
 const checkExclusions = async (
   client: Client,
@@ -130,7 +130,7 @@ export const namesOf = async (client: Client, filters: ListFilters): Promise<rea
     const { match: [pattern, ...more] = [], copies: _, ...others } = filters
     const isTooOld = isDbClusterError(error) && error.code === 'UPGRADE_REQUIRED'
     if (!isTooOld || pattern === undefined || more.length > 0) throw error
-    // Release 0.3.0 lacks the filter `match`, so retry with `pattern`. Omit `copies`, because that release cannot tell copies from other databases.
+    // Retry with the older filter `pattern`, because release 0.3.0 lacks `match`. Drop the filter `copies`, which that release also lacks.
     return await namesOf(client, { ...others, pattern })
   }
 }

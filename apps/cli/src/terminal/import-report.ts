@@ -12,8 +12,8 @@ export const describeOrphans = ({ table, parent, rows }: OrphanRows): string =>
   `${formatCount(rows, 'orphan row')} kept in ${table}, without a parent row in ${parent}; PRAGMA foreign_key_check lists them`
 
 /**
- * Adds the file name to an error about a file's content. The node that reported the error does not know the name.
- * @param position the place of the name in the message. `db import` uses `last`, because scripts match the beginning of its error messages
+ * Adds the file name to an error about a file's content. The error comes from a node, and nodes do not know the file name.
+ * @param position the position of the name in the message. `db import` uses `last`, because scripts rely on how its error messages begin
  */
 export const inFile = (file: string, thrown: unknown, position: 'first' | 'last' = 'first'): unknown => {
   if (!isDbClusterError(thrown) || thrown.message.includes(file)) return thrown

@@ -21,7 +21,7 @@ export const failingHere = async ({ backups, coordinator }: StoreComponents): Pr
   return backups.failing(probe.signal).finally(() => clearTimeout(timer))
 }
 
-/** Lists the nodes that have a replica of a database but cannot back it up. Omits nodes that are down, because other nodes make their backups. */
+/** Lists the nodes that host a database but cannot back it up. Nodes that are down are omitted, because the remaining nodes back the database up. */
 export const failuresOf = async (
   node: StoreComponents,
   context: RequestContext,
@@ -32,7 +32,7 @@ export const failuresOf = async (
   const holders = record === undefined ? [] : holdersOf(record)
   const others = network.connectedPeers().filter((peerId) => holders.includes(peerId))
   const operation = { op: 'backups', app: splitInternalName(name).app } as const
-  // Use a new deadline, because the request that began the check may have ended.
+  // Use a new deadline. This code runs in a job, which can outlive the request in `context`.
   const deadline = new Deadline(ANSWER_LIMIT_MS)
   const options = { operation, timeoutMs: ANSWER_LIMIT_MS }
   const [own, answers] = await Promise.all([

@@ -20,8 +20,8 @@ interface Found {
 }
 
 /**
- * The copies that a database can be restored from, oldest first: backups in the store, and replicas in quarantine. For a forwarded
- * request, a node reports only its own quarantine.
+ * Lists the backups and quarantined replicas that a database can be restored from, oldest first.
+ * If another node forwarded the request, only this node's quarantined replicas are listed.
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const restorableOf = async (
@@ -31,8 +31,8 @@ export const restorableOf = async (
 ): Promise<readonly Restorable[]> => usable(node, context, await find(node, context, database))
 
 /**
- * Like {@link restorableOf}, but first waits for the replicas of a deleted or replaced database to reach the quarantine.
- * Only those replicas have the last writes, and they may still be running when the deletion is confirmed to the client.
+ * Like {@link restorableOf}, but first waits until the replicas of a deleted or replaced database are in quarantine.
+ * Right after a deletion, the replicas may still be running and would not be listed. They may hold the only copy of the latest writes.
  */
 export const restorableOnceRemoved = async (
   node: RestorableComponents,
@@ -42,7 +42,7 @@ export const restorableOnceRemoved = async (
   const { deadline, hops } = context
   const spareMs = Math.max(deadline.leftMs() - REMOVAL_WITHIN_MS, deadline.leftMs() / 2)
   for (;;) {
-    // Read the record before `find` lists the quarantines. In the opposite order, a replica removed between the two steps would be missed by both.
+    // Read the record first, and list the quarantines second. A replica that moves to quarantine in between then appears in at least one of them.
     const record = node.coordinator.record(internalName(context.principal.app, database))
     const found = await find(node, context, database)
     const isFirstOwn = record?.decree.generation === firstGenerationOf(context.principal, database) && !record?.deleted
@@ -68,8 +68,9 @@ const isBeingRemoved = (
 }
 
 /**
- * Returns the nodes whose entry in `record.replicas` still refers to the replaced database. A node without a replica of the new database
- * never updates its entry. Such a node is therefore included only while the old database's final backup is expected (`awaitsLastCopy`).
+ * Returns the nodes that may still have a replica of the replaced database, according to their entries in `record.replicas`.
+ * Only nodes that host the new database update their entries. The entries of other nodes stay outdated forever.
+ * Those other nodes are therefore included only if `awaitsLastCopy` is true, which means that the old database's final backup is still expected.
  */
 const formerHolders = (record: DatabaseRecord, awaitsLastCopy: boolean): readonly string[] =>
   Object.entries(record.replicas)
@@ -109,7 +110,7 @@ const inQuarantine = async (
         stored_bytes: bytes,
         generation,
         ...(position && { position }),
-        // Treat an unreadable file as not empty, so that its error does not fail the whole listing.
+        // If the file is unreadable, assume that it has tables. One bad file must not fail the whole listing.
         ...((await hasHadTable(file).catch(() => true)) ? {} : { empty: true as const }),
         quarantine: { peer_id: network.peerId, rank },
       })),

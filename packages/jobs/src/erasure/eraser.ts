@@ -35,13 +35,13 @@ const QUIET_ATTEMPTS = 8
 const DRAINED_MS = 2_000
 
 /**
- * Deletes this node's data of erased databases, and empties the quarantine after the node is drained.
- * In the metadata, an erasure lists the node as `pending` until the data is gone. So the node catches up after a crash or downtime.
+ * Deletes this node's files of erased databases. Also empties the quarantine after the node is drained.
+ * An erasure resumes after a crash or downtime, because the database's record lists this node as `pending` until the files are gone.
  */
 export class Eraser {
   readonly #components: EraserComponents
   readonly #stopping = new AbortController()
-  /** The databases that this node has yet to erase, each with the time of its next attempt. The number of database records bounds the map's size. */
+  /** The databases that this node has yet to erase, with the time of the next attempt. There is at most one entry for each database record. */
   readonly #due = new Map<string, { readonly attempts: number; readonly atMs: number }>()
   #wakeUp = new AbortController()
   #unsubscribe = (): void => undefined
@@ -77,7 +77,7 @@ export class Eraser {
     this.#wakeUp.abort()
   }
 
-  /** The main loop. It erases one database at a time, because every erasure must read the same shared history files in the backup store. */
+  /** Runs the pending erasures. They run one at a time, because they all read the same files: databases share history files in the backup store. */
   async #run(): Promise<void> {
     const { signal } = this.#stopping
     // Delete quarantined replicas of all databases that were ever erased. Such replicas can reappear if the disk is restored from an older copy.
@@ -116,7 +116,7 @@ export class Eraser {
       if (present !== undefined && this.#isErased(present)) throw new Error(`the directory ${one} is still in use`)
     }
     await this.#eraseQuarantine((other) => other === name)
-    // Purge the backup store even if another node already has. This node may have uploaded a backup or archived writes since then.
+    // Purge the database from the backup store, even if another node has done so. This node may have uploaded more data after that purge.
     await backups?.purge(name, { signal: this.#stopping.signal, through: generation }).catch((error: unknown) => {
       // Do not fail if the bucket retains old object versions. The erase job reports them, and the backup cleaner deletes them later.
       if (toDbClusterError(error).details?.kept_versions === undefined) throw error
@@ -173,7 +173,7 @@ interface Knowledge {
   readonly peerId: string
 }
 
-/** Whether a replica's directory holds data that must be erased. A newer database that reuses the name keeps its directories (invariant I5). */
+/** Whether an erasure requires deleting this replica directory. False if it belongs to a newer database with the same name (invariant I5). */
 export const isErased = (
   { name, clusterId, generation }: Remnant,
   { record, successor, peerId }: Knowledge,
@@ -182,11 +182,11 @@ export const isErased = (
   const { generation: erased, pending } = record.erasure
   if (record.decree.clusterId === clusterId && record.decree.generation > erased) return false
   if (successor?.decree.clusterId === clusterId && (successor?.decree.replaces ?? 0) > erased) return false
-  // The names differ for a `NAME.next` directory, which is left over from a failed attempt to replace the database.
-  // Such a directory has a higher generation than the erased database, but contains the same rows. So ignore its generation.
+  // A directory named `NAME.next` is left over from a failed attempt to replace the database, and may contain the erased rows.
+  // Delete it if this node's erasure is still pending. The generation test below would keep it, because its generation is above the erased one.
   if (name !== record.name) return pending.includes(peerId)
   if (generation !== undefined) return generation <= erased
-  // The directory's generation is unknown, for example because the replica was moved or replaced. Keep the directory only if it belongs to
-  // a new database. That is the case if this node has finished the erasure and the name has been reused.
+  // The directory's generation is unknown, for example because the replica was moved or replaced. Assume that it belongs to the erased database,
+  // unless this node has already finished the erasure and a newer database has the same name.
   return pending.includes(peerId) || record.decree.generation === erased
 }

@@ -45,7 +45,7 @@ export class Redialer {
     return this.#wanted.has(peerId)
   }
 
-  /** Keeps a connection to this peer. A repeated call also dials without delay, because the peer may have new addresses. */
+  /** Keeps a connection to this peer. Calling it again for a disconnected peer skips the backoff, because the peer may have new addresses. */
   want(peerId: string): void {
     const fresh = { failures: 0, connectedMs: undefined, timer: undefined, dialling: false }
     this.#wanted.set(peerId, Object.assign(this.#wanted.get(peerId) ?? fresh, { failures: 0 }))
@@ -85,9 +85,9 @@ export class Redialer {
     if (wanted === undefined || !this.#running || wanted.dialling || connections.isConnected(peerId)) return
     clearTimeout(wanted.timer)
     wanted.dialling = true
-    // Alternate between a short timeout (`shared`) and a long one (`each`). libp2p tries a peer's addresses in order.
-    // The long timeout lets it reach the later addresses even if an outdated address drops packets.
-    // The short timeout ends a dial sooner, so the next dial quickly finds a peer that is back at its first address.
+    // Alternate between one timeout for all of the peer's addresses (`shared`) and one timeout per address (`each`).
+    // libp2p tries the addresses in order. `each` leaves time for the later addresses when an outdated one hangs.
+    // `shared` gives up sooner, so the first address is retried sooner. That helps when the peer is only restarting.
     connections
       .connect(peerId, wanted.failures % 2 === 1 ? 'each' : 'shared')
       .catch((error: unknown) => this.#failed(peerId, wanted, error))

@@ -16,7 +16,7 @@ export interface BackupOperations {
     }
     output: Paged & {
       readonly databases: readonly BackupSummary[]
-      /** The databases that the responding node cannot back up, with the reasons. Sent only between nodes, instead of `databases`. @unlisted */
+      /** The databases that the responding node cannot back up, with the reasons. It replaces `databases` in responses to other nodes. @unlisted */
       readonly failing?: readonly { readonly database: string; readonly reason: string }[]
     }
   }
@@ -63,7 +63,7 @@ export interface BackupOperations {
     output: TransferStatus
   }
 
-  /** Prepares the restore of a lost network: reserves its database names, takes over its API keys, and lists its databases. */
+  /** Prepares to restore a lost network from its backups. Reserves its database names, imports its API keys, and lists its databases. */
   restoreNetwork: {
     traits: { scope: 'operator'; repeatable: true; long: true; audit: 'restoreNetwork' }
     input: {
@@ -73,7 +73,7 @@ export interface BackupOperations {
     output: RestoredNetwork
   }
 
-  /** Reserves or releases database names on all nodes, for the restore of a network. */
+  /** Reserves or releases database names on all nodes. A reservation keeps a name free until its database is restored from a lost network. */
   reservations: {
     traits: { scope: 'operator'; repeatable: true; changes: true; level: 4 }
     input: ReservationsChange
@@ -95,7 +95,7 @@ export interface BackupListRequest extends ListRequest {
 
 /** The database names to reserve or release. They are full names, such as `myapp_users`. */
 export interface ReservationsChange {
-  /** The names to reserve. A reservation ends once a database of that name has a generation above the given one. @maxItems LIMITS.reservedNames */
+  /** The names to reserve. Each stays reserved until a database with that name and a higher `generation` exists. @maxItems LIMITS.reservedNames */
   readonly reserve?: { readonly name: ShortText; readonly generation: Count }[]
   readonly release?: 'all' | ReservedNames
 }
@@ -116,9 +116,9 @@ export interface RestorePreview {
   /** The time at which the database had this state (RFC 3339). */
   readonly time: string
   readonly generation: number
-  /** True if this generation of the database was deleted or replaced, or if its network is gone. */
+  /** True if the state comes from a database that has since been deleted or replaced, or from an earlier network. */
   readonly has_ended: boolean
-  /** True only if the database is known to have had no write since `time`. */
+  /** True if this state is known to be current: the database has had no write since `time`. */
   readonly is_present: boolean
   /** Messages that explain how the restored data would differ from the data at the requested time. */
   readonly notes: readonly string[]
@@ -132,9 +132,9 @@ export interface RestoredNetwork {
   readonly taken_at: string
   /** How many API keys were restored from the lost network. The count includes revoked keys, which stay revoked. */
   readonly keys: number
-  /** Whether all nodes have reserved the database names. Reservations need network level 4. */
+  /** Whether the names of the lost databases are now reserved on all nodes. This requires the network to be at level 4 or higher. */
   readonly reserved?: boolean
-  /** The databases of the lost network. This operation does not restore them. */
+  /** The databases of the lost network. `restoreNetwork` only lists them. Each must be restored separately. */
   readonly databases: readonly {
     /** The full name: `myapp_users`. */
     readonly database: string

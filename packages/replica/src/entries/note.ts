@@ -1,32 +1,32 @@
 import type { RqliteStatement } from '@dbcluster/rqlite'
 
 /*
- * A note is an SQL comment in an entry of the Raft log. It names the callers, and says where their statements are in the entry.
- * Notes are persistent, so later releases must be able to read this format. A new format must change the number in the prefix `dbcluster1`.
+ * A note is an SQL comment that a node adds to an entry of the Raft log. It records who sent each write, and where that write is in the entry.
+ * Notes are stored on disk, so later releases must be able to read this format. A new format must change the number in the prefix `dbcluster1`.
  */
 
 /** The history shows at most this many characters of a statement. */
 export const SHOWN_SQL_MAX_CHARS = 4_000
-/** The limit on the total original SQL in one {@link Note}. If a statement does not fit, the history shows its rewritten SQL instead. */
+/** The maximum total length of the callers' original SQL in one {@link Note}. For statements beyond it, the history shows the rewritten SQL. */
 const TEXTS_MAX_CHARS = 64 * 1024
 
-/** Matches the final PRAGMA of a write request. A note is safe there: SQLite never stores a PRAGMA's text, and callers cannot send this PRAGMA. */
+/** Matches the PRAGMAs that a note may be appended to. A note is harmless there, because only nodes send them and SQLite never stores their text. */
 const CARRIER = 'PRAGMA (?:application_id=\\d+|foreign_keys=(?:ON|OFF))'
 const WITHOUT_NOTE = new RegExp(`^${CARRIER}$`)
 const WITH_NOTE = new RegExp(`^${CARRIER} /\\*dbcluster1 ([\\w-]+)\\*/$`)
 
 /** The position and the origin of one write statement in a request to rqlited. */
 export interface NotedWrite {
-  /** The index of the SQL text that contains the write, within the list of texts sent to rqlited. */
+  /** The index of the SQL text that contains the write. A request to rqlited is a list of SQL texts, and one text can contain several writes. */
   readonly at: number
   /** The number of characters before the write in its SQL text. */
   readonly before: number
   /** The number of characters after the write in its SQL text. */
   readonly after: number
   readonly caller: string
-  /** The caller's original SQL, set only if the node rewrote it. It is cut one character past {@link SHOWN_SQL_MAX_CHARS}, to reveal the cut. */
+  /** The original SQL, if the node rewrote it. Truncated to {@link SHOWN_SQL_MAX_CHARS} + 1 characters, so that overlong SQL is still detectable. */
   readonly written: string | undefined
-  /** The number of leading arguments that came from the caller. The value is -1 if the rewrite has renumbered or removed arguments. */
+  /** How many arguments came from the caller. They precede any that the rewrite added. It is -1 if the rewrite renumbered or removed arguments. */
   readonly argumentCount: number
 }
 
@@ -40,15 +40,15 @@ export interface Note {
 }
 
 /**
- * A series of `count` writes that are equal except for their index `at`. The index grows by `step` with each write.
- * `caller` and `text` are indexes into `callers` and `texts` of {@link Stored}. `text` is -1 if no original SQL is stored.
+ * The run-length encoding of `count` consecutive {@link NotedWrite}s that differ only in `at`. Each write's `at` is `step` above the previous one.
+ * `caller` and `text` are indexes into the arrays `callers` and `texts` of {@link Stored}. `text` is -1 if no original SQL is stored.
  */
 type Run = [count: number, step: number, before: number, after: number, caller: number, text: number, args: number]
 type Stored = [id: string, isGroup: 0 | 1, callers: string[], texts: string[], runs: Run[]]
 
 /**
- * Appends a note to a request's last statement, as an SQL comment. Base64url encoding keeps text in the note from closing the comment early.
- * @returns undefined if the last statement comes from a caller, because a comment could change what that statement stores or returns
+ * Appends a note to a request's last statement, as an SQL comment. The note is encoded as base64url, so its content cannot end the comment.
+ * @returns undefined if the last statement is a client's own SQL. Adding a comment could change what such a statement stores or returns
  */
 export const withNote = (
   statements: readonly RqliteStatement[],
@@ -108,7 +108,7 @@ const unpack = ([id, isGroup, callers, texts, runs]: Stored, statements: readonl
     for (let made = 0; made < count; made += 1) {
       at += step
       const caller = callers[callerAt]
-      // A `step` of 0 is valid only if `count` is 1. Otherwise, several writes would have the same position in the same SQL text.
+      // Reject a run of several writes with a `step` of 0, because all those writes would be at the same position.
       const isRepeated = step === 0 && made > 0
       if (caller === undefined || statements[at] === undefined || isRepeated) throw new RangeError('no such place')
       writes.push({ at, before, after, caller, written: texts[text], argumentCount })

@@ -20,7 +20,7 @@ import { holdersOf } from '../placement.js'
 import { takeOwnTimes } from './own-times.js'
 import type { RequestContext } from './request-context.js'
 
-/** The amount by which the receiving node's timeout is shortened. That node should time out first, because only it knows what was applied. */
+/** How much sooner the receiver of a forwarded request times out than the sender. The receiver can then still report whether a write was applied. */
 const ANSWER_MARGIN_MS = 20
 /** The default timeout for other nodes to report on their replicas. It is short, because a late status is useless. */
 const STATUS_WITHIN_MS = 1_000
@@ -39,7 +39,7 @@ export interface ForwardOptions {
   readonly operation?: Operation
   /** The time limit for the response. @default what is left of the request's time */
   readonly timeoutMs?: number
-  /** Watches the database's leader. If the target node stops responding and is replaced as leader, the request fails. @default the request waits */
+  /** If given, the request fails early when the target node stops responding and another node becomes the leader. @default the request waits */
   readonly leadership?: Leadership | undefined
   /** Whether the request fails as soon as the target node stops answering health probes. @default false */
   readonly endsAtSilence?: boolean
@@ -93,7 +93,7 @@ const fellSilent = (): DbClusterError =>
     details: { outcome: 'unknown' },
   })
 
-/** Sends a request to other nodes in parallel, and returns the timely responses. Sends nothing if another node forwarded the request here. */
+/** Sends a request to other nodes in parallel, and returns the results that arrive in time. Sends nothing if the request was itself forwarded. */
 export const peerAnswers = async <T>(
   network: QueryNetwork,
   peerIds: readonly string[],
@@ -112,7 +112,7 @@ export const peerAnswers = async <T>(
       answers.set(peerId, result as T)
       return false
     } catch (error) {
-      // A peer that fails is left out of `answers`. It may be unreachable or slow, or have different metadata for the database.
+      // Leave this peer out of `answers`. Failures are expected: a peer may be unreachable or slow, or have different metadata for the database.
       return toDbClusterError(error).code === 'TIMEOUT'
     }
   }
@@ -129,7 +129,7 @@ export const reachedOf = (network: QueryNetwork, peerIds: readonly string[]): re
   return peerIds.filter((peerId) => connected.has(peerId)).sort((a, b) => rank(a) - rank(b))
 }
 
-/** The error codes after which the next node is tried. They mean that a node is unreachable, or that its replica is lost, behind or still joining. */
+/** The error codes that make {@link atOneHolder} try the next node. `NOT_REPLICA` means that a node's replica is lost, outdated or still joining. */
 const NEXT_NODE_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NODE_UNREACHABLE'])
 
 /**

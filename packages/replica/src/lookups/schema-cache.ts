@@ -3,15 +3,15 @@ import { WriteLock } from '../write-lock.js'
 
 /** The maximum number of cached lookups for one database. At the limit, the cache is emptied. */
 const ANSWERS_MAX = 1_000
-/** The time limit for getting the schema lock. It equals the longest time limit of a request, so the request's deadline always comes first. */
+/** The timeout for acquiring the schema lock. It equals the maximum request timeout, so a waiting request reaches its own deadline first. */
 const LOCK_WAIT_MS = 600_000
 
 /** Caches the results of schema lookups for the writes to one database. The cache is emptied when SQLite's `schema_version` changes. */
 export class SchemaCache {
-  /** Prevents column changes between a write's schema lookup and its commit. Shared for writes that return rows; exclusive for ALTER and DROP. */
+  /** Keeps columns from changing while a write that returns rows is in progress. Such writes share the lock. ALTER and DROP hold it exclusively. */
   readonly lock = new WriteLock(LOCK_WAIT_MS)
   readonly #answers = new Map<string, Promise<unknown>>()
-  /** The file object that {@link check} saw last. Each commit replaces the object, so `check` can skip its work if it gets the same object again. */
+  /** The `file` argument of the last {@link check}. Every commit creates a new file object, so an identical object means an unchanged schema. */
   #checkedFile: DatabaseFile | undefined
   #version: string | undefined
 
@@ -24,7 +24,7 @@ export class SchemaCache {
       this.#version = version
       this.#checkedFile = file
     } catch {
-      // Ignore the error, because the lookup that follows reports why the file cannot be read.
+      // The file is unreadable. Do not throw here, because the caller's next schema lookup will report the error.
       this.clear()
     }
   }

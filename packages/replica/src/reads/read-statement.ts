@@ -21,8 +21,8 @@ const boundRead = (
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
 ): ReadStatement => {
   const { sql, values: typed } = withWholeTexts(plan, typedArguments(plan, args))
-  // The cast is safe: the reader also accepts whole numbers that are marked as REAL, although `SqlValue` does not include them.
-  // Adding them to that public type would break applications.
+  // `typed` can contain a `WholeReal` (a whole number to bind as REAL), which is not a `SqlValue`. The cast is safe, because the reader accepts both.
+  // `SqlValue` itself cannot be widened, because it is public and the change would break applications.
   const values = typed as readonly SqlValue[]
   const written = sql === plan.sql ? undefined : { writtenSql: plan.sql }
   const { names } = plan.parameters
@@ -35,7 +35,7 @@ const boundRead = (
 
 const hasNul = (value: SqlArgument | undefined): value is string => typeof value === 'string' && value.includes('\0')
 
-/** Keeps the SQLite driver from cutting off text arguments at U+0000. Such a text is bound as bytes, and the SQL converts it back to text. */
+/** Binds text arguments that contain U+0000 as bytes, and edits the SQL to convert them back. The SQLite driver would truncate them at U+0000. */
 const withWholeTexts = (
   plan: StatementPlan,
   values: readonly SqlArgument[],
@@ -45,7 +45,7 @@ const withWholeTexts = (
   let from = 0
   for (const { start, end, parameter } of plan.parameters.uses) {
     if (!hasNul(values[parameter - 1])) continue
-    // Convert the bytes to text with `||`, because CAST would also give the expression TEXT affinity.
+    // Convert the bytes to text by appending ''. CAST is avoided because it adds TEXT affinity, which can change the result of comparisons.
     sql += `${plan.sql.slice(from, start)}(${plan.sql.slice(start, end)}||'')`
     from = end
   }

@@ -3,18 +3,18 @@ import { otherDefinitionsIn, otherTriggersIn, type SchemaRow, shortageIn } from 
 
 /** How many random bytes a statement gets in its first attempt. The number is small, because most statements change few rows. */
 const FIRST_BYTES = 1024
-/** The most random bytes that {@link RetryHints.guess} estimates for all statements of a request together. */
+/** The upper limit of the estimates from {@link RetryHints.guess}, summed over all statements of a request. */
 const GUESS_MAX_BYTES = 2 * 1024 * 1024
 
 /**
- * Corrections to the rewriter's guesses about a statement, for the next attempt. The rewriter guesses how many rows need random values,
- * and how the request's earlier statements have changed triggers or tables.
- * A wrong guess makes the statement fail on all replicas, with the correct value in the error message.
+ * Stores what failed attempts have revealed about a statement, so that the next attempt can rewrite it correctly.
+ * The rewriter must guess how many rows need random values, and what the schema is after the request's earlier statements.
+ * If a guess is wrong, the statement fails on all replicas, and the error message contains the correct value.
  */
 export class RetryHints {
-  /** How many rows need random values, as reported by failed attempts. The key identifies a source of rows in the statement, such as a subquery. */
+  /** Maps each row source in the statement, such as a subquery, to the number of its rows that need random values. Learned from failed attempts. */
   readonly randomNeeds = new Map<number, number>()
-  /** How many random bytes to supply if `randomNeeds` has no row count. The number never shrinks, so that a retry never gets fewer bytes. */
+  /** The estimated number of random bytes that the statement needs. It is used until a failed attempt reveals the row count, and never decreases. */
   randomGuessBytes = 0
   triggers: readonly SchemaRow[] | undefined
   /** For a statement that alters a column: the `sqlite_schema` rows of the table, its indexes and its triggers. */
@@ -39,8 +39,8 @@ export class RetryHints {
   }
 
   /**
-   * Estimates how many random bytes this statement needs. A wrong guess for any statement raises the estimates for the whole request.
-   * Otherwise each statement with too few bytes would cost a separate retry.
+   * Estimates how many random bytes this statement needs. The estimate grows with `failures`, the number of failed attempts of the whole request.
+   * One failure thus raises the estimates of all statements, which avoids a separate retry for each statement.
    * @param statements the number of statements in the request that need random values
    */
   guess(failures: number, statements: number): void {

@@ -15,7 +15,7 @@ export interface Seal {
 
 /**
  * Builds the SQL that sets and checks a seal. A seal blocks new tables in an empty database that an import is about to replace.
- * The check ignores seals left by abandoned imports. Once the database has been replaced, however, its old replicas enforce every seal.
+ * If an import is abandoned, its seal is ignored. The exception is a replica of an already replaced database, where every seal stays in force.
  */
 export const sealOf = (
   coordinator: Pick<DatabaseComponents['coordinator'], 'database' | 'record'>,

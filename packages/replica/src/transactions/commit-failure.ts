@@ -4,21 +4,21 @@ import { CHANGED_MARKER, changed, DIFFERS_MARKER } from '../entries/data-version
 import { explainFull } from '../entries/size-limit.js'
 import type { Execution } from '../execution.js'
 
-/** How long new transactions get their write results from rqlited after a private view gave a wrong result. A retry on a view would fail again. */
+/** How long new transactions avoid relying on private views, after a view and rqlited have disagreed about a write. */
 const DISTRUST_MS = 60_000
 
 /** Builds the client's error for a statement that succeeded in an open transaction, but failed when the commit ran it again. */
 export const commitFailure = (execution: Execution, error: DbClusterError): DbClusterError => {
   const { database, sizeLimit } = execution
-  // Pass `OUTCOME_UNKNOWN` on unchanged. The local replica could not apply the commit, but the commit is in the Raft log and may take effect.
+  // Keep `OUTCOME_UNKNOWN` as it is. The commit failed on the local replica, but it is in the Raft log and may still take effect.
   if (error.code === 'OUTCOME_UNKNOWN') return error
   if (error.message.includes(CHANGED_MARKER)) return changed()
   return (sizeLimit && explainFull(error, database.name, sizeLimit)) ?? differs(execution, error)
 }
 
 /**
- * Builds a retryable error for a write whose result in rqlited differs from its result on the private view. Different SQLite versions can cause this.
- * Also makes the database's new transactions get their write results from rqlited for `DISTRUST_MS`.
+ * Builds a retryable error for a write that had one result on the private view and another in rqlited. Different SQLite versions can cause this.
+ * A retry that relied on a view would fail again. So for the next `DISTRUST_MS`, new transactions get the results of their writes from rqlited.
  */
 export const differs = ({ database }: Execution, cause: DbClusterError): DbClusterError => {
   database.distrustsViewsUntilMs = monotonicMs() + DISTRUST_MS

@@ -2,7 +2,7 @@ import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { bytesOfStatements, type CheckedStatement } from '../check-statements.js'
 import { FIRST_STATE, type RewriteState } from '../rewrite/rewriter.js'
 
-/** The size limit for all writes of one transaction. It equals the limit of a request, because the commit sends the writes as one request. */
+/** The maximum total size of a transaction's writes. It equals the maximum request size, because the commit sends all writes in one request. */
 const BYTES_MAX = LIMITS.requestMaxBytes
 /** The estimated fixed memory cost of each statement or savepoint in the journal. It excludes SQL text, arguments and savepoint names. */
 const ENTRY_BYTES = 256
@@ -17,10 +17,9 @@ export interface JournalLimits {
   readonly hold: (bytes: number) => () => void
 }
 
-/** The running totals of the writes so far. */
 interface Totals {
   readonly state: RewriteState
-  /** One write for each SQL verb used so far. `limitTogether` needs these, because the allowed database size differs for inserts and deletions. */
+  /** One sample write for each SQL verb used so far, such as INSERT or DELETE. The verbs determine how large the transaction may make the database. */
   readonly kinds: readonly CheckedStatement[]
   /** The size of the writes before the rewrite (`givenBytes`) and after it (`heldBytes`). */
   readonly givenBytes: number
@@ -36,7 +35,7 @@ interface Savepoint {
   readonly bytes: number
 }
 
-/** Records the writes and savepoints of an open transaction. The writes are kept in the rewritten form that the commit sends. */
+/** Records the writes and savepoints of an open transaction. Writes are stored after rewriting, ready to be sent at commit. */
 export class Journal {
   readonly #limits: JournalLimits
   readonly #writes: CheckedStatement[] = []
@@ -67,7 +66,7 @@ export class Journal {
     this.#checkBytes(bytesOf(writes))
   }
 
-  /** Appends writes to the journal. @param state the rewriter's state after these writes. @throws DbClusterError `OVERLOADED` */
+  /** Appends writes to the journal. `state` is the rewriter's state after these writes. @throws DbClusterError `OVERLOADED` */
   add(writes: readonly CheckedStatement[], state: RewriteState): void {
     const { kinds, givenBytes, heldBytes } = this.#totals
     for (const write of writes) this.#writes.push(write)

@@ -11,9 +11,9 @@ import type { KnownSchema } from './known-schema.js'
 import type { SchemaRow } from './schema-row.js'
 
 /*
- * SQLite finds an upsert's index by comparing the ON CONFLICT target with each index's expressions. That fails if dbcluster rewrote those
- * expressions when it created the index. Rewriting the target too may not give a match, because rewrites vary with dbcluster and rqlited versions.
- * So this code finds the index by its original text, and copies the index's stored expressions into the target.
+ * This file makes upserts work with indexes whose expressions dbcluster has rewritten. SQLite requires the ON CONFLICT target to match an index.
+ * The user's target matches only the index's original text. So this code finds the index by that text, and copies its rewritten form into the target.
+ * Simply rewriting the target would be unreliable: the index may date from another version of dbcluster or rqlited, with different rewrites.
  */
 
 /** The key of a CREATE INDEX, or the conflict target of an upsert. Both are a list of terms in parentheses with an optional WHERE clause. */
@@ -22,7 +22,7 @@ interface Target {
   readonly key: Node
 }
 
-/** Rewrites the conflict targets of an INSERT to match the stored form of their indexes. */
+/** Replaces each ON CONFLICT target that refers to a rewritten index with that index's stored expressions, so that SQLite finds the index. */
 export const withStoredTargets = (sql: string, plan: StatementPlan, schema: KnownSchema): string => {
   if (plan.insertsEachRow || !/conflict/i.test(sql)) return sql
   const indexes = uniqueIndexes(schema, asciiLower(plan.target ?? ''), true)
@@ -40,7 +40,7 @@ export const withStoredTargets = (sql: string, plan: StatementPlan, schema: Know
   return applyEdits(sql, edits)
 }
 
-/** Returns a function that tests whether an ON CONFLICT target matches a unique index. It ignores indexes whose SQL dbcluster has rewritten. */
+/** Returns a function that tests whether an ON CONFLICT target matches a unique index of `table`. Indexes rewritten by dbcluster are ignored. */
 export const namesPlainIndex = (schema: KnownSchema, table: string): ((target: Target) => boolean) => {
   const named = finder(uniqueIndexes(schema, table, false))
   return (target) => named(target) !== undefined
@@ -74,7 +74,7 @@ const targetOf = (index: string): Target | undefined => {
   return tree && key && { tree, key }
 }
 
-/** Normalizes the terms of an index or conflict target for comparison, because SQLite matches them regardless of order, collation and direction. */
+/** Returns the terms of an index or conflict target as a comparable string. Like SQLite, it ignores term order, collation and sort direction. */
 const termsOf = ({ tree, key }: Target): string =>
   childrenOf(key, 'sortTerm')
     .map(({ from, children: [term] }) => {
@@ -88,14 +88,14 @@ const conditionOf = ({ tree, key }: Target): string => keyOf(tree, child(key, 'w
 
 const SPELLINGS: Readonly<Record<string, string>> = { '==': '=', '!=': '<>' }
 
-/** A key that is equal for all spellings of an expression. */
+/** Normalizes an expression for comparison, so that different spellings such as `t.a == 1` and `(a = 1)` give the same string. */
 const keyOf = (source: Source, range: TokenRange): string =>
   unqualified(source, range)
     .filter((at) => source.type(at) !== 'lparen' && source.type(at) !== 'rparen')
     .map((at) => ` ${source.name(at) || (SPELLINGS[source.text(at)] ?? source.text(at))}`)
     .join('')
 
-/** Returns the positions of a range's tokens, omitting table qualifiers (`t.`). Qualifiers can differ, because an INSERT may use an alias. */
+/** Returns the token positions in a range, without table qualifiers (`t.`). An INSERT may use a table alias that the index does not use. */
 const unqualified = (source: Source, { from, end }: TokenRange): readonly number[] =>
   Array.from({ length: end - from }, (_, at) => from + at).filter(
     (at) => source.type(at) !== 'dot' && source.type(at + 1) !== 'dot',

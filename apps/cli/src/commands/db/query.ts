@@ -79,7 +79,7 @@ const printAll = async (
   reportFailures(errors, done)
 }
 
-/** The output mode `box` prints a table whenever at least this many rows are buffered. It buffers rows to compute the column widths. */
+/** How many rows the output mode `box` collects before it prints them as a table. The rows are needed in advance to compute the column widths. */
 const BOX_MAX_ROWS = 1_000
 
 /** Prints the rows of many databases as one result. */

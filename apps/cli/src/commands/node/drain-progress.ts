@@ -18,7 +18,7 @@ export class DrainProgress {
   #toldMs: number
   #wasDraining = false
 
-  /** @param about the state at the start of the drain: the node's replica count (`databases`) and the monotonic time (`nowMs`) */
+  /** Starts tracking the drain of a node. `about.databases` is the node's current replica count, and `about.nowMs` is the monotonic time. */
   constructor(peerId: string, about: { readonly databases: number; readonly nowMs: number }) {
     this.#peerId = peerId
     this.#left = about.databases
@@ -40,7 +40,7 @@ export class DrainProgress {
     const node = nodes.find((one) => one.peer_id === this.#peerId)
     if (node?.draining === true) this.#wasDraining = true
     else if (node !== undefined && this.#wasDraining) throw undone(node, nodes)
-    // If the status lacks the node, assume that no replica has moved.
+    // If the draining node is missing from `nodes`, assume that its replica count is unchanged.
     const left = node?.databases ?? this.#left
     if (left !== this.#left) {
       this.#left = left
@@ -79,7 +79,7 @@ export const quarantineOf = (
     return `It has no replicas. Its data_dir/quarantine may have the only copy of rows of ${kept.join(', ')}: save what you need.`
   if (waiting === undefined && level < QUARANTINE_LEVEL)
     return 'It has no replicas. Before release 0.5.0, their rows stay in its data_dir/quarantine.'
-  // If the node is not marked as draining, an operator undid the drain. Conclude that only after `TELL_MS`, because the status may lag behind.
+  // If the node is no longer draining, an operator undid the drain. Wait `TELL_MS` before reporting that, because the status may be stale.
   if (node !== undefined && node.draining !== true && waitedMs >= TELL_MS) throw undone(node, nodes)
   if (waitedMs < GIVE_UP_MS) return undefined
   throw new DbClusterError(

@@ -4,8 +4,8 @@ import type { PortHistory } from '../host-questions.js'
 
 /*
  * These functions keep two replicas of a database from using the same Raft address. An address stays reserved while any Raft configuration may list it.
- * Raft trusts whichever replica answers at a voter's address. So after a reuse, an empty replica could vote in the name of a former voter,
- * or one replica could count as two voters. Either case can lose committed writes.
+ * Reusing an address sooner could lose committed writes, because Raft assumes that any replica at a voter's address is that voter.
+ * An empty replica could then vote on behalf of a former voter, or one replica could count as two voters.
  */
 
 /** A Raft address. */
@@ -16,7 +16,7 @@ type UsedAddress = RaftEndpoint & Pick<ReplicaAssignment, 'peerId' | 'raftId'>
 
 type Roster = Pick<CoreContext, 'isMember'>
 
-/** Lists a database's current and former replicas, with duplicates. The nodes' own reports come first, because `placement` only has copies. */
+/** Lists a database's current and former replicas, with duplicates. Addresses reported by a replica's own node come first: the rest may be stale. */
 export const replicasKnown = (record: DatabaseRecord): readonly ReplicaAssignment[] => {
   const reported = Object.entries(record.replicas).flatMap(([peerId, { value }]) =>
     value.address === undefined ? [] : [{ peerId, ...value.address }],
@@ -31,7 +31,7 @@ export const raftAddress = ({ host, raftPort }: RaftEndpoint): string =>
 export const isSameAddress = (a: RaftEndpoint, b: RaftEndpoint | undefined): boolean =>
   a.host === b?.host && a.raftPort === b.raftPort
 
-/** Returns the Raft id and address of a node's replica. Uses the node's own report, or else the values from the creation of the database. */
+/** Returns the Raft id and address that a node has reported for its replica. Defaults to the values assigned when the database was created. */
 export const subjectOf = (record: DatabaseRecord, peerId: string): Omit<ReplicaAssignment, 'peerId'> | undefined =>
   record.replicas[peerId]?.value.address ?? record.decree.replicas.find((replica) => replica.peerId === peerId)
 
@@ -50,8 +50,8 @@ export const usedAddresses = (record: DatabaseRecord): readonly UsedAddress[] =>
 }
 
 /**
- * Returns the Raft ids of former replicas whose addresses may be reused. Reuse is safe once every replica that can still run knows of the removal.
- * So a node that is down blocks the reuse until the node returns, or until an operator removes the node from the roster.
+ * Returns the Raft ids of removed replicas whose addresses may be reused. Reuse is safe once all remaining replicas have learned of the removal.
+ * A replica whose node is down cannot learn of it. Reuse is then blocked until that node returns or an operator removes it from the roster.
  */
 export const forgottenReplicas = (roster: Roster, record: DatabaseRecord): ReadonlySet<string> => {
   const { placement, replicas } = record
@@ -68,7 +68,7 @@ export const forgottenReplicas = (roster: Roster, record: DatabaseRecord): Reado
   return new Set(known.filter((raftId) => !present.some((replica) => replica.raftId === raftId)))
 }
 
-/** Returns the Raft ports that a database has reserved on one host. `own` has the given replica's ports, and `barred` has all others. */
+/** Returns a database's reserved Raft ports on `host`. `own` lists the ports of the replica `raftId`, and `barred` lists those of other replicas. */
 export const usedPorts = (
   roster: Roster,
   record: DatabaseRecord,

@@ -82,7 +82,7 @@ export class Replicas extends Part implements LocalReplicas {
     return this.awake().filter(({ watch }) => watch.repair !== undefined).length
   }
 
-  /** Reconciles all replicas at startup, before any other event is handled. As a result, their ports are reserved and incoming requests wait. */
+  /** Reconciles all replicas at startup, before any other event. This reserves their ports, and makes requests wait until the replicas are ready. */
   onStarted(): void {
     // Some rqlited processes may have survived the node's restart. Count them toward `max_awake` first, before other replicas use up that limit.
     for (const replica of this.inPhase('found'))
@@ -91,7 +91,7 @@ export class Replicas extends Part implements LocalReplicas {
     for (const record of this.context.table.databases()) if (!this.#replicas.has(record.name)) this.onRecord(record)
   }
 
-  /** Reconciles all replicas after a node-wide change. Sleeping replicas are handled later in batches, so that other events do not wait long. */
+  /** Reconciles all replicas after a change that affects the whole node. Sleeping replicas are done in batches, to avoid delaying other events. */
   onChange(): void {
     for (const name of this.#phases.asleep.keys()) this.#stale.add(name)
     for (const { saved } of this.inPhase('found', 'up', 'stopping', 'lost', 'removing')) this.onRecord(saved)
@@ -104,7 +104,7 @@ export class Replicas extends Part implements LocalReplicas {
     this.context.emit({ type: 'findReplicas', except: [...this.#replicas.keys()] })
   }
 
-  /** Reconciles a database after its record has changed. This covers both `NAME` and `NAME.next`, the successor that is built to replace `NAME`. */
+  /** Reconciles a database's local replica after its record has changed. Also reconciles `NAME.next`, a database being built to replace `NAME`. */
   onRecord({ name }: Pick<DatabaseRecord, 'name'>): void {
     for (const either of [successorName(finalName(name)), finalName(name)]) {
       const record = this.context.table.database(either)
@@ -133,7 +133,7 @@ export class Replicas extends Part implements LocalReplicas {
   update(about: string | ReplicaKey, apply?: (pass: ReconcileContext) => void): void {
     const replica = this.get(about)
     if (replica === undefined) return
-    // If `onChange` has queued this replica, reconcile it once before calling `apply`. The replica then sees the queued change before the new event.
+    // Keep events in order. If the replica still awaits its reconciliation from an earlier `onChange`, run that first. Then apply the new event.
     if (this.#stale.delete(replica.saved.name) && apply !== undefined) {
       this.update(about)
       return this.update(about, apply)
@@ -192,7 +192,7 @@ export class Replicas extends Part implements LocalReplicas {
     if (reported !== undefined)
       report(this.context, name, { clusterId, run, ...recovery, ...reported, assignment, claim })
     if (placement !== undefined) this.#publishPlacement(replica, placement)
-    // Skip the effects if the replica no longer has this name. The `report` call above may have caused its rename from `NAME.next` to `NAME`.
+    // Skip the effects if the `report` call above caused the replica to be renamed from `NAME.next` to `NAME`. The effects refer to the old name.
     if (!this.#replicas.has(name)) return
     for (const effect of effects) this.context.emit(effect)
     // Once this replica is renamed from `NAME.next` to `NAME`, its old name is free. Check whether another replica is waiting for that name.

@@ -17,11 +17,11 @@ const EXAMINED_PER_STEP = 200
 /** The interval between attempts to wake a database while its nodes have no room for another awake replica. */
 const WAKE_AGAIN_MS = 1_000
 /**
- * Limits concurrent repairs: a node may run one repair for every 8 places. A place allows one awake replica (`max_awake`).
- * A repair needs 4 places in the network, for 3 members and the new replica. So repairs use at most half of all places.
+ * A node may repair one sleeping database at a time for every 8 replicas that it may keep awake (`max_awake`).
+ * Each repair keeps 4 replicas awake: 3 existing ones and a new one. So repairs use at most half of the network's capacity for awake replicas.
  */
 const PLACES_PER_REPAIR = 8
-/** The pauses before a database is woken again, if its repair made no progress. */
+/** The backoff before a database is woken again, after a repair attempt that made no progress. */
 const PAUSES_MS = { firstMs: 30_000, maxMs: 3_600_000 } as const
 /** The minimum interval between two reports of this node's repair progress. */
 const PUBLISH_MS = 1_000
@@ -45,9 +45,9 @@ interface Job {
 type Components = Pick<Hosting, 'replicas' | 'health'>
 
 /**
- * Decides when this node wakes sleeping databases for a repair, a drain or a move. The most endangered database comes first.
- * Once a database is awake, the node of its leader does the actual work.
- * The queue does not poll. It examines a database when the record changes, and all databases when a node goes down, returns or drains.
+ * Decides when this node wakes sleeping databases to repair or move their replicas. Databases closest to losing their quorum are woken first.
+ * The repair or move itself is done by the node of the database's leader.
+ * The queue does not poll. It examines a database when that database's record changes. It examines all databases when a node fails, returns or drains.
  */
 export class RepairQueue extends Part {
   /** The repair progress that this node publishes. Moves of healthy replicas are not counted. Undefined when there is nothing to report. */
@@ -57,9 +57,9 @@ export class RepairQueue extends Part {
   readonly #waiting = new UrgencyQueue()
   /** Maps each database that was woken for a repair to the deadline of that attempt. `#wakeNext` limits the number of entries. */
   readonly #woken = new Map<string, number>()
-  /** The urgency of each awake database that can be repaired, even if another node is responsible for the repair. */
+  /** Maps each awake database with a feasible repair to the urgency of that repair. Repairs that other nodes are responsible for are included. */
   readonly #awake = new Map<string, number>()
-  /** The databases to examine again. The value gives the cause: true for a change in a node's state, false for a change in the database's record. */
+  /** The databases to examine again. The value is true if a node's state has changed, and false if only the database's record has changed. */
   readonly #stale = new Map<string, boolean>()
   readonly #deadlines = new Deadlines()
   #conditions = ''
@@ -92,8 +92,8 @@ export class RepairQueue extends Part {
   }
 
   /**
-   * Adds databases to `#stale` when the state of a node changes. If a node goes down, returns or drains, all databases are added.
-   * If a node merely gains or loses the ability to host new replicas, only awake databases and stuck repairs are added.
+   * Queues databases to be examined again after a node's state has changed. If a node has gone down, returned or begun to drain, all are queued.
+   * If only a node's ability to host new replicas has changed, just the databases that are awake or whose repair is stuck are queued.
    */
   #watchNetwork(): void {
     const { context, replicas } = this.#view
@@ -112,7 +112,7 @@ export class RepairQueue extends Part {
     this.#room = room
   }
 
-  /** Examines one batch from `#stale`. Returns true if `#stale` is now empty, so that the caller can tell which repair is most urgent. */
+  /** Examines the next batch of databases in `#stale`. Returns true if none are left. Until then, the most urgent repair is not known. */
   #examineStale(): boolean {
     if (this.context.nowMs < this.#examineAtMs) return false
     let left = EXAMINED_PER_STEP
@@ -138,8 +138,8 @@ export class RepairQueue extends Part {
     this.#awake.delete(name)
     if (need !== undefined && isAwake) this.#hurry(replica, need, hasNetworkChanged)
     const known = this.#jobs.get(name)
-    // Start no job for an awake database with too many voters, because only the last step of its repair remains: removing a voter.
-    // At that stage, `need.owner` may have changed to the new replica's node. That node should not take over the repair.
+    // Start no job for an awake database that has an extra voter (`hasSurplus`). Its repair is nearly done: only that voter must still be removed.
+    // Without this rule, the new replica's node could start a second job for the same repair, because that node may now be `need.owner`.
     const isOwn = need?.owner === context.self.peerId && !(isAwake && need.hasSurplus)
     if (record === undefined || need === undefined || !(isOwn || (known?.state === 'running' && isAwake)))
       return this.#end(name, need === undefined ? record : undefined)
@@ -152,7 +152,7 @@ export class RepairQueue extends Part {
     this.#schedule(name, job, isAwake)
   }
 
-  /** Makes the leader's node poll Raft now, so that the repair does not wait for the next regular poll. */
+  /** Speeds up the repair of an awake database by polling its Raft state now. Repairs begin only after such a poll. */
   #hurry({ saved, watch }: Replica, need: RepairNeed, hasNetworkChanged: boolean): void {
     if (need.obstacle === undefined) this.#awake.set(saved.name, need.urgency)
     if (!hasNetworkChanged && ((watch.leads === false && !need.hasSurplus) || need.obstacle !== undefined)) return
@@ -182,7 +182,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Removes a database's repair job. Pass the record as `whole` if the database needs no more repair, so that the job can count as finished. */
+  /** Removes a database's repair job. `whole` is the database's record if no more repair is needed. Without it, the job is not counted as finished. */
   #end(name: string, whole: DatabaseRecord | undefined): void {
     const job = this.#jobs.get(name)
     if (job === undefined) return
@@ -192,7 +192,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Gives newly freed repair slots to the most urgent awake databases. Returns true if any awake database was waiting for a slot. */
+  /** Resumes the most urgent repairs that are waiting because of the concurrency limit, as other repairs end. Returns true if any were waiting. */
   #serveAwake(): boolean {
     const { replicas } = this.#view
     const watched = [...this.#awake].map(([name, urgency]) => ({ name, urgency, watch: replicas.get(name)?.watch }))

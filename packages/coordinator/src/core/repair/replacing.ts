@@ -11,13 +11,13 @@ import { keyOf } from '../replica/replica.js'
 import type { Repair } from '../replica/watch.js'
 
 /*
- * How the leader's node adds a new replica (a newcomer). It requests offers from other nodes and chooses one. The chosen node
- * then starts an rqlited, which joins the cluster.
+ * The leader's node uses these functions to add a new replica, called the newcomer. It asks other nodes for offers to host the newcomer,
+ * and chooses one offer. The chosen node then starts an rqlited, which joins the cluster.
  */
 
 /**
- * The time limit of each phase of replacing a replica. Most limits are generous, because no client is waiting.
- * The limit of `shortening` is tight, because that phase truncates the Raft log only to save the new replica time.
+ * The time limit for each phase of replacing a replica. Most limits are generous, because no client is waiting.
+ * `shortening` gets little time, because it is optional. That phase truncates the Raft log so that the new replica catches up faster.
  */
 const PHASE_MS = { asking: 4_000, starting: 25_000, shortening: 5_000, joining: 30_000 } as const
 /** How often the leader's node repeats its request to the newcomer's node, in case a message is lost. */
@@ -50,7 +50,7 @@ export const seekNewcomer = (pass: ReconcileContext, { voters, wanted }: RepairF
       asked: asked.map((peerId) => context.labelOf(peerId)),
     })
   const { name, clusterId } = saved
-  // Use `emit`, not `send`, so that the placement is published first. The receivers need the placement to offer an address that no replica uses.
+  // `emit` delays these messages until the placement is published, whereas `send` would not. Receivers need the placement to pick an unused address.
   for (const to of asked)
     pass.emit({ type: 'send', to, message: { type: 'NODE_REPLACEMENT_NEEDED', name, clusterId, repairId, record } })
 }
@@ -86,8 +86,8 @@ export const onLogShortened = (pass: ReconcileContext): void => {
 }
 
 /**
- * Asks the chosen node to start the new replica. If `joins` is true, asks for the replica to join the cluster.
- * The request is repeated until Raft lists the new replica as a voter.
+ * Asks the chosen node to start the new replica. If `joins` is true, the replica is also told to join the cluster.
+ * Callers repeat this call until Raft lists the new replica as a voter.
  */
 export const instruct = (pass: ReconcileContext, joins: boolean): void => {
   const { repair } = pass.replica.watch
@@ -121,7 +121,7 @@ export const hasJoined = (pass: ReconcileContext, voters: readonly VoterStanding
   return true
 }
 
-/** Advances a replacement when a timer is due. Ends a phase that has timed out, or retries starting the new replica and connecting to it. */
+/** Handles the timers of a replacement. Ends the current phase if it has timed out. In the phase `starting`, also retries reaching the new replica. */
 export const continueRepair = (pass: ReconcileContext): boolean => {
   const { repair } = pass.replica.watch
   if (repair === undefined) return false
@@ -146,7 +146,8 @@ export const continueRepair = (pass: ReconcileContext): boolean => {
 export const abandonRepair = (pass: ReconcileContext, reason: string): void => {
   const { repair } = pass.replica.watch
   if (repair === undefined) return
-  // Cancel a new replica that was not yet asked to join. If left running, it would count against `max_awake` until the database's next wake.
+  // Cancel the new replica unless it was already asked to join. Otherwise it would keep running unused, and count toward `max_awake`,
+  // until the database next wakes.
   if (repair.newcomer !== undefined && repair.phase !== 'joining') cancel(pass, repair.newcomer)
   pass.log('info', 'A replacement was cancelled', { reason })
   pass.watch({ repair: undefined })
@@ -165,7 +166,6 @@ const choose = (pass: ReconcileContext): void => {
   if (repair === undefined) return
   const { context, nowMs } = pass
   const { offers, declined } = repair.answers
-  // Prefer the nodes on which no newcomer has failed yet.
   const untried = offers.filter(({ peerId }) => !failedOn.has(peerId))
   const usable = (untried.length > 0 ? untried : offers).map((offer) => ({
     offer,

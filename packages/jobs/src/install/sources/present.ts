@@ -30,20 +30,20 @@ import type { Source } from './source.js'
 /** What a node needs to copy the present state of a database. */
 export type PresentComponents = CopyComponents & JobListComponents & TargetComponents & Pick<AdminComponents, 'nowMs'>
 
-/** The maximum number of attempts (about 5 s) to find an up-to-date replica. None is known while a database falls asleep, wakes or elects a leader. */
+/** How many times to look for an up-to-date replica (about 5 s). The search fails while the database falls asleep, wakes or elects a leader. */
 const ATTEMPTS_MAX = 50
 const PAUSE_MS = 100
-/** After this many failed attempts to find a replica with every write, the node sends a read to wake the database. */
+/** The number of failed searches for an up-to-date replica after which the node wakes the database. */
 const ATTEMPTS_BEFORE_READ = 10
-/** The largest sleeping database that the node copies without a child process. Such a copy is faster, but the database cannot wake until it is done. */
+/** The size limit for copying a sleeping database without a child process. Copying that way is faster, but keeps the database from waking meanwhile. */
 const SMALL_BYTES = 16 * 1024 * 1024
-/** The number of copies that must fit on disk. One is the file to install, which becomes rqlited's snapshot. The other is rqlited's database file. */
+/** Installing a file needs disk space for two copies. rqlited keeps the file as its snapshot, and makes its database file from that snapshot. */
 const COPIES = 2
 
 /**
- * Starts a job that copies the present state of a database. The request goes to a node whose replica has every acknowledged write:
- * the leader's node, or any replica's node if the database sleeps. The database wakes only if a read would wake it too.
- * @param begin starts the job, and is called on the chosen node
+ * Starts a job that copies the current state of a database. The job runs on a node whose replica has every acknowledged write.
+ * For an awake database, that is the leader's node. A sleeping database is copied from any replica, and is woken only if it cannot be read asleep.
+ * @param begin the function that starts the job. It is called on the chosen node
  * @throws DbClusterError `DATABASE_NOT_FOUND`, `DATABASE_UNAVAILABLE`; the error of `begin`
  */
 export const fromPresent = async <T>(
@@ -66,8 +66,8 @@ export const fromPresent = async <T>(
       const hasNoReplica = toDbClusterError(error).details?.replicas !== undefined
       if (!hasNoReplica || context.hops > 0 || attempt === ATTEMPTS_MAX || context.deadline.leftMs() < 2 * PAUSE_MS)
         throw error
-      // Send a read to wake the database. The nodes may be unable to tell which sleeping replica has every write,
-      // if one replica was killed while falling asleep and another is down.
+      // Wake the database by sending it a read (`hasTables`). While it sleeps, the nodes cannot always tell which replica is up to date.
+      // For example, one replica may have been killed while falling asleep, and another may be down.
       if (attempt === ATTEMPTS_BEFORE_READ)
         await context.deadline.wait(hasTables(node, context, { database, record: first }).catch(() => undefined))
       await context.deadline.pause(PAUSE_MS)
