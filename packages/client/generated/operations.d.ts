@@ -341,7 +341,7 @@ export interface Results {
     readonly nextCursor?: string | null
     /** @deprecated Use `nextCursor`. */ readonly next_cursor?: string | null
     readonly databases: ReadonlyArray<BackupSummary>
-    /** The databases that the responding node cannot back up, with the reasons. Sent only between nodes, instead of `databases`. */
+    /** The databases that the responding node cannot back up, with the reasons. It replaces `databases` in responses to other nodes. */
     readonly failing?: ReadonlyArray<{
       readonly database: string
       readonly reason: string
@@ -963,7 +963,7 @@ export interface WhoamiResult {
   readonly databases: ReadonlyArray<string> | null
   readonly mayCreate: boolean
   /** @deprecated Use `mayCreate`. */ readonly may_create: boolean
-  /** Whether the credential proves that the caller has the cluster key. */
+  /** Whether the caller is an operator, meaning someone who has the cluster key. */
   readonly operator: boolean
 }
 
@@ -1042,10 +1042,10 @@ export interface RestorePreview {
   /** The time at which the database had this state (RFC 3339). */
   readonly time: string
   readonly generation: number
-  /** True if this generation of the database was deleted or replaced, or if its network is gone. */
+  /** True if the state comes from a database that has since been deleted or replaced, or from an earlier network. */
   readonly hasEnded: boolean
   /** @deprecated Use `hasEnded`. */ readonly has_ended: boolean
-  /** True only if the database is known to have had no write since `time`. */
+  /** True if this state is known to be current: the database has had no write since `time`. */
   readonly isPresent: boolean
   /** @deprecated Use `isPresent`. */ readonly is_present: boolean
   /** Messages that explain how the restored data would differ from the data at the requested time. */

@@ -367,7 +367,7 @@ const WhoamiResult = {
   subject: { type: "string", description: "The caller's identity. For an API key, this is `key:` followed by the key's id. For a token, it is the token's subject." },
   databases: { type: ["array", "null"], items: { type: "string" }, description: "The databases that the credential may access. Null means all databases of the app." },
   may_create: { type: "boolean" },
-  operator: { type: "boolean", description: "Whether the credential proves that the caller has the cluster key." },
+  operator: { type: "boolean", description: "Whether the caller is an operator, meaning someone who has the cluster key." },
 }
 
 const TokenInfo = {
@@ -412,8 +412,8 @@ const BackupSummary = {
 const RestorePreview = {
   time: { type: "string", description: "The time at which the database had this state (RFC 3339)." },
   generation: { type: "integer" },
-  has_ended: { type: "boolean", description: "True if this generation of the database was deleted or replaced, or if its network is gone." },
-  is_present: { type: "boolean", description: "True only if the database is known to have had no write since `time`." },
+  has_ended: { type: "boolean", description: "True if the state comes from a database that has since been deleted or replaced, or from an earlier network." },
+  is_present: { type: "boolean", description: "True if this state is known to be current: the database has had no write since `time`." },
   notes: { type: "array", items: { type: "string" }, description: "Messages that explain how the restored data would differ from the data at the requested time." },
 }
 
@@ -1069,7 +1069,7 @@ export const DECLARED = {
   },
   createToken: {
     summary: "Creates a short-lived token for one database",
-    description: "The token ends early if the database is deleted or the caller's key becomes invalid.",
+    description: "The token stops working if the database is deleted or the caller's key becomes invalid.",
     input: {
       type: "object",
       properties: {
