@@ -69,7 +69,7 @@ export class AuditTrail {
   }
 }
 
-/** Returns the audit action of an operation, if any. `reservations` has one only if it releases names; other calls poll or belong to a restore. */
+/** Returns an operation's audit action, if any. `reservations` is audited only for releasing names. Its other uses are polls or steps of a restore. */
 const actionOf = (operation: Operation): AuditAction | undefined => {
   if (operation.op !== 'reservations') return OPERATIONS[operation.op].audit
   return operation.release?.length ? 'releaseNames' : undefined
@@ -112,7 +112,7 @@ const LABELS_LAST = [...SETTING_NAMES.filter((name) => name !== 'labels'), 'labe
 const describeChange = ({ labels, ...others }: SettingsChange): string =>
   JSON.stringify({ labels: labels && Object.keys(labels), ...others }, LABELS_LAST).slice(0, CHANGE_MAX_CHARS)
 
-/** Returns the id of an unverified API key, so that the log shows which key has leaked or was mistyped. The id is not secret. */
+/** Returns the id of an API key without verifying the key. The id is not secret, and shows in the log which key has leaked or was mistyped. */
 const claimedKey = (credential: string | undefined): string | undefined => {
   const id = credential === undefined ? undefined : parseApiKey(credential)?.id
   return id === undefined ? undefined : `unproven key:${id}`

@@ -1,9 +1,9 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
 /*
- * The length of the network prefix in a seed id. A seed id has 32 hex digits, and names the file that a database was created from.
- * When a database is restored under its own name, the prefix identifies the network that made the backup.
- * A separate metadata field for the network is not possible, because older nodes would refuse it.
+ * How many of a seed id's 32 hex digits can store a network id. A seed is the file that a database was created from.
+ * When a database is restored under its original name, these leading digits identify the network that made the backup.
+ * The network id has no metadata field of its own, because nodes with an older release would refuse an unknown field.
  */
 const NETWORK_CHARS = 12
 

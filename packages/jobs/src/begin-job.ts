@@ -48,7 +48,7 @@ export const beginJob = async (
   const lookUp = (): Promise<JobList> => listJobs(node, context, { op: 'jobs', app: subject.app, job })
   const list = await lookUp()
   // A retry is "in doubt" if an earlier attempt of the same request may be running on an unreachable node.
-  // For a forwarded request (`hops > 0`), the first node has already checked for unreachable nodes. It forwards `repeated` only if there were any.
+  // Only the node that the client contacted (`hops === 0`) decides this. That node forwards the flag `repeated` only if the retry is in doubt.
   const isInDoubt = repeated && (kind === 'import' || mayChange(kind)) && (hops > 0 || list.unreachable.length > 0)
   const marked = { ...operation, digest, ...(isInDoubt && { repeated }) }
   const known = earlierAttempt(node, subject, list)
@@ -97,7 +97,7 @@ const digestOf = (operation: JobOperation): string => {
   return createHash('sha256').update(canonicalText(request)).digest('hex').slice(0, 32)
 }
 
-/** Builds the error for a retry that failed here. The code is `OUTCOME_UNKNOWN`, because the first attempt may succeed on an unreachable node. */
+/** Wraps the error of a retried request in `OUTCOME_UNKNOWN`. The retry has failed, but the first attempt may still succeed on an unreachable node. */
 const inDoubt = ({ job }: JobSubject, cause: unknown): DbClusterError => {
   const { code, message } = toDbClusterError(cause)
   const why = code === 'INTERNAL' ? 'it was ended inside the node' : message

@@ -66,7 +66,7 @@ export interface CheckedStatement extends Timed {
   readonly changed?: number | undefined
   /** The idempotency key of the request that contains the statement. */
   readonly key?: WriteKey | undefined
-  /** Returns a fixed time, random bytes and retry hints, so that a repeated rewrite reuses them. @default the current time and new random bytes */
+  /** Supplies the same time, random bytes and retry hints to every rewrite of this statement. @default the current time and new random bytes */
   readonly moment?: () => Pick<DeterminismContext, 'nowMs' | 'randomBytes'> & { readonly hints?: RetryHints }
 }
 

@@ -59,7 +59,7 @@ export class FairScheduler {
   #mayStart(caller: string): boolean {
     if (this.#waiting.has(caller)) return false
     if (this.#busy.size < SLOTS && this.#waiting.size === 0) return true
-    // Let a caller below its fair share start even if no slot is free. Another caller may have filled all slots while it had no competition.
+    // A caller with less than an equal share of the slots may start even if all are taken. An earlier caller may have filled them while it was alone.
     const busy = Array.from(this.#busy, (slot) => slot.caller)
     const callers = new Set([...busy, ...this.#waiting.keys(), caller]).size
     return busy.filter((other) => other === caller).length < Math.floor(SLOTS / callers)

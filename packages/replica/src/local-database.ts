@@ -152,7 +152,7 @@ export class LocalDatabase {
       deadline.check()
       checkWritable(this.#components.coordinator.database(this.name))
       const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
-        // This error tells the client that the write was applied. So, as after a success, verify that this node still has the writer's lease.
+        // `RESULT_TOO_LARGE` tells the client that the write was applied. Any such acknowledgement requires that this node has the writer's lease.
         if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, deadline)
         throw error
       })
@@ -163,7 +163,7 @@ export class LocalDatabase {
 
   /**
    * Gets a read {@link lease} on behalf of another process of this node.
-   * @param holder the process to notify when the lease is revoked. Required on a follower, and for any lease that is to be extended
+   * @param holder the process to notify when the lease is revoked. Without a holder, the lease cannot be extended, and a follower grants none
    */
   async lend(consistency: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
     const revocations = this.#revocations
@@ -185,7 +185,7 @@ export class LocalDatabase {
 
   /**
    * Lets a task in another process use the file while the database sleeps. If the database wakes, the task's signal is aborted.
-   * @returns the task's result, or undefined if no lease is available. If the database begins to wake, returns undefined and ignores any task error
+   * @returns the task's result. Undefined if no lease is available, or if the database begins to wake. After a wake, the task's errors are ignored
    */
   async whileAsleep<T>(
     consistency: Consistency,

@@ -24,7 +24,7 @@ export class WriteLock {
   #isExclusive = false
   readonly #waitLimitMs: number
 
-  /** Creates a free lock. @param waitLimitMs how long `acquire` waits before it fails. @default 5,000 */
+  /** Creates a free lock. @param waitLimitMs the timeout of `acquire`. @default 5,000 */
   constructor(waitLimitMs = WAIT_LIMIT_MS) {
     this.#waitLimitMs = waitLimitMs
   }

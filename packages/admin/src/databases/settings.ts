@@ -37,7 +37,7 @@ export const settingsResult = (record: DatabaseRecord): SettingsResult => ({
 
 /**
  * Changes the given settings atomically, and waits until the connected nodes have applied the change.
- * `life` optionally identifies the database by its first generation, so that a database that was deleted and recreated is not changed by mistake.
+ * If given, `life` must equal the database's first generation. This prevents changing a newer database that has reused the name.
  * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`, and the errors of the coordinator's `changeSettings` request
  */
 export const changeSettings = async (

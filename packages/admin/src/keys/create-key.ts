@@ -41,8 +41,8 @@ export const createKey = async (node: KeyComponents, principal: Principal, wante
     })
   }
   checkKeyQuota(node, grant.app, keys)
-  // Decide whether the new key may reuse the metadata record of an invalid key. Reuse changes the new key's id.
-  // That would break older clients, which compute the id from the key's hash. Only newer clients create keys with `name` or `life`.
+  // Only a key with `name` or `life` may reuse the metadata record of an invalid key, because these fields show that the client is recent.
+  // Older clients compute a key's id from its hash. They would get the id wrong, because a key in a reused record has a different id.
   const mayReuse = (grant.name ?? grant.life) !== undefined
   if (!mayReuse && keys.length >= LIMITS.keyRecordsPerApp) throw tooManyRecords(grant.app)
   const free = mayReuse ? freeRecord(node, keys, grant.owner) : undefined
@@ -126,7 +126,7 @@ const rightsByLife = ({ coordinator }: KeyComponents, database: string, wanted: 
 const firstUndeleted = (record: DatabaseRecord | undefined): number =>
   record === undefined ? 1 : record.deleted ? record.decree.generation + 1 : lifeOf(record)
 
-/** Returns the oldest invalid key that this node created, for reuse of its record. Undefined until the app has `endedKeysKept` invalid keys. */
+/** Returns a record to reuse: the oldest invalid key that this node created. Undefined if the app has fewer than `endedKeysKept` invalid keys. */
 const freeRecord = (
   node: KeyComponents,
   keys: readonly KeyRecord[],

@@ -9,7 +9,7 @@ type Components = Pick<StoreComponents, 'coordinator'>
 
 /**
  * Restores the API keys from the backup of a lost network. A key that is tied to one database stays inactive until that database is restored.
- * Such a key identifies its database by name and generation. Generations restart at 1 in this network, so the key could match the wrong database.
+ * If activated earlier, the key could open an unrelated database with the same name and generation, because generations restart at 1 here.
  * @throws DbClusterError `NOT_ADMITTED`
  */
 export const restoreKeys = async (

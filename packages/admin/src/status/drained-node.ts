@@ -27,7 +27,7 @@ export const judge = (
   others: ReadonlySet<string>,
 ): Verdict => {
   if (record === undefined || (generation === undefined && isReplaced !== true)) return 'kept'
-  // `generation` is set if the database was deleted or replaced. Delete this copy only if other nodes had replicas, since they keep copies too.
+  // A `generation` means that the database was deleted or replaced. If it had several replicas, other nodes have quarantined copies, so this can go.
   if (generation !== undefined) return wantedReplicas(record) > 1 ? 'goes' : 'kept'
   if (record.deleted || record.decree.clusterId !== clusterId) return 'goes'
   const isSafe = (peerId: string): boolean =>

@@ -7,7 +7,7 @@ import type { Intent, Stage } from '../work.js'
 
 /*
  * These functions let any node tell whether an install (a job that creates a database from a file) has succeeded, even if the job's node has died.
- * They derive the file's id from the job's id, and look for the file's id in the database's metadata. The file is called the seed.
+ * The id of the file (the seed) is derived from the job's id. So the job has succeeded if the established database's metadata has that seed id.
  */
 
 type Records = Pick<Coordinator, 'record'>
@@ -35,7 +35,7 @@ export const isInstalled = (record: DatabaseRecord | undefined, seed: string): b
   record?.established === true && hasSeed(record, seed)
 
 /**
- * Waits for the end of any vote on creating the job's database. An earlier attempt of the job may have started one, possibly on another node.
+ * Waits while the nodes vote on creating the job's database. An earlier attempt of the job may have started the vote, possibly on another node.
  * @returns whether the database was created from the job's file
  * @throws DbClusterError `OUTCOME_UNKNOWN`
  */

@@ -62,7 +62,7 @@ export interface Situation {
 
 /** How a file becomes a database. */
 export interface InstallPlan {
-  /** What the install may overwrite. `empty` means a target without tables. A number means a target whose generation is at most that number. */
+  /** Which existing target database the install may overwrite: either `empty` (only one without tables), or the highest generation to overwrite. */
   readonly replaces: 'empty' | number
   /** Whether the new database enforces foreign keys. If undefined, the node's configuration decides. */
   readonly foreignKeys: boolean | undefined
@@ -76,8 +76,8 @@ type Rule = (situation: Situation) => boolean
 const isCopy = ({ kind }: InstallRequest): boolean => kind === 'branch' || kind === 'create'
 const isItself: Rule = ({ request }) => request.source === request.target
 /**
- * Whether the request is a restore that should apply the backup's settings. A restore does so except in two cases:
- * the target has ever had settings of its own, or `replace` overwrites the target with another database's backup.
+ * Whether the request is a restore that applies the settings stored in the backup. False if the target has ever had settings of its own.
+ * Also false if the request uses `replace` to overwrite the target with a backup of a different database.
  */
 const ifRestored: Rule = (situation) => {
   const { request, target } = situation
@@ -98,7 +98,7 @@ const HEIRS: Readonly<Record<Heir, Rule>> = {
   replacement: (situation) => !isCopy(situation.request) && !ifRestored(situation),
 }
 
-/** Whether the new database inherits this setting from the source. A key that is not in `SETTING_ROWS` is a label. */
+/** Whether the new database inherits the setting `key` from the source. Keys that `SETTING_ROWS` does not list follow the rule for labels. */
 const inherits = (situation: Situation, key: string): boolean => {
   if (key === BRANCH_OF || key === RESTORED_FROM) return ifRestoredAsItself(situation)
   const { inheritedBy } = SETTING_ROWS.find(({ name }) => name === key) ?? SETTINGS.labels
@@ -137,7 +137,7 @@ const planCreation = (situation: Situation): InstallPlan['replaces'] => {
     throw notFound(request.target, 'a promotion replaces a database; a branch makes a new one')
   checkMayCreate({ principal: caller }, request.target)
   checkQuota(caller.app, quota)
-  // Decide whether the job may overwrite an empty target, in case a query creates one while the job runs. 0 forbids any overwriting.
+  // The target does not exist yet, but a query may create it during the job. 'empty' lets the job overwrite such an empty target, and 0 does not.
   return mayFill(situation) ? 'empty' : 0
 }
 
@@ -146,7 +146,7 @@ const planReplacement = ({ request, caller, seenGeneration }: Situation, target:
   authorize(caller, OPERATIONS.delete.scope, request.target)
   checkUnprotected(target)
   checkWritable(target)
-  // Accept a target that a query has created since the job began. For example, an app may query a deleted database while it is being restored.
+  // Fail if the target's generation changed during the job, unless a query created the missing target. Apps may keep querying during a restore.
   const isCreatedByRequest = seenGeneration === 0 && seed === undefined
   if (generation !== seenGeneration && !isCreatedByRequest) throw changedMeanwhile(request)
   return generation
@@ -181,8 +181,8 @@ const firstSettings = (situation: Situation): SettingValues => {
   if (request.kind === 'branch' && request.source !== undefined) settings[BRANCH_OF] = request.source
   if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
     settings[RESTORED_FROM] = request.source
-  // Inherit the expiry time from the target, or else from the source. Inherit none if `replace` overwrites an existing target.
-  // The target's expiry does not carry over by itself: it applies to one Raft cluster, and the install creates a new cluster.
+  // Copy the target's expiry time, or the source's if the target has none. Copy neither if `replace` overwrites an existing target.
+  // Unlike the target's other settings, its expiry must be copied here. An expiry is tied to one Raft cluster, and the install creates a new one.
   const inherited = request.replace && target !== undefined ? undefined : (kept.expires_at ?? expires_at)
   const expiry = request.expiresAtMs ?? (Number(inherited) > nowMs ? inherited : undefined)
   return expiry === undefined ? settings : { ...settings, expires_at: expiry }
@@ -204,7 +204,7 @@ const checkLabelCount = ({ request, target }: Situation, settings: SettingValues
 
 const checkSize = (situation: Situation, settings: SettingValues): void => {
   const { request, caller, source, target, maxSizeBytes } = situation
-  // Skip the size check if a restore creates the database or brings its own `max_size`. An oversized database then refuses to grow further.
+  // A restore may exceed the size limit if the target is new, or if `max_size` comes from the backup. The database then just cannot grow further.
   if (request.kind === 'restore' && (target === undefined || settings.max_size !== undefined)) return
   const limitBytes = Number(settings.max_size ?? (target && settingValuesOf(target))?.max_size ?? maxSizeBytes)
   const { usedBytes = 0 } = source

@@ -83,7 +83,7 @@ const checkHistory = async (
     const subject = { network: backups.catalog().network, database: name, backups: checked, only }
     return { damaged, replayed, gaps: await backups.historyReader.gaps(subject, work.signal) }
   } catch (thrown) {
-    // Report a damaged history instead of throwing. The error can occur outside a replay, because listing the history also reads some of its files.
+    // Report damage as a result instead of throwing. `faultOf` catches damage during a replay, but listing the history can hit a damaged file too.
     const { code, message } = toDbClusterError(thrown)
     const last = checked.at(-1)
     if (code !== 'BACKUP_DAMAGED' || last === undefined) throw thrown

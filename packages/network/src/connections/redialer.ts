@@ -85,9 +85,9 @@ export class Redialer {
     if (wanted === undefined || !this.#running || wanted.dialling || connections.isConnected(peerId)) return
     clearTimeout(wanted.timer)
     wanted.dialling = true
-    // Alternate between one timeout for all of the peer's addresses (`shared`) and one timeout per address (`each`).
-    // libp2p tries the addresses in order. `each` leaves time for the later addresses when an outdated one hangs.
-    // `shared` gives up sooner, so the first address is retried sooner. That helps when the peer is only restarting.
+    // Alternate between two timeout modes. libp2p dials a peer's addresses one after another, and a dial can hang.
+    // `each` gives every address its own timeout, so that an outdated address cannot use up the time of the later ones.
+    // `shared` has one timeout for all addresses, so that the first address is retried sooner. That helps when the peer is only restarting.
     connections
       .connect(peerId, wanted.failures % 2 === 1 ? 'each' : 'shared')
       .catch((error: unknown) => this.#failed(peerId, wanted, error))

@@ -36,7 +36,7 @@ const CREATE = [
 export const keepsCounts = ({ plan, key }: Keyed): boolean => key !== undefined && plan.kind === 'write'
 
 /**
- * Builds the SQL that stores each request's idempotency key, row counts and rowids. Run it after the writes. It fails if a key is already in use.
+ * Builds the SQL that stores each request's idempotency key, row counts and rowids. The SQL must follow the writes, and fails if a key is in use.
  * @param statements the statements of one request, or of a group of requests
  */
 export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {

@@ -24,8 +24,8 @@ export interface NotebookInit {
 type Execute = (statements: readonly RqliteStatement[]) => Promise<readonly RqliteResult[]>
 
 /**
- * Records, for the database's history, who sent each write and what its outcome was.
- * The senders' names reach the Raft log in an SQL comment, called the note. The outcomes are kept in memory.
+ * Records the sender and the outcome of each write, so that the database's history can show them.
+ * The sender's name is stored in the Raft log entry as an SQL comment (the "note"). The outcome is kept in memory.
  */
 export class Notebook {
   readonly #halfBytes: number
@@ -61,7 +61,7 @@ export class Notebook {
     return answer
   }
 
-  /** Turns Raft log entries into history records: drops trial runs, and adds the remembered outcomes. An undecodable entry stays unchanged. */
+  /** Turns Raft log entries into history records by adding their outcomes. Drops entries that roll back on purpose. Keeps undecodable entries. */
   async annotate(entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
     const kept: { readonly entry: LogEntry; readonly id: string | undefined }[] = []
     let busySinceMs = monotonicMs()
@@ -104,8 +104,8 @@ export class Notebook {
 }
 
 /**
- * Whether a log entry is a trial, which is a transaction that fails on purpose so that it is rolled back.
- * A replay can skip trials. Only two effects survive the rollback: the connection's last rowid, and the clock value that triggers read.
+ * Whether a log entry is a transaction that ends with a deliberate error (`UNDO`) to force a rollback. A replay can skip such an entry.
+ * The rollback undoes everything except two values on the connection: the last rowid, and the timestamp stored for SQL triggers.
  * Later entries cannot depend on these values, because a restart of rqlited could reset them at any time.
  */
 const isTrial = ({ isTransaction, statements }: DecodedCommand): boolean =>

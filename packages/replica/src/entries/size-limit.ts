@@ -13,7 +13,7 @@ const ALL_BYTES =
 
 const HIDDEN_NAMES = [...HIDDEN_TABLES, `${KEYS_TABLE}_expiry`].map((name) => `'${name}'`).join()
 const PAGES = 'SELECT pgsize FROM temp.dbstat WHERE name'
-/** A query for up to two `sqlite_schema` pages that do not count towards the limit. The node needs this room to define its idempotency table. */
+/** A query for the pages of `sqlite_schema` that are exempt from the size limit. Up to two are exempt, to fit the idempotency table's definition. */
 const SCHEMA_PAGES = `${PAGES}='sqlite_schema' AND EXISTS(${PAGES}='${KEYS_TABLE}') LIMIT 2 OFFSET 1`
 
 /** A query for the bytes that count towards the limit: all used pages, minus the node's hidden tables. Many idempotency keys make it slow. */
@@ -29,7 +29,7 @@ const DELETION_SPARE_BYTES = 1024 * 1024
 export interface SizeLimit {
   /** The setting `max_size`. */
   readonly limitBytes: number
-  /** Equals `limitBytes`, unless the database already exceeds the limit. Then this is its current size, so that it can change without growing. */
+  /** The greater of `limitBytes` and the database's current size. An oversized database can thus accept updates that do not make it grow. */
   readonly allowedBytes: number
 }
 
@@ -42,7 +42,7 @@ interface Limited {
 
 /**
  * Computes and caches a database's {@link SizeLimit}. A database that exceeds its limit is measured again before each write.
- * Any change of settings clears the cache, even if the limit looks the same. The limit may have been removed and set again while the database grew.
+ * Any change of settings clears the cache. Comparing `max_size` alone would miss a limit that was lifted for a while, letting the database grow.
  */
 export class SizeWatch {
   #known: { readonly limit: SizeLimit; readonly basis: unknown } | undefined
@@ -70,9 +70,9 @@ export const limitEach = <T extends Limited>(statements: readonly T[], limit: Si
   limit === undefined ? statements : statements.map((one) => withCeiling(one, ceilingOf([one], limit)))
 
 /**
- * Adds a size check after the last write of a transaction. Once the transaction uses a temporary table, each further write gets a size check.
- * A single check at the end would miss temporary tables, because they have been dropped by then.
- * @param eachFrom a statement index. Every write at or after this index gets its own size check, so that an error can name the exact write
+ * Adds a size check after the last write of a transaction. If the transaction creates a temporary table, every write from there on is checked.
+ * Temporary tables count towards the limit, but they may already be dropped when the last check runs.
+ * @param eachFrom the statement index from which every write is checked in any case, so that an error can name the exact write
  */
 export const limitTogether = <T extends Limited>(
   statements: readonly T[],
@@ -128,7 +128,7 @@ const mayGrow = ({ plan }: Limited): boolean => !isRead(plan) && plan.verb !== '
 
 const deletes = ({ plan }: Limited): boolean => plan.verb === 'DELETE' || plan.verb.startsWith('DROP')
 
-/** Returns the size that these statements must not exceed. If the database is over its limit, inserts fail, but updates and deletes can pass. */
+/** Returns the maximum size of the database after these statements. In an oversized database, inserts fail, but updates and deletes can succeed. */
 const ceilingOf = (statements: readonly Limited[], { limitBytes, allowedBytes }: SizeLimit): number | undefined => {
   const writes = statements.filter(mayGrow)
   if (writes.length === 0) return undefined

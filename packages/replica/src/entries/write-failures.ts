@@ -20,7 +20,7 @@ const NO_CHANGES = `DELETE FROM ${NOTES} WHERE 0`
 export class WriteFailures {
   /** The first statement of the request. */
   readonly start: RqliteStatement = { sql: [...CLEAR_NOTES.map(({ sql }) => sql), NO_CHANGES].join(';') }
-  /** The write at index i marks its success by storing `#firstMark + i`. The value is random, so that a mark left by an older request cannot match. */
+  /** The base of the success marks: write i stores `#firstMark + i` if it succeeds. The base is random, so that older requests' marks do not match. */
   readonly #firstMark = randomInt(1, 2 ** 40)
   readonly #note: ReturnType<typeof countNoter>
   readonly #count: number
@@ -42,13 +42,13 @@ export class WriteFailures {
 
   /**
    * Appends a PRAGMA to the SQL of a write. The PRAGMA runs only if the write succeeds, and records that success.
-   * If `returnsRows` is set, also prepends a dummy write. Otherwise rqlite might treat the SQL as a query, and run only its last statement.
+   * If `returnsRows` is set, also prepends a dummy write. The dummy keeps rqlite from treating the SQL as a query and running only the PRAGMA.
    */
   marked(at: number, sql: string, returnsRows: boolean): string {
     return `${returnsRows ? `${TEMPORARY.sql};` : ''}${sql};${MARK}${this.#firstMark + at}`
   }
 
-  /** Returns SQL that resets `changes()`. Send it before a write that rqlite runs as a query, because only `changes() > 0` shows its success. */
+  /** Returns SQL that resets `changes()`. Send it before a write that rqlite runs as a query. Such a write's only sign of success is its row count. */
   beforeQuery(at: number): readonly string[] {
     return at > this.#note.lastUse ? [NO_CHANGES] : []
   }

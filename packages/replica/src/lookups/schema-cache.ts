@@ -11,7 +11,7 @@ export class SchemaCache {
   /** Keeps columns from changing while a write that returns rows is in progress. Such writes share the lock. ALTER and DROP hold it exclusively. */
   readonly lock = new WriteLock(LOCK_WAIT_MS)
   readonly #answers = new Map<string, Promise<unknown>>()
-  /** The `file` argument of the last {@link check}. Every commit creates a new file object, so an identical object means an unchanged schema. */
+  /** The object that {@link check} last received. Each commit creates a new `DatabaseFile`, so the same object means that the schema is unchanged. */
   #checkedFile: DatabaseFile | undefined
   #version: string | undefined
 

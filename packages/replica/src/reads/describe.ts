@@ -33,8 +33,8 @@ export const SCHEMA_TEXTS: ReadStatement = {
 export const SCHEMA_LIMITS = { resultRowsMax: 100_000, resultBytesMax: 32 * 1024 * 1024 }
 
 /**
- * Whether the node must know a statement's result columns in advance. The node uses them to rewrite the SQL so that rqlite does not alter values.
- * False for PRAGMA and EXPLAIN. They return only integers and untyped text, which rqlite never alters.
+ * Whether the node must look up a statement's result columns before running it. rqlite alters some result values, and the rewrite
+ * that prevents this needs the columns. False for PRAGMA and EXPLAIN, because rqlite never alters their integers and untyped text.
  */
 export const needsColumns = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (plan.kind === 'read' && !plan.explain && assert !== true)
@@ -54,7 +54,7 @@ export const onSchemaCopy =
     const schema = texts.map(([sql]) => String(sql))
     const together = await run(statements, schema)
     if (together !== undefined) return together
-    // Fall back to one call per statement, because this reader cannot run several. Each call starts afresh, so add the executed DDL to `schema`.
+    // This reader runs only one statement per call. Each call builds a new database from `schema`, so append each executed DDL statement to `schema`.
     const outcomes: RowsOutcome[] = []
     for (const statement of statements) {
       const [outcome] = (await run([statement], schema)) ?? []

@@ -51,7 +51,7 @@ const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
 /** The error codes that mean that rqlited cannot run a statement. In a batch, only that statement fails, and the others still run. */
 const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
 
-/** Matches DDL that can change the columns of a later `SELECT *`. The schema alone cannot tell if such DDL succeeds: existing rows may prevent it. */
+/** Matches DDL that may fail because of existing rows. The schema alone therefore cannot predict the columns of a `SELECT *` after such DDL. */
 const MAY_FAIL_ON_ROWS = /^(?:ALTER|DROP) TABLE$/
 
 interface WriteOptions {
@@ -148,7 +148,7 @@ export class Rewriter {
     const hasWrites = first.hasWrites || statements.some(({ plan }) => !isRead(plan))
     const readDialect = way === undefined ? earlier?.readDialect : undefined
     const staysOnView = ({ plan }: CheckedStatement): boolean => readDialect !== undefined && isRead(plan)
-    // In a transaction that writes, make the reads deterministic too. If a read failed on one replica, only that replica would roll back.
+    // In a transaction that writes, reads must be deterministic too. Otherwise a read could fail on just one replica, which alone would roll back.
     const fixesReads = transaction && hasWrites
     const isFixed = ({ plan }: CheckedStatement): boolean =>
       fixesReads || !isRead(plan) || (hasWrites && callsUuid(plan))

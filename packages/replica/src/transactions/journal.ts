@@ -19,7 +19,7 @@ export interface JournalLimits {
 
 interface Totals {
   readonly state: RewriteState
-  /** One sample write for each SQL verb used so far, such as INSERT or DELETE. The verbs determine how large the transaction may make the database. */
+  /** One sample write for each SQL verb used so far. The database's size check needs the verbs, because it allows more room for DELETE than INSERT. */
   readonly kinds: readonly CheckedStatement[]
   /** The size of the writes before the rewrite (`givenBytes`) and after it (`heldBytes`). */
   readonly givenBytes: number

@@ -77,7 +77,7 @@ export class OpenTransaction {
   /** Detects changes by other writers. Undefined before the transaction's first statement. */
   #unchanged: UnchangedData | undefined
   #hasEnded = false
-  /** Maps each statement of the current request to the object that records its run time. `#runTogether` reattaches the objects after planning. */
+  /** The run-time record of each statement in the current request. `#runTogether` plans the statements again, and copies the records from here. */
   #ownTimes = new WeakMap<Statement, OwnTime | undefined>()
 
   /** Begins a transaction. If `foreignKeys` is false, the transaction does not enforce foreign keys. */
@@ -228,7 +228,7 @@ export class OpenTransaction {
     return attempt
   }
 
-  /** Runs the statements without the private view. The node must then guess how many random values a read needs, and retries if it guessed too few. */
+  /** Runs the statements without the private view. Retries if the rewriter generated too few random values for a read. */
   async #attemptWithoutView(execution: Execution, rewriter: Rewriter): Promise<OpenAttempt> {
     const [view, { writes: earlier }, { hasWriteLock }] = [this.#view, this.#journal, this]
     for (let attempts = 1; ; attempts += 1) {
@@ -264,7 +264,7 @@ const isGuessingRead = (one?: CheckedStatement): boolean => one !== undefined &&
 const defersForeignKeys = ({ plan }: CheckedStatement): boolean =>
   plan.verb === 'PRAGMA' && /defer_foreign_keys/i.test(plan.sql)
 
-/** Returns the error if it rejects only one statement and leaves the transaction open. @throws DbClusterError for any other error */
+/** Returns `thrown` if that error affects only one statement, so that the transaction can stay open. @throws DbClusterError for any other error */
 const refusalOf = (thrown: unknown): DbClusterError => {
   const error = toDbClusterError(thrown)
   if (!isStatementRefusal(error)) throw error

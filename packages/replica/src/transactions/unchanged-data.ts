@@ -8,8 +8,8 @@ import { readForWrite } from '../lookups/read-for-write.js'
 const LATE_WRITE_MS = 10 * 60_000
 
 /**
- * Checks that the data is unchanged since a transaction's first read. The data version alone cannot show this, because even a failed write
- * changes the version. As in SQLite, another client's failed write must not abort the transaction.
+ * Checks that no other client has changed the data since a transaction's first read. As in SQLite, a failed write does not count as a change.
+ * Comparing data versions would abort transactions needlessly, because even a failed write changes the version.
  */
 export class UnchangedData {
   readonly #database: LocalDatabase

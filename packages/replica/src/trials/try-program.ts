@@ -17,8 +17,8 @@ export const tryProgram = async (rewriter: Rewriter): Promise<readonly Statement
   const { execution, options } = rewriter
   const outcomes = await runTrial(rewriter)
   if (outcomes === undefined || options.atomicity === 'batch' || firstFailure(outcomes) === undefined) return undefined
-  // Do not send a single write to rqlited if its trial failed on a missing table or column. The write never ran, so its duration is unknown.
-  // A concurrent migration could make the write valid, and rqlited would then run it without a time limit.
+  // Reject a standalone write whose trial failed on a missing table or column. Such a trial does not show how long the write would take.
+  // If the write were sent anyway, a concurrent migration could make it valid, and rqlited would run it without a time limit.
   if (options.atomicity === 'single') return outcomes.some(isForOtherSchema) ? outcomes : undefined
   // The transaction failed in the trial. Do not send it to rqlited, because the statements after the failure are untested.
   // Before reporting the failure, read through Raft to confirm that the trial did not use stale data.
@@ -61,7 +61,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
   return undefined
 }
 
-/** Returns whether a trial revealed a wrong guess of the rewriter. Corrects only the first such guess, since it may have caused later failures. */
+/** Corrects the rewriter's first wrong guess in a trial, and returns whether there was one. Later failures may just be effects of that guess. */
 const learns = (
   rewriter: Rewriter,
   sent: readonly CheckedStatement[],

@@ -16,7 +16,7 @@ const QUEUE_MAX_STATEMENTS = 4_096
 
 /** The maximum time that a commit waits for more writes. The wait lets the callers of the previous commit add their next writes. */
 const RETURN_LIMIT_MS = 10
-/** The maximum of `#uselessWaits`. It limits the backoff: at most 2^6 commits in a row skip the wait for more writes. */
+/** The cap on `#uselessWaits`, which is a backoff exponent. After a useless wait for more writes, at most 2^6 commits are sent without waiting. */
 const USELESS_WAITS_MAX = 6
 
 /** Sends statements as one entry of the Raft log. */
@@ -53,7 +53,7 @@ export class GroupCommit {
   /** The number of upcoming groups to send immediately, without waiting for more writes. */
   #waitsToSkip = 0
 
-  /** Creates an empty queue. `proves` returns whether to add a checksum to a log entry, so that replicas can detect a missed write. */
+  /** Creates an empty queue. If `proves()` returns true, each log entry updates the checksum with which replicas detect a missed write. */
   constructor(commit: Commit, proves = (): boolean => false) {
     this.#commit = commit
     this.#proves = proves

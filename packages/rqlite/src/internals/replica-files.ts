@@ -28,7 +28,7 @@ export interface ReplicaFiles {
   readonly recover: string
   /** A marker file that is created before a snapshot, and removed once the snapshot is known to have succeeded. */
   readonly snapshotOpen: string
-  /** A marker file that exists while a snapshot is not yet synced to disk. It has the OS boot id (to detect a power cut) and names a fallback state. */
+  /** A marker file that exists until a snapshot is synced to disk. It stores the OS boot id, to detect a power cut, and the state to roll back to. */
   readonly snapshotUnsynced: string
   /** The file that names the newest snapshot that has been synced to disk. */
   readonly snapshotSynced: string

@@ -4,8 +4,8 @@ import { CERTIFICATE_LIFETIME_MS } from '../security/raft-authority.js'
 import type { Clock } from './clock.js'
 
 /**
- * The window for renewing a certificate, as fractions of its lifetime that remain. Each replica picks a random time in this window.
- * A renewal restarts the replica, and the replicas of one database should not all restart at once.
+ * The time window for renewing a certificate. It opens when 40% of the certificate's lifetime is left, and closes when 25% is left.
+ * A renewal restarts the replica. Each replica picks a random time in the window, so that a database's replicas do not all restart at once.
  */
 const RENEWAL_SHARES = { first: 0.4, last: 0.25 } as const
 /** How often to check the certificate's expiry. One long timer would not work: Node.js limits timers to 24 days, and the clock may be changed. */

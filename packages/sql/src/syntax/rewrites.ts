@@ -82,8 +82,8 @@ export class Rewrites {
   }
 
   /**
-   * Renders a rewrite for storage in the schema. Each piece of generated SQL gets an SQL comment with the text that it replaces,
-   * so that the original can be restored. Operands copied from the original need no such comment, unless the template repeats or reorders them.
+   * Renders a rewrite for storage in the schema. Replaced text is saved in SQL comments, so that the original statement can be restored.
+   * An operand that stays in its original position is not saved in a comment. An operand that the template repeats or moves is saved.
    */
   #stored({ from, end, template, order }: Rewrite): string {
     const operands = template

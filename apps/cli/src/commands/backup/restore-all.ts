@@ -59,7 +59,7 @@ export const restoreAll = async ({ ask }: OperatorLine, { network, at }: Restore
   const { missing, taken } = await untilInterrupted((signal) =>
     restoreEach(found.databases, { ask, source, running, signal }),
   )
-  // Stop reserving the names that other databases already use. A failure is harmless, because a reservation never blocks a database with tables.
+  // Release the names that could not be restored because a database with tables has them. Ignore errors: reservations never block such a database.
   await ask({ op: 'reservations', release: taken }).catch(() => undefined)
   if (taken.length > 0)
     process.stderr.write(

@@ -86,7 +86,7 @@ export const addListCommand = (db: Command, environment: ProcessInit): void => {
 const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<InventoryResult> => {
   const { url, unhealthy, sort = 'name', limit, cursor } = options
   const filters = filtersOf(options)
-  // Send --limit to the server only if the CLI uses the list as it arrives. The server cannot filter by --unhealthy, and sorts only by name.
+  // Send --limit to the server only if the CLI need not filter or sort the list. The server cannot filter by --unhealthy, and sorts only by name.
   const isOnePage = limit !== undefined && sort === 'name' && unhealthy !== true
   const request = { ...filters, ...(isOnePage && { limit }), ...(cursor !== undefined && { cursor }) }
   const pages = await (url === undefined
@@ -103,7 +103,7 @@ const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<Invento
   return { databases, silent_nodes, ...(isOnePage && { next_cursor: pages[0]?.next_cursor ?? null }) }
 }
 
-/** Whether a replica is missing, stuck or still starting. Starting replicas are included, so that a rolling restart can wait on `--unhealthy`. */
+/** Whether a replica is missing, stuck or still starting. A rolling restart can therefore continue as soon as `--unhealthy` lists nothing. */
 export const lacksReplica = ({ replicas_up, replication_factor, replicas }: DatabaseOverview): boolean =>
   replicas_up < replication_factor || replicas.some(({ write_stuck }) => write_stuck)
 

@@ -4,8 +4,8 @@ import type { ReconcileContext } from './reconcile-context.js'
 import { wake, wakeFor } from './waking.js'
 
 /*
- * These rules get a replica its place: the node's permission to run an rqlited. A sleeping replica normally stays in the phase `asleep` until then.
- * In that phase, its file is readable, and the node can cancel a wake that no query needs any more.
+ * These rules obtain a place for a replica. A place is the node's permission to run an rqlited.
+ * A replica normally waits for its place in the phase `asleep`, where its file stays readable and an unneeded wake can still be cancelled.
  * A replica waits in the phase `up` instead if it is new, or if its database is already awake on other nodes.
  */
 
@@ -26,13 +26,13 @@ export const occupy = (pass: ReconcileContext): void => {
   const { phase, wish, failures } = pass.replica
   pass.become({ hasPlace: true })
   if (phase === 'asleep' && wish !== undefined) wakeFor(pass, wish.run)
-  // Report `starting` only if the replica has not failed. The report would hide the failure, which must stay visible until the replica serves.
+  // Do not report `starting` after a failure. That status would overwrite the failure, which must stay visible until the replica serves requests.
   else if (pass.record !== undefined && failures === 0) pass.report({ status: 'starting' })
 }
 
 /**
- * While a database is being created, tells the other nodes whether this replica is waiting for capacity. Waiting extends the creation's timeout.
- * The first replica always sends this report, because the others start only after it. The others send it only if some replica lacks capacity.
+ * Tells the other nodes whether this replica of a new database is waiting for a place to run. If so, they extend the creation's timeout.
+ * The bootstrapping replica always reports, because the other replicas must start after it. They report only if some replica lacks a place.
  */
 export const reportWait = (pass: ReconcileContext): boolean => {
   const { replica, known, context } = pass
@@ -57,7 +57,7 @@ export const awaitsBootstrap = (pass: ReconcileContext): boolean => {
 const bootstrapperOf = ({ known }: ReconcileContext): string | undefined =>
   known?.established === false ? known.decree.replicas[0]?.peerId : undefined
 
-/** Wakes a database that must never sleep (`hibernation_timeout` is 0). Also wakes a replacement database, whose directory is renamed at startup. */
+/** Wakes a replica whose `hibernation_timeout` is 0 (never sleep). Also wakes one that must start to take over a replaced database's directory name. */
 export const keepAwake = (pass: ReconcileContext): boolean => {
   const { phase, wish, takesName } = pass.replica
   if (phase !== 'asleep' || wish !== undefined || !pass.hosting.sync.synced) return false

@@ -66,8 +66,8 @@ export const fromPast = async (
       plan.copy.stored?.network,
     )
   }
-  // Request the chosen copy by its timestamp. The other node sees only its own quarantine, so the user's time might select a different copy there.
-  // An exact timestamp produces no warnings. So if our plan has warnings (`notes`), add 1 ms to make the other node report them too.
+  // Forward the chosen copy's timestamp instead of the user's time. The other node sees only its own quarantine, and might choose another copy.
+  // That node omits its warnings (`notes`) if the requested time matches a copy exactly. So add 1 ms if there are warnings for the user.
   const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
   return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
     .result as TransferStatus
@@ -129,8 +129,8 @@ const findPast = async (
 const reaches = ({ copy, replay, notes }: RestorePlan, end: HistoryPosition, { atMs, before }: Moment): boolean => {
   const { generation, position, image } = copy.info
   if (before !== undefined || generation !== end.generation || position?.recovery !== end.recovery) return false
-  // With nothing to replay, the backup alone must contain every write. It does if it reaches `end`, or if only reads follow it in the log.
-  // Empty `notes` show the second case: if no time was requested, the planner adds a note when the backup lacks writes.
+  // Without a replay, the backup itself must have every write: either its index is at least `end.index`, or all later log entries are reads.
+  // A plan for the latest state (no `atMs`) has a warning in `notes` if the backup lacks writes. So no warning means that only reads followed.
   if (replay === undefined)
     return position.index >= end.index || (image === true && atMs === undefined && notes.length === 0)
   const { segments, lastIndex } = replay.chain
@@ -167,8 +167,8 @@ const createsTable = (record: HistoryRecord): boolean =>
   )
 
 /**
- * Lists the backups that `network` made of a database, without the `empty` flag that marks a backup with no tables.
- * A restore skips flagged backups, so it could otherwise bring back an older, deleted database of the same name.
+ * Lists the backups that `network` made of a database. Removes their `empty` flags, so that a restore does not skip backups without tables.
+ * Skipping such a backup could bring back an older, deleted database of the same name.
  */
 const ofNetwork = async (
   { backups }: PastComponents,

@@ -35,9 +35,9 @@ const ATTEMPTS_MAX = 50
 const PAUSE_MS = 100
 /** The number of failed searches for an up-to-date replica after which the node wakes the database. */
 const ATTEMPTS_BEFORE_READ = 10
-/** The size limit for copying a sleeping database without a child process. Copying that way is faster, but keeps the database from waking meanwhile. */
+/** The size of the largest sleeping database that is copied without a child process. A direct copy is faster, but a wake must wait for it. */
 const SMALL_BYTES = 16 * 1024 * 1024
-/** Installing a file needs disk space for two copies. rqlited keeps the file as its snapshot, and makes its database file from that snapshot. */
+/** The disk space that an install needs, as a multiple of the file's size. rqlited keeps one copy as its snapshot and one as its database. */
 const COPIES = 2
 
 /**
@@ -66,8 +66,8 @@ export const fromPresent = async <T>(
       const hasNoReplica = toDbClusterError(error).details?.replicas !== undefined
       if (!hasNoReplica || context.hops > 0 || attempt === ATTEMPTS_MAX || context.deadline.leftMs() < 2 * PAUSE_MS)
         throw error
-      // Wake the database by sending it a read (`hasTables`). While it sleeps, the nodes cannot always tell which replica is up to date.
-      // For example, one replica may have been killed while falling asleep, and another may be down.
+      // After several failed attempts, wake the database with a read (`hasTables`), so that it elects a leader to copy from.
+      // Sleeping replicas cannot always confirm that they are up to date, for example if one was killed while stopping and another is down.
       if (attempt === ATTEMPTS_BEFORE_READ)
         await context.deadline.wait(hasTables(node, context, { database, record: first }).catch(() => undefined))
       await context.deadline.pause(PAUSE_MS)
@@ -119,7 +119,7 @@ const copyOnce = async (node: PresentComponents, name: string, target: CopyTarge
   return (await copyWhole(node, name, { ...target, asImage: true }))?.position?.index
 }
 
-/** Copies the file directly if the database sleeps, is small and has an empty WAL. @returns the copy's last Raft log index, or else undefined */
+/** Copies a small, sleeping database with an empty WAL in this process. @returns the copy's last Raft log index; undefined if no copy was made */
 const copySmallSleeper = async (
   { coordinator, databases }: PresentComponents,
   name: string,

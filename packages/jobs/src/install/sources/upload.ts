@@ -12,7 +12,7 @@ export interface UploadComponents
   readonly dialect: Dialect
 }
 
-/** The peak number of copies on disk during an import: the loaded database, rqlited's file and a snapshot. By then, the upload is deleted. */
+/** The peak number of copies on disk during an import: the loaded database, rqlited's file and a snapshot. The upload is deleted before the peak. */
 const COPIES_MAX = 3
 
 /**

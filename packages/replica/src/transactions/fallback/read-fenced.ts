@@ -35,8 +35,8 @@ export const readFenced = async (
 ): Promise<FencedOutcome> => {
   if (version === undefined) return readWithVersion(execution, 'strong', reads)
   const read = await readWithVersion(execution, 'weak', reads)
-  // Read the data version again, this time through Raft, which waits for any running batch to end. A batch changes the version only at its end,
-  // so the first read may have seen rows from another client's batch together with the old version.
+  // Check the data version again, because the read above may have seen part of another client's batch. A batch updates the version only at its end.
+  // A `strong` read goes through Raft, so it waits for the batch to finish and sees the new version.
   const latest = hasWriteLock ? read : await readWithVersion(execution, 'strong', [])
   if (read.version !== version || latest.version !== version) throw changed()
   return read

@@ -9,7 +9,7 @@ import type { Viewed } from '../transaction-view.js'
 
 /** Decides for one transaction whether its private view gives the same results as rqlited would. */
 export class ViewTrust {
-  /** Whether writes on the private view are unreliable. If true, {@link accepts} rejects the view's results from the transaction's first write on. */
+  /** Whether the view may compute writes differently from rqlited. If so, {@link accepts} returns false once this transaction has written. */
   #isLost: boolean
   /** Whether the last digits of floating-point numbers may differ between the view and rqlited. */
   #doubtsDigits = false
@@ -39,7 +39,7 @@ export class ViewTrust {
     if (plans.length > 0 && dialect.mayNotCompile(plans, schema ?? (await knownSchema(execution)))) return false
     const showsRows = sent.some(({ plan }) => plan.returning || isRead(plan))
     if (!(this.#doubtsRows && showsRows) && !(this.#doubtsDigits && showsFraction(viewed))) return true
-    // The view's results are doubtful, so accept them only if the statements cannot be rewritten for rqlited (it may lack a function).
+    // rqlited might give different results, so prefer rqlited. Accept the view's results only if rqlited cannot run the SQL (it may lack a function).
     return rewriter.rewrite('withoutView').then(
       () => false,
       () => true,

@@ -23,7 +23,7 @@ import { LogHolds } from './log-holds.js'
 import { Replays, type ReplaysInit } from './replays.js'
 import { takeImage } from './take-image.js'
 
-/** The capacity of a cache that stores, per replica, the log range known to be committed and free of gaps. A miss means rereading the log. */
+/** The maximum number of cached Raft log ranges, one per replica. A cached range is known to be committed and gapless, and needs no rereading. */
 const VERIFIED_RUNS_MAX = 1_000
 
 /** The components of the replica host that {@link HostedLogs} uses. */
@@ -63,7 +63,7 @@ export class HostedLogs implements ReplicaLogs {
   hold(name: string, afterIndex: number | undefined): void {
     const { hosted, tasks, snapshots } = this.#components
     if (!this.holds.set(name, afterIndex) || afterIndex === 0 || hosted.has(name)) return
-    // Try to shrink the sleeping replica's Raft log. Entries that were waiting to be archived can be deleted once they are in the backup store.
+    // Try to shrink the sleeping replica's Raft log. The hold has changed, so entries that were kept for archiving may no longer be needed.
     const free = async (): Promise<void> => {
       const directory = this.#directory(name)
       if (!hosted.has(name) && (await readStopRecord(directory)) !== undefined) await snapshots.freeLog(name, directory)

@@ -38,14 +38,14 @@ export const prepareStart = async (
   await checkAfterPowerCut(directory, logger)
   reservePorts()
   const stopped = await readStopRecord(directory)
-  // Keep the SQLite file as a fallback in case a power cut damages the next snapshot. A failure is harmless, because a copy can be made later.
+  // Keep the SQLite file as a fallback in case a power cut damages the next snapshot. Ignore errors, because a fallback can also be made later.
   if (stopped !== undefined) await keepSleepingFile(directory, stopped.lastIndex).catch(() => undefined)
   // Remove the stop record, because the last log index in it is about to become outdated. `marks.count` below syncs the directory to disk.
   await removeStopRecord(directory)
   await marks.count(name, member)
   await syncReceived(directory)
-  // Sync or roll back any unsynced snapshot before a recovery writes the new voters into the latest snapshot.
-  // Rolling that snapshot back after the recovery would restore the old voters.
+  // Before a recovery, make the latest snapshot final: either sync it to disk or roll it back.
+  // The recovery writes the new voters into the latest snapshot, so a later rollback would bring the old voters back.
   if (start.kind === 'recover') await stopStrays().then(() => settleSnapshot(directory, logger))
   const self = { id: assignment.raftId, address: hostAndPort(assignment.host, assignment.raftPort) }
   const recovery = await prepareLineage(directory, { start, recovery: request.recovery ?? 0, self, stopStrays })

@@ -18,7 +18,7 @@ export const startOf = async (
 ): Promise<ReplicaStart | undefined> => {
   if (start.kind === 'warm' || (start.kind === 'bootstrap' && decree.seed === undefined)) return start
   const state = await raftStateOf(directory)
-  // This bootstrap loads a seed file. The state `member` means that an earlier start has already loaded the file, so a restart is enough.
+  // Only a bootstrap from a seed file gets here. If the replica is already a member, an earlier start has loaded the file, so just restart.
   if (start.kind === 'bootstrap') return state === 'member' ? { kind: 'restart' } : start
   // Restart if the replica is already a member. An earlier join may have succeeded without the node noticing.
   if (start.kind === 'join') return state === 'member' ? { kind: 'restart' } : start
@@ -29,7 +29,7 @@ export const startOf = async (
   return { kind: 'join', addresses: membersOf(start, assignment.raftId, first) }
 }
 
-/** Returns the addresses for retrying a join: the address of `first`, or the other voters' addresses if `first` is no longer a voter. */
+/** Returns the addresses for retrying a join. Prefers `first`, the replica that founded the cluster. If `first` has left, uses the other voters. */
 const membersOf = (start: ReplicaStart, own: string, first: ReplicaAssignment): readonly string[] => {
   const voters = (start.kind === 'restart' ? start.voters : undefined) ?? []
   const present = voters.find(({ id }) => id === first.raftId)

@@ -28,7 +28,7 @@ export interface StartQueueInit {
   readonly hasTime?: () => boolean
 }
 
-/** The length of the time slots by which queued starts are ordered. Starts that arrive in the same slot count as simultaneous. */
+/** The precision with which the queue compares arrival times. Start requests that arrive in the same interval of this length count as simultaneous. */
 const TOGETHER_MS = 500
 /** The longest time that a non-urgent start (`isSpare`) waits for the machine to become idle. */
 const SPARE_MS = 5_000
@@ -36,8 +36,8 @@ const LOOK_MS = 250
 
 /**
  * Limits how many replicas start at once, because starting costs processor time. Apps take turns, so a busy app delays another by only one start.
- * A database needs a majority of its replicas to serve requests, so its replicas should start on all nodes at about the same time.
- * To achieve this without messages, all nodes order an app's starts in the same way: by approximate arrival time, then by database name.
+ * Within an app, the queue is sorted by approximate arrival time, then by database name. All nodes thus choose a similar order without messages.
+ * A shared order matters because a database serves requests only after a majority of its replicas has started.
  */
 export class StartQueue {
   readonly #limit: number

@@ -54,7 +54,7 @@ const whyNoNewcomer = (
   if (majors.length > 1) return `the replicas run rqlite ${majors.join(' and ')}: upgrade rqlite on all their nodes`
   const refusals = candidates(context, voters, wantedReplicas(record)).map((peerId) => {
     const major = context.table.node(peerId)?.info.value.rqliteMajor ?? majors[0]
-    // Skip the capacity check if this database already counts toward the node's load, through either a lost replica or a starting one.
+    // Skip the capacity check if the node already has a lost or starting replica of this database. The node's load already includes that replica.
     const isHere =
       voters.some((voter) => voter.peerId === peerId) || record.replicas[peerId]?.value.status === 'starting'
     const refusal = majors.every((own) => own === major) ? refusalOf(context, peerId, !isHere) : `runs rqlite ${major}`
