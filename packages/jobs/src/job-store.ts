@@ -10,7 +10,7 @@ export interface JobRecord {
   /** The job's entry for the audit log. The runner adds the outcome when the job ends. */
   readonly audit: Omit<AuditEntry, 'outcome' | 'code'>
   readonly intent?: Intent
-  /** The group within the app (one database, or the admins) whose job limit applies. A job counts while it runs or its file awaits download. */
+  /** The group within the app (one database, or the admins) whose limit of concurrent jobs applies to this job. */
   readonly part?: Holder['part']
 }
 

@@ -31,7 +31,7 @@ export const IDLE_MS = 60_000
 const IDLE_POLLS = 12
 /** The limits on the age and the number of stored records of ended jobs. The oldest records are deleted first. */
 const KEPT = { ms: 24 * 3_600_000, perApp: 256, perNode: 10_000 } as const
-/** Errors after which a caller retries with the same job id. To free that id, the runner forgets the job, unless it has already reported a status. */
+/** Errors that a caller retries with the same job id. The runner frees the id by forgetting the job, unless a caller has seen the job's status. */
 const RETRIED_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NOT_LEADER', 'NO_LEADER', 'DATABASE_UNAVAILABLE'])
 
 /** Settings and collaborators of a {@link JobRunner}. */
@@ -54,7 +54,7 @@ export interface JobRunnerInit {
 /** The id of a job, and what the job works on. */
 export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest' | 'generation'>
 
-/** The caller of a job, as the audit log records it. `part` is an extra field that selects the caller's share of the app's job limit. */
+/** The audit log's fields about a job's caller, plus `part`: the group within the app (one database, or the admins) whose job limit applies. */
 type JobCaller = Omit<JobRecord['audit'], 'action'> & Pick<Holder, 'part'>
 
 /** Admits, runs and cancels the jobs of a node. Each job's outcome is stored and written to the audit log once. */
@@ -77,7 +77,7 @@ export class JobRunner {
     this.#timer = setInterval(() => this.#cleanUp(idleMs), idleMs / IDLE_POLLS).unref()
   }
 
-  /** Loads the stored jobs at startup, without resuming any. An interrupted job counts as failed, unless the database it was creating was completed. */
+  /** Loads the stored jobs at startup, without resuming any. An interrupted job is marked as done if its database was created, and else as failed. */
   async load(metadata: Pick<Coordinator, 'record'>): Promise<void> {
     for (const record of (await this.#store?.load()) ?? []) {
       const job = this.#add(record)
@@ -120,7 +120,7 @@ export class JobRunner {
     return [...this.#jobs.values()].map(({ info }) => info)
   }
 
-  /** Cancels and deletes the jobs of an erased database, up to `generation`. Job records are deleted too, because their messages may quote rows. */
+  /** Cancels an erased database's jobs from `generation` and earlier generations. Also deletes the job records, whose messages may quote rows. */
   async erase({
     app,
     database,
@@ -188,7 +188,7 @@ export class JobRunner {
 
   async #fail(job: Job, cause: DbClusterError): Promise<void> {
     const { info } = job
-    // During shutdown, store no outcome for a job that has begun to change a database. Other nodes may complete that change before the restart.
+    // During shutdown, store no outcome for a job that has begun to change a database. Other nodes may finish the change while this node is down.
     if (this.#stopping.signal.aborted && job.record.intent !== undefined)
       return job.refuse(info.kind === 'erase' ? cause : undecided(info))
     if (!job.isKnown && RETRIED_CODES.has(cause.code)) {
@@ -203,8 +203,8 @@ export class JobRunner {
   #unexpected({ info, record }: Job, { message, stack, cause }: DbClusterError): ErrorBody {
     const about = { job: info.job, request_id: record.audit.requestId, error: message, stack }
     this.#init.logger.error('A job failed unexpectedly', about)
-    // Report a lack of resources (such as a full disk) only if the job has not begun to change a database, that is, has no `intent`.
-    // Such an error tells the client to retry, which is unsafe once a database may have changed.
+    // Report a resource shortage, such as a full disk, only while `intent` is unset. A job sets `intent` just before it changes a database.
+    // A shortage error tells the client to retry, which is unsafe once a database may have changed.
     const shortage = record.intent === undefined ? shortageOf(cause) : undefined
     if (shortage !== undefined) return shortage
     const hint = 'report it with the id of the job; the log of the node has the cause'

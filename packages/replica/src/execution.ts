@@ -22,7 +22,7 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   /** The size limit that writes must respect. Absent if the database has no limit, or if the request only reads. */
   readonly sizeLimit?: SizeLimit
   readonly deadline: Deadline
-  /** The request's statements, as objects in which the execution records how long each statement ran. */
+  /** One object for each statement of the request. The statement's duration is recorded there. */
   readonly timed: readonly Timed[]
   /** Waits until the `FairScheduler` gives this caller a slot to run a request. @returns a function that frees the slot */
   takeSlot(): Promise<() => void>

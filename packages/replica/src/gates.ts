@@ -12,12 +12,12 @@ const HELD_LIMIT_MS = 20_000
 /** Interval between wake requests to the coordinator. */
 const WAKE_REQUEST_INTERVAL_MS = 500
 
-/** How many times one attempt to stop a replica polls for the running operations to end. The polls take 250 ms in total. */
+/** How many times to poll for running operations to end, in each attempt to stop a replica. The polls take 250 ms in total. */
 const LEAVE_POLLS = 50
 const LEAVE_POLL_MS = 5
 /** The pause between two attempts to stop a busy replica. */
 const LEAVE_PAUSE_MS = 1_000
-/** How long to wait before stopping a replica that stays busy. This equals the query timeout, because only transactions can run longer. */
+/** How long to wait before stopping a replica that stays busy. This is long enough for any query to end, though not for every transaction. */
 const LEAVE_LIMIT_MS = LIMITS.queryTimeoutMs
 
 /** The activity of a database's replica on this node. */
@@ -49,7 +49,7 @@ interface Gate {
   closed: boolean
   /** The number of tasks that currently keep the gate closed. Such a task stops the replica or transfers Raft leadership. */
   holds: number
-  /** The time at which this database's eviction began. An eviction puts a database to sleep to make room for another app's database. */
+  /** The time at which this database's eviction began. An eviction forces a database to sleep, so that another app's database can wake. */
   wantedSinceMs?: number | undefined
   readonly waiters: Set<Waiter>
   timer: NodeJS.Timeout | undefined
@@ -67,7 +67,7 @@ export class QueryGates {
   #lastTouchMs = Number.NEGATIVE_INFINITY
   readonly #waitsBecause: (name: string) => string | undefined
 
-  /** Creates the gates. @param waitsBecause a function that supplies the reason for a wake timeout: which nodes have too many awake databases */
+  /** Creates the gates. @param waitsBecause the function that explains a wake timeout, by naming the nodes with too many awake databases */
   constructor(
     replicas: Pick<ReplicaHost, 'get'>,
     waitsBecause: (name: string) => string | undefined = () => undefined,
@@ -165,14 +165,14 @@ export class QueryGates {
     return true
   }
 
-  /** Closes the gate, even with operations in progress. @param isWanted true if the replica must sleep to make room for another app's database */
+  /** Closes the gate, even with operations in progress. @param isWanted true if the replica must sleep so that another app's database can wake */
   close(name: string, isWanted = false): void {
     const gate = this.#gate(name)
     gate.closed = true
     if (isWanted) gate.wantedSinceMs ??= performance.now()
   }
 
-  /** How long ago the database's eviction began, or 0 if there is none. An eviction puts it to sleep to make room for another app's database. */
+  /** How long ago the database's eviction began, or 0 if there is none. An eviction forces a database to sleep, so that another app's can wake. */
   wantedMs(name: string): number {
     const sinceMs = this.#gates.get(name)?.wantedSinceMs
     return sinceMs === undefined ? 0 : performance.now() - sinceMs

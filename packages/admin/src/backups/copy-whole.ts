@@ -120,7 +120,7 @@ export const appliedByLeader = async (
   if (replica === undefined) return undefined
   const deadline = new Deadline(LEADER_LIMIT_MS)
   const view = await replica.viewNow(deadline).finally(() => deadline.end())
-  // A closed gate means that the database is falling asleep, so its Raft log must not grow. Give up then, because `appliedIndex` adds an entry.
+  // Give up if the database is falling asleep (its gate is closed). The Raft log must not grow then, and `appliedIndex` would add an entry.
   if (view?.raft.isLeader !== true || gates.isClosed(name)) return undefined
   return replica.appliedIndex().catch((error: unknown) => {
     if (['NOT_LEADER', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined

@@ -42,7 +42,7 @@ export const restorableOnceRemoved = async (
   const { deadline, hops } = context
   const spareMs = Math.max(deadline.leftMs() - REMOVAL_WITHIN_MS, deadline.leftMs() / 2)
   for (;;) {
-    // Read the record first, and list the quarantines second. A replica that moves to quarantine in between then appears in at least one of them.
+    // Read the record before listing the quarantines. In the opposite order, both steps could miss a replica that is quarantined between them.
     const record = node.coordinator.record(internalName(context.principal.app, database))
     const found = await find(node, context, database)
     const isFirstOwn = record?.decree.generation === firstGenerationOf(context.principal, database) && !record?.deleted
@@ -68,9 +68,9 @@ const isBeingRemoved = (
 }
 
 /**
- * Returns the nodes that may still have a replica of the replaced database, according to their entries in `record.replicas`.
- * Only nodes that host the new database update their entries. The entries of other nodes stay outdated forever.
- * Those other nodes are therefore included only if `awaitsLastCopy` is true, which means that the old database's final backup is still expected.
+ * Returns the nodes whose entry in `record.replicas` still describes a replica of the old database, after the database was replaced.
+ * A node that does not host the new database never updates its entry, so its old replica may be long gone.
+ * Such a node is included only while the old database's final backup is still expected (`awaitsLastCopy`).
  */
 const formerHolders = (record: DatabaseRecord, awaitsLastCopy: boolean): readonly string[] =>
   Object.entries(record.replicas)

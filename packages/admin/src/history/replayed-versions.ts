@@ -65,8 +65,8 @@ interface Check {
 }
 
 /**
- * Infers a backup image's data version from the records after the image. Looks for a commit that expects a version which no preceding record set.
- * Prefers a commit that is known to have succeeded. Stops at the first write that was certainly applied, because it replaced the image's version.
+ * Infers a backup image's data version from later commits. If a commit expects a version that no earlier record wrote, the image had that version.
+ * Prefers a commit that is known to have succeeded. The search ends at the first write known to be applied, since that write changed the version.
  */
 const firstCheck = async (records: AsyncIterable<HistoryRecord>): Promise<Check | undefined> => {
   const later = new Set<number>()

@@ -41,7 +41,7 @@ const BACKUP_OPTIONS: OptionNames<BackupOptions> = { ...JOB_OPTIONS, requestId: 
 /** Sends the file of a job. Calls `onLastPart` before it sends the last part. */
 type SendFile = (transfer: string, onLastPart: () => void) => Promise<void>
 
-/** Error codes for lost contact with a job. Nodes before 0.4.0 do not mark a job's own errors, so the client must decide by the code. */
+/** Error codes that mean lost contact with a job, rather than a failed job. With nodes before 0.4.0, only the code tells the two cases apart. */
 const LOST = ['NODE_UNREACHABLE', 'TIMEOUT', 'TRANSFER_NOT_FOUND', 'SHUTTING_DOWN']
 /** Error codes that mean that a node refused a request for the job's status. The job itself continues. */
 const REFUSED = ['UNAUTHENTICATED', 'RATE_LIMITED', 'CONCURRENCY_LIMITED', 'OVERLOADED']
@@ -105,7 +105,7 @@ export const runJob = async (
 /**
  * Starts a job. The job gets an id, so that a repeated request cannot start a second job.
  * Older servers reject job ids. The request is then sent again without the id, unless the caller chose the id.
- * `signal` is checked only before sending, because a job cannot be cancelled until the response has arrived. That takes at most a second.
+ * `signal` is checked only before sending, because a job cannot be cancelled until the node responds. The node responds within a second.
  */
 export const beginJob = async (
   ask: AskNodes,
@@ -143,12 +143,12 @@ const lookUp = async (
 ): Promise<OperationResults[JobKind] | undefined> => {
   const list = await ask<'jobs'>({ op: 'jobs', job }).catch(() => undefined)
   const known = decisiveJob(list?.jobs ?? [])
-  // `runJob` cancels the job when a request fails. In that case, report the request's error (`last`) instead of the resulting `CANCELLED`.
+  // Detect that `runJob` itself cancelled the job after a failed request. That request's error (`last`) is then thrown instead of `CANCELLED`.
   const isOwnEnd =
     known?.error?.code === 'CANCELLED' &&
     last instanceof Error &&
     (last as DbClusterError).code !== 'TRANSFER_NOT_FOUND'
-  // A job id can have several attempts. If the failed attempt may not be ours, the status is unknown: ours could be running on an unreachable node.
+  // The failure may belong to another attempt with the same job id. Return "unknown" if our own attempt could be running on an unreachable node.
   if (known?.error !== undefined && list?.unreachable.length !== 0 && known.status.transfer !== transfer)
     return undefined
   if (known?.error !== undefined) throw isOwnEnd ? last : fromErrorBody(known.error)

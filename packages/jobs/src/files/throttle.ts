@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 
 /** The interval between two file parts while this node's databases are in use. With parts of 1 MiB, the rate is 20 MB/s. */
 const PART_INTERVAL_MS = 50
-/** The factor by which `PART_INTERVAL_MS` grows over libp2p. A libp2p transfer costs more, because both sides copy each part several times. */
+/** The multiplier of `PART_INTERVAL_MS` for libp2p transfers. They cost more, because both sides copy each part several times. */
 const LIBP2P_FACTOR = 5
 /** Databases count as in use for this long after their last operation. */
 const USED_MS = 500

@@ -7,8 +7,8 @@ import { hasTables, type TargetComponents } from './empty-target.js'
 export type UnreservedComponents = TargetComponents & { readonly reserved: ReservedNames }
 
 /**
- * Refuses a request for a database that is waiting to be restored, and moves that restore to the front of the queue.
- * If the database already has tables, the restore would not replace it. In that case, this function releases the name and allows the request.
+ * Refuses a request if its database name is reserved for a pending restore. Also moves that restore to the front of the queue.
+ * If the database already has tables, ends the reservation and allows the request instead. The restore would not overwrite such a database.
  * @throws DbClusterError `DATABASE_UNAVAILABLE`
  */
 export const checkUnreserved = async (

@@ -33,7 +33,7 @@ export type InstallComponents = UnreservedComponents &
   JobListComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
 
-/** A number of databases that an app's running jobs can never reach. If this much of the app's quota is free, its jobs need not be counted. */
+/** If an app may still create this many databases, the quota check skips counting its running jobs. An app never runs that many jobs at once. */
 const AMPLE_QUOTA = 2_500
 
 /**
@@ -65,7 +65,7 @@ export class Install {
   }
 
   /**
-   * Checks the app's database quota and starts the job. There is no `await` between the two steps, so no other job can use up the quota.
+   * Checks the app's database quota and starts the job. Both steps are synchronous, so no other job can use up the quota in between.
    * @param fromNetwork the id of the network that made the backup. Set it only when restoring a database under its original name
    */
   start(source: Source, start: StartJob, fromNetwork?: string): Promise<TransferStatus> {
@@ -102,7 +102,7 @@ export class Install {
 
   /**
    * Asks the network to create the database from the fetched file. First repeats the planning, because the file's size and settings are now known.
-   * @param intend the callback that saves a list of the steps that follow the creation. The user sees that list if the job is interrupted
+   * @param intend the callback that saves messages about the steps needed after the creation. The user sees the messages if the job is interrupted
    * @returns messages for the user about steps that failed after the creation
    */
   async #install(
@@ -175,7 +175,7 @@ export class Install {
     })
   }
 
-  /** Plans the install of the fetched file. Stored idempotency keys do not count toward the size limit, so a file that is too large is remeasured. */
+  /** Plans the install of the fetched file. If the file is too large, retries without counting its idempotency keys, which the size limit exempts. */
   async #planFile(
     source: Fetched & { readonly file: string; readonly usedBytes: number },
     jobs: readonly JobInfo[],
@@ -190,7 +190,7 @@ export class Install {
     }
   }
 
-  /** Lists the app's jobs that have priority over job `id` for the database quota: older jobs, and jobs that are already replicating. */
+  /** Lists the jobs that get to use the app's database quota before job `id` does: older jobs, and jobs that are already replicating. */
   async #jobsAhead(id: string): Promise<readonly JobInfo[]> {
     const { coordinator } = this.#node
     const { limit, used } = quotaOf(this.#node, this.#name, [])
@@ -251,7 +251,7 @@ const leftUndone = (name: string, indexes: readonly string[], later: SettingValu
   ),
 ]
 
-/** Splits settings into those applied at creation and those applied later. "Never sleep" comes later, because the nodes may lack room for it. */
+/** Splits off the setting "never sleep", to be applied after the creation. The nodes may have no capacity for another always-awake database. */
 const splitSettings = (settings: SettingValues): Record<'first' | 'later', SettingValues> => {
   const { hibernation_timeout, ...first } = settings
   return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }

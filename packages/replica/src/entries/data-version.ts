@@ -14,7 +14,7 @@ import type { StatementOutcome } from '../results.js'
  */
 const VERSION_MAX = 2 ** 31
 
-/** Returns a random data version. It is never a small number or four ASCII letters: an import treats those as a user's own `application_id`. */
+/** Returns a random data version. Avoids small numbers and four-letter ASCII codes, which an import would mistake for a user's `application_id`. */
 export const newVersion = (): number => {
   const version = randomInt(2 ** 24, VERSION_MAX)
   const text = String.fromCharCode(version >> 24, (version >> 16) & 0xff, (version >> 8) & 0xff, version & 0xff)
@@ -25,7 +25,7 @@ export const newVersion = (): number => {
 export const raiseVersion = (version = newVersion()): RqliteStatement => ({ sql: `PRAGMA application_id=${version}` })
 
 /**
- * Whether a statement certainly changed no data. The caller must also run {@link SIDE_EFFECTS} to rule out hidden changes, such as a trigger's.
+ * Whether a statement changed no data, judging by its outcome. The outcome omits changes by triggers, so also check {@link SIDE_EFFECTS}.
  * A successful insert always counts as a change, because it may raise an AUTOINCREMENT counter even if it adds no row.
  */
 export const isWithoutEffect = ({ plan }: CheckedStatement, outcome: StatementOutcome): boolean => {
@@ -39,8 +39,8 @@ const hasWord = (word: string): string => `lower(sql) GLOB '*[^a-z0-9_]${word}[^
 const HAS_FAIL = "lower(sql) GLOB '*[^a-z0-9_'']fail[^a-z0-9_]*'"
 
 /**
- * A query that returns a row if the schema lets a write change data even though the write fails or reports 0 changed rows.
- * Two things allow that: the keyword `FAIL`, and a trigger that may run before or instead of the write.
+ * A query that returns a row if the schema allows hidden changes. A change is hidden if its write fails or reports 0 changed rows.
+ * Hidden changes can come from the keyword `FAIL`, or from a trigger that runs before or instead of the write.
  */
 export const SIDE_EFFECTS = `SELECT 1 FROM sqlite_schema WHERE ${HAS_FAIL} OR type = 'trigger' AND (${hasWord('instead')} OR ${hasWord('ignore')} OR ${hasWord('before')} OR NOT ${hasWord('after')}) LIMIT 1`
 

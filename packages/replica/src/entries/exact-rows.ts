@@ -14,7 +14,7 @@ import { type Description, needsColumns } from '../reads/describe.js'
 import type { StatementOutcome } from '../results.js'
 import type { PlannedStatement } from './write-units.js'
 
-/** The text that identifies an error from `REFUSED`. The node sends `REFUSED` in place of a refused statement, to force a failure at that point. */
+/** The error text of `REFUSED`, a query that always fails. When the node refuses a statement, it sends that query to rqlited as a stand-in. */
 const REFUSED_MARKER = 'dbcluster refused this statement'
 const REFUSED = { sql: `SELECT json_extract('{}','${REFUSED_MARKER}')` }
 
@@ -23,7 +23,7 @@ const OTHER_COLUMNS = /^table _dbc\d* has \d+ values for/
 
 /**
  * Rewrites reads and RETURNING clauses so that rqlite returns their values exactly as SQLite stores them.
- * @param descriptions the result columns of each statement. A statement without an entry is prepared by {@link plain} instead
+ * @param descriptions the description of each statement's result columns. A statement without a description goes through {@link plain} instead
  */
 export const withExactRows = (
   statements: readonly CheckedStatement[],
@@ -99,7 +99,7 @@ const otherColumns = (): DbClusterError =>
     hint: 'an earlier definition in the batch has failed, or another request has changed the table. Nothing of this statement was applied: send it again',
   })
 
-/** Whether the node knows in advance that this statement will fail. The node ignores such DDL when it predicts the columns of later statements. */
+/** Whether the node knows in advance that this statement will fail. DDL that will fail is ignored when predicting later statements' columns. */
 export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean =>
   willFail === true || refusal !== undefined
 
@@ -107,8 +107,8 @@ export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean 
 export const STAR = /(?<!\()\*/
 
 /**
- * Replaces a batch's unreliable results with errors after a DDL statement has failed unexpectedly.
- * The node predicts result columns by running the DDL on an empty copy of the schema. If the DDL then fails in rqlited, predictions may be wrong.
+ * Replaces a batch's results with errors where the node may have predicted the wrong result columns.
+ * The predictions come from running the batch's DDL on an empty copy of the schema. They are unreliable if that DDL later fails in rqlited.
  */
 export const afterFailedDefinition = async (
   outcomes: readonly StatementOutcome[],
@@ -136,7 +136,7 @@ export const afterFailedDefinition = async (
   })
 }
 
-/** Returns the names of all views, plus the tables that the DDL in `statements` targets. After failed DDL, their columns are uncertain. */
+/** Returns the names of the objects whose columns are uncertain after failed DDL: all views, and the tables that `statements` define or change. */
 const doubtfulNames = (
   statements: readonly CheckedStatement[],
   { definitions = [] }: KnownSchema,
@@ -145,7 +145,7 @@ const doubtfulNames = (
   // Return '' as a wildcard, because a rename may affect any table. The caller tests `sql.includes(name)`, which is always true for ''.
   if (plans.some(({ verb, sql }) => verb === 'ALTER TABLE' && /rename/i.test(sql))) return ['']
   const views = definitions.filter(({ type }) => type === 'view').map(({ name }) => name)
-  // Cut each name at its first quote. The caller searches SQL text for these names, and a quote may be escaped there.
+  // Keep only the part of each name before any quote character. The caller searches SQL for the name, and would miss it if the quote is escaped.
   return [...views, ...plans.map(({ target = '' }) => target)].map(
     (name) => name.toLowerCase().split(/["'`]/, 1)[0] ?? '',
   )

@@ -7,10 +7,10 @@ import type { RqliteStatement } from '@dbcluster/rqlite'
 
 /** The history shows at most this many characters of a statement. */
 export const SHOWN_SQL_MAX_CHARS = 4_000
-/** The maximum total length of the callers' original SQL in one {@link Note}. For statements beyond it, the history shows the rewritten SQL. */
+/** How many characters of original SQL one {@link Note} may store. If a statement does not fit, the history shows its rewritten SQL. */
 const TEXTS_MAX_CHARS = 64 * 1024
 
-/** Matches the PRAGMAs that a note may be appended to. A note is harmless there, because only nodes send them and SQLite never stores their text. */
+/** Matches the PRAGMAs that may carry a note. They are safe to modify, because they never come from a client and SQLite never stores their text. */
 const CARRIER = 'PRAGMA (?:application_id=\\d+|foreign_keys=(?:ON|OFF))'
 const WITHOUT_NOTE = new RegExp(`^${CARRIER}$`)
 const WITH_NOTE = new RegExp(`^${CARRIER} /\\*dbcluster1 ([\\w-]+)\\*/$`)
@@ -26,7 +26,7 @@ export interface NotedWrite {
   readonly caller: string
   /** The original SQL, if the node rewrote it. Truncated to {@link SHOWN_SQL_MAX_CHARS} + 1 characters, so that overlong SQL is still detectable. */
   readonly written: string | undefined
-  /** How many arguments came from the caller. They precede any that the rewrite added. It is -1 if the rewrite renumbered or removed arguments. */
+  /** The number of leading arguments that came from the caller rather than the rewrite. -1 if the rewrite renumbered or removed arguments. */
   readonly argumentCount: number
 }
 

@@ -20,7 +20,7 @@ import { holdersOf } from '../placement.js'
 import { takeOwnTimes } from './own-times.js'
 import type { RequestContext } from './request-context.js'
 
-/** How much sooner the receiver of a forwarded request times out than the sender. The receiver can then still report whether a write was applied. */
+/** How much to shorten a request's timeout when forwarding it. This leaves the receiver time to report whether a write was applied. */
 const ANSWER_MARGIN_MS = 20
 /** The default timeout for other nodes to report on their replicas. It is short, because a late status is useless. */
 const STATUS_WITHIN_MS = 1_000

@@ -59,7 +59,7 @@ const readExact = async (execution: Execution, checked: readonly CheckedStatemen
   })
 }
 
-/** Rewrites a read for rqlited. If rqlited does not support the SQL, throws a retryable error: the next attempt may read the file directly. */
+/** Rewrites a read for rqlited. SQL that rqlited does not support gets a retryable error, because a retry may be able to read the file directly. */
 const forRqlited = ({ dialect }: Execution, statement: CheckedStatement): CheckedStatement => {
   try {
     return dialect.rewrite(statement)

@@ -25,7 +25,7 @@ const KEPT_MAX_CHARS = 512 * 1024
 const COLUMN_CHARS = 128
 
 /**
- * Returns a function that runs statements against the leader's schema. The function prefers the replica's file, and falls back to an empty copy.
+ * Returns a function that runs statements against the leader's schema. It uses the replica's file if possible, or else a schema-only copy.
  * @param isChanged true if the statements include DDL, which must run on the copy
  */
 export const schemaAtLeader =

@@ -35,7 +35,7 @@ const boundRead = (
 
 const hasNul = (value: SqlArgument | undefined): value is string => typeof value === 'string' && value.includes('\0')
 
-/** Binds text arguments that contain U+0000 as bytes, and edits the SQL to convert them back. The SQLite driver would truncate them at U+0000. */
+/** Keeps the SQLite driver from truncating text arguments at U+0000. Binds each affected text as bytes, and makes the SQL convert it back. */
 const withWholeTexts = (
   plan: StatementPlan,
   values: readonly SqlArgument[],

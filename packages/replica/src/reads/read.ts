@@ -9,7 +9,7 @@ import { noteOwnTimes } from '../own-time.js'
 
 /** A list of read-only statements. They all see the same snapshot, and the limits on rows and bytes apply to their results together. */
 export interface Reads extends Pick<ReadsJob, 'statements' | 'stopsAtFailure' | 'schema'> {
-  /** The client's original statements, on which `read()` stores how long each took. Undefined for the node's internal reads. */
+  /** The client's original statements. `read()` records each statement's duration in these objects. Undefined for the node's internal reads. */
   readonly checked?: readonly CheckedStatement[]
 }
 

@@ -17,7 +17,7 @@ export interface Viewed extends Pick<ViewResult, 'isEstimate' | 'isInTransaction
 
 const CONTROLS = { savepoint: 'SAVEPOINT', release: 'RELEASE', rollbackTo: 'ROLLBACK TO' } as const
 
-/** An open transaction's private view: the database plus its uncommitted writes. If views are unsupported, `run` and `schema` return undefined. */
+/** The database as an open transaction sees it, including uncommitted writes. Without private views, `run` and `schema` return undefined. */
 export class TransactionView {
   /** The version of the data that the transaction saw at its first statement. Undefined before that statement. */
   version: number | undefined
@@ -26,7 +26,7 @@ export class TransactionView {
   #isClosed = false
   /** Whether the view contains writes that are not yet in the journal. The journal lists the writes that the transaction will commit. */
   #isAhead = false
-  /** Whether a rolled-back write may still affect the view's `changes()` or `last_insert_rowid()`. The commit would then compute other values. */
+  /** Whether `changes()` or `last_insert_rowid()` on the view may still reflect an undone write, and so differ from their values at commit. */
   #hasUndone = false
 
   constructor(journal: Journal) {

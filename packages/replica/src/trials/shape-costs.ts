@@ -10,12 +10,12 @@ export type Cost = 'lookups' | 'pass' | 'unbounded'
 /** The size limits of one database's cost cache, in entries and in characters of SQL. */
 const KEPT_MAX = 500
 const KEPT_MAX_CHARS = 256 * 1024
-/** The maximum count and length of the uncached statements to analyze per request. If either is exceeded, they all count as `unbounded`. */
+/** The limits on a request's uncached statements: their number, and the length of each. Above either limit, all of them count as `unbounded`. */
 const NEW_SHAPES_MAX = 32
 const SHAPE_MAX_CHARS = 16 * 1024
 /** How many triggers and foreign key actions a statement may call before it counts as `unbounded`. Nested triggers multiply the cost. */
 const CALLS_MAX = 8
-/** Matches SQL that may run nested loops because it has a query or join. It can also match inside a string literal, which only wastes time. */
+/** Matches SQL with a query or join, which may run nested loops. A false match inside a string literal only costs time. */
 export const HAS_QUERY = /\bselect\b|^with\b|^update\b.*\bfrom\b|\bin\b\s*[^\s(]/is
 /** Matches the SQLite opcodes that prevent a cost estimate, because they hide how loops are nested or how often a row is visited. */
 const INDIRECT = /^(?:InitCoroutine|Gosub|OpenDup|OpenAutoindex)$/
@@ -77,7 +77,7 @@ const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Co
     calls > CALLS_MAX
       ? 'unbounded'
       : costOfLoops(routines, (_, { source }) => source?.opcode === 'VOpen' && source.p4 === clock)
-  // Detect a DELETE without subqueries or triggers. Only a trigger's subroutine starts with a name in `p4`; a foreign key action's does not.
+  // Detect a DELETE without subqueries or triggers. A subroutine belongs to a trigger if its first instruction has a name in the operand `p4`.
   const onlyCascades =
     /^DELETE/i.test(shape) && !HAS_QUERY.test(shape) && routines.slice(1).every(([first]) => !first?.p4)
   // Rate a cascading delete as one scan if it finds its child rows by index. However deep the cascade goes, it deletes each row only once.

@@ -199,7 +199,7 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
 
 /**
  * Refuses a SQLite file that has a write-ahead log or an active journal beside it.
- * Without them, the SQLite file may lack committed changes or contain uncommitted ones.
+ * On its own, such a SQLite file may lack committed changes or contain uncommitted ones.
  * @throws DbClusterError `FILE_INVALID`
  */
 const refuseCompanions = async (path: string): Promise<void> => {

@@ -62,14 +62,14 @@ const positionOf = (text: string): string | number | bigint => {
   return /^-?\d+\.\d+$/.test(text) ? Number(text) : text
 }
 
-/** Returns a function that prints one result and waits until stdout has taken it. If stdout is slow, the watch therefore skips outdated results. */
+/** Returns a function that prints one result and waits for the write to finish. Waiting makes the watch skip outdated results if stdout is slow. */
 const printerOf = ({ json, mode, cursor }: WatchOptions): ((result: WatchResult<unknown>) => Promise<void>) => {
   const { stdout } = process
   const results = new Results(stdout, { mode: mode ?? (stdout.isTTY ? 'box' : 'list') })
   return ({ id, rows, columns, values }) => {
     if (json === true) stdout.write(writeJson({ id, rows }, { bigIntegers: 'digits', infinities: 'tagged' }))
     else results.printRows({ columns, rows: values })
-    // Add a newline, so that even an empty result is visible. With --cursor, text results form one continuous list, so they get no newline.
+    // In JSON output, the newline ends the line. In text output, it separates results, even empty ones. Text with --cursor is one unbroken list.
     return new Promise((resolve) => stdout.write(json === true || cursor === undefined ? '\n' : '', () => resolve()))
   }
 }

@@ -19,7 +19,7 @@ const ROUNDS_MAX = 10
 const POLL_MS = 250
 /** The longest wait for running jobs that copy a template or create a branch. */
 const WAIT_MAX_MS = 600_000
-/** How long to wait for copies of a just-migrated template if their jobs cannot be listed. Such a job usually lasts about a second. */
+/** The fixed wait for jobs that may be copying a template, used if the jobs cannot be listed. Such a job usually lasts about a second. */
 const UNSEEN_MS = 10_000
 
 /**

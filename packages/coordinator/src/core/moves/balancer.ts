@@ -10,7 +10,7 @@ import { type BalancingMove, fillOf, nextMove, searchKey } from './next-move.js'
 
 /** How many checks in a row must find the network stable before a replica is moved. The delay prevents moves during a rolling restart. */
 const CALM_INTERVALS = 10
-/** How many check intervals the search result "nothing to move" stays cached. It must expire, because a search skips busy databases. */
+/** How long the result "nothing to move" stays cached, in balancing intervals. It expires so that databases skipped as busy get another chance. */
 const SEARCH_AGAIN_INTERVALS = 100
 /** The longest pause after moves that failed. */
 const PAUSE_MAX_MS = 3_600_000
@@ -31,8 +31,8 @@ export class Balancer extends Part {
   #epoch: number | undefined
   #move: BalancingMove | undefined
   /**
-   * The cached result of `#search`. It is set if no move can spread a database over more zones or hosts.
-   * `isEven` is true if no move can balance the load either. The cache is valid until `untilMs`, unless the possible target nodes (`key`) change.
+   * The cached finding that no move can spread a database over more zones or hosts. `isEven` is true if no move can balance the load either.
+   * The finding expires at `untilMs`, or as soon as the possible target nodes (`key`) change.
    */
   #known: { readonly key: string; readonly untilMs: number; readonly isEven: boolean } | undefined
   readonly #failed = new Set<string>()
@@ -58,7 +58,7 @@ export class Balancer extends Part {
     context.isDue(this.#checkAtMs)
     this.#calmChecks = this.#isCalm() ? this.#calmChecks + 1 : 0
     this.#epoch = context.roster?.epoch
-    // Clear the cached search result while the network is unstable. A repair could put two replicas in one zone or host, and one must then move.
+    // Clear the cached search result while the network is unstable. A repair may put two replicas in the same zone or host, which calls for a move.
     if (this.#calmChecks === 0) this.#known = undefined
     if (this.#calmChecks < CALM_INTERVALS) this.#state = undefined
     else if (this.#state === undefined) this.#state = this.#search() && 'waiting'
@@ -88,7 +88,7 @@ export class Balancer extends Part {
     })
   }
 
-  /** Searches for the next move. A search may visit all local replicas, so one that finds nothing is cached in `#known`. */
+  /** Searches for the next move. Caches a negative result in `#known`, because a search may have to visit all local replicas. */
   #search(): BalancingMove | undefined {
     const { nowMs, config } = this.context
     const key = searchKey(this.context)
@@ -114,7 +114,7 @@ export class Balancer extends Part {
     const pauses = { firstMs: CALM_INTERVALS * config.balanceIntervalMs, maxMs: PAUSE_MAX_MS }
     this.#checkAtMs = nowMs + (hasFailed ? backoffMs(this.#failures, pauses) : config.balanceIntervalMs)
     this.#failures = hasFailed ? this.#failures + 1 : 0
-    // After a failed move, this node pauses. It must not announce `waiting` meanwhile, because other nodes would wait for it to go first.
+    // Stay out of the queue (`waiting`) during the pause after a failed move. Otherwise other nodes would wait for this node to take its turn.
     this.#state = hasFailed ? undefined : 'waiting'
     this.#move = undefined
     if (this.#failed.size >= FAILED_MAX) this.#failed.clear()

@@ -58,7 +58,7 @@ export class Moves extends Part {
       const record = context.usable(name)
       const own = this.#ownState(name)
       if (record === undefined || own?.move === undefined || !isPlaced(record, context.self.peerId)) {
-        // Stop tracking the move, unless this node is still removing its replica and the deadline has not expired.
+        // Keep tracking the move only while this node is removing its replica, and at most until the move's deadline.
         if (this.#view.replicas.get(name)?.phase !== 'removing' || this.#isLate(name)) this.#untilMs.delete(name)
         continue
       }

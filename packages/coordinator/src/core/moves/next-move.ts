@@ -47,7 +47,7 @@ export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boo
   return evening
 }
 
-/** Returns a fingerprint of the target nodes, used to avoid repeating a fruitless `nextMove` search. Exact loads change too often to be included. */
+/** Returns a cache key for `nextMove` that describes the possible target nodes. The key omits their exact loads, which change too often. */
 export const searchKey = (context: CoreContext): string =>
   JSON.stringify(targetsOf(context).map(({ load: _, ...target }) => target))
 
@@ -67,7 +67,7 @@ const targetsOf = (context: CoreContext): readonly Target[] => {
   })
 }
 
-/** Whether the choice of nodes affects a database's spread. That needs several zones, or several hosts with at least two nodes on one of them. */
+/** Whether a move could spread a database more widely. True if there are several zones, or if one of several hosts runs more than one node. */
 const canSpreadDiffer = (context: CoreContext): boolean => {
   const sites = context.members.map(({ peerId }) => candidateOf(context, peerId))
   const hosts = new Set(sites.map(({ host }) => host)).size
@@ -99,7 +99,7 @@ const moveOf = (
   const present = crowding(own, staying)
   const better = targets.filter((target) => {
     if (staying.some(({ peerId }) => peerId === target.peerId)) return false
-    // `left` is set if a replica once moved off this target. Go back only to improve the spread, and never undo an operator's move.
+    // `left` is this database's earlier move away from the target. Reverse that move only to improve the spread, and never if an operator made it.
     const left = stateOf(target.peerId)?.move
     const gain = present - crowding(target, staying)
     return gain > 0 ? left?.by !== 'operator' : gain === 0 && target.isEmptier && left === undefined

@@ -16,7 +16,7 @@ type UsedAddress = RaftEndpoint & Pick<ReplicaAssignment, 'peerId' | 'raftId'>
 
 type Roster = Pick<CoreContext, 'isMember'>
 
-/** Lists a database's current and former replicas, with duplicates. Addresses reported by a replica's own node come first: the rest may be stale. */
+/** Lists a database's current and former replicas, with duplicates. The nodes' own reports come first, because the other sources may be stale. */
 export const replicasKnown = (record: DatabaseRecord): readonly ReplicaAssignment[] => {
   const reported = Object.entries(record.replicas).flatMap(([peerId, { value }]) =>
     value.address === undefined ? [] : [{ peerId, ...value.address }],
@@ -51,7 +51,7 @@ export const usedAddresses = (record: DatabaseRecord): readonly UsedAddress[] =>
 
 /**
  * Returns the Raft ids of removed replicas whose addresses may be reused. Reuse is safe once all remaining replicas have learned of the removal.
- * A replica whose node is down cannot learn of it. Reuse is then blocked until that node returns or an operator removes it from the roster.
+ * A remaining replica whose node is down therefore blocks reuse, until that node returns or is removed from the roster.
  */
 export const forgottenReplicas = (roster: Roster, record: DatabaseRecord): ReadonlySet<string> => {
   const { placement, replicas } = record

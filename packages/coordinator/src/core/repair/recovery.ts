@@ -116,8 +116,8 @@ const unusableReplica = (replica: Replica | undefined): string | undefined => {
 }
 
 /**
- * Restarts the local replica as a cluster of one, at an operator's request. The restart happens even if this recovery's number is already on disk.
- * The attempt that stored the number may be incomplete, because rqlited may have failed or the node may have stopped.
+ * Restarts the local replica as a cluster of one, at an operator's request.
+ * Does so even if an earlier attempt already saved the same recovery number. A failure of rqlited or the node may have cut that attempt short.
  */
 export const onRecover = (
   pass: ReconcileContext,

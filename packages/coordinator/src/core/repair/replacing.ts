@@ -50,7 +50,7 @@ export const seekNewcomer = (pass: ReconcileContext, { voters, wanted }: RepairF
       asked: asked.map((peerId) => context.labelOf(peerId)),
     })
   const { name, clusterId } = saved
-  // `emit` delays these messages until the placement is published, whereas `send` would not. Receivers need the placement to pick an unused address.
+  // Use `emit` instead of `send`, so that the placement is published first. The receivers need the placement to pick an unused address.
   for (const to of asked)
     pass.emit({ type: 'send', to, message: { type: 'NODE_REPLACEMENT_NEEDED', name, clusterId, repairId, record } })
 }
@@ -146,8 +146,8 @@ export const continueRepair = (pass: ReconcileContext): boolean => {
 export const abandonRepair = (pass: ReconcileContext, reason: string): void => {
   const { repair } = pass.replica.watch
   if (repair === undefined) return
-  // Cancel the new replica unless it was already asked to join. Otherwise it would keep running unused, and count toward `max_awake`,
-  // until the database next wakes.
+  // Cancel a new replica that has not been asked to join yet.
+  // If left running, it would count toward `max_awake` until the database next wakes.
   if (repair.newcomer !== undefined && repair.phase !== 'joining') cancel(pass, repair.newcomer)
   pass.log('info', 'A replacement was cancelled', { reason })
   pass.watch({ repair: undefined })

@@ -41,7 +41,7 @@ export const lastStateOf = async (
   const order = hosted === undefined ? await orderAsleep(directory) : orderAwake(view)
   const own = hosted?.raftId ?? (await readMember(directory))?.raftId
   const at = own === undefined ? -1 : order.indexOf(own)
-  // Record the last log index that the SQLite file contains. The log may be ahead, because rqlited resets the file to the last snapshot at startup.
+  // Record the applied index, not the log's last index. The SQLite file can lag behind the log, because a restart resets the file to a snapshot.
   const applied = view && { appliedIndex: Math.max(view.fsmIndex, view.snapshotIndex) }
   return { generation, rank: at < 0 ? LAST_RANK : at, ...applied, ...(settings && { settings }) }
 }
@@ -52,7 +52,7 @@ const orderAwake = (view: RaftView | undefined): readonly string[] => {
   return [leaderId, ...others.sort()]
 }
 
-/** Returns the Raft ids of a sleeping database's voters, for ranking. Their order does not matter, because sleeping replicas have the same data. */
+/** Returns the Raft ids of a sleeping database's voters. A voter's index becomes its `rank`. Any order will do, as all have the same data. */
 const orderAsleep = async (directory: string): Promise<readonly string[]> =>
   (await readStopRecord(directory))?.voters.map(({ id }) => id) ?? []
 

@@ -30,15 +30,15 @@ export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
   heldBytes: 1024 * 1024 * 1024,
 }
 
-/** How often a check for a due snapshot asks rqlited for its status: once in this many checks. The others only read files, which is cheaper. */
+/** Only one in this many checks for a due snapshot asks rqlited for its status. The other checks just read files, which is cheaper. */
 const LOOKS_PER_STATUS = 6
-/** The maximum number of checks to skip after failed snapshots. Each failure doubles the wait, because the cause (say, a long read) may persist. */
+/** The longest backoff after failed snapshots, counted in intervals of `lookMs`. Backing off gives the cause, such as a long read, time to end. */
 const MOST_LOOKS_SKIPPED = 32
 
-/** The limits on postponing a snapshot for open private views. `walTimes` is a WAL size in multiples of `walBytes`; `looks` counts attempts. */
+/** Open private views can postpone a snapshot at most `looks` times, and only while the WAL is smaller than `walTimes * walBytes`. */
 const POSTPONED_MAX = { walTimes: 16, looks: 60 } as const
 
-/** Whether a snapshot succeeded, or `postponed` if private views prevented the attempt. */
+/** The result of a snapshot attempt: true for success, false for failure, or `postponed` if open private views prevented the snapshot. */
 export type SnapshotOutcome = boolean | 'postponed'
 
 export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
@@ -48,7 +48,7 @@ export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly restsAt?: () => number | undefined
   /** Returns whether the replica's file contains every write. Starts a rebuild if a write is missing. Never rejects. @default no check */
   readonly prove?: () => Promise<boolean>
-  /** Returns the last log index that the history has archived. All later entries must stay in the log. @default it needs none */
+  /** Returns the last log index that the history has archived. The history needs all later entries to stay in the log. @default it needs none */
   readonly heldAfter?: () => number | undefined
   /** Takes a snapshot. @param isRequired whether to take the snapshot even if that invalidates open private views */
   readonly take: (isRequired: boolean) => Promise<SnapshotOutcome>
@@ -96,7 +96,7 @@ const isDue = async (
   { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
-  // A leftover marker file means that the last snapshot may be unfinished. Take a new one: rqlited completes it only after the old one has ended.
+  // A leftover marker file means that the last snapshot may be unfinished. Take a new snapshot, whose success proves that the old one has ended.
   if (isMarked(directory)) return true
   const held = await bytesOf(replicaFiles(directory).wal)
   if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)

@@ -34,10 +34,10 @@ export interface SnapshotsInit {
   readonly releaseFile: (path: string) => Promise<unknown>
   /** Coordinates snapshots with open private views. @default there are no views */
   readonly betweenViews?: BetweenViews
-  /** Returns a Raft log index. Later entries must stay in the log, because the history has not archived them yet. @default it needs none */
+  /** Returns the last Raft log index that the history has archived. The history needs all later entries to stay in the log. @default it needs none */
   readonly heldAfter?: (name: string) => number | undefined
   /**
-   * Called when a replica can take no more snapshots: an interrupted snapshot requires a full one next, but the disk has no room for that.
+   * Called when the disk has no room for a full snapshot, which is the only kind that can follow an interrupted snapshot.
    * The callback can solve this by restarting the replica, because a restart undoes the interrupted snapshot.
    */
   readonly onStuck?: (name: string) => void
@@ -54,7 +54,7 @@ export interface SnapshotSubject {
   readonly prove?: () => Promise<boolean>
 }
 
-/** The limits for truncating the Raft log before a new replica joins: how many entries to keep, and the shortest log that is worth truncating. */
+/** Before a new replica joins, the Raft log is truncated to about `trailingEntries`, but only if the last log index has reached `worthFrom`. */
 const NEWCOMER = { trailingEntries: 128, worthFrom: 1_024 } as const
 
 const STATUS_LIMIT_MS = 2_000
@@ -68,7 +68,7 @@ const READ_GRACE_MS = 1_000
  */
 export const isChangeOfMembersLast = ({ fsmIndex, commitIndex }: RaftView): boolean => fsmIndex < commitIndex
 
-/** Whether the log has a membership change after the last applied command. It reads the log, whereas {@link isChangeOfMembersLast} only guesses. */
+/** Reads the log to find out whether a membership change follows the last applied command. {@link isChangeOfMembersLast} only guesses. */
 const isChangeOfMembersPending = async (directory: string, view: RaftView): Promise<boolean> =>
   view.fsmIndex < view.lastLogIndex && hasConfigurationAfter(directory, view.fsmIndex).catch(() => true)
 
@@ -126,8 +126,8 @@ export class Snapshots {
   }
 
   /**
-   * Copies an existing snapshot as a fallback, in case a power cut damages the next one. Ignores errors, because taking that snapshot reports them.
-   * Copying is a separate, earlier step, because no private view can open while a snapshot is being taken.
+   * Copies an existing snapshot, as a fallback in case a power cut damages the next snapshot. Errors are left for the next snapshot to report.
+   * The copy is made in advance to keep the snapshot itself short, because no private view can open during a snapshot.
    */
   async #prepareWayBack({ name, directory }: SnapshotSubject, isCutNeeded = false): Promise<void> {
     const { capabilities, logger } = this.#init
@@ -172,13 +172,13 @@ export class Snapshots {
    */
   async takeForNewcomer(subject: SnapshotSubject): Promise<void> {
     const { lastLogIndex } = await subject.client.status()
-    // Raft counts the entries to keep from the end of the log. Add a margin, so that concurrent writes do not push out unarchived entries.
-    // A large margin does no harm, because Raft sends the snapshot to a new replica as soon as the log lacks entry 1.
+    // Keep `margin` extra entries. Raft keeps only the last N entries, so concurrent writes could push out entries that are not archived yet.
+    // Keeping many entries does no harm: Raft sends the snapshot to a new replica even if only entry 1 is missing from the log.
     const margin = Math.floor((this.#init.heldAfter?.(subject.name) ?? 0) / 2)
     const take = (): Promise<boolean> => this.take(subject, Math.max(NEWCOMER.trailingEntries, margin))
     if (lastLogIndex < NEWCOMER.worthFrom || !(await take())) return
-    // If entry 1 is gone, the log was truncated. Otherwise the entries are still needed by an old snapshot, which is kept in case of a power cut.
-    // Then replace that old snapshot, and try again.
+    // Stop if entry 1 is gone, because the truncation has then worked. If entry 1 remains, an old snapshot still depends on the log.
+    // That snapshot is the fallback for a power cut. Replace it with a newer one, and try again.
     if ((await LiveRaftLog.read(subject.directory, (log) => log.indexAt(0)).catch(() => 1)) > 1) return
     await this.#prepareWayBack(subject, true)
     await take()
@@ -229,7 +229,7 @@ export class Snapshots {
     void keepSnapshots({ ...this.#policy, ...subject, take, heldAfter, syncReceived: sync, signal })
   }
 
-  /** Takes a snapshot, and aborts long reads that would block it. Their callers get a retryable error. */
+  /** Takes a snapshot, and aborts long reads that would block it. The aborted reads fail with a retryable error. */
   async #takeEndingReads(of: SnapshotOf): Promise<void> {
     const { capabilities, releaseFile } = this.#init
     const endReads = (): void => void releaseFile(replicaFiles(of.directory).database).catch(() => undefined)
@@ -239,8 +239,8 @@ export class Snapshots {
 }
 
 /**
- * Whether the voters have changed since the snapshot on disk. This can be true right after requesting an incremental snapshot,
- * because rqlite 10 skips those while the WAL is empty. The caller then takes a full snapshot.
+ * Whether the snapshot on disk lacks a change of voters. If so, the caller takes a full snapshot.
+ * An incremental snapshot is not enough, because rqlite 10 silently skips it while the WAL is empty.
  * A dummy write would prevent the skip, but neither a follower nor a database that is falling asleep can write.
  */
 const hasSkippedVoters = async (directory: string, { fsmIndex }: RaftView): Promise<boolean> => {

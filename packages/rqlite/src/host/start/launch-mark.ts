@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { removeFile, replicaFiles } from '../../internals/replica-files.js'
 import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from '../../process/marked-files.js'
 
-/** The name of the folder with a second copy of each replica's launch counter. It cannot clash with the name of a database's folder. */
+/** The folder that stores a second copy of each replica's launch counter. No database's folder can have this name. */
 const MARKS = 'marks'
 
 /** Identifies the replica and the launch that last used a directory. */
@@ -37,7 +37,7 @@ export class LaunchMarks {
     if (inside === undefined) return 'its directory was emptied, or is another one'
     if (inside.raftId !== member.raftId || inside.clusterId !== member.clusterId)
       return `its directory is of ${inside.raftId} of the cluster ${inside.clusterId}`
-    // The launch counter inside the directory may be ahead of the outside copy, because a crash can happen between writing the two.
+    // Accept a higher counter inside the directory. That counter is written first, so a crash can leave the outside counter behind.
     if (inside.launch >= outside.launch) return undefined
     return `its directory is a copy from its launch ${inside.launch}, before the last one, ${outside.launch}`
   }

@@ -29,8 +29,8 @@ export const standingsOf = (
     // Find out which replica the node's report is about. A report without an address is about the replica made at the database's creation.
     const subject = state && (state.address ?? decree.replicas.find((replica) => replica.peerId === peerId))
     const status = subject?.raftId === raftId ? state?.status : undefined
-    // Treat the voter as replaced if its node now reports a different replica. That report cannot be older than the voter,
-    // because the placement lists a voter only after the voter's node has reported it.
+    // Treat the voter as replaced if its node now reports a different replica. The reported replica must be the newer of the two,
+    // because a voter enters the placement only after its node has reported that voter.
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
     const barsPorts = status === 'lost' && state?.former !== undefined
     const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(view, raftId)
@@ -39,7 +39,7 @@ export const standingsOf = (
   })
   const move = pendingMove(record)
   if (move === undefined || !view.context.isMember(move.to) || nodeCondition(view, move.to) !== 'sound') return voters
-  // Ignore an obsolete move. If the target node has a voter but there is no surplus voter, that node has already replaced some other voter.
+  // Ignore the move if its target node already has a voter and the cluster has none to spare. A repair has then used that node for another voter.
   if (voters.some(({ peerId }) => peerId === move.to) && voters.length <= wantedReplicas(record)) return voters
   return voters.map((voter) =>
     voter.peerId === move.from && voter.condition === 'sound'
@@ -56,7 +56,7 @@ export const moveTarget = (voters: readonly VoterStanding[], wanted: number): st
   return needsMore || voters.length < wanted ? undefined : voters.find(({ movesTo }) => movesTo)?.movesTo
 }
 
-/** Returns the nodes that may host a new replica. During a move, only its target qualifies. Otherwise, live nodes without a working replica do. */
+/** Returns the nodes that may host a new replica: the target node during a move, and otherwise the live nodes without a working replica. */
 export const candidates = (
   context: CoreContext,
   voters: readonly VoterStanding[],
