@@ -27,9 +27,9 @@ export const checkKey = (node: KeyComponents, { app }: Principal, key: NonNullab
 }
 
 /**
- * Creates the API key that a `create` request asks for. For a database that already existed, creates the key only if the request has an `owner`.
- * Without this rule, a customer could get a key to someone else's database just by choosing the same name.
- * Do not `await` between checking the database and calling this function. In that gap, a different database could take over the name.
+ * Creates the API key that a `create` request asks for. If the database already existed, the request must identify its `owner` to get a key.
+ * Otherwise a customer could get a key to someone else's database just by choosing the same name.
+ * Do not `await` between verifying the owner and calling this function. In that gap, a different database could take over the name.
  * @throws DbClusterError the error from creating the key, or `OUTCOME_UNKNOWN` if this request has already created the database
  */
 export const keyOfSignUp = async (

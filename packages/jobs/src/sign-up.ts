@@ -93,7 +93,7 @@ class SignUpRequest {
     return fromPresent(node, context, from, (source) => this.#make(source))
   }
 
-  /** Fetches the database's record from a majority of nodes, in case this node missed a deletion. Calling `changeSettings` with no change does that. */
+  /** Refreshes the database's record, in case this node missed a deletion. It uses a no-op `changeSettings`, which consults a majority of nodes. */
   async #catchUp(): Promise<void> {
     const { coordinator } = this.#node
     const known = coordinator.database(this.#name)

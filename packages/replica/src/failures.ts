@@ -40,7 +40,7 @@ const unreadResult = (cause: DbClusterError): DbClusterError =>
     },
   )
 
-/** Converts a read's failure into the error for the client. For a timeout or cancellation, prefers the error of the request's own deadline. */
+/** Converts a read's failure into the error for the client. A timeout or cancellation is replaced with `deadline.error`, if that is set. */
 export const readFailure = (thrown: unknown, deadline: Deadline): DbClusterError => {
   const error = toDbClusterError(thrown)
   return (error.code === 'TIMEOUT' || error.code === 'CANCELLED' ? deadline.error : undefined) ?? error

@@ -57,8 +57,8 @@ export class LocalDatabases {
   }
 
   /**
-   * Converts Raft log entries into history records, and adds the outcome of each write if this node remembers it. Trial writes are omitted.
-   * Waits up to 1 s for outcomes that rqlited has not reported yet. Repeated calls return the same outcomes.
+   * Converts Raft log entries into history records. Omits entries that the node sent only to get results and then roll back.
+   * Adds each write's outcome if this node remembers it, waiting up to 1 s for rqlited's response. Repeated calls return the same outcomes.
    * @param _name the database name. It is unused, because the ids of writes are unique across all databases, including deleted ones
    */
   annotate(_name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {

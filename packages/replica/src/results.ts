@@ -48,7 +48,7 @@ export const writeResult = (
   return onlyResult(outcomes, check)
 }
 
-/** Keeps only the outcomes of the client's `count` statements. If the node then failed to drop a temporary table, the last outcome is that error. */
+/** Returns the first `count` outcomes, which are the client's. If the node's cleanup statements failed, their error replaces the last outcome. */
 const ofCaller = (outcomes: readonly StatementOutcome[], count: number): readonly StatementOutcome[] => {
   const failure = firstFailure(outcomes.slice(count))
   return failure === undefined ? outcomes.slice(0, count) : [...outcomes.slice(0, count - 1), { error: failure.error }]
@@ -73,7 +73,10 @@ export const batchResult = (outcomes: readonly StatementOutcome[], check: Result
   return { results }
 }
 
-/** Builds a transaction's result. With `reportsFailure`, it can include an HTTP 400 error. @throws DbClusterError for any other statement error */
+/**
+ * Builds a transaction's result. If `reportsFailure` is true, a statement error with HTTP status 400 is returned in the result's `failure`.
+ * @throws DbClusterError for any other statement error
+ */
 export const transactionResult = (
   outcomes: readonly StatementOutcome[],
   { limits, isApplied }: ResultCheck,

@@ -4,7 +4,7 @@ import { listed } from '../terminal/listed.js'
 
 type NamesOf = (filters: ListFilters) => Promise<readonly string[]>
 
-/** Warns that a `--match` pattern has skipped databases because they are restored copies. `selected` has the names that it did select, if known. */
+/** Warns that a `--match` pattern has skipped databases because they are restored copies. `selected` lists the databases that were not skipped. */
 export const noteCopies = async (
   filters: ListFilters,
   namesOf: NamesOf,
@@ -20,7 +20,7 @@ export const noteCopies = async (
     process.stderr.write(`Left out as restored copies, which --copies selects: ${listed(copies)}\n`)
 }
 
-/** Returns a function that lists database names with `replicaMap`, the cheapest request that covers all apps. `isOwn` strips the app prefix. */
+/** Returns a function that lists database names, without the app prefix if `isOwn` is true. `replicaMap` is the cheapest way to cover all apps. */
 export const namesInMap =
   (ask: AskNetwork, isOwn: boolean): NamesOf =>
   async (filters) => {

@@ -73,7 +73,7 @@ const findApp = async (
 const select = async (client: Client, filters: ListFilters): Promise<readonly string[]> => {
   const names = await namesOf(client, filters)
   const { match = [], exclude = [], labels = {}, prefix } = filters
-  // Check whether each exact name in --match exists. A name that is missing from `names` may just have been excluded by another filter.
+  // Check that each exact name in --match exists. This needs a second query, because another filter may have removed the name from `names`.
   const absent = match.filter((one) => !isPattern(one) && !names.includes(one))
   const existing = absent.length === 0 ? [] : await namesOf(client, { match: absent })
   const missing = absent.find((one) => !existing.includes(one))

@@ -3,7 +3,6 @@ import { SHOWN_SQL_MAX_CHARS } from '@dbcluster/replica'
 import type { CommandStatement } from '@dbcluster/rqlite'
 import { planStatement } from '@dbcluster/sql'
 
-/** The maximum number of arguments shown for one statement. A single `…` replaces the rest. */
 const ARGUMENTS_MAX = 100
 /** The maximum length of a shown argument, in characters for a text and in hex digits for a blob. */
 const ARGUMENT_MAX_CHARS = 1_000
@@ -41,7 +40,8 @@ const restored = (values: SqlValue[], sent: string, written: string): readonly S
     if (written.includes(decoding)) continue
     if (infinity !== undefined && typeof value === 'number') values[at] = value * Number.POSITIVE_INFINITY
     else if (blob !== undefined && typeof value === 'string') values[at] = Buffer.from(value, 'hex')
-    // Decode a text only once, even if its parameter occurs twice. A decoded text always looks like `x'00'`, so its quotes distinguish it from hex.
+    // Skip a text that is already decoded, which happens if its parameter occurs twice in the SQL.
+    // A quote reveals such a text: `bindTyped` encodes only texts shaped like `x'00'`, and hex digits contain no quotes.
     else if (text !== undefined && typeof value === 'string' && !value.includes("'"))
       values[at] = Buffer.from(value, 'hex').toString()
   }

@@ -2,7 +2,7 @@ import { UNDO } from '@dbcluster/replica'
 import type { CommandStatement } from '@dbcluster/rqlite'
 import { APPLICATION_ID_TABLE, isRead, originalDefinition, planStatement, splitStatements } from '@dbcluster/sql'
 
-/** Matches statements that only the node can have added, because callers may not send them. `onlyReads` filters out the node's reads separately. */
+/** Matches the node's own helper statements, which callers are not allowed to send. Helper reads are not matched; `onlyReads` detects those. */
 const OWN = new RegExp(
   `^(?:BEGIN|COMMIT|ROLLBACK|PRAGMA (?:(?:temp\\.)?journal_size_limit|application_id|foreign_keys)=|CREATE TEMP TABLE |CREATE TABLE ${APPLICATION_ID_TABLE}\\(|CREATE \\w+ IF NOT EXISTS _dbcluster_|(?:REPLACE INTO|INSERT INTO|DELETE FROM) (?:temp\\.)?_dbcluster_)`,
 )
@@ -16,7 +16,7 @@ const READS = /^(?:SELECT|VALUES|EXPLAIN)\b/i
 /**
  * Extracts the callers' writes from a Raft log entry that lacks a note (the SQL comment in which the node normally lists those writes).
  * Statements that the node added are left out. DDL is returned as the caller wrote it, and other writes as the node rewrote them.
- * Returns an empty list for the entry of a trial, because a trial commits nothing.
+ * Returns an empty list if the entry always ends in a rollback. The node sends such entries to get results without committing.
  */
 export const unnotedWrites = (statements: readonly CommandStatement[]): readonly CommandStatement[] => {
   if (statements.at(-1)?.sql === UNDO.sql) return []

@@ -40,7 +40,7 @@ interface StatusComponents
   readonly databases: LocalDatabases
 }
 
-/** How to poll after a wake until the database's status is no longer `waking`. Polling is needed because some replicas start later than others. */
+/** The number of polls, and the pause between them, while a database's status is still `waking`. Some replicas start later than others. */
 const SETTLE = { polls: 40, pauseMs: 50 } as const
 /** Time limit for other nodes to report all their replicas, with their sizes on disk. */
 const INVENTORY_WITHIN_MS = 5_000
@@ -70,7 +70,7 @@ export const databaseStatus = async (
     const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
     if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
     const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
-    // Use the status from our metadata if the peer responded without listing its replica. A peer does that once it knows the replica was removed.
+    // Fall back to the status in our metadata if the peer's response omits its replica. A peer omits a replica that it knows to be removed.
     const known = answers.has(peerId) ? { status: toldCondition(record, peerId) } : {}
     return { ...unreachableReplica(peerId), ...assigned, ...known, ...reported }
   })
@@ -111,7 +111,7 @@ export const sleepOrWake = async (
   const { name } = record
   const change = async (): Promise<void> => {
     if (wanted === 'hibernate') return void (await context.deadline.wait(coordinator.ask({ kind: wanted, name })))
-    // Wake the database the way a query does: by waiting at its gate. The gate then asks the coordinator for the wake.
+    // Wake the database as a query would. `gates.pass` asks the coordinator to wake it, and waits until it is awake.
     await gates.pass(name, context.deadline.signal)
     databases.get(name).requireRunning()
   }

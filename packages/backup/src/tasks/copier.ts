@@ -49,7 +49,7 @@ export class Copier {
     if (rest === undefined && history?.follows(subject) === true) return undefined
     const settle = async () =>
       history !== undefined && rest !== undefined && rest !== 'ended' ? history.settle(subject, signal) : 'unreadable'
-    // If the history writer already knows the newest backup image, just try to archive the writes since then. This avoids listing the backups.
+    // First try to archive only the latest writes, if the history writer knows which backup they follow. This avoids listing the stored backups.
     const isKnown = history?.knows(subject) === true
     const known = isKnown ? await settle() : 'unreadable'
     if (known !== 'unreadable') return known
@@ -111,7 +111,7 @@ export class Copier {
     return undefined
   }
 
-  /** Looks in the store for a backup that is still up to date. For example, another node may have made one, or this node did before it restarted. */
+  /** Looks in the store for a backup that is still up to date. Such a backup may come from another node, or from before this node's restart. */
   async #findCurrent(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const { clusterId, rest } = subject
     const found = await this.#components.catalog().latest(subject, signal)

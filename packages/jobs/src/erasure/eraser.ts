@@ -77,7 +77,7 @@ export class Eraser {
     this.#wakeUp.abort()
   }
 
-  /** Runs the pending erasures. They run one at a time, because they all read the same files: databases share history files in the backup store. */
+  /** Runs the pending erasures one at a time, because they all read the same history files in the backup store. */
   async #run(): Promise<void> {
     const { signal } = this.#stopping
     // Delete quarantined replicas of all databases that were ever erased. Such replicas can reappear if the disk is restored from an older copy.
@@ -182,11 +182,11 @@ export const isErased = (
   const { generation: erased, pending } = record.erasure
   if (record.decree.clusterId === clusterId && record.decree.generation > erased) return false
   if (successor?.decree.clusterId === clusterId && (successor?.decree.replaces ?? 0) > erased) return false
-  // A directory named `NAME.next` is left over from a failed attempt to replace the database, and may contain the erased rows.
-  // Delete it if this node's erasure is still pending. The generation test below would keep it, because its generation is above the erased one.
+  // Handle a `NAME.next` directory, left by a failed attempt to replace the database. Delete it if this node has not finished the erasure yet.
+  // It may contain erased rows even though its generation is newer, so the comparison of generations below does not apply.
   if (name !== record.name) return pending.includes(peerId)
   if (generation !== undefined) return generation <= erased
-  // The directory's generation is unknown, for example because the replica was moved or replaced. Assume that it belongs to the erased database,
-  // unless this node has already finished the erasure and a newer database has the same name.
+  // The directory's generation is unknown, for example because the replica was moved or replaced. Assume that the directory has erased data.
+  // Keep it only if this node has finished the erasure and the name now belongs to a newer database.
   return pending.includes(peerId) || record.decree.generation === erased
 }

@@ -44,8 +44,8 @@ export const hasTables = async (
 
 /**
  * Creates a database from a file. If a database with that name exists and has no tables, it is replaced.
- * Before the replacement, the old database is sealed: it refuses new tables, because they would be lost.
- * The generation limit `request.replacesUpTo` is ignored, because a client can create a newer empty database at any time just by querying the name.
+ * The old database is first sealed against new tables, because the replacement would discard them.
+ * An empty database is replaced even if it is newer than `request.replacesUpTo` allows, because any query for the name can create an empty database.
  * @throws DbClusterError `CONFLICT` if the existing database has a table, or any error of the coordinator's `seed` request
  */
 export const seedIfEmpty = async (

@@ -95,7 +95,7 @@ const checkErasable = ({ coordinator, network }: EraseComponents, { name, databa
   )
 }
 
-/** Refuses a retried erasure if the database is not the first with its name. A new owner may have taken the name since the first attempt. */
+/** Refuses a retried erasure if the name has ever been reused. The first attempt may have succeeded, and the name may now belong to someone else. */
 const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: Subject): void => {
   const record = coordinator.database(name)
   if (record === undefined || lifeOf(record) === 1) return
@@ -105,7 +105,7 @@ const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: S
   )
 }
 
-/** Refuses the erasure while a job copies from or to the database. That job could restore erased rows, or make a copy that goes unreported. */
+/** Refuses the erasure while a job copies from or to the database. That job could restore erased rows, or make a copy that the report omits. */
 const checkUnused = async (node: EraseComponents, context: RequestContext, database: string): Promise<void> => {
   const other = (await runningJobsOfApp(node, context)).find(
     (job) => isJobActive(job) && (job.source === database || (job.source !== undefined && job.database === database)),
@@ -122,7 +122,7 @@ const erase = async (node: EraseComponents, subject: Subject, job: JobContext): 
   const keys = keysNaming(node, app, database)
   const takeOut = (some: readonly KeyNaming[]) =>
     Promise.all(some.map(({ recordId: id }) => coordinator.ask({ kind: 'putKey', id, without: database })))
-  // Before the deletion, remove the database from the API keys that would stay valid. Otherwise a request with such a key could recreate it.
+  // First revoke the access of API keys that outlive the database. After the deletion, a request with such a key could recreate the database.
   await takeOut(keys.filter(({ outlasts }) => outlasts))
   const generation = await endGeneration(node, name)
   const pending = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId)
@@ -148,7 +148,6 @@ const erase = async (node: EraseComponents, subject: Subject, job: JobContext): 
   return { phase: 'done', bytes: null, erased, ...(notes.length > 0 && { notes }) }
 }
 
-/** Deletes the database, unless it is already deleted. @returns the generation of the deleted database */
 const endGeneration = async ({ coordinator }: EraseComponents, name: string): Promise<number> => {
   const known = coordinator.record(name)
   return (known?.deleted === true ? known : (await coordinator.ask({ kind: 'delete', name })).record).decree.generation

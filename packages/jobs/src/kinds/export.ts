@@ -25,7 +25,7 @@ import type { JobOrder } from '../work.js'
 /** How long to wait for the local follower to catch up. After this time, the leader's node does the export instead. */
 const CATCH_UP_MAX_MS = 1_000
 const POLL_MS = 20
-/** The error codes that make a failed export on a follower final. A retry on the leader's node would fail in the same way. */
+/** The errors after which a follower's failed export is not retried on the leader's node, because it would fail there too. */
 const CERTAIN: ReadonlySet<string> = new Set(['CANCELLED', 'CONCURRENCY_LIMITED', 'TABLE_NOT_FOUND'])
 
 interface Components extends CopyComponents, Pick<AdminComponents, 'limits' | 'network' | 'planner'> {
@@ -62,7 +62,6 @@ export const exportDatabase = async (
   return result as TransferStatus
 }
 
-/** Refuses the option `spreadsheet` for any format but CSV. @throws DbClusterError `INVALID_REQUEST` */
 const checkSpreadsheet = (operation: JobOrder<'export'>): void => {
   if (operation.spreadsheet === true && operation.format !== 'csv') {
     throw new DbClusterError('INVALID_REQUEST', `an export as ${operation.format} has no form for spreadsheets`, {

@@ -8,7 +8,7 @@ import type { Connections } from './connections.js'
  * Measuring elapsed time instead would make peers look silent whenever this process stalls. A stall adds at most one tick.
  */
 const SILENT_TICKS = 6
-/** The number of ticks without data after which a peer is probed. With 1, a probe could follow a request almost immediately. */
+/** The number of ticks without data after which a peer is probed. One tick is too few, because the first tick can come right after the request. */
 const PROBE_TICKS = 2
 
 interface Watched {
@@ -74,7 +74,7 @@ export class SilenceWatcher {
   #tick(): void {
     const connected = this.#parts.connections.peers()
     for (const [peerId, watched] of [...this.#peers]) {
-      // Reset the tick count of a disconnected peer. Connecting has its own timeout, and a successful connection shows that the peer responds.
+      // Do not count a disconnected peer as silent. The attempt to connect has its own timeout, and will show whether the peer responds.
       if (!connected.includes(peerId)) this.heard(peerId)
       if (watched.listeners.size === 0 && !watched.owesResponse) {
         this.#peers.delete(peerId)

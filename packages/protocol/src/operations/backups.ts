@@ -16,7 +16,7 @@ export interface BackupOperations {
     }
     output: Paged & {
       readonly databases: readonly BackupSummary[]
-      /** The databases that the responding node cannot back up, with the reasons. It replaces `databases` in responses to other nodes. @unlisted */
+      /** The databases that this node cannot back up, with the reasons. Only other nodes get this list, instead of `databases`. @unlisted */
       readonly failing?: readonly { readonly database: string; readonly reason: string }[]
     }
   }
@@ -73,7 +73,7 @@ export interface BackupOperations {
     output: RestoredNetwork
   }
 
-  /** Reserves or releases database names on all nodes. A reservation keeps a name free until its database is restored from a lost network. */
+  /** Reserves or releases database names on all nodes. A reservation keeps a lost database's name unused until that database is restored. */
   reservations: {
     traits: { scope: 'operator'; repeatable: true; changes: true; level: 4 }
     input: ReservationsChange
@@ -132,7 +132,7 @@ export interface RestoredNetwork {
   readonly taken_at: string
   /** How many API keys were restored from the lost network. The count includes revoked keys, which stay revoked. */
   readonly keys: number
-  /** Whether the names of the lost databases are now reserved on all nodes. This requires the network to be at level 4 or higher. */
+  /** Whether the names of the lost databases are now reserved on all nodes. Reserving names needs a network at level 4 or higher. */
   readonly reserved?: boolean
   /** The databases of the lost network. `restoreNetwork` only lists them. Each must be restored separately. */
   readonly databases: readonly {

@@ -8,17 +8,17 @@ import { CHANGED_MARKER, DIFFERS_MARKER } from './data-version.js'
 import { type NotedWrite, SHOWN_SQL_MAX_CHARS } from './note.js'
 import { isFull } from './size-limit.js'
 
-/** The history's error code for a statement that the node rewrote with a wrong guess, such as too few random values. The node retries it. */
+/** The error code that the history shows for a write that the node had to retry, for example because it had supplied too few random values. */
 export const WRONG_GUESS = 'WRONG_GUESS'
 
 /** The position of a caller's statement in a request to rqlited. */
 export interface StatementPosition {
   readonly statement: CheckedStatement
-  /** An index into the request's list of SQL strings. The string at this index contains the statement. */
+  /** The index of the request item that contains the statement. One item can contain several statements. */
   readonly at: number
   /** The statement as it is sent. */
   readonly sql: string
-  /** The offset at which `sql` begins in the SQL string that contains it. @default its first occurrence */
+  /** The character offset of the statement within the request item at index `at`. @default its first occurrence */
   readonly start?: number
 }
 
@@ -46,9 +46,9 @@ export const notedWrites = (
     const { sql: text, params = [] } = statements[at] as RqliteStatement
     const before = start ?? (text === sql ? 0 : text.indexOf(sql))
     const { plan, args = [] } = statement.given ?? statement
-    // Count the arguments. A SELECT here has none: it is a stub that raises an error, sent in place of a write that cannot run.
+    // Count the write's arguments. If the write cannot run, the node has replaced it with a failing SELECT, and that SELECT has no arguments.
     const count = sql.startsWith('SELECT ') ? 0 : plan.parameters.count
-    // Whether the sent arguments no longer match the original SQL. This happens to named arguments when the node adds parameters for random values.
+    // Detect named arguments that no longer match the original SQL. The node renumbers them when it adds parameters for random values.
     const isRenumbered = (statement.drawnBytes ?? 0) > 0 && !Array.isArray(args)
     writes.push({
       at,
@@ -75,7 +75,7 @@ export const entryOutcome = (
     // The error is safe to ignore here. The sender of the request also parses these results, and will get the same error.
     return undefined
   }
-  // Report "unknown" if a local fault, such as a disk error, stopped the request before any client statement. Other replicas may have applied it.
+  // The outcome is unknown if a local fault, such as a disk error, came before the first client statement. Other replicas may have run the writes.
   if (outcomes.length === 0 && answer.some(({ error }) => error && isReplicaFault(error.code))) return undefined
   const results: (number | string)[] = []
   let isRolledBack = sent.isAtomic && outcomes.length < positions.length
@@ -88,7 +88,7 @@ export const entryOutcome = (
   return isRolledBack ? { results, isRolledBack } : { results }
 }
 
-/** The outcome of a request that threw `error`: rolled back if a deferred foreign key was violated, and otherwise unknown (undefined). */
+/** Returns "rolled back" if a request failed on a deferred foreign key. Returns undefined for other errors, because their outcome is unknown. */
 export const failedOutcome = (error: unknown): EntryOutcome | undefined =>
   isDbClusterError(error) && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY'
     ? { results: [], isRolledBack: true }

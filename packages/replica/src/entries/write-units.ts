@@ -17,11 +17,11 @@ import type { SentWrites } from './sent-writes.js'
 import { checkSize } from './size-limit.js'
 import { WriteFailures } from './write-failures.js'
 
-/** A prefix that makes a statement's `check` query look like a write. rqlite would skip the query if the SQL looked like a read. */
+/** A prefix that disguises a guard query (`check`) as a write. Without the prefix, rqlite would treat the query as a read and skip it. */
 const CHECK = 'REPLACE INTO temp._dbcluster_insert'
 const COUNTS: RqliteStatement = { sql: 'SELECT changes(), last_insert_rowid()' }
 
-/** The last statement of a trial run. It always fails, so that the whole transaction is rolled back. */
+/** A statement that always fails. Append it to a transaction to get the results of the other statements without committing them. */
 export const UNDO: RqliteStatement = { sql: "SELECT json_extract('{}','dbcluster only tried this')" }
 
 /** Builds a query for `changes()` and `last_insert_rowid()`. The query fails unless the previous statement changed exactly `changed` rows. */
@@ -145,7 +145,7 @@ export const writeUnits = (
         ? push(one.changed === undefined ? COUNTS : countsOfTried(one.changed))
         : undefined
     if (note !== undefined && keepsCounts(one)) for (const sql of note(index)) push(as({ sql }))
-    // Record the write's outcome for the proof checksum. Do this before checking the database's size, so that a rollback there also undoes the record.
+    // Record the write's outcome, so that replicas can detect a missed write. If the size check below rolls the write back, the record is undone too.
     for (const sql of noted?.after(index, !isQuery) ?? []) push({ sql })
     let commitAt: number | undefined
     if (lastCheck !== undefined && transaction) push(as({ sql: lastCheck }))
@@ -187,9 +187,8 @@ const oneText = (check: string | undefined, sql: string, after: readonly string[
 }
 
 /**
- * Returns a function that says whether to reset SQLite's last rowid before a statement. The reset keeps an insert from reporting a stale rowid.
- * A reset is skipped if the request has both an earlier insert and a later call of last_insert_rowid().
- * The reason: if the statement inserts no row, that call must still return the earlier insert's rowid, as in plain SQLite.
+ * Returns a function that says whether to reset SQLite's last rowid before a statement. Without a reset, an insert could report an old rowid.
+ * There is no reset between the request's first insert and its last call of `last_insert_rowid()`, because a reset could change that call's result.
  */
 const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => boolean) => {
   const first = planned.findIndex(

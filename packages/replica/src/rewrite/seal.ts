@@ -15,7 +15,7 @@ export interface Seal {
 
 /**
  * Builds the SQL that sets and checks a seal. A seal blocks new tables in an empty database that an import is about to replace.
- * If an import is abandoned, its seal is ignored. The exception is a replica of an already replaced database, where every seal stays in force.
+ * While the database is still in use, the SQL ignores the seals of abandoned imports. Once the database is replaced, any seal blocks new tables.
  */
 export const sealOf = (
   coordinator: Pick<DatabaseComponents['coordinator'], 'database' | 'record'>,

@@ -36,11 +36,11 @@ export class TransactionState {
   readonly clusterId: string
   #phase: Phase = 'open'
   /**
-   * The transaction name that the latest request used. A name is a single-use id: each response gives the client a new one.
-   * If a commit is split into two requests ({@link announcesCommit}), the list has the names from both.
+   * The transaction id that the latest request carried. Each id (a "name") works only once, and each response contains a new one.
+   * If a commit is split into two requests ({@link announcesCommit}), the list has the ids of both requests.
    */
   #lastNames: readonly string[] = []
-  /** A promise that resolves when the pending commit ends. The field is set when a request starts or announces a commit. */
+  /** Lets duplicate requests wait until the pending commit has ended. The field is set as soon as the commit's first request arrives. */
   #commit: { readonly done: Promise<void>; readonly resolve: () => void } | undefined
   #isCommitting = false
 
@@ -71,7 +71,7 @@ export class TransactionState {
     this.#commit = undefined
   }
 
-  /** Whether the request that used `name` has announced a commit ({@link announcesCommit}), and the commit itself has not arrived yet. */
+  /** Whether a two-request commit ({@link announcesCommit}) still awaits its second request. `name` must be the id that the first one carried. */
   awaitsCommit(name: string): boolean {
     return this.#commit !== undefined && !this.#isCommitting && this.#lastNames.includes(name)
   }
@@ -99,11 +99,11 @@ export class TransactionState {
   }
 }
 
-/** Whether a request commits or rolls back, and has no statements. */
+/** Whether a request has no statements and only ends the transaction. */
 export const onlyEnds = ({ statements, end }: InteractOperation): boolean =>
   end !== undefined && statements.length === 0
 
-/** Whether a request is the first half of a split commit. `commitInSteps` sends the statements with `immediate: false`, and then the commit. */
+/** Whether a request carries a transaction's last statements, with the commit to follow separately. `immediate: false` marks such a request. */
 export const announcesCommit = ({ transaction, immediate, end }: InteractOperation): boolean =>
   transaction !== undefined && immediate === false && end === undefined
 

@@ -30,8 +30,8 @@ const IDLE_MS = 10_000
 /** The idle timeout of a transaction that is blocking other writers. */
 const IDLE_WANTED_MS = 2_000
 /**
- * How long an open transaction may delay the waking of another app's database before the transaction is rolled back.
- * A node at its `max_awake` limit must put one database to sleep to wake another. An open transaction prevents that sleep (invariant I10).
+ * How long a transaction may keep another app's database from waking (invariant I10). After this time, the transaction is rolled back.
+ * A node at its `max_awake` limit must put one database to sleep to wake another, but a database with an open transaction cannot sleep.
  */
 const PLACE_WANTED_MS = 3_000
 /** The longest time that a transaction may stay open. */
@@ -131,9 +131,9 @@ export class Transactions {
       const isUnknown = error.code === 'OUTCOME_UNKNOWN'
       if (isCommit && isUnknown) state.settle('inDoubt')
       else state.settle(isCommit && error.details?.applied === true ? 'committed' : 'rolledBack')
-      // Report a timeout instead of OUTCOME_UNKNOWN if the deadline has expired. The outcome is known, because this request did not try to commit.
+      // If the deadline has expired, throw a timeout error. `OUTCOME_UNKNOWN` would mislead, because this request cannot have committed anything.
       if (!isCommit && isUnknown) execution.deadline.check()
-      // Make a retryable error final, because the transaction has ended. A retry would fail with a different error and hide the real cause.
+      // Do not let the caller retry, because the transaction has ended. A retry would fail with a different error and hide the real cause.
       throw transaction !== undefined && mayRetry(error, !isCommit) ? endedBy(error) : error
     } finally {
       if (held.idle === undefined) held.end()
@@ -172,8 +172,9 @@ export class Transactions {
   }
 
   /**
-   * Resumes the idle transaction that a request refers to. The request must normally send the transaction's latest id.
-   * While `commitInSteps` is midway, the client has not seen that id. So an empty commit or rollback may then send the previous id.
+   * Resumes the idle transaction that a request refers to. Each response gives the transaction a new id, and normally only the newest id works.
+   * When the server splits a commit into two requests (`commitInSteps`), the client never sees the id from the first response.
+   * So between those two requests, a commit or rollback without statements may still use the previous id.
    */
   #take({ database }: Execution, state: TransactionState, operation: InteractOperation): Held | undefined {
     const { transaction = '' } = operation

@@ -38,7 +38,7 @@ const UNIQUE = 'UNIQUE constraint failed: '
 /** The constraints of a schema, indexed by their error messages. */
 interface Constraints {
   readonly byMessage: ReadonlyMap<string, ErrorCode>
-  /** The fixed parts of each computed RAISE message. For example, `'bad id ' || NEW.id` gives `['bad id ']`. A matching error has all parts. */
+  /** The string literals of each RAISE whose message is an expression, such as `'bad id ' || NEW.id`. An error matches if it contains them all. */
   readonly raisedParts: readonly (readonly string[])[]
 }
 
@@ -51,7 +51,7 @@ type SchemaTexts = RowsResult['rows']
 /** Whether a statement can change rows. DROP TABLE can, through foreign key actions and the triggers that those actions fire. */
 const changesRows = ({ kind, verb }: StatementPlan): boolean => kind === 'write' || verb === 'DROP TABLE'
 
-/** Reads the schema before a batch that has ALTER or DROP after a write. Such a batch could remove the constraint that made the write fail. */
+/** Reads the schema before a batch runs, if the batch may ALTER or DROP a constraint that is needed to explain the failure of an earlier write. */
 export const schemaToKeep = async (
   execution: Execution,
   statements: Program['statements'],

@@ -13,7 +13,7 @@ import type { CommitOptions } from '../local-database.js'
 import type { StatementOutcome } from '../results.js'
 
 const BEGIN_WRITE: RqliteStatement = { sql: 'BEGIN IMMEDIATE' }
-/** Opens a transaction if none is open, and fails otherwise. Unlike `BEGIN_WRITE`, it needs no lock, so it has no other reason to fail. */
+/** Opens a transaction. It fails only if one is already open, whereas `BEGIN_WRITE` can also fail to get the write lock. */
 const BEGIN: RqliteStatement = { sql: 'BEGIN' }
 const ROLLBACK: RqliteStatement = { sql: 'ROLLBACK' }
 /** The statements that {@link withForeignKeysOff} puts before those of its caller. */
@@ -39,10 +39,7 @@ export const withForeignKeysOff = async (
   return results.slice(BEFORE.length, BEFORE.length + statements.length)
 }
 
-/**
- * Runs statements as one transaction with foreign keys off, and rolls it back.
- * @returns the result and rows of each statement, up to the first failure
- */
+/** Runs statements with foreign keys off, and rolls them all back. @returns the result and rows of each statement, up to the first failure */
 export const tryWithoutForeignKeys = async (
   execution: Execution,
   statements: readonly RqliteStatement[],
@@ -68,7 +65,7 @@ export const runWithoutForeignKeys = async (
   check = 'SELECT 1',
 ): Promise<readonly StatementOutcome[]> => {
   const nowMs = Date.now()
-  // Give each statement a different timestamp. A statement that ran in a trial keeps its timestamp from that trial.
+  // Give each statement its own timestamp, by which a failed statement is identified below. A statement that has run before keeps its timestamp.
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
   // The SQL string must begin with a write, because rqlite runs only the last statement of a string that begins with a read.
   let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
@@ -124,7 +121,7 @@ const outcomesOf = (
   })
 }
 
-/** Returns SQL that evaluates `changes()`. If `changed` (the row count from a trial) is given, the SQL raises an error for any other count. */
+/** Returns SQL that evaluates `changes()`. If an expected row count (`changed`) is given, the SQL raises an error for any other count. */
 const changesOf = (changed: number | undefined): string =>
   changed === undefined
     ? 'changes()'

@@ -44,8 +44,8 @@ const replay = async (
   if (key === undefined || mayRetry(error, false) || error.details?.applied === true) return undefined
   const results = await lookUp(execution, key).catch((cause: unknown) => {
     const failure = readFailure(cause, execution.deadline)
-    // It is unknown whether an earlier request applied the write. So throw `failure`, because `error` would tell the caller "not applied".
-    // An `OUTCOME_UNKNOWN` error makes no such claim, and is kept. But always throw a `failure` that reports a key reused for other SQL.
+    // The lookup failed, so an earlier request may have applied the write. Throw `failure`, because `error` would tell the caller "not applied".
+    // If `error` already says `OUTCOME_UNKNOWN`, throw `failure` only to report that the key was used for other SQL.
     if (error.code !== 'OUTCOME_UNKNOWN' || failure.details?.idempotency_key !== undefined) throw failure
     return undefined
   })
@@ -77,7 +77,7 @@ const lookUp = async (execution: Execution, key: RequestKey): Promise<readonly W
 const returnsRows = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (isRead(plan) && assert !== true && !hasNoEffect(plan))
 
-/** Creates the error for a duplicate write that should return rows. The rows were not stored, and an empty result would imply "no row matched". */
+/** Builds the error for a duplicate write whose rows cannot be returned, because they were not stored. An empty result would mean "no match". */
 const alreadyApplied = (idempotencyKey: string, results: readonly WriteResult[]): DbClusterError => {
   const counts = results.map(({ rowsAffected, lastInsertId }) => ({
     rows_affected: rowsAffected,

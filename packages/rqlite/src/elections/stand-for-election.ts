@@ -6,7 +6,7 @@ import type { RqliteClient } from '../client/rqlite-client.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { raftPortOf } from './raft-port.js'
 
-/** The range of poll intervals. Keep it far below Raft's heartbeat timeout (500 ms or more), or `isMajorityUp` rejects its polls as outdated. */
+/** The shortest and longest poll interval. Both must be far below Raft's heartbeat timeout (500 ms or more), or `isMajorityUp` would give up. */
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const
 
 /**
@@ -46,7 +46,7 @@ const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boo
 /**
  * Waits until a majority of the voters is up, including this replica.
  * Returns false if a leader may already exist, so that the caller does not depose it. Raft's normal election timeout then applies.
- * A leader is ruled out only if every voter was seen down within the last heartbeat timeout. After starting, voters wait that long to elect one.
+ * A voter starts no election during its first heartbeat timeout. So a leader can exist only if some voter may have been up for longer than that.
  * @param options.mayDepose the flag that skips the check for a leader. Set it when creating a database from a file, where the other replicas
  *   start first. Deposing a leader is harmless then, because the database serves no requests yet
  */
@@ -60,7 +60,7 @@ const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose =
   const downAtMs = all.map(() => Number.NEGATIVE_INFINITY)
   const look = async (index: number, address: Address): Promise<void> => {
     const nowMs = performance.now()
-    // Check the certificates of the other voters, because another database may now use their ports. This replica (index 0) has a reserved port.
+    // Verify each other voter's certificate, because another database may now use its port. Skip this for our own port (index 0), which is reserved.
     if ((await dial(address, index === 0 ? undefined : own, heartbeatMs / 4)) === 'absent') downAtMs[index] = nowMs
     else up.add(index)
   }

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 
 const AT_ONCE = 3
-/** How long to wait for a replica to stop before moving on to the next. A replica that needs longer is only waiting for a request or the disk. */
+/** How long to wait for one replica to stop before stopping the next. A slower replica needs no CPU: it is waiting for a request or for the disk. */
 const SLOT_MS = 500
 
 /**

@@ -22,7 +22,7 @@ interface Target {
   readonly key: Node
 }
 
-/** Replaces each ON CONFLICT target that refers to a rewritten index with that index's stored expressions, so that SQLite finds the index. */
+/** Updates each ON CONFLICT target whose index dbcluster has rewritten. SQLite finds the index only if both have the same expressions. */
 export const withStoredTargets = (sql: string, plan: StatementPlan, schema: KnownSchema): string => {
   if (plan.insertsEachRow || !/conflict/i.test(sql)) return sql
   const indexes = uniqueIndexes(schema, asciiLower(plan.target ?? ''), true)

@@ -15,8 +15,8 @@ const LINEAR = /^(?:abs|coalesce|concat|ifnull|iif|json|json_array|length|lower|
 const KINDS = /^(?:case|cast|literal|operation|parameter|parentheses|type)$/
 
 /**
- * Replaces a `vector32()` call with its value if the argument is constant. Skips CREATE and ALTER statements for compatibility with release 0.4
- * (level 4). Nodes sometimes have to recreate schema objects such as triggers, and that release cannot do so after this replacement.
+ * Replaces a `vector32()` call with its value if the argument is constant. Calls in CREATE and ALTER statements are left unchanged.
+ * The reason is that nodes must sometimes recreate schema objects, and release 0.4 (level 4) cannot recreate one whose call was replaced.
  * @returns false if this replacement does not apply to the call
  * @throws DbClusterError `SQL_ERROR` if the value is not a valid vector; `SQL_TOO_LARGE`
  */
@@ -33,7 +33,8 @@ export const foldVector = (statement: Statement, call: Expression): boolean => {
     return isConstant ? undefined : 'skip'
   })
   if (!isConstant) return false
-  // Deduct the worst-case cost from the work budget. Assume that each token copies all `zeroblob()` bytes, and each `json_array()` doubles them.
+  // Count the cost of evaluating the argument toward the statement's work limit, because a short `zeroblob(N)` can produce many bytes.
+  // In the worst case, each token copies all those bytes, and each `json_array()` doubles their number.
   if (zeros > 0) spend(statement, zeros * (operand.end - operand.from) * 2 ** arrays)
   const expression = expressionWithArguments(statement, call, operand)
   if (expression === undefined) return true

@@ -72,7 +72,8 @@ export const chooseState = async (
   if (preview !== undefined) {
     const { time, generation, has_ended } = preview
     const text = `what ${source} held at ${time} (generation ${generation})`
-    // Pin the restore to the previewed time, because a newer state may be stored before the user confirms. An ended generation cannot change.
+    // Request exactly the previewed time, because a newer state may be stored before the user confirms.
+    // A deleted or replaced database (`has_ended`) gets no newer state, so the original `moment` is safe for it.
     return { text, moment: has_ended ? moment : { atMs: Date.parse(time) }, remarks: remarksOn(name, preview) }
   }
   const text =

@@ -30,10 +30,10 @@ interface ShellOptions extends ConnectionOptions {
   readonly bail: boolean
 }
 
-/** The maximum length of `--idempotency-key`. It leaves room for the sequence number that the shell appends, as a key may have 256 characters. */
+/** The maximum length of `--idempotency-key`. The shell appends a sequence number, and the whole key must fit in 256 characters. */
 const KEY_MAX_CHARS = 200
 
-/** The exit code when all statements succeeded, but rows are missing from the output. Retrying an already applied write does not return its rows. */
+/** The exit code when all statements succeeded, but rows are missing from the output. Rows are lost when a retry finds its write already applied. */
 const LOST_ROWS_EXIT_CODE = 2
 
 /** `dbcluster db shell`: runs SQL from a prompt, from the arguments, or from a pipe. */
@@ -96,7 +96,6 @@ const runShell = async (
   return keys.hasLostRows && !interactive ? LOST_ROWS_EXIT_CODE : 0
 }
 
-/** Opens the database. If it is missing, an interactive shell offers to create it. */
 const open = async ({ client, name }: ConnectedDatabase, create: boolean, interactive: boolean): Promise<Database> => {
   if (create) return await client.database(name)
   try {

@@ -8,7 +8,7 @@ import type { Outcome } from './each.js'
 /** The result of one `dbcluster migrate` command. */
 export interface Run {
   readonly outcomes: readonly Outcome[]
-  /** The databases that were skipped because the command stopped early. If `unfinished` is not set, the cause was too many failures. */
+  /** The databases that were skipped because the command stopped early, either after too many failures or for the reason in `unfinished`. */
   readonly notTried: readonly string[]
   /** A message that explains why newly created databases may still be unmigrated. Absent if there is no such risk. */
   readonly unfinished?: string

@@ -44,6 +44,5 @@ const staysAwake = (record: DatabaseRecord): boolean =>
 export const nodesOf = (record: DatabaseRecord): readonly string[] =>
   effectiveReplicas(record).map(({ peerId }) => peerId)
 
-/** A node's `max_awake`. If the node has not published it yet, assume the local value. */
 const maxAwakeOf = ({ table, config }: CoreContext, peerId: string): number =>
   table.node(peerId)?.info.value.maxAwake ?? config.maxAwake

@@ -133,7 +133,7 @@ export class Replicas extends Part implements LocalReplicas {
   update(about: string | ReplicaKey, apply?: (pass: ReconcileContext) => void): void {
     const replica = this.get(about)
     if (replica === undefined) return
-    // Keep events in order. If the replica still awaits its reconciliation from an earlier `onChange`, run that first. Then apply the new event.
+    // Keep events in order. If `onChange` has queued this replica for reconciliation, reconcile it before applying the new event.
     if (this.#stale.delete(replica.saved.name) && apply !== undefined) {
       this.update(about)
       return this.update(about, apply)
@@ -156,7 +156,6 @@ export class Replicas extends Part implements LocalReplicas {
       index.delete(name)
   }
 
-  /** Reconciles the next batch of the sleeping replicas that `onChange` has queued. */
   #sweep(): void {
     let left = SLEEPERS_PER_STEP
     for (const name of this.#stale) {

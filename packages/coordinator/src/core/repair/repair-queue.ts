@@ -17,7 +17,7 @@ const EXAMINED_PER_STEP = 200
 /** The interval between attempts to wake a database while its nodes have no room for another awake replica. */
 const WAKE_AGAIN_MS = 1_000
 /**
- * A node may repair one sleeping database at a time for every 8 replicas that it may keep awake (`max_awake`).
+ * How much of `max_awake` a node needs for each sleeping database that it repairs concurrently. For example, `max_awake: 16` allows two repairs.
  * Each repair keeps 4 replicas awake: 3 existing ones and a new one. So repairs use at most half of the network's capacity for awake replicas.
  */
 const PLACES_PER_REPAIR = 8
@@ -37,7 +37,7 @@ interface Job {
   /** The database's Raft members when the job began. A job that ends with the same members is not counted as a finished repair. */
   readonly firstMembers: string
   members: string
-  /** How many times the database was woken since the last change of its members or of the network. */
+  /** How many times this job has woken the database. The count restarts when the database's members change, or when a node's state changes. */
   wakes: number
   retryAtMs: number
 }
@@ -59,7 +59,7 @@ export class RepairQueue extends Part {
   readonly #woken = new Map<string, number>()
   /** Maps each awake database with a feasible repair to the urgency of that repair. Repairs that other nodes are responsible for are included. */
   readonly #awake = new Map<string, number>()
-  /** The databases to examine again. The value is true if a node's state has changed, and false if only the database's record has changed. */
+  /** The databases to examine again. Each value gives the cause: true for a change in a node's state, false for a change in the database's record. */
   readonly #stale = new Map<string, boolean>()
   readonly #deadlines = new Deadlines()
   #conditions = ''
@@ -92,8 +92,8 @@ export class RepairQueue extends Part {
   }
 
   /**
-   * Queues databases to be examined again after a node's state has changed. If a node has gone down, returned or begun to drain, all are queued.
-   * If only a node's ability to host new replicas has changed, just the databases that are awake or whose repair is stuck are queued.
+   * Detects changes in the nodes' states, and queues the affected databases for examination. A node that fails, returns or drains affects them all.
+   * A change in a node's ability to host new replicas affects only awake databases and databases with a stuck repair.
    */
   #watchNetwork(): void {
     const { context, replicas } = this.#view
@@ -112,7 +112,7 @@ export class RepairQueue extends Part {
     this.#room = room
   }
 
-  /** Examines the next batch of databases in `#stale`. Returns true if none are left. Until then, the most urgent repair is not known. */
+  /** Examines the next batch of databases in `#stale`. Returns true if all are now examined, so that the caller can pick the most urgent repair. */
   #examineStale(): boolean {
     if (this.context.nowMs < this.#examineAtMs) return false
     let left = EXAMINED_PER_STEP
@@ -138,8 +138,8 @@ export class RepairQueue extends Part {
     this.#awake.delete(name)
     if (need !== undefined && isAwake) this.#hurry(replica, need, hasNetworkChanged)
     const known = this.#jobs.get(name)
-    // Start no job for an awake database that has an extra voter (`hasSurplus`). Its repair is nearly done: only that voter must still be removed.
-    // Without this rule, the new replica's node could start a second job for the same repair, because that node may now be `need.owner`.
+    // Start no job for an awake database that has an extra voter (`hasSurplus`). An earlier job has added a replica, and only a removal remains.
+    // Adding that replica may have made this node responsible for the database (`need.owner`), but a job here would duplicate the earlier job.
     const isOwn = need?.owner === context.self.peerId && !(isAwake && need.hasSurplus)
     if (record === undefined || need === undefined || !(isOwn || (known?.state === 'running' && isAwake)))
       return this.#end(name, need === undefined ? record : undefined)
@@ -182,7 +182,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Removes a database's repair job. `whole` is the database's record if no more repair is needed. Without it, the job is not counted as finished. */
+  /** Removes a database's repair job. If the database is now healthy, give its record as `whole`, so that the repair can be counted as finished. */
   #end(name: string, whole: DatabaseRecord | undefined): void {
     const job = this.#jobs.get(name)
     if (job === undefined) return
@@ -192,7 +192,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Resumes the most urgent repairs that are waiting because of the concurrency limit, as other repairs end. Returns true if any were waiting. */
+  /** Resumes one waiting repair for each repair that has ended, the most urgent first. Returns true if any repair was waiting for its turn. */
   #serveAwake(): boolean {
     const { replicas } = this.#view
     const watched = [...this.#awake].map(([name, urgency]) => ({ name, urgency, watch: replicas.get(name)?.watch }))

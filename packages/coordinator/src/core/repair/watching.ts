@@ -25,7 +25,7 @@ import { abandonRepair, cancel, hasJoined, instruct, seekNewcomer } from './repl
 
 /** The interval between polls of Raft while the members of the cluster change. */
 const BUSY_POLL_MS = 150
-/** The interval between polls while rqlited starts. It may not respond for a while if it tries outdated addresses of other replicas. */
+/** The interval between polls while rqlited starts. A starting rqlited can be slow to respond, because it may dial outdated addresses of peers. */
 const START_POLL_MS = 500
 /** The timeout for a poll of Raft, and for the removal of a voter. */
 const ANSWER_MS = 15_000
@@ -54,7 +54,7 @@ export const pollRaft = (pass: ReconcileContext): boolean => {
   const fallsAsleep = phase === 'stopping' || closing !== undefined
   if (process === 'down' || fallsAsleep || !pass.isDue(watch.pollAtMs)) return false
   // While a new replica joins, the leader adds a read through Raft to each poll, to confirm that the list of voters is committed.
-  // Followers never add that read here. Without a leader it would fail the poll, and they would not learn that the leader is missing.
+  // Followers omit the read, because it needs a leader. If the leader were gone, their polls would fail instead of reporting "no leader".
   poll(pass, watch.repair?.phase === 'joining' && watch.leads === true)
   return true
 }
@@ -64,7 +64,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const { record, context, saved, nowMs } = pass
   const isBusy = pass.replica.watch.repair !== undefined
   const isComingUp = view === undefined && pass.replica.process === 'starting'
-  // With too many voters, the leader may remove itself. Poll more often then, so that this node soon notices if it must publish the new placement.
+  // Poll more often if there are too many voters. The leader may remove itself, and this node may then have to publish the new placement.
   const mayLeadSoon = record !== undefined && pass.placed.length > wantedReplicas(record)
   const pauseMs = Math.min(
     context.config.repairLookMs,
@@ -75,14 +75,14 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   pass.watch({ pollAtMs: isBusy ? nowMs + BUSY_POLL_MS : nextMs, leads: view?.isLeader === true })
   pass.watch({ isPolling: false, awaitsSlot: false, ...(view && { dataBytes: view.dataBytes }) })
   if (record === undefined || view === undefined) return
-  // rqlited has responded, so any pending rename of its directory (`takesName`) is done: the rename happens before rqlited starts.
-  // Clear the flag now, before the readiness check below. The replica may not become ready until a majority of the replicas is up.
+  // Clear the "rename pending" flag (`takesName`). The directory is renamed before rqlited starts, so any response proves that the rename is done.
+  // Do not wait until the replica is ready, because readiness can require a majority of the replicas to be up.
   pass.become({ takesName: false })
   // Stop if an operator has recovered the database from another replica. This replica's list of voters is then obsolete.
   if ((saved.recovery ?? 0) < (record.placement?.recovery ?? 0)) return
   noteLeader(pass, view)
-  // Publish no placement until rqlited is ready. A placement includes `saved.recovery`, the number of recoveries, which may be wrong until then.
-  // Publishing a wrong number would make this replica look obsolete.
+  // Publish no placement until rqlited is ready. Until then, the replica's count of recoveries (`saved.recovery`) may be wrong.
+  // The placement includes that count, and a wrong count would make this replica look obsolete.
   if (pass.replica.process !== 'ready') return
   confirmPlacement(pass, view)
   if (isFleetingAbsence(pass, view)) return pass.watch({ pollAtMs: nowMs + BUSY_POLL_MS })
@@ -177,7 +177,7 @@ const isFleetingAbsence = (pass: ReconcileContext, view: RaftSeen): boolean => {
 
 /**
  * Whether this node may change the cluster's members. Normally only the leader's node may do so.
- * If that node is dead but its rqlited still leads, the live node with the lowest peer id acts instead. Its first change removes the leader.
+ * However, an rqlited can outlive its node and keep leading. The live node with the lowest peer id then takes over, and first removes that leader.
  */
 const mayAct = ({ context }: ReconcileContext, view: RaftSeen, voters: readonly VoterStanding[]): boolean => {
   if (view.isLeader) return true

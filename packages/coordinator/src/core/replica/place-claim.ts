@@ -29,13 +29,13 @@ export interface Claim {
   /** Whether the replica is exempt from eviction. */
   readonly isPinned: boolean
   /**
-   * Whether this replica can start without risking a deadlock, in which partly started databases use up the capacity that the others need.
-   * True if its start gives the database enough replicas to serve, or if this node has the lowest peer id among the database's waiting replicas.
+   * Whether this replica can start without risking a deadlock. In a deadlock, partly started databases fill the nodes, and none of them can serve.
+   * A start is safe if it gives the database enough replicas to serve. Otherwise only the waiting replica with the lowest peer id may go first.
    */
   readonly isInOrder: boolean
   /** How many other replicas of the database have permission to run: none (`new`), too few to serve (`needed`), or enough (`spare`). */
   readonly demand: 'needed' | 'spare' | 'new'
-  /** Why the database is not fully awake: a replica is still `starting`, or else a replica is `waiting` for permission to run. */
+  /** Why the database is not fully awake: a replica is `starting`, or is `waiting` for permission to run. If both apply, the value is `starting`. */
   readonly laggard: 'waiting' | 'starting' | undefined
   /** The relative cost of waking the replica again: 1 for a small database, at most `WAKE_COST_MAX`. */
   readonly wakeCost: number
@@ -82,9 +82,9 @@ export const wantsPlace = (pass: ReconcileContext): boolean => {
 }
 
 /**
- * Whether this replica of an imported database must delay its start until the empty database that it replaces is sealed (refuses new tables).
- * Sealing has to wake the empty database, and starting this replica first could use up the capacity for that.
- * The node of the import's first replica does the sealing. For the other nodes, a status report from that replica is the signal to start.
+ * Whether an import's replica must delay its start. The import replaces an empty database, which must first be sealed against new tables.
+ * Sealing wakes the empty database. If the new replica started first, the node could reach `max_awake` and be unable to do that.
+ * The node of the import's first replica does the sealing. The other nodes wait until that replica has reported a status.
  */
 export const awaitsSeal = (pass: ReconcileContext): boolean => {
   const { known, context, hosting } = pass
@@ -103,7 +103,7 @@ export const peersOf = ({ known, record, others, context, hosting }: ReconcileCo
     ({ peerId }) => peerId !== context.self.peerId && context.isLive(peerId) && !hosting.health.misses(peerId),
   )
 
-/** Whether a replica has reported having permission to run its rqlited. Ignores reports from before the database's awake period number `run`. */
+/** Whether a replica has reported that it may run its rqlited. `run` numbers the database's awake periods; reports from earlier ones are ignored. */
 export const hasPlace = (state: ReplicaState | undefined, run: number): boolean =>
   (state?.status === 'active' || state?.status === 'starting') && state.waits !== true && runOf(state) >= run
 

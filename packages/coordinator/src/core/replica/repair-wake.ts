@@ -10,9 +10,12 @@ import type { Replica } from './replica.js'
 
 /** The longest time that a database stays awake to wait for its repair to begin. */
 export const KEPT_AWAKE_MS = 20_000
-/** How long a repair may wait for a new replica before its database can be put to sleep to make room. Each node scales this by a factor of 1 to 2. */
+/**
+ * How long a database that waits for a new replica is protected from being put to sleep so that another database can wake.
+ * Each node multiplies this time by its own factor between 1 and 2.
+ */
 const KEEPS_PLACE_MS = 3_000
-/** The window in which a wake is attributed to a repair, if the database turns out to need one. It begins when the woken replica is ready. */
+/** If a database is found to need a repair within this time after waking, the node assumes that the database was woken for that repair. */
 const NEWS_MS = 1_000
 /** How many times to try putting a repaired database to sleep. Each try first waits `SLEEP_AGAIN_MS`, so that followers can commit the last entry. */
 const SLEEP_TRIES = 10
@@ -27,8 +30,8 @@ export const staysAwakeFor = (view: NetworkView, { saved, watch }: Replica): str
 }
 
 /**
- * Returns the reason why a database under repair must stay awake although another database needs its place. Returns undefined if it may sleep.
- * A database whose repair has stalled may sleep. Otherwise two repairs on full nodes could wait forever for each other's place.
+ * Returns the reason why a database under repair cannot be evicted (put to sleep so that another can wake), or undefined if it can be.
+ * A stalled repair does not prevent eviction. Otherwise two repairs on full nodes could each wait forever for the other database to sleep.
  */
 export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   const { repair, woken } = pass.replica.watch
@@ -38,7 +41,7 @@ export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   return pass.isDue(sinceMs + KEEPS_PLACE_MS * (1 + pass.context.stagger)) ? undefined : reason
 }
 
-/** Schedules an immediate poll of Raft's status, unless one is running. That one suffices: its result is checked against the latest metadata. */
+/** Schedules an immediate poll of Raft's status. Does nothing during a poll, because that poll's result will be compared with the latest metadata. */
 export const pollSoon = (pass: ReconcileContext): void => {
   const { process, watch } = pass.replica
   if (process === 'ready' && watch.isPolling !== true) pass.watch({ pollAtMs: 0 })
@@ -67,7 +70,7 @@ export const noteRepairWake = (pass: ReconcileContext): void => {
 
 /**
  * Begins an attempt to put a repaired database back to sleep, if an attempt is due. Only the leader's node makes these attempts.
- * @returns how long the database must have been idle to fall asleep; undefined if no attempt is due
+ * @returns the idle time that the database needs before it may sleep; undefined if no attempt is due
  */
 export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
   const { replica, record, nowMs } = pass
@@ -80,7 +83,7 @@ export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
   const isDue = pass.isDue(atMs)
   pass.watch({ woken: { ...woken, sleep: isDue ? { triesLeft: triesLeft - 1 } : { triesLeft, atMs } } })
   if (!isDue) return undefined
-  // The database should sleep only if nobody has used it since it woke. Assume so if it has been idle for half of rqlited's uptime.
+  // The database should sleep only if nobody has used it since it woke. Treat it as unused if it has been idle for half of rqlited's uptime.
   // Requiring the full uptime would always fail, because the idle timer starts a little later than rqlited.
   return (nowMs - replica.processSinceMs) / 2
 }

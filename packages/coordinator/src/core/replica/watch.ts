@@ -36,7 +36,7 @@ export interface Watch {
   readonly removingUntilMs: number
   /** The Raft id of the voter that this node removed most recently. Unlike other missing voters, it is not expected to rejoin. */
   readonly removed?: string
-  /** The time since which a live node's replica has been missing from Raft's voters. Repair is delayed, as the replica may just be changing address. */
+  /** When a live node's replica was first seen missing from Raft's voters. The repair waits a while, in case the replica is only changing address. */
   readonly absentSinceMs?: number | undefined
   /** The time since which the local rqlited has known no leader. */
   readonly leaderlessSinceMs?: number | undefined

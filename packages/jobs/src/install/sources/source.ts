@@ -9,5 +9,5 @@ export interface Fetched extends Pick<SourceFacts, 'settings' | 'foreignKeys'> {
   readonly computedIndexes?: readonly string[] | undefined
 }
 
-/** A function that writes the initial SQLite file of a new database to the path `to`. The function is independent of the target database. */
+/** A function that writes the initial SQLite file of a new database to the path `to`. It need not know which database will use the file. */
 export type Source = (to: string, job: JobContext) => Promise<Fetched>

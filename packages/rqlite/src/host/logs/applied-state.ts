@@ -2,7 +2,7 @@ import { LiveRaftLog } from '../../internals/live-raft-log.js'
 import type { Hosted } from '../hosted.js'
 import { viewOf } from '../view-of.js'
 
-/** The maximum age of a cached rqlited status. The cache is used only while the log is unchanged, so it can miss only a loss of leadership. */
+/** The maximum age of a cached rqlited status. New log entries invalidate the cache sooner, but a loss of leadership can go unnoticed this long. */
 const STATUS_AGE_MAX_MS = 10_000
 
 /** How far a running replica has applied its log. */

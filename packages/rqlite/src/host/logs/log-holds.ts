@@ -9,7 +9,7 @@ export class LogHolds {
   readonly #holds = new Map<string, number | undefined>()
   readonly #launchedAtMs = new Map<string, number>()
 
-  /** With `holdsAtFirst`, a newly started replica keeps its whole log. This ends at the replica's first `set` call, or after 10 minutes. */
+  /** If `holdsAtFirst` is true, a newly started replica keeps its whole log until `set` is called for that replica, but for at most 10 minutes. */
   constructor(holdsAtFirst: boolean) {
     this.#holdsAtFirst = holdsAtFirst
   }
@@ -29,7 +29,7 @@ export class LogHolds {
     return isChange
   }
 
-  /** Records that a replica has started. After a recovery, log indexes are reused, so any stored index is reset to 0 (keep the whole log). */
+  /** Records that a replica has started. A recovery reuses log indexes, so the index from `set` becomes invalid, and the whole log is kept instead. */
   onLaunch(name: string, { kind }: ReplicaStart): void {
     if (kind === 'recover' && this.#holds.get(name) !== undefined) this.#holds.set(name, 0)
     this.#launchedAtMs.set(name, performance.now())

@@ -18,7 +18,7 @@ const REPLAYS = 'replays'
 const RUNNING_MAX = 2
 const WAITING_MAX = 64
 
-/** The free disk space that a replay needs, in multiples of `roomFloorBytes`. On a filling disk, replays thus abort before replicas must stop. */
+/** The free disk space that a replay needs, in multiples of `roomFloorBytes`. The margin makes replays abort before a full disk stops the replicas. */
 const FLOORS = 4
 
 /** The options of {@link Replays}. */

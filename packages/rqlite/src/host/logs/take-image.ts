@@ -48,7 +48,7 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
     const after = await statOf(file)
     const isSameFile = after?.ino === before.ino && after.mtimeNs === before.mtimeNs
     // The copy is exact if neither the file nor the snapshot changed meanwhile, and `prove` confirms that the file has missed no write.
-    // `prove` already ran when the snapshot was taken. It must run again, because a snapshot that it rejected may still be on disk.
+    // Each snapshot is already checked for missed writes, but a snapshot can stay on disk after failing that check. So check again here.
     isExact = isSameFile && (await newestSnapshotName(directory))?.index === snapshot.index && (await hosted.prove())
     return isExact ? snapshot.index : undefined
   } finally {

@@ -152,7 +152,8 @@ export const sendSeed = async (spec: ReplicaSpec, seed: SentSeed): Promise<void>
 
 /**
  * The number of consecutive refused uploads after which the sender assumes that the replica already has the file.
- * A replica with the file starts rqlited on the same port, and rqlited refuses every upload. One refusal may only mean a cancelled start.
+ * Once a replica has the file, its rqlited takes over the port and refuses all uploads.
+ * A single refusal proves nothing, because a replica whose start is cancelled can also refuse an upload.
  */
 const REFUSALS = 2
 

@@ -9,19 +9,19 @@ import { snapshotIndexOnDisk } from '../../internals/voters-on-disk.js'
 
 /**
  * How many entries the log keeps after a snapshot, so that members can catch up after a short outage.
- * The value is rqlited's default with automatic snapshots. dbcluster turns those off, so rqlited would keep the whole log without this value.
+ * rqlited uses the same number for automatic snapshots. dbcluster turns those off and must set the number, or rqlited would keep the whole log.
  */
 export const TRAILING_ENTRIES = 10_240
 
 /** The size above which `freeLog` shrinks a log file. The file must also be larger than the database. */
 const ASLEEP_BYTES = 1024 * 1024
 
-/** The maximum number of unarchived entries that `freeLog` keeps to avoid a gap in the history. A log with more is not shrunk. */
+/** `freeLog` does not shrink a log that has more unarchived entries than this. Such entries must be kept, or the history would have a gap. */
 const ASLEEP_READS_MAX = 500
 
 /** The size limits of a Raft log. */
 export interface LogLimits {
-  /** The target size of the log after a snapshot. `SnapshotPolicy` describes both `logBytes` and `heldBytes`. */
+  /** The target size of the log after a snapshot. Entries that the history has not archived yet may use up to `heldBytes` more. */
   readonly logBytes: number
   readonly heldBytes: number
   /** The log index after which all entries must be kept, because the history has not archived them yet. Undefined if the history needs none. */
@@ -58,12 +58,11 @@ export const logBudget = async (directory: string, limits: LogLimits): Promise<L
   }
 }
 
-/** Returns how many unarchived entries to keep. They must fit in `heldBytes`, and in the free disk space so that new writes have room. */
+/** Returns how many unarchived entries to keep. Their size is capped at `heldBytes`. The free disk space is a second cap, to leave room for writes. */
 const heldEntriesOf = async (directory: string, limits: LogLimits, entryBytes: number): Promise<number> => {
   const { heldAfter, heldBytes } = limits
   if (heldAfter === undefined) return 0
   const lastIndex = await LiveRaftLog.read(directory, (log) => log.indexAt(-1)).catch(() => undefined)
-  // Keep no entries for the history if the log is unreadable, or has no entry after `heldAfter`.
   if (lastIndex === undefined || lastIndex <= heldAfter) return 0
   const bytes = Math.min(heldBytes, await freeBytes(directory).catch(() => heldBytes))
   return Math.min(lastIndex - heldAfter, entryBytes === 0 ? lastIndex : Math.floor(bytes / entryBytes))
@@ -84,7 +83,7 @@ export const freeLog = async (directory: string, heldAfter: number | undefined):
   if (entries.length === 0) await rewriteRaftLog(directory, heldAfter + 1)
 }
 
-/** Returns the log's size limit: the database's size, but at least `atLeast`. Beyond that, a snapshot is the cheaper way to update a follower. */
+/** Returns the log's size limit: the database's size, but at least `atLeast`. A larger log would cost more to send to a follower than a snapshot. */
 const allowedBytes = async (directory: string, atLeast: number): Promise<number> => {
   const database = await stat(replicaFiles(directory).database).catch(() => undefined)
   return Math.max(atLeast, database?.size ?? 0)

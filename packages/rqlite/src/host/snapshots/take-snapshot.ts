@@ -36,7 +36,7 @@ export interface SnapshotOf {
  */
 export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   const { directory, client, capabilities, prove, trailingEntries: wanted = TRAILING_ENTRIES } = of
-  /** Throws if the SQLite file may have missed a write. It is called before and after the snapshot, because writes continue in between. */
+  /** Throws if the SQLite file may have missed a write. This check runs before and after the snapshot, because writes continue in between. */
   const requireProof = async (): Promise<void> => {
     if ((await prove?.()) === false) throw new Error('its file is not proved')
   }
@@ -58,13 +58,13 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   await writeFile(snapshotOpen, '', { mode: 0o600 })
   await withSync(directory, wayBack, async () => {
     if (wayBack === undefined) return request(wanted, isWhole)
-    // A recovery needs every log entry since the fallback snapshot, but Raft accepts only a count of recent entries to keep.
-    // That count is unpredictable for a full snapshot, because any number of entries may arrive meanwhile. In that case, keep the whole log.
+    // Keep all log entries since the fallback snapshot, because they are needed after a power cut. Raft can only be told to keep the last N entries.
+    // During a full snapshot, any number of new entries may arrive. No N is safe then, so keep the whole log.
     await request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
     await requireProof()
   })
   await rm(snapshotOpen, { force: true })
-  // Without a fallback snapshot, call `requireProof` only now. An earlier throw would skip the sync, and leave the only snapshot unsynced.
+  // With no fallback snapshot, check for missed writes only after the sync. A failed check before it would leave the only snapshot unsynced.
   if (wayBack === undefined) await requireProof()
 }
 

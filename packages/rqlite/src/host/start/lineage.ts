@@ -42,7 +42,7 @@ export const prepareLineage = async (directory: string, request: LineageRequest)
 export const recoveryOnDisk = async (directory: string): Promise<number> =>
   recoveryIn(await readMarkedFile(replicaFiles(directory).history)) ?? 0
 
-/** Confirms or discards a pending recovery. It is confirmed if the Raft files list only this replica. @returns the resulting recovery number */
+/** Resolves an interrupted recovery: confirms it if the Raft files list only this replica, and else discards it. @returns the recovery number */
 const settleLineage = async (directory: string, { id }: RaftPeer): Promise<number> => {
   const { recover } = replicaFiles(directory)
   const ordered = recoveryIn(await readMarkedFile(recover))

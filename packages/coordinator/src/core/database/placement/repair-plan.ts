@@ -47,7 +47,7 @@ export type RepairMove =
 
 /**
  * Decides the next step of a repair. A live voter is removed only after its replacement has joined and caught up.
- * A dead voter is removed after its replacement starts but before the replacement joins, so that the same live voters form the quorum throughout.
+ * For a dead voter, the order is: start the replacement, remove the dead voter, let the replacement join. Joining earlier could enlarge the quorum.
  */
 export const planRepair = (facts: RepairFacts): RepairMove => {
   const { voters, wanted, newcomerReady } = facts
@@ -72,8 +72,8 @@ const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStandi
 
 /**
  * Returns the step that removes a dead voter, or `wait` if at least half of the other voters are still starting.
- * Waiting protects the quorum, because the rqlited of a supposedly dead voter may still be voting.
- * Without that vote, the leader would depend on a starting replica, whose new address the leader may not know yet.
+ * A starting voter may have a new address that the leader does not know yet. Meanwhile the quorum may depend on the "dead" voter,
+ * because an rqlited can keep voting after its node has died.
  */
 const removalOf = (dead: VoterStanding, voters: readonly VoterStanding[]): RepairMove => {
   const stay = voters.filter((voter) => voter !== dead)
