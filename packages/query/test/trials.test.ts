@@ -1,4 +1,5 @@
 import type { InteractResult, Operation, RowsResult } from '@dbcluster/protocol'
+import type { ViewResult } from '@dbcluster/reader'
 import type { RqliteClient } from '@dbcluster/rqlite'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { startReplica, type TestReplica } from './support/rqlited.js'
@@ -10,6 +11,9 @@ let world: World
 let entries = 0
 let viewed: string[] = []
 let lastLimitMs = 0
+let lastRun: Promise<ViewResult> | undefined
+/** Views lose their snapshot whenever they run this statement. */
+const OUTDATED = 'UPDATE orders SET n = n WHERE n IN (SELECT -a.id FROM notes a, notes b)'
 
 const database = 'users'
 const statementsOf = (sqls: readonly string[]) => sqls.map((sql) => ({ sql }))
@@ -43,7 +47,10 @@ beforeAll(async () => {
     view.run = (job) => {
       viewed.push(...job.steps.map(({ sql }) => sql))
       lastLimitMs = job.timeLimitMs
-      return run(job)
+      if (job.steps.some(({ sql }) => sql === OUTDATED))
+        return Promise.reject(Object.assign(new Error('outdated'), { name: 'ViewFailure', reason: 'outdated' }))
+      lastRun = run(job)
+      return lastRun
     }
     return view
   }
@@ -281,5 +288,22 @@ describe('an open transaction', () => {
     expect(await read('SELECT id FROM notes WHERE id = 300')).toEqual([[300]])
     await second(sql)
     expect([await second(), entries]).toEqual([undefined, 3])
+  })
+})
+
+describe('a write that has used up its trials', () => {
+  test('never reaches the log if each view has lost its snapshot', async () => {
+    expect([await world.ask(execute(OUTDATED)), entries]).toMatchObject([
+      { error: { code: 'SQLITE_BUSY_SNAPSHOT' } },
+      0,
+    ])
+  })
+
+  test('has run to its end on the last view if each trial has corrected a guess', async () => {
+    const failing = Array.from({ length: 100 }, () => 'CREATE TABLE notes (n)')
+    await world.result(
+      many('batch', ...failing, `${NUMBERS} INSERT INTO notes (n) SELECT random() FROM (SELECT x FROM c LIMIT 1000)`),
+    )
+    expect((await lastRun)?.outcomes[failing.length]).not.toHaveProperty('failure')
   })
 })

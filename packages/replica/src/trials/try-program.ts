@@ -37,28 +37,31 @@ export const tryGuesses = async (rewriter: Rewriter): Promise<readonly CheckedSt
 
 /**
  * Runs the write on a private view. If a guess of the rewriter proves wrong, corrects the guess and tries again.
- * @returns the outcomes. Undefined if a view cannot give a reliable result, or after `ATTEMPTS_MAX` attempts
+ * @returns the outcomes. Undefined if a view cannot give a reliable result
+ * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` if the last of `ATTEMPTS_MAX` attempts loses its snapshot
  */
 const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[] | undefined> => {
   const { execution, options } = rewriter
   const transaction = options.atomicity === 'transaction'
-  for (let attempts = 0; attempts < ATTEMPTS_MAX; attempts += 1) {
+  for (let attempt = 1; ; attempt += 1) {
+    const isLast = attempt === ATTEMPTS_MAX
+    // A wrong guess ends its statement early, and so hides its duration. The last attempt cannot be corrected.
+    if (isLast) rewriter.guessHigh()
     const sent = await rewriter.rewrite()
     const view = await openView(execution, () => (transaction ? [BEGIN] : []))
     try {
       const steps = sent.map((statement) => stepOf(statement, false))
       const result = view && (await runOnView(execution, view, { steps, timed: sent, stopsAtFailure: transaction }))
-      if (result === undefined) break
+      if (result === undefined) return undefined
       const outcomes = result.outcomes.map((outcome, at) => outcomeOnView(sent[at] as CheckedStatement, outcome))
-      if (!learns(rewriter, sent, { outcomes, transaction })) return result.isEstimate ? undefined : outcomes
+      if (isLast || !learns(rewriter, sent, { outcomes, transaction })) return result.isEstimate ? undefined : outcomes
     } catch (error) {
       // Retry with a new view after `SQLITE_BUSY_SNAPSHOT`, which means that the view's snapshot of the database is gone.
-      if (toDbClusterError(error).code !== 'SQLITE_BUSY_SNAPSHOT') throw error
+      if (isLast || toDbClusterError(error).code !== 'SQLITE_BUSY_SNAPSHOT') throw error
     } finally {
       view?.close()
     }
   }
-  return undefined
 }
 
 /** Corrects the rewriter's first wrong guess in a trial, and returns whether there was one. Later failures may just be effects of that guess. */
