@@ -245,8 +245,8 @@ export class QueryGates {
 
   /** Deletes the unused gates of removed replicas. This scans all gates, so it runs again only after the map has grown by 10 %. */
   #sweep(): void {
-    for (const [name, { inFlight, closed, waiters }] of this.#gates)
-      if (inFlight === 0 && !closed && waiters.size === 0 && this.#replicas.get(name) === undefined)
+    for (const [name, { inFlight, waiters }] of this.#gates)
+      if (inFlight === 0 && !this.isClosed(name) && waiters.size === 0 && this.#replicas.get(name) === undefined)
         this.#gates.delete(name)
     this.#sweepAtSize = 1.1 * this.#gates.size
   }

@@ -37,7 +37,7 @@ export class WriteLock {
   /**
    * Waits for the lock, and takes it.
    * @returns an idempotent function that releases the lock
-   * @throws DbClusterError `SQLITE_BUSY` after {@link WAIT_LIMIT_MS}; `TIMEOUT`, `CANCELLED`
+   * @throws DbClusterError `SQLITE_BUSY` after `waitLimitMs`; `TIMEOUT`, `CANCELLED`
    */
   async acquire(mode: LockMode, deadline: Deadline): Promise<() => void> {
     deadline.check()
@@ -72,7 +72,7 @@ export class WriteLock {
       }
       const waiter: Waiter = { mode, admit }
       this.#waiters.push(waiter)
-      const timer = setTimeout(() => giveUp(busy()), this.#waitLimitMs)
+      const timer = setTimeout(() => giveUp(busy(this.#waitLimitMs)), this.#waitLimitMs)
       const stopListening = deadline.onOver(giveUp)
     })
   }
@@ -95,9 +95,7 @@ export class WriteLock {
   }
 }
 
-const busy = (): DbClusterError =>
-  new DbClusterError(
-    'SQLITE_BUSY',
-    `database is locked: a transaction has been writing for ${WAIT_LIMIT_MS / 1_000} s`,
-    { hint: 'nothing was applied: send it again, and keep transactions short' },
-  )
+const busy = (waitedMs: number): DbClusterError =>
+  new DbClusterError('SQLITE_BUSY', `database is locked: a transaction has been writing for ${waitedMs / 1_000} s`, {
+    hint: 'nothing was applied: send it again, and keep transactions short',
+  })

@@ -188,3 +188,12 @@ describe('activity', () => {
     expect(gates.isClosed('app_shut')).toBe(true)
   })
 })
+
+test('a gate stays closed while its replica is being removed, even if other gates are created meanwhile', async () => {
+  await gates.leave(NAME, async () => {
+    hosted.delete(NAME)
+    gates.enter('app_other')
+    expect(gates.isClosed(NAME)).toBe(true)
+  })
+  expect(gates.isClosed(NAME)).toBe(false)
+})

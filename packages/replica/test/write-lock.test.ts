@@ -56,3 +56,9 @@ describe('the write lock', () => {
     expect(await afterLeaving()).toBe('c')
   })
 })
+
+test('the error of a lock names the time that the caller has waited', async () => {
+  const lock = new WriteLock(10)
+  await lock.acquire('exclusive', deadline)
+  await expect(lock.acquire('shared', deadline)).rejects.toThrow('for 0.01 s')
+})
