@@ -2,6 +2,7 @@ import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
 import { type BoundStatement, bindTyped } from './bind.js'
 import { restoreDefaults as withoutMarkers } from './determinism/marker.js'
 import { decodeExactRows, exactColumn } from './exact-values.js'
+import { toHex } from './hex.js'
 import type { StatementPlan } from './plan.js'
 import type { SqlPlanner } from './planner.js'
 import { planCreateTable as planTable } from './tables.js'
@@ -21,10 +22,11 @@ export const bind = (plan: StatementPlan, args: SqlArgs | undefined, encoding?: 
   // Plain arguments give plain parameters.
   const bound = bindTyped(plan, args) as BoundStatement
   if (encoding === undefined) return bound
-  return { sql: bound.sql, params: bound.params.map((value) => (value instanceof Uint8Array ? toHex(value) : value)) }
+  return {
+    sql: bound.sql,
+    params: bound.params.map((value) => (value instanceof Uint8Array ? toHex(value).toLowerCase() : value)),
+  }
 }
-
-const toHex = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
 
 /** @deprecated Use {@link StatementPlan}: the table is its `target`, and `IF NOT EXISTS` its `conditional`. */
 export interface CreateTablePlan {
