@@ -17,11 +17,22 @@ export interface StartedNode {
 
 /** Writes `node.json`, where commands find this node. Logs `Node is ready` as soon as the node is a member of its network, and not dormant. */
 export const announceStart = async (
-  { dataDir, name, advertiseAddress }: NodeConfig['node'],
+  config: Pick<NodeConfig, 'node' | 'network'>,
   { coordinator, network, httpUrl, logger }: StartedNode,
 ): Promise<void> => {
+  const { dataDir, name, advertiseAddress } = config.node
+  // Default paths are left out, because a command outside the node's container sees the data directory under another path.
+  const unlessDefault = (path: string, file: string): string | undefined =>
+    path === join(dataDir, 'keys', file) ? undefined : path
   const multiaddrs = network.multiaddrs()
-  const announcement = { peer_id: network.peerId, pid: process.pid, multiaddrs, http_url: httpUrl }
+  const announcement = {
+    peer_id: network.peerId,
+    pid: process.pid,
+    multiaddrs,
+    http_url: httpUrl,
+    network_key_file: unlessDefault(config.network.keyFile, 'network.key'),
+    cluster_key_file: unlessDefault(config.network.clusterKeyFile, 'cluster.key'),
+  }
   await writeFileAtomic(join(dataDir, 'node.json'), `${JSON.stringify(announcement, undefined, 2)}\n`)
   const fields = { name, address: addressForOthers(multiaddrs, advertiseAddress), version: VERSION }
   const isReady = (): boolean => coordinator.admitted && coordinator.upgradeWait === undefined

@@ -283,6 +283,6 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   if (config.metrics.listen !== undefined) onStop(await serveMetrics(sources, config.metrics.listen))
   onStop(await disk.start(() => coordinator.refreshSelf()))
   coordinator.refreshSelf()
-  await announceStart(config.node, { coordinator, network, httpUrl, logger })
+  await announceStart(config, { coordinator, network, httpUrl, logger })
   return () => void serving?.reloadCertificate()
 }

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createOperatorToken, OPERATOR_PURPOSE } from '@dbcluster/auth'
@@ -24,15 +25,19 @@ export interface NodeAccess {
  */
 export const readNodeAccess = async (dataDir: string): Promise<NodeAccess> => {
   const announcement = await readAnnouncement(dataDir)
+  // If the node runs in a container, the path that it has announced may not exist here.
+  const keyFile = (announced: string | undefined, name: string): string =>
+    announced !== undefined && existsSync(announced) ? announced : join(dataDir, 'keys', name)
   const { networkKey, clusterKey } = await loadOrCreateKeys({
-    networkKeyFile: join(dataDir, 'keys', 'network.key'),
-    clusterKeyFile: join(dataDir, 'keys', 'cluster.key'),
+    networkKeyFile: keyFile(announcement.network_key_file, 'network.key'),
+    clusterKeyFile: keyFile(announcement.cluster_key_file, 'cluster.key'),
     bootstrapPeers: [],
     firstStart: false,
     logger: createLogger({ level: 'warn' }),
   })
   const secret = deriveKey(clusterKey, OPERATOR_PURPOSE, 32)
-  return { ...announcement, networkKey, operatorToken: (app = NO_APP) => createOperatorToken(secret, app) }
+  const { peer_id: peerId, multiaddrs, http_url: httpUrl } = announcement
+  return { peerId, multiaddrs, httpUrl, networkKey, operatorToken: (app = NO_APP) => createOperatorToken(secret, app) }
 }
 
 /** Creates the error that says that the node of `dataDir` is not running. */
@@ -42,15 +47,18 @@ export const notRunning = (dataDir: string, cause: unknown): DbClusterError =>
     cause,
   })
 
-/** Reads the peer id and the addresses that the node wrote to `node.json` when it started. */
-const readAnnouncement = async (dataDir: string): Promise<Pick<NodeAccess, 'peerId' | 'multiaddrs' | 'httpUrl'>> => {
+/** What a node writes to `node.json` when it starts. */
+interface Announcement {
+  readonly peer_id: string
+  readonly multiaddrs: readonly string[]
+  readonly http_url?: string
+  readonly network_key_file?: string
+  readonly cluster_key_file?: string
+}
+
+const readAnnouncement = async (dataDir: string): Promise<Announcement> => {
   try {
-    const { peer_id, multiaddrs, http_url } = JSON.parse(await readFile(join(dataDir, 'node.json'), 'utf8')) as {
-      readonly peer_id: string
-      readonly multiaddrs: readonly string[]
-      readonly http_url?: string
-    }
-    return { peerId: peer_id, multiaddrs, httpUrl: http_url }
+    return JSON.parse(await readFile(join(dataDir, 'node.json'), 'utf8')) as Announcement
   } catch (cause) {
     throw notRunning(dataDir, cause)
   }

@@ -19,4 +19,5 @@ export const describeRestored = ({ reached, backup, tables, rows }: TransferStat
 }
 
 /** The last sentence of the confirmation prompt before a database is replaced. */
-export const KEPT_IN_QUARANTINE = 'The nodes keep what it holds now for 7 days (database.quarantine_retention).\n'
+export const KEPT_IN_QUARANTINE =
+  'The nodes keep what it holds now for 7 days by default (database.quarantine_retention).\n'

@@ -60,7 +60,7 @@ const deleteOne = async (
     const ids = keys.map((key) => (key.name === undefined ? key.id : `${key.id} (${key.name})`)).join(', ')
     if (ids !== '')
       process.stderr.write(`These keys still open the name ${name}; \`dbcluster keys revoke\` ends one: ${ids}\n`)
-    return `${name} is deleted; for 7 days, \`dbcluster db restore ${given}\` brings it back`
+    return `${name} is deleted; for 7 days, \`dbcluster db restore ${given}\` brings it back (unless database.quarantine_retention sets another time)`
   }
   const { keys, copies, pending_nodes, notes } = await client.databases.erase(name)
   const lines = [
