@@ -11,15 +11,12 @@ import {
 } from '@dbcluster/protocol'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { type BackupLine, withBackups } from '../connection/backup-line.js'
-import type { ConnectionOptions, ProcessInit } from '../connection/key-connection.js'
+import type { JsonOptions, ProcessInit } from '../connection/key-connection.js'
 import { integerOption, keyOptions } from '../terminal/options.js'
 import { table } from '../terminal/table.js'
 import { formatCount } from '../terminal/units.js'
 
-interface JobsOptions extends ConnectionOptions, JobFilter {
-  readonly app?: string
-  readonly json?: true
-}
+interface JobsOptions extends JsonOptions, JobFilter {}
 
 /** Callers choose the ids, so two applications may have the same one. */
 interface JobRef {

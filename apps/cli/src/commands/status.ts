@@ -1,16 +1,9 @@
 import type { NetworkStatus, OverviewResult, Problem } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
-import { type ConnectionOptions, type ProcessInit, withNetwork } from '../connection/key-connection.js'
+import { type JsonOptions, type ProcessInit, withNetwork } from '../connection/key-connection.js'
 import { describeNodes } from '../terminal/describe-nodes.js'
-import { gatewayOption, nodeOption } from '../terminal/options.js'
+import { APP_KEY, gatewayOption, nodeOption } from '../terminal/options.js'
 import { formatAge } from '../terminal/units.js'
-
-interface StatusOptions extends ConnectionOptions {
-  readonly app?: string
-  readonly json?: true
-}
-
-const CREDENTIAL = 'an API key of the application'
 
 /** `dbcluster status`. */
 export const addStatusCommand = (program: Command, environment: ProcessInit): void => {
@@ -19,10 +12,10 @@ export const addStatusCommand = (program: Command, environment: ProcessInit): vo
     .description('whether all is well: the nodes, and each problem with its next step; exit code 1 if there is one')
     .addOption(new Option('--app <name>', 'only count the databases of this app').conflicts('url'))
     .addOption(nodeOption())
-    .addOption(gatewayOption(CREDENTIAL))
+    .addOption(gatewayOption(APP_KEY))
     .option('--json', 'as JSON, with recent events')
-    .action(({ dataDir, url, app, json }: StatusOptions) =>
-      withNetwork({ ...environment, dataDir, url, needs: CREDENTIAL }, async (ask) => {
+    .action(({ dataDir, url, app, json }: JsonOptions) =>
+      withNetwork({ ...environment, dataDir, url, needs: APP_KEY }, async (ask) => {
         const overview = await ask<'overview'>({ op: 'overview', ...(app === undefined ? {} : { app }) })
         const network = await ask<'networkStatus'>({ op: 'networkStatus' })
         const text =

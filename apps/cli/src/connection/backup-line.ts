@@ -3,14 +3,6 @@ import { chooseDataDir } from './choose-data-dir.js'
 import { type DatabaseName, findDatabaseName } from './database-name.js'
 import { type AskNetwork, type ConnectionInit, withNetwork } from './key-connection.js'
 
-/** The connection options of a command that works with backups. */
-export interface BackupLineInit extends ConnectionInit {
-  /** The application whose databases the command works on. */
-  readonly app?: string | undefined
-  /** Describes the required credential, for an error message. @default a credential with the scope admin */
-  readonly needs?: string
-}
-
 /** A connection for working with backups. A gateway gives access to one application; a local node gives access to all. */
 export interface BackupLine {
   readonly ask: AskNetwork
@@ -36,7 +28,7 @@ export const chooseDatabases = async (
     : (await list()).map(({ database }) => ({ name: line.nameOf(database), ...splitInternalName(database) }))
 
 /** Runs `task` with a connection for backup operations. @throws DbClusterError `CONFIG_INVALID`, `NODE_UNREACHABLE`, and the task's errors */
-export const withBackups = async <T>(init: BackupLineInit, task: (line: BackupLine) => Promise<T>): Promise<T> => {
+export const withBackups = async <T>(init: ConnectionInit, task: (line: BackupLine) => Promise<T>): Promise<T> => {
   const { app, url } = init
   if (url !== undefined) {
     const findName = (database: string): DatabaseName => ({ app: app ?? '', database })

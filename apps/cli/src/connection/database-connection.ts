@@ -4,12 +4,6 @@ import { findDatabaseName } from './database-name.js'
 import { type ConnectionInit, requireCredential } from './key-connection.js'
 import { type NodeConnection, withNode } from './node-connection.js'
 
-/** The options for connecting to one database. */
-export interface DatabaseConnectionInit extends ConnectionInit {
-  /** The app that owns the database. May be omitted if the credential or the database's full name identifies the app. */
-  readonly app?: string | undefined
-}
-
 /** A database that a command works on. */
 export interface ConnectedDatabase {
   /** A client for the whole application, and not only for this database. */
@@ -26,7 +20,7 @@ export interface ConnectedDatabase {
  */
 export const withDatabase = async <T>(
   given: string,
-  init: DatabaseConnectionInit,
+  init: ConnectionInit,
   task: (connected: ConnectedDatabase) => Promise<T>,
 ): Promise<T> => {
   const { url, app } = init

@@ -21,16 +21,7 @@ export const followJob = (
   operation: OperationOf<JobKind>,
   { ask, app, onProgress }: FollowInit,
 ): Promise<TransferStatus> =>
-  untilInterrupted((signal) =>
-    runJob(
-      async (step, stepSignal) => {
-        stepSignal?.throwIfAborted()
-        return ask(step, app)
-      },
-      operation,
-      { signal, onProgress },
-    ),
-  )
+  untilInterrupted((signal) => runJob(stepsOver(ask, app), operation, { signal, onProgress }))
 
 /** Like {@link followJob}, but prints the job's progress and final messages on standard error. Each line begins with `name`. */
 export const showJob = async (
@@ -43,3 +34,11 @@ export const showJob = async (
   printNotes(process.stderr, name, done.notes ?? [])
   return done
 }
+
+/** Sends the steps of `runJob` through `ask`, which takes no signal. */
+export const stepsOver =
+  (ask: AskNetwork, app: string): Parameters<typeof runJob>[0] =>
+  async (step, signal) => {
+    signal?.throwIfAborted()
+    return ask(step, app)
+  }

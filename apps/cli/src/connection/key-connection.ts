@@ -12,6 +12,16 @@ export interface ConnectionOptions {
   readonly url: string | undefined
 }
 
+/** The options that `databaseOptions` adds to a command. */
+export interface AppOptions extends ConnectionOptions {
+  readonly app?: string
+}
+
+/** Those options, for a command that also has `--json`. */
+export interface JsonOptions extends AppOptions {
+  readonly json?: true
+}
+
 /** The values that commands get from the environment of the process. */
 export interface ProcessInit extends Environment {
   /**
@@ -21,7 +31,13 @@ export interface ProcessInit extends Environment {
   readonly credential: string | undefined
 }
 
-export type ConnectionInit = ConnectionOptions & ProcessInit
+/** All that a command needs to connect. */
+export interface ConnectionInit extends ConnectionOptions, ProcessInit {
+  /** The app that owns the databases. May be omitted if the credential or a database's full name identifies the app. */
+  readonly app?: string | undefined
+  /** Describes the required credential, for the error of {@link withNetwork}. @default a credential with the scope admin */
+  readonly needs?: string
+}
 
 /** Sends one operation to the network. `app` selects the app on a direct connection to a node. With a gateway, the credential decides the app. */
 export type AskNetwork = <O extends OperationName>(
@@ -33,13 +49,10 @@ const TIMEOUT_MS = 30_000
 
 /**
  * Runs `task` with a connection to the network. With `url`, it connects to a gateway. Otherwise it connects to a local node as an operator.
- * @param init the options. `needs` describes the required credential, for error messages. If `app` is set, the credential must belong to that app
+ * @param init the options. If `app` is set, the credential must belong to that app
  * @throws DbClusterError `CONFIG_INVALID`, `KEY_MISSING`, `NODE_UNREACHABLE`
  */
-export const withNetwork = async <T>(
-  init: ConnectionInit & { readonly needs?: string; readonly app?: string | undefined },
-  task: (ask: AskNetwork) => Promise<T>,
-): Promise<T> => {
+export const withNetwork = async <T>(init: ConnectionInit, task: (ask: AskNetwork) => Promise<T>): Promise<T> => {
   const { url, app } = init
   if (url === undefined) return await withOperatorLine(init, (line) => task(line.ask))
   const key = requireCredential(init.credential, init.needs ?? 'a credential with the scope admin')

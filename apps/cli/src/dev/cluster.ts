@@ -5,7 +5,7 @@ import { type DataDirectoryLock, lockDataDirectory, writeFileAtomic } from '@dbc
 import { USUAL_PORT } from './api-port.js'
 import { childEnvironment } from './child-environment.js'
 import { endDataDirectory } from './leftovers.js'
-import { makePlan } from './make-plan.js'
+import { makePlan, type PlanInit } from './make-plan.js'
 import { clusterFiles, type Plan, type PlannedNode, readPlan, writePlan } from './plan.js'
 import type { PortGuards } from './port-blocks.js'
 import { type Child, endProcess, lastLines, startChild } from './processes.js'
@@ -22,12 +22,9 @@ const NETWORK_READY_MS = 60_000
 const NODE_GRACE_MS = 30_000
 
 /** Settings of a development cluster. */
-export interface DevClusterInit {
+export interface DevClusterInit extends Pick<PlanInit, 'nodes' | 'port'> {
   /** Absolute. */
   readonly directory: string
-  readonly nodes?: number | undefined
-  /** Of the HTTP API. @default 8080, or a free one where that is taken */
-  readonly port?: number | undefined
   readonly sets: readonly string[]
   readonly env: NodeJS.ProcessEnv
   /** The built script of a node, absolute. */

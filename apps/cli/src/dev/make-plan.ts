@@ -35,7 +35,7 @@ export interface PlanInit {
   readonly directory: string
   /** @default that of the earlier run, else 3 */
   readonly nodes?: number | undefined
-  /** @default 8080, or a free one where that is taken */
+  /** Of the HTTP API. @default 8080, or a free one where that is taken */
   readonly port?: number | undefined
   /** `database.max_databases` of each node; its port ranges are twice as large. */
   readonly maxDatabases: number

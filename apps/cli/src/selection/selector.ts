@@ -10,19 +10,17 @@ export interface SelectorOptions extends Pick<ListFilters, 'match' | 'exclude' |
 /** The values of {@link filterOptions}. */
 export interface FilterOptions extends SelectorOptions, Pick<ListFilters, 'pattern' | 'status'> {}
 
-const repeated = (text: string, earlier: readonly string[] = []): readonly string[] => listOption(text, earlier)
-
 /** Adds the options by which every command selects databases. */
 export const selectorOptions = (command: Command): Command =>
   command
     .option(
       '--match <pattern>',
       "a name, or a pattern such as 'tenant-*'; ? is one character; may be repeated",
-      repeated,
+      listOption,
     )
-    .option('--exclude <pattern>', 'leave out the databases that match this; may be repeated', repeated)
+    .option('--exclude <pattern>', 'leave out the databases that match this; may be repeated', listOption)
     .option('--copies', 'a pattern of --match selects restored copies beside other databases too')
-    .option('--label <key=value>', 'only databases with this label; may be repeated', repeated)
+    .option('--label <key=value>', 'only databases with this label; may be repeated', listOption)
     .option('--prefix <text>', 'only databases whose name begins with this')
 
 /** Adds the options of {@link selectorOptions}, plus `--pattern` and `--status` for commands that list databases. */

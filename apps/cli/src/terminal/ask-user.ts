@@ -34,10 +34,14 @@ export const askSecret = async (question: string): Promise<string> => {
 }
 
 /** Shows what a command will do, and asks for the name of the database. @throws DbClusterError `CANCELLED` */
-export const confirmName = async (name: string, consequences: string): Promise<void> => {
-  const typed = await askUser(`${consequences}Type the name of the database to go on (${name}): `)
-  if (typed === name) return
-  throw new DbClusterError('CANCELLED', `${JSON.stringify(typed)} is not ${name}: nothing was done`, {
+export const confirmName = (name: string, consequences: string): Promise<void> =>
+  confirm(name, `${consequences}Type the name of the database to go on`)
+
+/** Asks the user to type `answer`. @throws DbClusterError `CANCELLED` if the user types anything else */
+export const confirm = async (answer: string, question: string): Promise<void> => {
+  const typed = await askUser(`${question} (${answer}): `)
+  if (typed === answer) return
+  throw new DbClusterError('CANCELLED', `${JSON.stringify(typed)} is not ${answer}: nothing was done`, {
     hint: 'in a script, --yes answers the question',
   })
 }

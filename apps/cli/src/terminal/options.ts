@@ -1,6 +1,9 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { formatBytes } from './units.js'
 
+/** Describes the credential that most commands need with `--url`. */
+export const APP_KEY = 'an API key of the application'
+
 /** Returns a parser for an option whose value is a whole number between `from` and `to`, inclusive. */
 export const integerOption =
   (from: number, to: number) =>
@@ -11,7 +14,7 @@ export const integerOption =
   }
 
 /** Collects the values of an option that may be given several times. */
-export const listOption = (text: string, earlier: readonly string[]): readonly string[] => [...earlier, text]
+export const listOption = (text: string, earlier: readonly string[] = []): readonly string[] => [...earlier, text]
 
 const dataDirOption = (more = ''): Option =>
   // Nodes also read `DBCLUSTER_NODE__DATA_DIR`, so one variable sets the directory for both the node and the CLI.
@@ -40,7 +43,7 @@ export const keyOptions = (command: Command): Command =>
 export const databaseOptions = (command: Command): Command =>
   command
     .addOption(nodeOption())
-    .addOption(gatewayOption('an API key of the application'))
+    .addOption(gatewayOption(APP_KEY))
     .option(
       '--app <name>',
       'the application that the database belongs to (default: that of the key, or of `npm start`)',

@@ -5,3 +5,8 @@ export interface Screen {
   /** Width of a terminal, in cells. */
   readonly columns?: number | undefined
 }
+
+/** Writes each line with a line break, in one call. */
+export const print = (screen: Screen, lines: readonly string[]): void => {
+  if (lines.length > 0) screen.write(`${lines.join('\n')}\n`)
+}

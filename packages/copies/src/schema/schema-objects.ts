@@ -1,13 +1,9 @@
+import type { SchemaRow } from '@dbcluster/sql'
 import { type Database, rowsOf } from '../open-database.js'
 
 /** One row of `sqlite_schema` that has a text. Those without are indexes that SQLite makes by itself. */
-export interface SchemaObject {
+export interface SchemaObject extends SchemaRow {
   readonly rowid: bigint
-  readonly type: string
-  readonly name: string
-  /** The table that a trigger or index is on. */
-  readonly table: string
-  readonly sql: string
 }
 
 /** All objects of a database, tables first, in the order in which they were made. */

@@ -9,7 +9,7 @@ import type { Command } from 'commander'
 import { type BackupLine, chooseDatabases, type NamedDatabase, withBackups } from '../../connection/backup-line.js'
 import { chooseDataDir } from '../../connection/choose-data-dir.js'
 import { followJob } from '../../connection/follow-job.js'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { fetchPages } from '../../connection/list-pages.js'
 import { withOperatorLine } from '../../connection/operator-line.js'
 import { namesInMap, noteCopies } from '../../selection/left-out-copies.js'
@@ -26,10 +26,8 @@ import { releaseNames } from './release.js'
 import { type RestoreAllOptions, restoreAll } from './restore-all.js'
 import { unpackBackup } from './unpack.js'
 
-interface BackupOptions extends ConnectionOptions, FilterOptions {
+interface BackupOptions extends JsonOptions, FilterOptions {
   readonly deleted?: true
-  readonly app?: string
-  readonly json?: true
 }
 
 /** `dbcluster backup`: makes, lists and checks backups. */

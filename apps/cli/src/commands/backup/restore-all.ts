@@ -9,6 +9,7 @@ import {
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import { stepsOver } from '../../connection/follow-job.js'
 import type { OperatorLine } from '../../connection/operator-line.js'
 import { momentOf } from '../../selection/moment.js'
 import { describeRestored } from '../../terminal/describe-restored.js'
@@ -174,14 +175,7 @@ const restoreOne = async (
 const runRestore = async (name: string, { ask, source, running, signal }: Run): Promise<TransferStatus> => {
   const { app, database } = splitInternalName(name)
   const follow = (job?: string): Promise<TransferStatus> =>
-    runJob(
-      async (step, stepSignal) => {
-        stepSignal?.throwIfAborted()
-        return ask(step, app)
-      },
-      { op: 'restore', database, as: database, ...source },
-      { signal, job },
-    )
+    runJob(stepsOver(ask, app), { op: 'restore', database, as: database, ...source }, { signal, job })
   const earlier = running.has(name) ? await follow(running.get(name)).catch(() => undefined) : undefined
   if (earlier !== undefined) return earlier
   for (let polls = 0; ; polls += 1) {

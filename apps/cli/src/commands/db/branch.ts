@@ -1,15 +1,14 @@
 import type { Command } from 'commander'
 import { withBackups } from '../../connection/backup-line.js'
 import { showJob } from '../../connection/follow-job.js'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { AppOptions, ProcessInit } from '../../connection/key-connection.js'
 import { findTarget, type MomentOptions, momentOf, momentOptions } from '../../selection/moment.js'
 import { describeRestored } from '../../terminal/describe-restored.js'
-import { databaseOptions } from '../../terminal/options.js'
+import { APP_KEY, databaseOptions, listOption } from '../../terminal/options.js'
 import { timeOption } from '../../terminal/time-options.js'
 import { readPairs, withTexts } from './set.js'
 
-interface BranchOptions extends ConnectionOptions, MomentOptions {
-  readonly app?: string
+interface BranchOptions extends AppOptions, MomentOptions {
   readonly expires?: number
   readonly label?: readonly string[]
 }
@@ -31,13 +30,10 @@ export const addBranchCommand = (db: Command, init: ProcessInit): void => {
         1,
       ),
     )
-    .option('--label <key=text>', 'a label of the branch; repeat it for several', (pair, pairs: string[] = []) => [
-      ...pairs,
-      pair,
-    ])
+    .option('--label <key=text>', 'a label of the branch; repeat it for several', listOption)
     .addHelpText('after', HELP)
     .action((name: string, branch: string, { expires, label, ...options }: BranchOptions) =>
-      withBackups({ ...init, ...options, needs: 'an API key of the application' }, async (line) => {
+      withBackups({ ...init, ...options, needs: APP_KEY }, async (line) => {
         const from = await line.findName(name)
         const operation = {
           op: 'branch',

@@ -1,16 +1,14 @@
 import { DbClusterError, type Scope } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { databaseOptions } from '../../terminal/options.js'
 import { readPairs, withTexts } from './set.js'
 
-interface CreateOptions extends ConnectionOptions {
-  readonly app?: string
+interface CreateOptions extends JsonOptions {
   readonly from?: string
   readonly owner?: string
   readonly keyScope?: Scope
-  readonly json?: true
 }
 
 const HELP = `

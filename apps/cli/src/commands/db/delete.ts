@@ -1,16 +1,14 @@
 import type { Client } from '@dbcluster/client'
-import { DbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { AppOptions, ProcessInit } from '../../connection/key-connection.js'
 import { changeEach } from '../../selection/each-database.js'
 import { hasFilters, type SelectorOptions, selectorOptions } from '../../selection/selector.js'
 import { withTargets } from '../../selection/targets.js'
-import { askUser } from '../../terminal/ask-user.js'
+import { confirm } from '../../terminal/ask-user.js'
 import { databaseOptions } from '../../terminal/options.js'
 
-interface DeleteOptions extends ConnectionOptions, SelectorOptions {
-  readonly app?: string
+interface DeleteOptions extends AppOptions, SelectorOptions {
   readonly yes?: true
   readonly erase?: true
 }
@@ -74,13 +72,4 @@ const deleteOne = async (
   ]
   if (pending_nodes.length > 0) process.exitCode = 1
   return lines.join('\n')
-}
-
-/** Asks the user to type `answer`. @throws DbClusterError `CANCELLED` if the user types anything else */
-const confirm = async (answer: string, question: string): Promise<void> => {
-  const typed = await askUser(`${question} (${answer}): `)
-  if (typed === answer) return
-  throw new DbClusterError('CANCELLED', `${JSON.stringify(typed)} is not ${answer}: nothing was done`, {
-    hint: 'in a script, --yes answers the question',
-  })
 }

@@ -1,15 +1,13 @@
 import { DbClusterError, type SchemaDiff } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { type BackupLine, withBackups } from '../../connection/backup-line.js'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { findTarget } from '../../selection/moment.js'
-import { databaseOptions } from '../../terminal/options.js'
+import { APP_KEY, databaseOptions } from '../../terminal/options.js'
 import { withoutControls } from '../../terminal/text-width.js'
 
-interface DiffOptions extends ConnectionOptions {
-  readonly app?: string
+interface DiffOptions extends JsonOptions {
   readonly from?: string
-  readonly json?: true
 }
 
 /** `dbcluster db diff`. */
@@ -20,7 +18,7 @@ export const addDiffCommand = (db: Command, init: ProcessInit): void => {
     .option('--from <name>', 'the database to compare it with (default: its label branch_of)')
     .option('--json', 'print JSON')
     .action((name: string, options: DiffOptions) =>
-      withBackups({ ...init, ...options, needs: 'an API key of the application' }, async (line) => {
+      withBackups({ ...init, ...options, needs: APP_KEY }, async (line) => {
         const { app, database } = await line.findName(name)
         const from =
           options.from === undefined

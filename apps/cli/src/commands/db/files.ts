@@ -4,10 +4,16 @@ import { extname, resolve } from 'node:path'
 import { addAbortSignal } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type { ExportFormat } from '@dbcluster/client'
-import { DbClusterError, type ImportSettings, importSettingsOf, settingsOfFileName } from '@dbcluster/protocol'
+import {
+  DbClusterError,
+  type ImportSettings,
+  importSettingsOf,
+  settingsOfFileName,
+  toDbClusterError,
+} from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { openDatabase } from '../../shell/open-database.js'
 import { describeFormulas, FormulaFinder } from '../../terminal/formula-finder.js'
 import { describeOrphans, inFile, printNotes } from '../../terminal/import-report.js'
@@ -27,18 +33,13 @@ const FORMATS: Readonly<Record<string, ExportFormat>> = {
   '.csv': 'csv',
 }
 
-interface FileOptions extends ConnectionOptions {
-  readonly app?: string
-  readonly json?: true
-}
-
-interface ExportOptions extends FileOptions {
+interface ExportOptions extends JsonOptions {
   readonly format?: ExportFormat
   readonly table?: string
   readonly spreadsheet?: true
 }
 
-interface ImportOptions extends FileOptions, ImportSettings {
+interface ImportOptions extends JsonOptions, ImportSettings {
   readonly replace?: true
 }
 
@@ -152,11 +153,12 @@ const openPart = async (path: string): Promise<FileHandle> => {
   process.once('exit', () => rmSync(partOf(path), { force: true }))
   process.once('SIGINT', () => process.exit(130))
   return await open(partOf(path), 'w', 0o600).catch((cause: unknown) => {
-    throw new DbClusterError('INVALID_REQUEST', `${path} cannot be written: ${messageOf(cause)}`, { hint, cause })
+    throw new DbClusterError('INVALID_REQUEST', `${path} cannot be written: ${toDbClusterError(cause).message}`, {
+      hint,
+      cause,
+    })
   })
 }
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
 
 const importFile = (given: string, file: string, init: ProcessInit & ImportOptions): Promise<void> =>
   withDatabase(given, init, async ({ client, name }) => {

@@ -3,17 +3,17 @@ import { DbClusterError, type HistoryPage, toDbClusterError } from '@dbcluster/p
 import { type Command, Option } from 'commander'
 import { type BackupLine, withBackups } from '../../connection/backup-line.js'
 import { showJob } from '../../connection/follow-job.js'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { confirmName } from '../../terminal/ask-user.js'
 import { HistoryTable, inOrder, toSafeJson } from '../../terminal/history-text.js'
 import { databaseOptions, integerOption } from '../../terminal/options.js'
 import { ProgressLine } from '../../terminal/progress-line.js'
+import { print } from '../../terminal/screen.js'
 import { timeOption } from '../../terminal/time-options.js'
 import { formatCount } from '../../terminal/units.js'
 import { type FetchPage, HistoryFollower, type HistorySelection, readHistory, WRITES_MAX } from './history-pages.js'
 
-interface HistoryOptions extends ConnectionOptions {
-  readonly app?: string
+interface HistoryOptions extends JsonOptions {
   readonly match?: string
   readonly minRows?: number
   readonly since?: number
@@ -21,7 +21,6 @@ interface HistoryOptions extends ConnectionOptions {
   readonly values?: true
   readonly follow?: true
   readonly limit?: number
-  readonly json?: true
   readonly yes?: true
 }
 
@@ -107,24 +106,20 @@ const show = async (line: BackupLine, name: string, options: HistoryOptions): Pr
       json === true
         ? inOrder(page).map((item) => toSafeJson('from' in item ? { gap: item } : item))
         : table.linesOf(page)
-    return follow(new HistoryFollower(fetchPage, selection), (page) => print(linesOf(page)))
+    return follow(new HistoryFollower(fetchPage, selection), (page) => print(process.stdout, linesOf(page)))
   }
   const progress = new ProgressLine(process.stderr)
   const page = await readHistory(fetchPage, selection, ({ entries, cursor }) =>
     progress.show(`${name}: searching before ${cursor}, ${formatCount(entries.length, 'write')} found`),
   ).finally(() => progress.clear())
-  if (json === true) return print([toSafeJson(page, 2)])
+  if (json === true) return print(process.stdout, [toSafeJson(page, 2)])
   if (page.cursor !== null)
     process.stderr.write('The history goes further back: --limit shows more, and --until earlier writes.\n')
-  print(table.linesOf(page))
+  print(process.stdout, table.linesOf(page))
   if (page.entries.length > 0) return
   const isFiltered = (match ?? minRows ?? since ?? until) !== undefined
   process.stderr.write(`The history of ${name} has no ${isFiltered ? 'such write' : 'writes'}.\n`)
   if (match !== undefined && values !== true) process.stderr.write('To search literals too, add --values.\n')
-}
-
-const print = (lines: readonly string[]): void => {
-  if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`)
 }
 
 /** Polls for new writes until the process ends. Any error in the first poll is thrown. Later polls are retried if the error is temporary. */
@@ -164,5 +159,5 @@ const purge = async (line: BackupLine, name: string, { yes }: HistoryOptions): P
   const operation = { op: 'purgeHistory', database } as const
   const { purged } = await showJob(operation, { ask: line.ask, app, name })
   const counts = `${formatCount(purged?.backups ?? 0, 'backup')} and ${formatCount(purged?.segments ?? 0, 'segment')}`
-  print([`${name}: deleted ${counts} of the history`, ...(yes === true ? [WHAT_STAYS] : [])])
+  print(process.stdout, [`${name}: deleted ${counts} of the history`, ...(yes === true ? [WHAT_STAYS] : [])])
 }

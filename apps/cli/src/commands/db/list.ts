@@ -8,28 +8,21 @@ import {
 } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { type LabelOf, labelsFrom } from '../../connection/find-node.js'
-import {
-  type AskNetwork,
-  type ConnectionOptions,
-  type ProcessInit,
-  withNetwork,
-} from '../../connection/key-connection.js'
+import { type AskNetwork, type JsonOptions, type ProcessInit, withNetwork } from '../../connection/key-connection.js'
 import { fetchPages } from '../../connection/list-pages.js'
 import { namesInMap, noteCopies } from '../../selection/left-out-copies.js'
 import { type FilterOptions, filterOptions, filtersOf } from '../../selection/selector.js'
-import { gatewayOption, integerOption, nodeOption } from '../../terminal/options.js'
+import { APP_KEY, gatewayOption, integerOption, nodeOption } from '../../terminal/options.js'
 import { ProgressLine } from '../../terminal/progress-line.js'
 import { table } from '../../terminal/table.js'
 import { formatAge, formatBytes } from '../../terminal/units.js'
 import { alignRight, formatDuration, formatNumber } from '../../terminal/usage-figures.js'
 
-interface ListOptions extends ConnectionOptions, FilterOptions {
+interface ListOptions extends JsonOptions, FilterOptions {
   readonly limit?: number
   readonly cursor?: string
-  readonly app?: string
   readonly unhealthy?: true
   readonly sort?: keyof typeof SORTS
-  readonly json?: true
 }
 
 /** A database in the list. The usage fields are set only if the list is sorted by requests or by time. */
@@ -51,8 +44,6 @@ const SORTS = {
   time: (one: Listed): number => one.time_ms ?? 0,
 } as const
 
-const CREDENTIAL = 'an API key of the application'
-
 const STATUSES_AT_ONCE = 8
 
 /** `dbcluster db list`. */
@@ -69,10 +60,10 @@ export const addListCommand = (db: Command, environment: ProcessInit): void => {
       new Option('--cursor <cursor>', 'go on where a list with --limit ended').conflicts(['sort', 'unhealthy']),
     )
     .addOption(nodeOption())
-    .addOption(gatewayOption(CREDENTIAL))
+    .addOption(gatewayOption(APP_KEY))
     .option('--json', 'as JSON, with each replica')
     .action((options: ListOptions) =>
-      withNetwork({ ...environment, dataDir: options.dataDir, url: options.url, needs: CREDENTIAL }, async (ask) => {
+      withNetwork({ ...environment, dataDir: options.dataDir, url: options.url, needs: APP_KEY }, async (ask) => {
         const inventory = await fetchList(ask, options)
         await noteCopies(filtersOf(options), namesInMap(ask, options.url !== undefined))
         if (options.json === true) return void process.stdout.write(`${JSON.stringify(inventory, undefined, 2)}\n`)

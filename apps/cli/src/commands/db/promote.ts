@@ -2,17 +2,15 @@ import { toDbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { withBackups } from '../../connection/backup-line.js'
 import { showJob } from '../../connection/follow-job.js'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { findTarget } from '../../selection/moment.js'
 import { confirmName } from '../../terminal/ask-user.js'
 import { describeRestored, KEPT_IN_QUARANTINE } from '../../terminal/describe-restored.js'
 import { databaseOptions } from '../../terminal/options.js'
 import { describeDiff } from './diff.js'
 
-interface PromoteOptions extends ConnectionOptions {
-  readonly app?: string
+interface PromoteOptions extends JsonOptions {
   readonly yes?: true
-  readonly json?: true
 }
 
 /** Adds the command `dbcluster db promote`, which replaces a database with the contents of another. */

@@ -1,7 +1,7 @@
 import type { Client } from '@dbcluster/client'
 import { DbClusterError, LIMITS, type SqlValue } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { reportFailures } from '../../selection/each-database.js'
 import { type SelectorOptions, selectorOptions } from '../../selection/selector.js'
 import { withTargets } from '../../selection/targets.js'
@@ -12,10 +12,8 @@ import { ProgressLine } from '../../terminal/progress-line.js'
 
 const MODES = ['box', 'list', 'tabs', 'csv', 'json'] as const
 
-interface QueryOptions extends ConnectionOptions, SelectorOptions {
-  readonly app?: string
+interface QueryOptions extends JsonOptions, SelectorOptions {
   readonly mode?: (typeof MODES)[number]
-  readonly json?: true
   readonly headers?: true
   readonly concurrency: number
   /** The time limit for each database, in seconds. */

@@ -3,14 +3,13 @@ import type { Command } from 'commander'
 import { type BackupLine, withBackups } from '../../connection/backup-line.js'
 import type { DatabaseName } from '../../connection/database-name.js'
 import { showJob } from '../../connection/follow-job.js'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { AppOptions, ProcessInit } from '../../connection/key-connection.js'
 import { findTarget, type MomentOptions, momentOf, momentOptions } from '../../selection/moment.js'
 import { confirmName } from '../../terminal/ask-user.js'
 import { describeRestored, KEPT_IN_QUARANTINE } from '../../terminal/describe-restored.js'
 import { databaseOptions } from '../../terminal/options.js'
 
-interface RestoreOptions extends ConnectionOptions, MomentOptions {
-  readonly app?: string
+interface RestoreOptions extends AppOptions, MomentOptions {
   readonly as?: string
   readonly network?: string | undefined
   readonly replace?: true

@@ -9,17 +9,14 @@ import {
 import { effectOf, SETTING_KINDS, SETTING_ROWS, writtenSetting } from '@dbcluster/protocol/internal'
 import type { Command } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { changeEach } from '../../selection/each-database.js'
 import { hasFilters, type SelectorOptions, selectorOptions } from '../../selection/selector.js'
 import { withTargets } from '../../selection/targets.js'
 import { databaseOptions } from '../../terminal/options.js'
 import { table } from '../../terminal/table.js'
 
-interface SetOptions extends ConnectionOptions, SelectorOptions {
-  readonly app?: string
-  readonly json?: true
-}
+interface SetOptions extends JsonOptions, SelectorOptions {}
 
 /** All settings except the labels, which have their own syntax. */
 const SINGLE_VALUES = SETTING_ROWS.filter(({ kind }) => kind !== 'labels')

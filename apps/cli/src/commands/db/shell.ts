@@ -5,7 +5,7 @@ import type { Database } from '@dbcluster/client'
 import { isDbClusterError } from '@dbcluster/protocol'
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { type ConnectedDatabase, withDatabase } from '../../connection/database-connection.js'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { hasSeveralUrls } from '../../connection/urls.js'
 import { History } from '../../shell/history.js'
 import { runInteractive } from '../../shell/interactive.js'
@@ -19,10 +19,8 @@ import { WriteKeys } from '../../shell/write-keys.js'
 import { askUser } from '../../terminal/ask-user.js'
 import { databaseOptions } from '../../terminal/options.js'
 
-interface ShellOptions extends ConnectionOptions {
-  readonly app?: string
+interface ShellOptions extends JsonOptions {
   readonly mode?: ModeName
-  readonly json?: true
   readonly headers?: true
   readonly create?: true
   readonly idempotencyKey?: string

@@ -8,7 +8,7 @@ import {
   withNetwork,
 } from '../../connection/key-connection.js'
 import { withOperatorLine } from '../../connection/operator-line.js'
-import { gatewayOption, nodeOption } from '../../terminal/options.js'
+import { APP_KEY, gatewayOption, nodeOption } from '../../terminal/options.js'
 import { table } from '../../terminal/table.js'
 import { cutTo, withoutControls } from '../../terminal/text-width.js'
 import { alignRight, formatDuration, formatNumber } from '../../terminal/usage-figures.js'
@@ -19,7 +19,6 @@ interface UsageOptions extends ConnectionOptions {
   readonly json?: true
 }
 
-const CREDENTIAL = 'an API key of the application'
 /** The minimum width of the statement column. If the terminal is too narrow for this width, the line wraps. */
 const STATEMENT_MIN_CELLS = 40
 
@@ -29,7 +28,7 @@ export const addUsageCommand = (db: Command, environment: ProcessInit): void => 
     .description('show what a database has done, and the statements that took the most time; it does not wake')
     .argument('<name>', 'app and name of the database, such as myapp_users; with --url only the name')
     .addOption(nodeOption())
-    .addOption(gatewayOption(CREDENTIAL))
+    .addOption(gatewayOption(APP_KEY))
     .addOption(
       new Option('--sort <figure>', 'of the statements (default: own, their time without waits)').choices(
         STATEMENT_SORTS,
@@ -51,7 +50,7 @@ export const addUsageCommand = (db: Command, environment: ProcessInit): void => 
         process.stdout.write(`\nThese nodes did not answer, so their counts are missing: ${silent}\n`)
       }
       if (url !== undefined) {
-        return withNetwork({ ...environment, dataDir, url, needs: CREDENTIAL }, async (ask) =>
+        return withNetwork({ ...environment, dataDir, url, needs: APP_KEY }, async (ask) =>
           print(ask, await ask<'usage'>({ ...operation, database: name })),
         )
       }

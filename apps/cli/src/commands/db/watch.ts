@@ -2,16 +2,14 @@ import type { WatchResult } from '@dbcluster/client'
 import { DbClusterError, normalizeInteger, writeJson } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { MODE_NAMES, type ModeName } from '../../shell/modes.js'
 import { Results } from '../../shell/results.js'
 import { databaseOptions, integerOption } from '../../terminal/options.js'
 import { untilInterrupted } from '../../terminal/until-interrupted.js'
 
-interface WatchOptions extends ConnectionOptions {
-  readonly app?: string
+interface WatchOptions extends JsonOptions {
   readonly mode?: ModeName
-  readonly json?: true
   readonly cursor?: string
   readonly after?: string
   readonly count?: number

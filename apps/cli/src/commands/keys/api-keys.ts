@@ -2,7 +2,12 @@ import { createApiKey } from '@dbcluster/auth'
 import { DbClusterError, type KeyInfo } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
-import { type ConnectionOptions, type ProcessInit, withNetwork } from '../../connection/key-connection.js'
+import {
+  type AppOptions,
+  type ConnectionOptions,
+  type ProcessInit,
+  withNetwork,
+} from '../../connection/key-connection.js'
 import { databaseOptions, keyOptions, listOption } from '../../terminal/options.js'
 import { durationOption } from '../../terminal/time-options.js'
 
@@ -23,8 +28,7 @@ interface ListOptions extends ConnectionOptions {
   readonly json: boolean
 }
 
-interface TokenOptions extends ConnectionOptions {
-  readonly app?: string
+interface TokenOptions extends AppOptions {
   readonly scope: 'read' | 'write'
   readonly expires: number | undefined
 }

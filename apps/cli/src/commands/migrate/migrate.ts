@@ -1,17 +1,18 @@
 import type { MigrationRules } from '@dbcluster/client'
 import type { ListFilters } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
-import type { ConnectionOptions, ProcessInit } from '../../connection/key-connection.js'
+import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
 import { eachDatabase } from '../../selection/each-database.js'
 import { type SelectorOptions, selectorOptions } from '../../selection/selector.js'
 import { withTargets } from '../../selection/targets.js'
 import { listed } from '../../terminal/listed.js'
 import { databaseOptions, integerOption, listOption } from '../../terminal/options.js'
 import { ProgressLine } from '../../terminal/progress-line.js'
+import { print } from '../../terminal/screen.js'
+import { formatCount } from '../../terminal/units.js'
 import { inspectOne, type Job, migrateOne, type Outcome } from './each.js'
 import { readMigrationFolder } from './files.js'
 import {
-  counted,
   isBehind,
   outcomeLine,
   pendingLines,
@@ -23,11 +24,9 @@ import {
 } from './report.js'
 import { migrateInRounds } from './rounds.js'
 
-interface Options extends ConnectionOptions, MigrationRules, SelectorOptions {
-  readonly app?: string
+interface Options extends JsonOptions, MigrationRules, SelectorOptions {
   readonly status?: true
   readonly dryRun?: true
-  readonly json?: true
   readonly concurrency: number
   readonly maxFailures: number
   /** The time limit for one migration file in one database, in seconds. */
@@ -49,8 +48,6 @@ Examples:
   dbcluster migrate ./migrations --label ring=canary
   dbcluster migrate prisma/migrations shop`
 
-const repeated = (text: string, earlier: readonly string[] = []): readonly string[] => listOption(text, earlier)
-
 /** Adds the command `dbcluster migrate`, which applies the SQL files of a folder to databases. */
 export const addMigrateCommand = (program: Command, init: ProcessInit): void => {
   selectorOptions(databaseOptions(program.command('migrate')))
@@ -63,7 +60,7 @@ export const addMigrateCommand = (program: Command, init: ProcessInit): void => 
     .option('--max-failures <number>', 'begin no further database after this many', integerOption(1, 10_000_000), 5)
     .option('--timeout <seconds>', 'for one file in one database', integerOption(1, 600), 60)
     .option('--baseline <file>', 'a database with tables and no record has the files up to this one: only record them')
-    .option('--accept-changed <file>', 'record the new text of an applied file, and do not run it', repeated)
+    .option('--accept-changed <file>', 'record the new text of an applied file, and do not run it', listOption)
     .option('--allow-out-of-order', 'apply a file although the database has a later one')
     .option('--allow-missing', 'go on although a database has files that the folder lacks')
     .option('--allow-drop', 'let files drop or empty a table with rows in a database without a record of migrations')
@@ -101,7 +98,7 @@ const goThrough = async ({ names, filters }: Targets, job: Job, options: Options
   const line = new ProgressLine(process.stderr)
   const seen = { begun: 0, done: 0, failed: 0, seconds: 0 }
   const progress = (): string =>
-    `${seen.done.toLocaleString('en-US')} of ${counted(Math.max(names.length, seen.begun), 'database')}, ${seen.failed} failed, ${seen.seconds} s`
+    `${seen.done.toLocaleString('en-US')} of ${formatCount(Math.max(names.length, seen.begun), 'database')}, ${seen.failed} failed, ${seen.seconds} s`
   const timer = setInterval(() => {
     seen.seconds++
     line.show(progress())
@@ -143,8 +140,4 @@ const goThrough = async ({ names, filters }: Targets, job: Job, options: Options
     clearInterval(timer)
     line.clear()
   }
-}
-
-const print = (stream: NodeJS.WriteStream, lines: readonly string[]): void => {
-  if (lines.length > 0) stream.write(`${lines.join('\n')}\n`)
 }

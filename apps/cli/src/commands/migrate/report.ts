@@ -3,6 +3,7 @@ import { toErrorBody } from '@dbcluster/protocol'
 import pc from 'picocolors'
 import { listed } from '../../terminal/listed.js'
 import { withoutControls } from '../../terminal/text-width.js'
+import { formatCount } from '../../terminal/units.js'
 import type { Outcome } from './each.js'
 
 /** The result of one `dbcluster migrate` command. */
@@ -16,10 +17,6 @@ export interface Run {
 
 /** A dry run truncates each statement to this many characters. */
 const SHOWN_CHARS = 100
-
-/** A number with its noun: `1 database`, `1,000 databases`. */
-export const counted = (count: number, noun: string): string =>
-  `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : 's'}`
 
 /** Lists the migrations that were applied or recorded in one database. Returns undefined if the database was not changed. */
 export const outcomeLine = ({ database, applied, recorded }: Outcome): string | undefined => {
@@ -38,7 +35,7 @@ export const isBehind = ({ status, error }: Outcome): boolean =>
 export const pendingLines = ({ outcomes }: Run): readonly string[] =>
   grouped(outcomes.filter(isBehind), ({ status }) =>
     [...part('to record', status?.toRecord ?? []), ...part('pending', status?.pending ?? [])].join('; '),
-  ).flatMap(({ text, names }) => [text, `  in ${counted(names.length, 'database')}: ${listed(names)}`])
+  ).flatMap(({ text, names }) => [text, `  in ${formatCount(names.length, 'database')}: ${listed(names)}`])
 
 /** Lists the statements of each migration that is pending in at least one database. */
 export const statementLines = ({ outcomes }: Run, { list }: Migrations): readonly string[] => {
@@ -46,7 +43,7 @@ export const statementLines = ({ outcomes }: Run, { list }: Migrations): readonl
   return list
     .filter(({ name }) => pending.has(name))
     .flatMap(({ file, statements, foreignKeys, keysDependOnSchema }) => [
-      `${withoutControls(file)}: ${counted(statements.length, 'statement')}${foreignKeys ? '' : ', with foreign keys off'}${keysDependOnSchema ? ' if one refers to a dropped table' : ''}`,
+      `${withoutControls(file)}: ${formatCount(statements.length, 'statement')}${foreignKeys ? '' : ', with foreign keys off'}${keysDependOnSchema ? ' if one refers to a dropped table' : ''}`,
       ...statements.map(({ sql, line }) => {
         const text = sql.replace(/\s+/g, ' ')
         const shown = text.length > SHOWN_CHARS ? `${text.slice(0, SHOWN_CHARS)}…` : text
@@ -63,22 +60,22 @@ export const problemLines = ({ outcomes, notTried, unfinished }: Run): readonly 
   return [
     ...grouped(noted, ({ notes }) => `Note: ${notes?.[0]}`).flatMap(({ text, names }) => [
       withoutControls(text),
-      `  in ${counted(names.length, 'database')}: ${listed(names)}`,
+      `  in ${formatCount(names.length, 'database')}: ${listed(names)}`,
     ]),
     ...grouped(ahead, ({ missing }) => `Note: the folder lacks ${listed(missing)}`).flatMap(({ text, names }) => [
       text,
-      `  applied in ${counted(names.length, 'database')}: ${listed(names)}`,
+      `  applied in ${formatCount(names.length, 'database')}: ${listed(names)}`,
     ]),
     ...grouped(failed, ({ error }) => `${error?.message} (${error?.code})`).flatMap(({ text, names, first }) => [
       pc.red(withoutControls(text)),
-      `  in ${counted(names.length, 'database')}: ${listed(names)}`,
+      `  in ${formatCount(names.length, 'database')}: ${listed(names)}`,
       ...(first.error?.hint === undefined ? [] : [`  ${pc.bold('What to do:')} ${withoutControls(first.error.hint)}`]),
     ]),
     ...(unfinished === undefined ? [] : [`${withoutControls(unfinished)}. Run the command again.`]),
     ...(notTried.length === 0 || unfinished !== undefined
       ? []
       : [
-          `Stopped after ${counted(failed.length, 'failure')}. Remove their cause and run the command again; a higher --max-failures goes past them.`,
+          `Stopped after ${formatCount(failed.length, 'failure')}. Remove their cause and run the command again; a higher --max-failures goes past them.`,
         ]),
   ]
 }
@@ -89,7 +86,7 @@ export const summaryLine = (run: Run): string => {
   const parts = Object.entries({ migrated, pending, 'up to date': up_to_date, failed, 'not tried': not_tried })
     .filter(([, count]) => count > 0)
     .map(([what, count]) => `${count.toLocaleString('en-US')} ${what}`)
-  return `${counted(databases, 'database')}: ${parts.join(', ')}`
+  return `${formatCount(databases, 'database')}: ${parts.join(', ')}`
 }
 
 /** Converts the result of the command into the object that `--json` prints. */

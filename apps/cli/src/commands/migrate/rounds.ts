@@ -2,8 +2,9 @@ import type { Client, JobInfo } from '@dbcluster/client'
 import { LIMITS, type ListFilters, toDbClusterError } from '@dbcluster/protocol'
 import { namesOf } from '../../selection/targets.js'
 import { listed } from '../../terminal/listed.js'
+import { formatCount } from '../../terminal/units.js'
 import type { Outcome } from './each.js'
-import { counted, hasChanged, type Run } from './report.js'
+import { hasChanged, type Run } from './report.js'
 
 /** The inputs of `migrateInRounds`: the filters that select databases, and functions to migrate databases and to print a message. */
 export interface Rounds {
@@ -95,7 +96,8 @@ const waitForCopies = async (
       throw error
     })
     const copies = list?.jobs.filter(({ state, source = '' }) => state === 'running' && sources.has(source)) ?? []
-    if (awaited === undefined && copies.length > 0) note(`Waiting for ${counted(copies.length, 'database')} being made`)
+    if (awaited === undefined && copies.length > 0)
+      note(`Waiting for ${formatCount(copies.length, 'database')} being made`)
     awaited = awaited?.filter(({ job }) => copies.some((one) => one.job === job)) ?? copies
     if (awaited.length === 0 || performance.now() > untilMs)
       return { running: awaited.map(({ database }) => database), isComplete: list?.unreachable.length === 0 }

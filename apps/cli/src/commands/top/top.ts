@@ -2,23 +2,19 @@ import { once } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
 import { toDbClusterError } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
-import { type ConnectionOptions, type ProcessInit, withNetwork } from '../../connection/key-connection.js'
+import { type JsonOptions, type ProcessInit, withNetwork } from '../../connection/key-connection.js'
 import { namesInMap, noteCopies } from '../../selection/left-out-copies.js'
 import { type FilterOptions, filterOptions, filtersOf } from '../../selection/selector.js'
-import { gatewayOption, integerOption, nodeOption } from '../../terminal/options.js'
+import { APP_KEY, gatewayOption, integerOption, nodeOption } from '../../terminal/options.js'
 import { describeRates, ratesBetween, type Sample, sortRates, TOP_SORTS, type TopSort, takeSample } from './rates.js'
 import { TopScreen } from './screen.js'
 
-interface TopOptions extends ConnectionOptions, FilterOptions {
-  readonly app?: string
+interface TopOptions extends JsonOptions, FilterOptions {
   readonly sort: TopSort
   readonly interval: number
   readonly limit: number
   readonly once?: true
-  readonly json?: true
 }
-
-const CREDENTIAL = 'an API key of the application'
 
 /** `dbcluster top`. */
 export const addTopCommand = (program: Command, environment: ProcessInit): void => {
@@ -30,10 +26,10 @@ export const addTopCommand = (program: Command, environment: ProcessInit): void 
     .option('--once', 'print the rates of one interval and end; the default if the output is no terminal')
     .option('--limit <count>', 'databases to print with --once or --json', integerOption(1, 1_000), 20)
     .addOption(nodeOption())
-    .addOption(gatewayOption(CREDENTIAL))
+    .addOption(gatewayOption(APP_KEY))
     .option('--json', 'the rates of one interval as JSON')
     .action((options: TopOptions) =>
-      withNetwork({ ...environment, dataDir: options.dataDir, url: options.url, needs: CREDENTIAL }, async (ask) => {
+      withNetwork({ ...environment, dataDir: options.dataDir, url: options.url, needs: APP_KEY }, async (ask) => {
         await noteCopies(filtersOf(options), namesInMap(ask, options.url !== undefined))
         const sample = (): Promise<Sample> => takeSample(ask, filtersOf(options))
         const isLive = process.stdout.isTTY && options.once !== true && options.json !== true
