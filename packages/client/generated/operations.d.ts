@@ -341,7 +341,7 @@ export interface Results {
     readonly nextCursor?: string | null
     /** @deprecated Use `nextCursor`. */ readonly next_cursor?: string | null
     readonly databases: ReadonlyArray<BackupSummary>
-    /** The databases that the responding node cannot back up, with the reasons. It replaces `databases` in responses to other nodes. */
+    /** The databases that this node cannot back up, with the reasons. Only other nodes get this list, instead of `databases`. */
     readonly failing?: ReadonlyArray<{
       readonly database: string
       readonly reason: string
