@@ -26,7 +26,7 @@ export interface DatabaseActivity {
   /** The time at which an operation last began or ended. Undefined if no operation has run since the node started. */
   readonly lastQueryAt: Date | undefined
   readonly lastOperation: OperationName | undefined
-  /** The time since the last operation ended. @deprecated Use `activity()` of the gates. 0 while an operation runs. */
+  /** The time since the last operation ended, or 0 while one runs. @deprecated Use `QueryGates.activity()`. */
   readonly idleMs: number | undefined
 }
 
@@ -67,7 +67,7 @@ export class QueryGates {
   #lastTouchMs = Number.NEGATIVE_INFINITY
   readonly #waitsBecause: (name: string) => string | undefined
 
-  /** Creates the gates. @param waitsBecause the function that explains a wake timeout, by naming the nodes with too many awake databases */
+  /** @param waitsBecause returns the reason to show when a wake times out, namely which nodes have too many awake databases */
   constructor(
     replicas: Pick<ReplicaHost, 'get'>,
     waitsBecause: (name: string) => string | undefined = () => undefined,
@@ -108,8 +108,8 @@ export class QueryGates {
   }
 
   /**
-   * Waits until the gate is open.
-   * @throws DbClusterError `DATABASE_WAKING` if too many operations wait, or if the wait takes too long; the signal's reason if it is aborted
+   * Holds an operation until the database `name` is awake and its gate is open. Rejects with the signal's reason if `signal` aborts.
+   * @throws DbClusterError `DATABASE_WAKING` if too many operations are waiting, or if the wait takes too long
    */
   pass(name: string, signal: AbortSignal): Promise<Passed> {
     const gate = this.#gate(name)
@@ -172,7 +172,7 @@ export class QueryGates {
     if (isWanted) gate.wantedSinceMs ??= performance.now()
   }
 
-  /** How long ago the database's eviction began, or 0 if there is none. An eviction forces a database to sleep, so that another app's can wake. */
+  /** The time since this database was told to sleep to make room for another app's database. 0 if no such eviction is under way. */
   wantedMs(name: string): number {
     const sinceMs = this.#gates.get(name)?.wantedSinceMs
     return sinceMs === undefined ? 0 : performance.now() - sinceMs
@@ -208,7 +208,11 @@ export class QueryGates {
     return () => void this.#listeners.delete(listener)
   }
 
-  /** Closes the gate and waits briefly for operations to end. Runs `work` if they have ended or `untilMs` is reached. Returns whether `work` ran. */
+  /**
+   * Closes the gate, waits briefly for operations to end, and runs `work`.
+   * @param untilMs the time from which `work` runs even if operations are still in progress
+   * @returns false if `work` was skipped because operations were still in progress
+   */
   async #holdFor(name: string, work: () => PromiseLike<void>, untilMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     const gate = this.#gate(name)
     gate.holds += 1

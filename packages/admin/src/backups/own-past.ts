@@ -11,7 +11,7 @@ export interface PastCopy {
 export const firstGenerationOf = ({ life, since }: Principal, database: string): number | undefined =>
   life ?? (since !== undefined && Object.hasOwn(since, database) ? since[database] : undefined)
 
-/** Returns a filter for the backups and other past copies that a credential may read. Some copies may belong to an earlier owner of the name. */
+/** Returns a filter that accepts the backups and other past copies that a credential may read. It can hide those of the name's earlier owners. */
 export const ownPastOf = (
   { coordinator }: { readonly coordinator: Pick<Coordinator, 'record' | 'roster'> },
   principal: Principal,

@@ -41,8 +41,8 @@ export const createKey = async (node: KeyComponents, principal: Principal, wante
     })
   }
   checkKeyQuota(node, grant.app, keys)
-  // Only a key with `name` or `life` may reuse the metadata record of an invalid key, because these fields show that the client is recent.
-  // Older clients compute a key's id from its hash. They would get the id wrong, because a key in a reused record has a different id.
+  // A key that reuses an invalid key's record gets an id that cannot be computed from its hash alone, which is how old clients find the id.
+  // So reuse a record only if the key has `name` or `life`, which old clients never set.
   const mayReuse = (grant.name ?? grant.life) !== undefined
   if (!mayReuse && keys.length >= LIMITS.keyRecordsPerApp) throw tooManyRecords(grant.app)
   const free = mayReuse ? freeRecord(node, keys, grant.owner) : undefined
@@ -126,7 +126,7 @@ const rightsByLife = ({ coordinator }: KeyComponents, database: string, wanted: 
 const firstUndeleted = (record: DatabaseRecord | undefined): number =>
   record === undefined ? 1 : record.deleted ? record.decree.generation + 1 : lifeOf(record)
 
-/** Returns a record to reuse: the oldest invalid key that this node created. Undefined if the app has fewer than `endedKeysKept` invalid keys. */
+/** Picks the record that a new key may overwrite: this node's oldest invalid key. Picks none until the app has `endedKeysKept` invalid keys. */
 const freeRecord = (
   node: KeyComponents,
   keys: readonly KeyRecord[],

@@ -52,7 +52,7 @@ export const networkStatus = (
   return { nodes, level, waiting: admissionWait(coordinator.roster, network.connectedPeers()) }
 }
 
-/** Answers a request for the network's status. For an operator, it also asks each drained node what is left in that node's quarantine. */
+/** Returns the network's status. An operator also sees what each drained node still keeps in its quarantine folder. */
 export const answerNetworkStatus = async (node: AdminComponents, context: RequestContext): Promise<NetworkStatus> => {
   const { coordinator, network, remains } = node
   const forOperator = context.principal.operator === true

@@ -43,8 +43,8 @@ export const purgeDatabase = async (
   const mark = { network: catalog.network, database, position, purgedAtMs: nowMs() }
   // Write the purge markers before deleting anything. They stop nodes from uploading the data again, and let a cleanup finish an interrupted purge.
   for (const key of [purgeKeyOf(mark), noticeKeyOf(mark)]) await new Marks(catalog.store).write(key, signal)
-  // Wait until this node has told the other nodes which writes it has archived. The node that last led a sleeping database needs to know.
-  // Otherwise that node could consider the writes unarchived, and upload them again after the purge.
+  // Wait until this node has told the others which writes it has archived. If the database is asleep, its last leader's node could otherwise
+  // take those writes for unarchived, and upload them again after the purge.
   await parts.writer?.reporter.sent()
   const packed = await merger.merge(signal, { marks: [mark], dropsDamaged: true })
   onProgress?.(DONE.merge)

@@ -7,8 +7,7 @@ import { hasTables, type TargetComponents } from './empty-target.js'
 export type UnreservedComponents = TargetComponents & { readonly reserved: ReservedNames }
 
 /**
- * Refuses a request if its database name is reserved for a pending restore. Also moves that restore to the front of the queue.
- * If the database already has tables, ends the reservation and allows the request instead. The restore would not overwrite such a database.
+ * Refuses a request for a database that is waiting to be restored, and moves that restore to the front of the queue.
  * @throws DbClusterError `DATABASE_UNAVAILABLE`
  */
 export const checkUnreserved = async (
@@ -21,6 +20,7 @@ export const checkUnreserved = async (
   if (!reserved.has(name)) return
   const record = coordinator.database(name)
   if (record !== undefined && (await hasTables(node, context, { database, record }))) {
+    // The restore would not overwrite a database that has tables, so there is nothing to wait for.
     await reserved.change({ release: [name] })
     return
   }

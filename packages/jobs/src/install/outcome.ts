@@ -7,7 +7,7 @@ import type { Intent, Stage } from '../work.js'
 
 /*
  * These functions let any node tell whether an install (a job that creates a database from a file) has succeeded, even if the job's node has died.
- * The id of the file (the seed) is derived from the job's id. So the job has succeeded if the established database's metadata has that seed id.
+ * A database's metadata stores the id of the file that it was created from (its seed). That id is derived from the job's id, so it identifies the job.
  */
 
 type Records = Pick<Coordinator, 'record'>

@@ -83,7 +83,7 @@ const checkHistory = async (
     const subject = { network: backups.catalog().network, database: name, backups: checked, only }
     return { damaged, replayed, gaps: await backups.historyReader.gaps(subject, work.signal) }
   } catch (thrown) {
-    // Report damage as a result instead of throwing. `faultOf` catches damage during a replay, but listing the history can hit a damaged file too.
+    // Merely listing the history can hit a damaged file. That is a finding of the check, so report it instead of failing the job.
     const { code, message } = toDbClusterError(thrown)
     const last = checked.at(-1)
     if (code !== 'BACKUP_DAMAGED' || last === undefined) throw thrown

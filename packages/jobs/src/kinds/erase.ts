@@ -95,7 +95,7 @@ const checkErasable = ({ coordinator, network }: EraseComponents, { name, databa
   )
 }
 
-/** Refuses a retried erasure if the name has ever been reused. The first attempt may have succeeded, and the name may now belong to someone else. */
+/** Refuses a retried erasure if the name has ever been reused. The retry could erase a database that someone created after the first attempt. */
 const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: Subject): void => {
   const record = coordinator.database(name)
   if (record === undefined || lifeOf(record) === 1) return
@@ -105,7 +105,7 @@ const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: S
   )
 }
 
-/** Refuses the erasure while a job copies from or to the database. That job could restore erased rows, or make a copy that the report omits. */
+/** Refuses the erasure while a job copies from or to the database. The job could bring rows back, or make a copy that the erasure fails to report. */
 const checkUnused = async (node: EraseComponents, context: RequestContext, database: string): Promise<void> => {
   const other = (await runningJobsOfApp(node, context)).find(
     (job) => isJobActive(job) && (job.source === database || (job.source !== undefined && job.database === database)),
@@ -122,7 +122,7 @@ const erase = async (node: EraseComponents, subject: Subject, job: JobContext): 
   const keys = keysNaming(node, app, database)
   const takeOut = (some: readonly KeyNaming[]) =>
     Promise.all(some.map(({ recordId: id }) => coordinator.ask({ kind: 'putKey', id, without: database })))
-  // First revoke the access of API keys that outlive the database. After the deletion, a request with such a key could recreate the database.
+  // Some API keys would stay valid after the deletion, so a request with one of them could recreate the database. Revoke their access first.
   await takeOut(keys.filter(({ outlasts }) => outlasts))
   const generation = await endGeneration(node, name)
   const pending = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId)

@@ -16,8 +16,8 @@ export interface ConnectionLimitParts {
 }
 
 /**
- * Refuses connections beyond `maxConnections`. Peers that the {@link Redialer} keeps connected are exempt, and do not count toward the limit.
- * On a node, the exempt peers are the other nodes. Applications and nodes therefore never compete for connections.
+ * Refuses connections beyond `maxConnections`.
+ * Peers that the {@link Redialer} keeps connected (on a node, the other nodes) are never refused or counted, so they do not compete with applications.
  */
 export class ConnectionLimit {
   readonly #parts: ConnectionLimitParts

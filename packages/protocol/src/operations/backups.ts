@@ -73,7 +73,7 @@ export interface BackupOperations {
     output: RestoredNetwork
   }
 
-  /** Reserves or releases database names on all nodes. A reservation keeps a lost database's name unused until that database is restored. */
+  /** Reserves or releases database names on all nodes. A reservation stops clients from recreating a lost database before it is restored. */
   reservations: {
     traits: { scope: 'operator'; repeatable: true; changes: true; level: 4 }
     input: ReservationsChange
@@ -83,19 +83,25 @@ export interface BackupOperations {
 
 /**
  * The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store.
- * @default this network, or any other if it has no backup with a table @title 'the id of a network: 32 hex digits'
+ * @default this network; any other network if this one has only empty backups of the database, or none
+ * @title 'the id of a network: 32 hex digits'
  */
 type EarlierNetwork = RandomId
 
 /** The filters for the list of backups. A filter by label or by status never matches a deleted database. */
 export interface BackupListRequest extends ListRequest {
-  /** If true, lists only existing databases. If false, lists only deleted databases. @default both @level 3 @guess deleted */
+  /**
+   * If true, lists only existing databases. If false, lists only deleted databases.
+   * @default both
+   * @level 3
+   * @guess deleted
+   */
   readonly exists?: boolean
 }
 
 /** The database names to reserve or release. They are full names, such as `myapp_users`. */
 export interface ReservationsChange {
-  /** The names to reserve. Each stays reserved until a database with that name and a higher `generation` exists. @maxItems LIMITS.reservedNames */
+  /** The names to reserve. A reservation ends once its database exists with a generation above the given one. @maxItems LIMITS.reservedNames */
   readonly reserve?: { readonly name: ShortText; readonly generation: Count }[]
   readonly release?: 'all' | ReservedNames
 }

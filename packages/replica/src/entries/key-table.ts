@@ -52,7 +52,10 @@ export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
   ]
 }
 
-/** Builds the SQL for one row of the key table. Its `counts` column lists `index:changes:rowid` for each write that changed rows, space-separated. */
+/**
+ * Builds the SQL for one row of the key table. In the `counts` column, `0:2:17` means that statement 0 changed 2 rows, with last rowid 17.
+ * There is one such item for each write that changed rows, separated by spaces.
+ */
 const rowOf = (key: WriteKey, statements: readonly Keyed[]): string => {
   const first = statements.findIndex((one) => one.key === key)
   const positions = (isWanted: (one: Keyed) => boolean): string =>

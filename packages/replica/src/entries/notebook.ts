@@ -104,9 +104,8 @@ export class Notebook {
 }
 
 /**
- * Whether a log entry is a transaction that ends with a deliberate error (`UNDO`) to force a rollback. A replay can skip such an entry.
- * The rollback undoes everything except two values on the connection: the last rowid, and the timestamp stored for SQL triggers.
- * Later entries cannot depend on these values, because a restart of rqlited could reset them at any time.
+ * Whether a log entry is a transaction that rolls itself back by ending with a deliberate error (`UNDO`). A replay can skip such an entry.
+ * It leaves only connection state behind (the last rowid, the timestamp for triggers). No later entry relies on that, as any restart resets it.
  */
 const isTrial = ({ isTransaction, statements }: DecodedCommand): boolean =>
   isTransaction && statements.at(-1)?.sql === UNDO.sql

@@ -8,7 +8,7 @@ import { CHANGED_MARKER, DIFFERS_MARKER } from './data-version.js'
 import { type NotedWrite, SHOWN_SQL_MAX_CHARS } from './note.js'
 import { isFull } from './size-limit.js'
 
-/** The error code that the history shows for a write that the node had to retry, for example because it had supplied too few random values. */
+/** The history's error code for a write that failed because the node's rewrite guessed wrong, for example how many random values it needs. */
 export const WRONG_GUESS = 'WRONG_GUESS'
 
 /** The position of a caller's statement in a request to rqlited. */
@@ -46,7 +46,7 @@ export const notedWrites = (
     const { sql: text, params = [] } = statements[at] as RqliteStatement
     const before = start ?? (text === sql ? 0 : text.indexOf(sql))
     const { plan, args = [] } = statement.given ?? statement
-    // Count the write's arguments. If the write cannot run, the node has replaced it with a failing SELECT, and that SELECT has no arguments.
+    // Reads were skipped above, so a SELECT can only be the node's stand-in for a write that cannot run. The stand-in has no arguments.
     const count = sql.startsWith('SELECT ') ? 0 : plan.parameters.count
     // Detect named arguments that no longer match the original SQL. The node renumbers them when it adds parameters for random values.
     const isRenumbered = (statement.drawnBytes ?? 0) > 0 && !Array.isArray(args)
@@ -88,7 +88,7 @@ export const entryOutcome = (
   return isRolledBack ? { results, isRolledBack } : { results }
 }
 
-/** Returns "rolled back" if a request failed on a deferred foreign key. Returns undefined for other errors, because their outcome is unknown. */
+/** Returns the outcome of a request that threw. A deferred foreign key error means a rollback. Any other error gives undefined (unknown). */
 export const failedOutcome = (error: unknown): EntryOutcome | undefined =>
   isDbClusterError(error) && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY'
     ? { results: [], isRolledBack: true }

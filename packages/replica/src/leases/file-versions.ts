@@ -17,7 +17,7 @@ export class FileVersions {
   }
 
   /**
-   * Returns the file's version: the data version plus the checksum of writes. A follower needs the same version as the leader to get a read lease.
+   * Returns the sum of the file's data version and its checksum of writes. A follower gets a read lease only if its sum equals the leader's.
    * @returns undefined if the file cannot be read now
    */
   of(replica: RunningReplica, file: DatabaseFile): number | undefined {
@@ -29,10 +29,7 @@ export class FileVersions {
     }
   }
 
-  /**
-   * Whether the file shows a real past state of the database: it may lag, but has skipped no write. An unreadable checksum of writes gives false.
-   * A file that cannot be opened gives true, so that the caller tries to read it and gets the actual error.
-   */
+  /** Whether the file shows a real past state of the database: it may lag, but has skipped no write. False if its checksum of writes is unreadable. */
   isPastState(replica: RunningReplica, file: DatabaseFile): boolean {
     let version: number | undefined
     try {
@@ -42,6 +39,7 @@ export class FileVersions {
       this.#past = { run: file.run, version }
       return true
     } catch {
+      // If the file could not even be opened, return true, so that the caller tries to read it and gets the actual error.
       return version === undefined
     }
   }

@@ -13,8 +13,8 @@ export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs'
 }
 
 /**
- * Reads the stored lease period, and computes how long a restarted node must wait for its old leases to expire (`startsAtMs`).
- * The wait begins with this call. So call it early, but only after the node's previous process has ended.
+ * Computes `startsAtMs`, the time by which all leases from before the node's restart have expired.
+ * That time is counted from this call. So call this early, but only after the node's previous process has ended.
  * @param periodMs the time for which one heartbeat response keeps leases valid
  */
 export const openLeaseMemory = async (file: string, periodMs: number, logger: Logger): Promise<LeaseMemory> => {
@@ -25,7 +25,7 @@ export const openLeaseMemory = async (file: string, periodMs: number, logger: Lo
       logger.warn('Could not store the period of the leases', { file, error: toDbClusterError(error).message }),
     )
   if (storedMs > 0 && storedMs < periodMs) await store()
-  // Create the file at the first lease, not at startup. A dormant node (too new for its network) uses no leases, and must leave its files unchanged.
+  // Create the file at the first lease, not at startup: the node may turn out to be too new for its network, and must then change no files.
   const storeConfirmed = (): void => {
     if (storedMs === 0) void store()
   }

@@ -49,7 +49,7 @@ export class ReplicaLeases {
       try {
         await this.#lead(replica, deadline)
       } catch (error) {
-        // Fall back to a read through Raft if too few nodes granted the lease. The rqlited of a crashed node keeps running, so Raft may still work.
+        // If too few nodes granted the lease, read through Raft. Raft may still have a majority, because a crashed node's rqlited keeps running.
         if (toDbClusterError(error).details?.lease === false) return replica.provenLease(deadline)
         throw error
       }
@@ -76,7 +76,7 @@ export class ReplicaLeases {
 
   /**
    * Acquires the writer's lease (a majority's promise that no other node writes), so that the leader can read its SQLite file during a write.
-   * @returns whether the lease is still valid. If false, reads must not rely on the lease
+   * @returns false if the lease is already invalid again. The caller must then read through Raft before it trusts the file
    * @throws DbClusterError as {@link awake} does
    */
   async forWrite(replica: RunningReplica, deadline: Deadline): Promise<boolean> {
@@ -188,7 +188,7 @@ export class ReplicaLeases {
     }
   }
 
-  /** Ends the writer's lease if the Raft term has changed, because a snapshot from another leader may have replaced the local SQLite file. */
+  /** Ends the writer's lease if the Raft term has changed. Another replica may have led meanwhile, and replaced our SQLite file with its snapshot. */
   #checkTerm({ lastView }: RunningReplica): void {
     if (lastView !== undefined && lastView.raft.term !== this.#term && this.standing.leads) this.standing.end()
   }

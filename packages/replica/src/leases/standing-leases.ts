@@ -21,7 +21,7 @@ export interface StandingLeasesComponents {
   reaches(peerId: string): boolean
   /** Sends a packet to another node. The packet may be lost, delayed or duplicated. */
   send(peerId: string, packet: LeasePacket): void
-  /** Revokes the serving processes' leases. The result resolves once they are unused, and never rejects. Undefined means that no wait is needed. */
+  /** Revokes the serving processes' leases. Resolves once no read uses them, and never rejects. Returns undefined if there is nothing to wait for. */
   endReads(name: string): Promise<unknown> | undefined
   /** Returns the data version that a follower's file must have before the follower can use a lease. Undefined if no lease may be granted now. */
   versionToGrant(name: string): number | undefined
@@ -33,7 +33,7 @@ export class StandingLeases {
   readonly #components: StandingLeasesComponents
   readonly #core: LeaseCore
   readonly #outbox = new Map<string, Message[]>()
-  /** The callbacks of pending `#waitFor` calls. All run after every event, but they are few: at most one per database, plus one per write. */
+  /** The callbacks of pending `#waitFor` calls. Running them all after each event is cheap: there is at most one per database and one per write. */
   readonly #waiters = new Set<() => void>()
   #usedAtMs = Number.NEGATIVE_INFINITY
   #isTicking = false
@@ -53,12 +53,12 @@ export class StandingLeases {
     return this.#core.holder.held(name, this.#use())
   }
 
-  /** Returns a lease's expiry time, and the ids of the heartbeat sessions that keep the lease valid. Undefined means that it must not serve reads. */
+  /** Returns a lease's expiry time, and the ids of the heartbeat sessions that keep it valid. Serve no reads if the result is undefined. */
   basis(name: string): Basis | undefined {
     return this.#core.holder.basis(name)
   }
 
-  /** Returns a map with one entry per voter: from the id of its heartbeat session (the epoch) to the time at which its lease promises expire. */
+  /** Returns when each voter's lease promises expire. The key is the id (`epoch`) of this node's heartbeat session with that voter. */
   supports(): Readonly<Record<string, number>> {
     this.#use()
     return this.#core.holder.supports()

@@ -17,7 +17,8 @@ export const asWritten = (rows: RowsResult['rows']): RowsResult['rows'] =>
   rows.map((row) => row.map((value) => (typeof value === 'string' ? decodeDefault(originalDefinition(value)) : value)))
 
 /**
- * Rewrites catalog queries so that they see the user's original DDL and no internal tables. Even `length(sql)` measures the original DDL.
+ * Adapts queries on the catalog, such as `sqlite_schema`, so that they see the DDL as the user wrote it, and no internal tables.
+ * Correcting only the result rows would miss expressions such as `length(sql)`.
  * @returns undefined if the schema cannot be read from `source`
  */
 export const withCatalogAsWritten = async (

@@ -21,8 +21,8 @@ const boundRead = (
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
 ): ReadStatement => {
   const { sql, values: typed } = withWholeTexts(plan, typedArguments(plan, args))
-  // `typed` can contain a `WholeReal` (a whole number to bind as REAL), which is not a `SqlValue`. The cast is safe, because the reader accepts both.
-  // `SqlValue` itself cannot be widened, because it is public and the change would break applications.
+  // The cast hides that `typed` may contain a `WholeReal` (a whole number to bind as REAL). That is safe, because the reader accepts it.
+  // Adding `WholeReal` to the public type `SqlValue` instead would break applications.
   const values = typed as readonly SqlValue[]
   const written = sql === plan.sql ? undefined : { writtenSql: plan.sql }
   const { names } = plan.parameters

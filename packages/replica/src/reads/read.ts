@@ -31,8 +31,7 @@ export interface ReadContext {
 }
 
 /**
- * Runs reads directly on the SQLite file of a leader, a follower or a sleeping replica. Both the node and its serving processes use this function.
- * Reads bypass the Raft log. If a read were a log entry, it could not be cancelled, and every replica would replay it at every start.
+ * Runs reads directly on a replica's SQLite file. As Raft log entries, they could not be cancelled, and would be replayed at every start.
  * @returns undefined for the few results that only rqlited can give
  * @throws DbClusterError `RESULT_TOO_LARGE`; `DATABASE_UNAVAILABLE` or `OVERLOADED` if a retry may help
  */

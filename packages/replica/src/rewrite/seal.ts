@@ -13,10 +13,7 @@ export interface Seal {
   store(generation: number): readonly [string, string]
 }
 
-/**
- * Builds the SQL that sets and checks a seal. A seal blocks new tables in an empty database that an import is about to replace.
- * While the database is still in use, the SQL ignores the seals of abandoned imports. Once the database is replaced, any seal blocks new tables.
- */
+/** Builds the SQL that sets and checks a seal. A seal blocks new tables in an empty database that an import is about to replace. */
 export const sealOf = (
   coordinator: Pick<DatabaseComponents['coordinator'], 'database' | 'record'>,
   name: string,
@@ -25,6 +22,7 @@ export const sealOf = (
   const living = coordinator.database(name)?.decree
   const known = coordinator.record(successorName(name))
   const next = living?.clusterId === clusterId && known?.decree.replaces === living.generation ? known : undefined
+  // Seals up to this generation come from abandoned imports, and are ignored. Once the database has been replaced, this is 0, so every seal counts.
   const voidUpTo = next === undefined ? 0 : next.decree.generation - (next.deleted ? 0 : 1)
   return {
     guard: sealGuard(clusterId, voidUpTo),

@@ -17,7 +17,7 @@ export interface Viewed extends Pick<ViewResult, 'isEstimate' | 'isInTransaction
 
 const CONTROLS = { savepoint: 'SAVEPOINT', release: 'RELEASE', rollbackTo: 'ROLLBACK TO' } as const
 
-/** The database as an open transaction sees it, including uncommitted writes. Without private views, `run` and `schema` return undefined. */
+/** The database as an open transaction sees it, with uncommitted writes. If no private view is available, `run` and `schema` return undefined. */
 export class TransactionView {
   /** The version of the data that the transaction saw at its first statement. Undefined before that statement. */
   version: number | undefined
@@ -26,7 +26,7 @@ export class TransactionView {
   #isClosed = false
   /** Whether the view contains writes that are not yet in the journal. The journal lists the writes that the transaction will commit. */
   #isAhead = false
-  /** Whether `changes()` or `last_insert_rowid()` on the view may still reflect an undone write, and so differ from their values at commit. */
+  /** True if `changes()` or `last_insert_rowid()` on the view may still report a write that was undone. The real commit would give other values. */
   #hasUndone = false
 
   constructor(journal: Journal) {
@@ -63,7 +63,7 @@ export class TransactionView {
     }
   }
 
-  /** Keeps the view's latest writes, which the next statement would otherwise discard. Call this after adding the writes to the journal. */
+  /** Confirms that the view's latest writes are now in the journal (the writes to commit). Without this call, the next statement discards them. */
   accept(): void {
     this.#isAhead = false
   }

@@ -48,7 +48,7 @@ const asSent = (value: SqlArgument): SqlArgument =>
 export const outcomeOnView = (statement: CheckedStatement, outcome: ViewOutcome): StatementOutcome => {
   if ('failure' in outcome) {
     const error = statementError(outcome.failure, 0)
-    // Keep a foreign key error as it is. SQLite reports a RESTRICT violation with the extended code for triggers, which would mislead the caller.
+    // Ignore SQLite's extended code for a foreign key error: for a RESTRICT violation, that code misleadingly says that a trigger failed.
     const code = error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY' ? undefined : EXACT_CODES.get(outcome.code)
     return { error: code === undefined ? error : new DbClusterError(code, outcome.failure) }
   }

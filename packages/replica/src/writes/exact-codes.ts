@@ -21,7 +21,7 @@ import { firstFailure, type StatementOutcome } from '../results.js'
  * A primary key and a unique index give the same message, and a trigger's RAISE can give any message.
  */
 
-/** The query for all unique keys and all triggers with RAISE. Keys come in the order that SQLite checks them, as `table.column, table.column`. */
+/** Lists all unique keys, in the order that SQLite checks them, and all triggers with RAISE. A key on `t(a, b)` is listed as `t.a, t.b`. */
 const KEYS_AND_TRIGGERS = {
   sql: `WITH t AS MATERIALIZED (SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0)
     SELECT 'pk', t.name || '.' || c.name, -1 FROM t, pragma_table_info(t.name) AS c
@@ -38,7 +38,7 @@ const UNIQUE = 'UNIQUE constraint failed: '
 /** The constraints of a schema, indexed by their error messages. */
 interface Constraints {
   readonly byMessage: ReadonlyMap<string, ErrorCode>
-  /** The string literals of each RAISE whose message is an expression, such as `'bad id ' || NEW.id`. An error matches if it contains them all. */
+  /** The fixed text of each computed RAISE message: `'bad id ' || NEW.id` gives `['bad id ']`. A matching error contains every part of one list. */
   readonly raisedParts: readonly (readonly string[])[]
 }
 
@@ -51,7 +51,10 @@ type SchemaTexts = RowsResult['rows']
 /** Whether a statement can change rows. DROP TABLE can, through foreign key actions and the triggers that those actions fire. */
 const changesRows = ({ kind, verb }: StatementPlan): boolean => kind === 'write' || verb === 'DROP TABLE'
 
-/** Reads the schema before a batch runs, if the batch may ALTER or DROP a constraint that is needed to explain the failure of an earlier write. */
+/**
+ * Reads the schema before a batch in which an ALTER or DROP follows a write. Returns undefined for other batches.
+ * If that write fails, its exact error code depends on a constraint that the ALTER or DROP may have removed by the end of the batch.
+ */
 export const schemaToKeep = async (
   execution: Execution,
   statements: Program['statements'],
@@ -157,7 +160,7 @@ const constraintsOf = (outcome: RowsOutcome | undefined): Constraints => {
   return { byMessage, raisedParts }
 }
 
-/** Extracts the message of each `RAISE(action, message)` in a trigger. If a message is an expression, `parts` has its top-level string literals. */
+/** Extracts the fixed text of each RAISE message in a trigger. `RAISE(ABORT, 'bad ' || NEW.id)` gives `{ parts: ['bad '], isWhole: false }`. */
 const raisedBy = (trigger: string): readonly { readonly parts: readonly string[]; readonly isWhole: boolean }[] => {
   const tokens = significantTokens(trigger)
   const unquoted = ({ start, end, type }: (typeof tokens)[number]): string => {

@@ -6,13 +6,11 @@ import type { RqliteClient } from '../client/rqlite-client.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { raftPortOf } from './raft-port.js'
 
-/** The shortest and longest poll interval. Both must be far below Raft's heartbeat timeout (500 ms or more), or `isMajorityUp` would give up. */
+/** The bounds of the poll interval. Keep them far below Raft's heartbeat timeout (at least 500 ms): `isMajorityUp` gives up after a gap that long. */
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const
 
 /**
- * Makes a starting replica stand for election as soon as it can win. The replica would otherwise wait up to twice the heartbeat
- * timeout for a leader, and that wait would be the slowest part of waking a database.
- *
+ * Makes a starting replica stand for election as soon as it can win. Raft's own wait, up to two heartbeat timeouts, would dominate the wake time.
  * Only one of the replicas that start together may do this, because two candidates would split the votes.
  */
 export const standForElection = async (spec: ReplicaSpec, client: RqliteClient, signal: AbortSignal): Promise<void> => {
@@ -20,7 +18,7 @@ export const standForElection = async (spec: ReplicaSpec, client: RqliteClient, 
   if (await canWin) await raftPortOf(spec).stand()
 }
 
-/** Starts an election early if this replica is the designated candidate. The candidate has `rank` 0, or is the first replica of a new database. */
+/** Starts an election without waiting for Raft's timeout, but only if this replica has `rank` 0 or is the first replica of a new database. */
 export const standIfFirst = async (
   request: { readonly rank?: number; readonly start: ReplicaStart },
   spec: ReplicaSpec,
@@ -32,7 +30,7 @@ export const standIfFirst = async (
   else if (request.rank === 0 || start.kind === 'bootstrap') await standForElection(spec, client, signal)
 }
 
-/** Waits until this rqlited has bootstrapped its cluster as the only voter. Starting an election before then would make the bootstrap fail. */
+/** Waits for the bootstrap, which an early election would make fail. Returns true if this rqlited is then the only voter, but not yet leader. */
 const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boolean> => {
   const beganMs = performance.now()
   while (!signal.aborted) {
@@ -44,11 +42,9 @@ const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boo
 }
 
 /**
- * Waits until a majority of the voters is up, including this replica.
- * Returns false if a leader may already exist, so that the caller does not depose it. Raft's normal election timeout then applies.
- * A voter starts no election during its first heartbeat timeout. So a leader can exist only if some voter may have been up for longer than that.
- * @param options.mayDepose the flag that skips the check for a leader. Set it when creating a database from a file, where the other replicas
- *   start first. Deposing a leader is harmless then, because the database serves no requests yet
+ * Waits until a majority of the voters is up, including this replica. Returns false if a leader may already exist, which an election would depose.
+ * @param options.mayDepose skips the check for a leader. Set it when creating a database from a file: the other replicas start first
+ *   and may elect a leader, but that leader serves no requests yet
  */
 const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose = false } = {}): Promise<boolean> => {
   const { start, timing } = own
@@ -60,13 +56,14 @@ const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose =
   const downAtMs = all.map(() => Number.NEGATIVE_INFINITY)
   const look = async (index: number, address: Address): Promise<void> => {
     const nowMs = performance.now()
-    // Verify each other voter's certificate, because another database may now use its port. Skip this for our own port (index 0), which is reserved.
+    // Another database may have taken over a voter's port, so verify the certificate. Our own port (index 0) is reserved and needs no check.
     if ((await dial(address, index === 0 ? undefined : own, heartbeatMs / 4)) === 'absent') downAtMs[index] = nowMs
     else up.add(index)
   }
   const beganMs = performance.now()
   while (!signal.aborted) {
     await Promise.all(all.flatMap((address, index) => (up.has(index) ? [] : [look(index, address)])))
+    // A voter that was last seen down over a heartbeat timeout ago may have started since, timed out, and won an election.
     if (!mayDepose && downAtMs.some((atMs) => performance.now() - atMs > heartbeatMs)) return false
     if (up.has(0) && up.size > all.length / 2) return true
     await pause(lookAgainMs(performance.now() - beganMs, LOOKS))

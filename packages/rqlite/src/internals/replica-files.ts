@@ -28,7 +28,7 @@ export interface ReplicaFiles {
   readonly recover: string
   /** A marker file that is created before a snapshot, and removed once the snapshot is known to have succeeded. */
   readonly snapshotOpen: string
-  /** A marker file that exists until a snapshot is synced to disk. It stores the OS boot id, to detect a power cut, and the state to roll back to. */
+  /** A marker file that exists until a new snapshot is synced to disk. It names the state to roll back to if the power fails before then. */
   readonly snapshotUnsynced: string
   /** The file that names the newest snapshot that has been synced to disk. */
   readonly snapshotSynced: string
@@ -74,7 +74,7 @@ export const makeReplicaDirectories = async (files: ReplicaFiles): Promise<void>
 export const writeJsonFile = (path: string, value: unknown): Promise<void> =>
   replaceDurably(path, `${JSON.stringify(value)}\n`)
 
-/** Replaces a file atomically, but without a sync. A power cut may bring the old text back, so use this only where that is harmless. */
+/** Replaces a file atomically, but without a sync. The caller must be able to cope with the old text coming back after a power cut. */
 export const replaceFile = async (path: string, text: string): Promise<void> => {
   const draft = `${path}.new`
   await rm(draft, { force: true }) // an existing file would keep its old mode
@@ -94,12 +94,12 @@ export const removeFile = async (path: string): Promise<void> => {
 }
 
 /**
- * Reads a small JSON file. Returns undefined if it is missing or invalid. The read is synchronous, because each starting replica reads a dozen files.
- * An asynchronous read would need four trips through the thread pool, and the pool is busy while many replicas start.
+ * Reads a small JSON file. Returns undefined if it is missing or invalid.
  * @throws the read error if the process is out of file descriptors or memory; see {@link absent}
  */
 export const readJsonFile = async (path: string): Promise<unknown> => {
   try {
+    // Read synchronously to bypass the thread pool, which is congested when many replicas start. Each of them reads a dozen such files.
     return JSON.parse(readFileSync(path, 'utf8'))
   } catch (error) {
     return absent(error)

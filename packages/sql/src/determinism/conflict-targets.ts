@@ -11,9 +11,9 @@ import type { KnownSchema } from './known-schema.js'
 import type { SchemaRow } from './schema-row.js'
 
 /*
- * This file makes upserts work with indexes whose expressions dbcluster has rewritten. SQLite requires the ON CONFLICT target to match an index.
- * The user's target matches only the index's original text. So this code finds the index by that text, and copies its rewritten form into the target.
- * Simply rewriting the target would be unreliable: the index may date from another version of dbcluster or rqlited, with different rewrites.
+ * SQLite requires an upsert's ON CONFLICT target to match an index. Once dbcluster has rewritten the index's expressions, the two differ.
+ * So this file finds the index by its original text, and copies the stored, rewritten expressions into the target.
+ * Rewriting the target afresh could give different text, because the index may date from another version of dbcluster or rqlited.
  */
 
 /** The key of a CREATE INDEX, or the conflict target of an upsert. Both are a list of terms in parentheses with an optional WHERE clause. */
@@ -95,7 +95,7 @@ const keyOf = (source: Source, range: TokenRange): string =>
     .map((at) => ` ${source.name(at) || (SPELLINGS[source.text(at)] ?? source.text(at))}`)
     .join('')
 
-/** Returns the token positions in a range, without table qualifiers (`t.`). An INSERT may use a table alias that the index does not use. */
+/** Returns the token positions in a range, skipping table qualifiers, so that `t.a` in an upsert compares equal to `a` in an index. */
 const unqualified = (source: Source, { from, end }: TokenRange): readonly number[] =>
   Array.from({ length: end - from }, (_, at) => from + at).filter(
     (at) => source.type(at) !== 'dot' && source.type(at + 1) !== 'dot',

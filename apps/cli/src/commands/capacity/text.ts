@@ -104,7 +104,7 @@ const useCells = (resource: Resource, { used, total }: Pick<ResourceUse, 'used' 
   return [resource, format(used), format(total), total === 0 ? '-' : formatShare(used / total)]
 }
 
-/** Returns the node's name, plus the end of its peer id if the name is truncated or not unique. Nodes on one machine share a name by default. */
+/** Returns the node's name. Appends the end of the peer id if the name has to be truncated, or if another node has the same name. */
 const labelOf = (node: NodeCapacity, all: readonly NodeCapacity[]): string => {
   const isClear = node.name.length <= NAME_CHARS && all.every((other) => other === node || other.name !== node.name)
   return isClear ? node.name : `${node.name.slice(0, NAME_CHARS - 6)} …${node.peer_id.slice(-4)}`

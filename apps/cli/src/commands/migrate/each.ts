@@ -43,7 +43,7 @@ export const migrateOne = async ({ client, migrations, options }: Job, database:
     const db = await client.database(database, { open: false })
     const onApplied = (name: string): void => void applied.push(name)
     const { recorded, missing, woke, notes } = await migrations.apply(db, { ...options, create: false, onApplied })
-    // If the migration woke the database, put it back to sleep, because nodes limit how many are awake. This fails harmlessly if it is in use.
+    // Put a database that the migration woke back to sleep, because nodes limit how many are awake. If it is in use, it just stays awake.
     if (woke) await db.hibernate().catch(() => undefined)
     return { database, applied, recorded, missing, notes }
   } catch (error) {

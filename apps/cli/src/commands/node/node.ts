@@ -9,7 +9,7 @@ import { DrainProgress, quarantineOf, replicas } from './drain-progress.js'
 
 /** How often to check the progress of a drain. */
 const LOOK_EVERY_MS = 1_000
-/** The number of polls after which `node drain` says that it is waiting for the quarantine folder to empty. The folder is usually empty sooner. */
+/** How many polls `node drain` waits silently for the quarantine folder to empty, before it prints what it is waiting for. */
 const QUIET_LOOKS = 5
 
 const NODE_ARGUMENT = 'name of the node, or the beginning of its peer id'

@@ -62,7 +62,7 @@ export const takeSample = async (ask: AskNetwork, filters: DatabasePageRequest):
 /** Computes the rates per second between two samples. A database gets rates of 0 if its counters cannot be compared. */
 export const ratesBetween = (before: Sample, after: Sample): Rates => {
   const seconds = (after.atMs - before.atMs) / 1_000
-  // Compare the samples only if every node in `after` is also in `before`. Otherwise a returning node's past activity would count as new.
+  // The counters are sums over the nodes that answered. If a node answered only the second time, all its past activity would look new.
   const isComparable = before.silentNodes.every((peerId) => after.silentNodes.includes(peerId))
   const databases = [...after.databases].map(([name, now]): DatabaseRates => {
     const earlier = before.databases.get(name)

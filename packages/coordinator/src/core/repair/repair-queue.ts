@@ -17,8 +17,8 @@ const EXAMINED_PER_STEP = 200
 /** The interval between attempts to wake a database while its nodes have no room for another awake replica. */
 const WAKE_AGAIN_MS = 1_000
 /**
- * How much of `max_awake` a node needs for each sleeping database that it repairs concurrently. For example, `max_awake: 16` allows two repairs.
- * Each repair keeps 4 replicas awake: 3 existing ones and a new one. So repairs use at most half of the network's capacity for awake replicas.
+ * A node may wake one database for repair per this many places of `max_awake`. For example, `max_awake: 16` allows two repairs at once.
+ * A repair takes 4 places across the network (3 existing replicas and a new one), so 8 leaves half of the places for other work.
  */
 const PLACES_PER_REPAIR = 8
 /** The backoff before a database is woken again, after a repair attempt that made no progress. */
@@ -45,9 +45,8 @@ interface Job {
 type Components = Pick<Hosting, 'replicas' | 'health'>
 
 /**
- * Decides when this node wakes sleeping databases to repair or move their replicas. Databases closest to losing their quorum are woken first.
- * The repair or move itself is done by the node of the database's leader.
- * The queue does not poll. It examines a database when that database's record changes. It examines all databases when a node fails, returns or drains.
+ * Decides when this node wakes sleeping databases so that their leaders' nodes can repair or move replicas.
+ * Databases closest to losing their quorum are woken first. The queue does not poll: it reacts when a database's record or a node's state changes.
  */
 export class RepairQueue extends Part {
   /** The repair progress that this node publishes. Moves of healthy replicas are not counted. Undefined when there is nothing to report. */
@@ -92,8 +91,8 @@ export class RepairQueue extends Part {
   }
 
   /**
-   * Detects changes in the nodes' states, and queues the affected databases for examination. A node that fails, returns or drains affects them all.
-   * A change in a node's ability to host new replicas affects only awake databases and databases with a stuck repair.
+   * Marks databases for another repair check when a node changes. If a node fails, returns or drains, all local databases are marked.
+   * If only a node's ability to host new replicas changes, just the awake databases and those with a stuck repair are marked.
    */
   #watchNetwork(): void {
     const { context, replicas } = this.#view
@@ -138,8 +137,8 @@ export class RepairQueue extends Part {
     this.#awake.delete(name)
     if (need !== undefined && isAwake) this.#hurry(replica, need, hasNetworkChanged)
     const known = this.#jobs.get(name)
-    // Start no job for an awake database that has an extra voter (`hasSurplus`). An earlier job has added a replica, and only a removal remains.
-    // Adding that replica may have made this node responsible for the database (`need.owner`), but a job here would duplicate the earlier job.
+    // An awake database with an extra voter (`hasSurplus`) is already halfway through a job: a replica was added, and only a removal remains.
+    // Start no second job for it, even if the change of members has made this node responsible for its repairs (`need.owner`).
     const isOwn = need?.owner === context.self.peerId && !(isAwake && need.hasSurplus)
     if (record === undefined || need === undefined || !(isOwn || (known?.state === 'running' && isAwake)))
       return this.#end(name, need === undefined ? record : undefined)
@@ -182,7 +181,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Removes a database's repair job. If the database is now healthy, give its record as `whole`, so that the repair can be counted as finished. */
+  /** Removes a database's repair job. @param whole the database's record if it needs no more repair; only then can the job count as finished */
   #end(name: string, whole: DatabaseRecord | undefined): void {
     const job = this.#jobs.get(name)
     if (job === undefined) return
@@ -192,7 +191,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Resumes one waiting repair for each repair that has ended, the most urgent first. Returns true if any repair was waiting for its turn. */
+  /** Gives the slots of repairs that have ended to awake databases that wait for one, the most urgent first. Returns true if any was waiting. */
   #serveAwake(): boolean {
     const { replicas } = this.#view
     const watched = [...this.#awake].map(([name, urgency]) => ({ name, urgency, watch: replicas.get(name)?.watch }))

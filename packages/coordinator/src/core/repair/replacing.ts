@@ -77,7 +77,7 @@ export const onDialled = (pass: ReconcileContext, { question, answer: isReached 
   pass.emit({ type: 'shortenLog', ...keyOf(pass.replica) })
 }
 
-/** Moves on to the phase `joining`, even if the Raft log could not be truncated. A longer log only makes the newcomer catch up more slowly. */
+/** Moves a repair from `shortening` the Raft log to `joining`, even if the shortening failed. The new replica then just catches up more slowly. */
 export const onLogShortened = (pass: ReconcileContext): void => {
   const { repair } = pass.replica.watch
   if (repair?.phase !== 'shortening') return
@@ -146,8 +146,7 @@ export const continueRepair = (pass: ReconcileContext): boolean => {
 export const abandonRepair = (pass: ReconcileContext, reason: string): void => {
   const { repair } = pass.replica.watch
   if (repair === undefined) return
-  // Cancel a new replica that has not been asked to join yet.
-  // If left running, it would count toward `max_awake` until the database next wakes.
+  // Cancel a new replica that has not been asked to join yet. Otherwise it would count toward its node's `max_awake` until the database next wakes.
   if (repair.newcomer !== undefined && repair.phase !== 'joining') cancel(pass, repair.newcomer)
   pass.log('info', 'A replacement was cancelled', { reason })
   pass.watch({ repair: undefined })

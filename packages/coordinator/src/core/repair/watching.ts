@@ -53,8 +53,8 @@ export const pollRaft = (pass: ReconcileContext): boolean => {
   // Do not poll while the database falls asleep. A poll can add an entry to the Raft log, and replicas that have stopped would miss that entry.
   const fallsAsleep = phase === 'stopping' || closing !== undefined
   if (process === 'down' || fallsAsleep || !pass.isDue(watch.pollAtMs)) return false
-  // While a new replica joins, the leader adds a read through Raft to each poll, to confirm that the list of voters is committed.
-  // Followers omit the read, because it needs a leader. If the leader were gone, their polls would fail instead of reporting "no leader".
+  // While a new replica joins, the leader's node also reads through Raft at each poll, to confirm that the list of voters is committed.
+  // Followers skip that read. It fails without a leader, and their polls must keep working in order to report that the leader is gone.
   poll(pass, watch.repair?.phase === 'joining' && watch.leads === true)
   return true
 }
@@ -64,7 +64,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const { record, context, saved, nowMs } = pass
   const isBusy = pass.replica.watch.repair !== undefined
   const isComingUp = view === undefined && pass.replica.process === 'starting'
-  // Poll more often if there are too many voters. The leader may remove itself, and this node may then have to publish the new placement.
+  // With too many voters, the leader may remove itself. Poll more often then: if this node is elected next, it must publish the new placement.
   const mayLeadSoon = record !== undefined && pass.placed.length > wantedReplicas(record)
   const pauseMs = Math.min(
     context.config.repairLookMs,
@@ -75,8 +75,8 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   pass.watch({ pollAtMs: isBusy ? nowMs + BUSY_POLL_MS : nextMs, leads: view?.isLeader === true })
   pass.watch({ isPolling: false, awaitsSlot: false, ...(view && { dataBytes: view.dataBytes }) })
   if (record === undefined || view === undefined) return
-  // Clear the "rename pending" flag (`takesName`). The directory is renamed before rqlited starts, so any response proves that the rename is done.
-  // Do not wait until the replica is ready, because readiness can require a majority of the replicas to be up.
+  // rqlited has answered, so any pending rename of its directory (`takesName`) is done: the rename happens before rqlited starts.
+  // Clear the flag now rather than when the replica is ready, which may not happen until a majority of the replicas is up.
   pass.become({ takesName: false })
   // Stop if an operator has recovered the database from another replica. This replica's list of voters is then obsolete.
   if ((saved.recovery ?? 0) < (record.placement?.recovery ?? 0)) return
@@ -176,8 +176,8 @@ const isFleetingAbsence = (pass: ReconcileContext, view: RaftSeen): boolean => {
 }
 
 /**
- * Whether this node may change the cluster's members. Normally only the leader's node may do so.
- * However, an rqlited can outlive its node and keep leading. The live node with the lowest peer id then takes over, and first removes that leader.
+ * Whether this node may change the cluster's members. That is the job of the leader's node, as long as that node is alive.
+ * If it has died while its rqlited keeps leading, the live voter's node with the lowest peer id steps in, and first removes that leader.
  */
 const mayAct = ({ context }: ReconcileContext, view: RaftSeen, voters: readonly VoterStanding[]): boolean => {
   if (view.isLeader) return true

@@ -10,10 +10,7 @@ import type { Replica } from './replica.js'
 
 /** The longest time that a database stays awake to wait for its repair to begin. */
 export const KEPT_AWAKE_MS = 20_000
-/**
- * How long a database that waits for a new replica is protected from being put to sleep so that another database can wake.
- * Each node multiplies this time by its own factor between 1 and 2.
- */
+/** How long a database may wait for a new replica before it can be evicted. Each node multiplies this by its own factor between 1 and 2. */
 const KEEPS_PLACE_MS = 3_000
 /** If a database is found to need a repair within this time after waking, the node assumes that the database was woken for that repair. */
 const NEWS_MS = 1_000
@@ -29,19 +26,17 @@ export const staysAwakeFor = (view: NetworkView, { saved, watch }: Replica): str
   return watch.repair !== undefined || isWaiting ? 'it is being repaired' : undefined
 }
 
-/**
- * Returns the reason why a database under repair cannot be evicted (put to sleep so that another can wake), or undefined if it can be.
- * A stalled repair does not prevent eviction. Otherwise two repairs on full nodes could each wait forever for the other database to sleep.
- */
+/** Returns the reason why a database under repair cannot be evicted (put to sleep so that another can wake), or undefined if it can be. */
 export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   const { repair, woken } = pass.replica.watch
   const reason = staysAwakeFor(pass.hosting, pass.replica)
   if (reason === undefined || repair?.phase === 'shortening' || repair?.phase === 'joining') return reason
+  // Protect a waiting repair only for a limited time. Otherwise two repairs on full nodes could each wait forever for the other's database to sleep.
   const sinceMs = repair?.startedMs ?? woken?.atMs ?? 0
   return pass.isDue(sinceMs + KEEPS_PLACE_MS * (1 + pass.context.stagger)) ? undefined : reason
 }
 
-/** Schedules an immediate poll of Raft's status. Does nothing during a poll, because that poll's result will be compared with the latest metadata. */
+/** Schedules an immediate poll of Raft's status, unless one is running. The running poll suffices: its result is checked against fresh metadata. */
 export const pollSoon = (pass: ReconcileContext): void => {
   const { process, watch } = pass.replica
   if (process === 'ready' && watch.isPolling !== true) pass.watch({ pollAtMs: 0 })
@@ -83,7 +78,7 @@ export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
   const isDue = pass.isDue(atMs)
   pass.watch({ woken: { ...woken, sleep: isDue ? { triesLeft: triesLeft - 1 } : { triesLeft, atMs } } })
   if (!isDue) return undefined
-  // The database should sleep only if nobody has used it since it woke. Treat it as unused if it has been idle for half of rqlited's uptime.
-  // Requiring the full uptime would always fail, because the idle timer starts a little later than rqlited.
+  // Let the database sleep only if it looks unused since it woke. Ideally, its idle time would then equal rqlited's uptime.
+  // But the idle timer starts a little later than rqlited, so require only half of the uptime.
   return (nowMs - replica.processSinceMs) / 2
 }

@@ -23,7 +23,7 @@ import { LogHolds } from './log-holds.js'
 import { Replays, type ReplaysInit } from './replays.js'
 import { takeImage } from './take-image.js'
 
-/** The maximum number of cached Raft log ranges, one per replica. A cached range is known to be committed and gapless, and needs no rereading. */
+/** For how many replicas to remember the range of the Raft log that was found committed and gapless. This saves checking that range again. */
 const VERIFIED_RUNS_MAX = 1_000
 
 /** The components of the replica host that {@link HostedLogs} uses. */
@@ -63,7 +63,7 @@ export class HostedLogs implements ReplicaLogs {
   hold(name: string, afterIndex: number | undefined): void {
     const { hosted, tasks, snapshots } = this.#components
     if (!this.holds.set(name, afterIndex) || afterIndex === 0 || hosted.has(name)) return
-    // Try to shrink the sleeping replica's Raft log. The hold has changed, so entries that were kept for archiving may no longer be needed.
+    // The archive now needs a different range of log entries, perhaps fewer. So try again to shrink the sleeping replica's Raft log.
     const free = async (): Promise<void> => {
       const directory = this.#directory(name)
       if (!hosted.has(name) && (await readStopRecord(directory)) !== undefined) await snapshots.freeLog(name, directory)

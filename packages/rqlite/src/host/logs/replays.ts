@@ -18,7 +18,7 @@ const REPLAYS = 'replays'
 const RUNNING_MAX = 2
 const WAITING_MAX = 64
 
-/** The free disk space that a replay needs, in multiples of `roomFloorBytes`. The margin makes replays abort before a full disk stops the replicas. */
+/** A replay needs this many times the free disk space that replicas need (`roomFloorBytes`). So as the disk fills, replays stop first. */
 const FLOORS = 4
 
 /** The options of {@link Replays}. */
@@ -94,8 +94,8 @@ export class Replays {
       throw new DbClusterError('OVERLOADED', `${WAITING_MAX} replays are waiting on this node`, {
         hint: 'try again when some restores have ended',
       })
-    // Give the queue a separate signal that can abort only while the replay is waiting. With `signal` itself, an abort would free
-    // the slot of a running replay too early, before the replay's process and files are gone.
+    // The queue frees a slot as soon as its signal aborts, but a running replay must keep its slot until its process and files are gone.
+    // So give the queue a separate signal, which follows `signal` only until the replay starts.
     const waiting = new AbortController()
     const giveUp = (): void => waiting.abort(signal.reason)
     signal.addEventListener('abort', giveUp, { once: true })

@@ -8,15 +8,15 @@ import { rewriteRaftLog } from '../../internals/rewrite-raft-log.js'
 import { snapshotIndexOnDisk } from '../../internals/voters-on-disk.js'
 
 /**
- * How many entries the log keeps after a snapshot, so that members can catch up after a short outage.
- * rqlited uses the same number for automatic snapshots. dbcluster turns those off and must set the number, or rqlited would keep the whole log.
+ * How many entries the log keeps after a snapshot, so that members can catch up after a short outage. rqlited's automatic snapshots keep as many.
+ * dbcluster requests snapshots itself instead, and must pass this number, or rqlited would keep the whole log.
  */
 export const TRAILING_ENTRIES = 10_240
 
 /** The size above which `freeLog` shrinks a log file. The file must also be larger than the database. */
 const ASLEEP_BYTES = 1024 * 1024
 
-/** `freeLog` does not shrink a log that has more unarchived entries than this. Such entries must be kept, or the history would have a gap. */
+/** The most unarchived entries that `freeLog` scans to make sure that none of them is a write. If there are more, it leaves the log unchanged. */
 const ASLEEP_READS_MAX = 500
 
 /** The size limits of a Raft log. */
@@ -58,7 +58,7 @@ export const logBudget = async (directory: string, limits: LogLimits): Promise<L
   }
 }
 
-/** Returns how many unarchived entries to keep. Their size is capped at `heldBytes`. The free disk space is a second cap, to leave room for writes. */
+/** Returns how many unarchived entries to keep: as many as fit into `heldBytes`, or into the free disk space if that is smaller. */
 const heldEntriesOf = async (directory: string, limits: LogLimits, entryBytes: number): Promise<number> => {
   const { heldAfter, heldBytes } = limits
   if (heldAfter === undefined) return 0
@@ -83,7 +83,7 @@ export const freeLog = async (directory: string, heldAfter: number | undefined):
   if (entries.length === 0) await rewriteRaftLog(directory, heldAfter + 1)
 }
 
-/** Returns the log's size limit: the database's size, but at least `atLeast`. A larger log would cost more to send to a follower than a snapshot. */
+/** Returns the log's size limit: the database's size, or `atLeast` if larger. Beyond that, a follower catches up more cheaply from a snapshot. */
 const allowedBytes = async (directory: string, atLeast: number): Promise<number> => {
   const database = await stat(replicaFiles(directory).database).catch(() => undefined)
   return Math.max(atLeast, database?.size ?? 0)

@@ -13,8 +13,8 @@ export interface SnapshotPolicy {
   /** A snapshot is due after this many new log entries, even if they changed nothing. @default 8_192 */
   readonly entries: number
   /**
-   * The target size of the Raft log after a snapshot. A larger database raises the target to the size of the database.
-   * A snapshot is due when the log exceeds twice the target.
+   * A snapshot trims the Raft log to this size or to the size of the database, whichever is larger.
+   * The next snapshot is due when the log exceeds twice that target.
    * @default 8 MiB
    */
   readonly logBytes?: number
@@ -32,7 +32,7 @@ export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
 
 /** Only one in this many checks for a due snapshot asks rqlited for its status. The other checks just read files, which is cheaper. */
 const LOOKS_PER_STATUS = 6
-/** The longest backoff after failed snapshots, counted in intervals of `lookMs`. Backing off gives the cause, such as a long read, time to end. */
+/** The maximum number of periodic checks to skip after a failed snapshot. The pause lets whatever blocked it, such as a long read, finish. */
 const MOST_LOOKS_SKIPPED = 32
 
 /** Open private views can postpone a snapshot at most `looks` times, and only while the WAL is smaller than `walTimes * walBytes`. */
@@ -48,7 +48,7 @@ export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly restsAt?: () => number | undefined
   /** Returns whether the replica's file contains every write. Starts a rebuild if a write is missing. Never rejects. @default no check */
   readonly prove?: () => Promise<boolean>
-  /** Returns the last log index that the history has archived. The history needs all later entries to stay in the log. @default it needs none */
+  /** Returns the index of the last Raft log entry that has been archived. Snapshots keep the later entries in the log. @default no entries are held */
   readonly heldAfter?: () => number | undefined
   /** Takes a snapshot. @param isRequired whether to take the snapshot even if that invalidates open private views */
   readonly take: (isRequired: boolean) => Promise<SnapshotOutcome>
@@ -96,7 +96,7 @@ const isDue = async (
   { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
-  // A leftover marker file means that the last snapshot may be unfinished. Take a new snapshot, whose success proves that the old one has ended.
+  // A leftover marker file means that rqlited may still be working on the last snapshot. Request another: if that succeeds, the last one has ended.
   if (isMarked(directory)) return true
   const held = await bytesOf(replicaFiles(directory).wal)
   if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)

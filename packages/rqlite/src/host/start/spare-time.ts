@@ -7,7 +7,7 @@ const PERIOD_MS = 200
 /** A sample older than this is ignored, because it says nothing about the current load. */
 const PERIOD_MAX_MS = 1_000
 
-/** Creates a function that returns whether the processors have spare time. It compares two samples, so its first call returns false. */
+/** Creates a check for spare CPU time. The check compares CPU counters with an earlier sample, so its first call always returns false. */
 export const createSpareTime = (): (() => boolean) => {
   let before = { atMs: Number.NEGATIVE_INFINITY, idle: 0, all: 0 }
   let hasTime = false
