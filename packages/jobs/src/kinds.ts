@@ -37,9 +37,10 @@ const BRANCHES: Slots = { perNode: 64, perApp: 32, what: 'branches and sign-ups'
 /** The limits for erasures. They are high because an erasure mostly waits for other nodes. */
 const ERASURES: Slots = { perNode: 64, perApp: 32, what: 'erasures' }
 
-/** All job kinds. If you add a row, also add its name to `JOB_KINDS`. `create` has no `begin`, because `sign-up.ts` starts those jobs. */
+/** All job kinds. If you add a row, also add its name to `JOB_KINDS`. */
 // biome-ignore format: a table
 export const KINDS: { readonly [K in JobKind]: Kind<K> } & { readonly create: Omit<Kind<never>, 'begin'> } = {
+  // This row needs no `begin` function, because `sign-up.ts` starts its jobs.
   create:       { slots: BRANCHES, audit: 'createDatabase',  firstPhase: 'copying' },
   export:       { slots: FILES,    audit: 'exportDatabase',  firstPhase: 'copying',   begin: exportDatabase },
   import:       { slots: FILES,    audit: 'importDatabase',  firstPhase: 'receiving', begin: importFile },

@@ -48,13 +48,13 @@ const serveReads = (stream: Duplex, watched: Watched): void => {
 
   let isBehindSlowRead = false
   const readOrSkip = (job: ReadJob | ReadsJob): ReadResponse => {
+    // Skip reads that were queued behind a slow one, so that the pool can give them to another process.
     if (isBehindSlowRead) return { type: 'skipped' }
     const startedMs = performance.now()
     const response = read(job)
     if (performance.now() - startedMs <= SLOW_READ_MS) return response
     isBehindSlowRead = true
-    // Skip the other reads that arrived together with this slow read, so that the pool can give them to another process.
-    // The channel delivers those reads in one synchronous loop, so this microtask clears the flag just after the last of them.
+    // Reads that arrived together are delivered in one synchronous loop, so this microtask clears the flag just after the last of them.
     queueMicrotask(() => {
       isBehindSlowRead = false
     })

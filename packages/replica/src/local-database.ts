@@ -24,7 +24,7 @@ export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'ret
   readonly deadline: Deadline
   /** Describes the writes for the database's history. Absent for writes that are only tried and then rolled back. */
   readonly writes?: SentWrites | undefined
-  /** A callback that decides from rqlited's results whether the request left all data unchanged. @default only a rollback counts as unchanged */
+  /** Given rqlited's results, returns true if the request left all data unchanged. @default true only after a rollback */
   readonly changesNothing?: (results: readonly RqliteResult[]) => boolean
 }
 
@@ -152,7 +152,7 @@ export class LocalDatabase {
       deadline.check()
       checkWritable(this.#components.coordinator.database(this.name))
       const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
-        // `RESULT_TOO_LARGE` tells the client that the write was applied. Any such acknowledgement requires that this node has the writer's lease.
+        // `RESULT_TOO_LARGE` tells the client that the write was applied. So, as for a success, confirm that this node still has the writer's lease.
         if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, deadline)
         throw error
       })
@@ -163,7 +163,7 @@ export class LocalDatabase {
 
   /**
    * Gets a read {@link lease} on behalf of another process of this node.
-   * @param holder the process to notify when the lease is revoked. Without a holder, the lease cannot be extended, and a follower grants none
+   * @param holder the process to notify of a revocation. Required for a lease that can be extended, and for any lease on a follower
    */
   async lend(consistency: Consistency, deadline: Deadline, holder?: LeaseHolder): Promise<ReadLease | undefined> {
     const revocations = this.#revocations
@@ -184,8 +184,8 @@ export class LocalDatabase {
   }
 
   /**
-   * Lets a task in another process use the file while the database sleeps. If the database wakes, the task's signal is aborted.
-   * @returns the task's result. Undefined if no lease is available, or if the database begins to wake. After a wake, the task's errors are ignored
+   * Runs a task that uses the sleeping database's file from another process. A wake aborts the task's signal, and discards its result or error.
+   * @returns the task's result, or undefined if no lease is available or the database began to wake
    */
   async whileAsleep<T>(
     consistency: Consistency,

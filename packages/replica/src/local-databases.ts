@@ -57,22 +57,20 @@ export class LocalDatabases {
   }
 
   /**
-   * Converts Raft log entries into history records. Omits entries that the node sent only to get results and then roll back.
-   * Adds each write's outcome if this node remembers it, waiting up to 1 s for rqlited's response. Repeated calls return the same outcomes.
+   * Converts Raft log entries into history records. Omits dry runs, which the node sent only to see their results and then rolled back.
+   * Adds each write's outcome if this node knows it, waiting up to 1 s for a write still in flight. Repeated calls return the same outcomes.
    * @param _name the database name. It is unused, because the ids of writes are unique across all databases, including deleted ones
    */
   annotate(_name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {
     return this.#notebook.annotate(entries)
   }
 
-  /**
-   * Ends the leases that a metadata change has made invalid. All leases end if the database was deleted, replaced or recovered.
-   * If the setting `integerArguments` has changed, only the serving processes lose their leases. They would otherwise keep using the old value.
-   */
+  /** Ends the leases that a metadata change has made invalid. All leases end if the database was deleted, replaced or recovered. */
   onRecordChanged({ name }: DatabaseRecord): void {
     const [entry, record] = [this.#entries.get(name), this.#components.coordinator.database(name)]
     this.leases.dispatch({ type: 'recordChanged', name, lineage: lineageKeyOf(record) })
     if (entry === undefined) return
+    // A serving process keeps the old value of this setting for as long as it keeps its lease.
     if (settingsOf(record).integerArguments !== settingsOf(entry.record).integerArguments) void entry.database.revoke()
     entry.record = record
     entry.database.changes.announce()

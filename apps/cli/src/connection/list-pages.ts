@@ -7,10 +7,7 @@ const PAGE_SIZE = 500
 
 type List = 'list' | 'inventory' | 'backups' | 'databases'
 
-/**
- * Fetches all pages of a list, or only one page if the operation has a `limit`.
- * If a node is too old to support pages, an unfiltered list is requested in one piece, and a filtered list fails.
- */
+/** Fetches all pages of a list, or only one page if the operation has a `limit`. */
 export const fetchPages = async <O extends List>(
   ask: AskNetwork,
   operation: OperationOf<O> & ListRequest,
@@ -23,6 +20,7 @@ export const fetchPages = async <O extends List>(
       pages.push(page)
     return pages
   } catch (error) {
+    // An older node supports neither pages nor filters. If no filter is needed, ask for the whole list at once.
     const knowsNoPages = isDbClusterError(error) && ['UPGRADE_REQUIRED', 'NOT_ADMITTED'].includes(error.code)
     if (!knowsNoPages || selects(operation)) throw error
     return [await ask<O>(operation)]

@@ -1,9 +1,6 @@
 import type { Command } from 'commander'
 
-/**
- * Sets the default value of `--url` for all commands. The default is not used if the user has selected a local node.
- * `--data-dir` selects a local node, and so does every option that conflicts with `--url`.
- */
+/** Makes `url` the default of `--url` for all commands, unless the user selects a local node with an option such as `--data-dir`. */
 export const useDefaultUrl = (program: Command, url: string | undefined): void => {
   if (url === undefined || url === '') return
   program.hook('preAction', (_program, command) => {
@@ -20,9 +17,8 @@ export const useDefaultUrl = (program: Command, url: string | undefined): void =
 export const hasSeveralUrls = (url: unknown): boolean => typeof url === 'string' && url.includes(',')
 
 /**
- * Forces the process to exit after its output is written, if `--url` lists several URLs. The client probes those URLs to find a reachable server.
- * An unanswered probe would keep the process alive for 10 s, because `fetch` keeps trying to connect even after an abort.
- * @returns a function to call when the command has ended
+ * Returns a function to call after the command. If `--url` lists several URLs, that function flushes the output and forces the process to exit.
+ * Otherwise the exit could take 10 s: the client probes the URLs, and `fetch` keeps trying to reach a silent server even after an abort.
  */
 export const exitWithoutProbes = (program: Command): (() => void) => {
   let mayProbe = false

@@ -39,8 +39,8 @@ export interface CopyOptions extends CopyTarget {
 const LEADER_LIMIT_MS = 5_000
 
 /**
- * Copies the local replica to a new file, without waking the database or keeping it awake. The replica must have all acknowledged writes.
- * So a copy is made in only three cases: the replica is the leader, the database is asleep, or the caller sets `isComplete`.
+ * Copies the local replica to a new file, without waking the database or keeping it awake.
+ * The copy must have all acknowledged writes, so it is made only at the leader, while the database sleeps, or if the caller sets `isComplete`.
  * @returns undefined if another node must make the copy, or if the database fell asleep or woke meanwhile
  * @throws DbClusterError `DISK_FULL`, or the error that made the copy fail
  */
@@ -109,7 +109,7 @@ const copyAwake = async (node: CopyComponents, name: string, options: CopyOption
 }
 
 /**
- * Waits until the local replica has applied all acknowledged writes. Even a leader must wait, because a new leader may still be replaying its log.
+ * If the local replica is the leader, waits until it has applied all acknowledged writes. A newly elected leader may still be replaying its log.
  * @returns the applied index, or undefined if the replica is not the leader or is falling asleep
  */
 export const appliedByLeader = async (
@@ -120,7 +120,7 @@ export const appliedByLeader = async (
   if (replica === undefined) return undefined
   const deadline = new Deadline(LEADER_LIMIT_MS)
   const view = await replica.viewNow(deadline).finally(() => deadline.end())
-  // Give up if the database is falling asleep (its gate is closed). The Raft log must not grow then, and `appliedIndex` would add an entry.
+  // `appliedIndex` adds an entry to the Raft log. That must not happen while the database is falling asleep, which a closed gate indicates.
   if (view?.raft.isLeader !== true || gates.isClosed(name)) return undefined
   return replica.appliedIndex().catch((error: unknown) => {
     if (['NOT_LEADER', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined

@@ -37,7 +37,7 @@ export const settingsResult = (record: DatabaseRecord): SettingsResult => ({
 
 /**
  * Changes the given settings atomically, and waits until the connected nodes have applied the change.
- * If given, `life` must equal the database's first generation. This prevents changing a newer database that has reused the name.
+ * The optional `life` is the generation at which the database was created. Pass it to avoid changing a newer database that has reused the name.
  * @throws DbClusterError `INVALID_VALUE`, `UPGRADE_REQUIRED`, and the errors of the coordinator's `changeSettings` request
  */
 export const changeSettings = async (

@@ -34,8 +34,8 @@ export async function* withVersions(records: AsyncIterable<HistoryRecord>): Asyn
 }
 
 /**
- * Repairs a backup image whose data version is 0. Release 0.3.0 wrote such images when it backed up a sleeping database.
- * A replayed commit fails unless it finds the data version that it expects. So this function writes the expected version into the image.
+ * Repairs a backup image whose data version is 0, as in release 0.3.0's backups of sleeping databases.
+ * Replaying the history on such an image would fail at a commit that checks the version. The repair writes the version that this commit expects.
  * @param records the history after the image
  * @returns warnings for the user
  */
@@ -64,10 +64,7 @@ interface Check {
   readonly record: HistoryRecord
 }
 
-/**
- * Infers a backup image's data version from later commits. If a commit expects a version that no earlier record wrote, the image had that version.
- * Prefers a commit that is known to have succeeded. The search ends at the first write known to be applied, since that write changed the version.
- */
+/** Finds a commit that reveals a backup image's data version. If a commit expects a version that no earlier record wrote, it is the image's. */
 const firstCheck = async (records: AsyncIterable<HistoryRecord>): Promise<Check | undefined> => {
   const later = new Set<number>()
   let found: Check | undefined
@@ -76,7 +73,9 @@ const firstCheck = async (records: AsyncIterable<HistoryRecord>): Promise<Check 
     if (change === undefined || record.outcome?.isRolledBack === true) continue
     const isSure = !change.isTransaction || record.outcome !== undefined
     const version = change.from()
+    // A commit that surely succeeded is better evidence than one whose outcome is unknown.
     if (version !== undefined && !later.has(version) && (isSure || found === undefined)) found = { version, record }
+    // A write that surely succeeded has overwritten the image's version, so later records cannot reveal it.
     if (isSure) break
     later.add(change.to)
   }

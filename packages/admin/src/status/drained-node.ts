@@ -1,4 +1,4 @@
-/** Decides which quarantined data a drained node deletes before it leaves the network. Later erasures cannot reach data that stays on the node. */
+/** Decides which quarantined data a drained node deletes. This is the last chance: once the node has left the network, erasures cannot reach it. */
 import type { Coordinator } from '@dbcluster/coordinator'
 import { toldCondition, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, NodeRecord, NodeStatus } from '@dbcluster/protocol'
@@ -9,8 +9,10 @@ import type { Remains, Remnant } from '@dbcluster/rqlite'
 const KEPT_MAX = 100
 
 /**
- * What happens to a quarantined directory. `goes`: it is deleted. `waits`: it stays until its database has all replicas on other nodes.
- * `kept`: it stays, because it may be the only copy of some rows (invariant I5).
+ * What happens to a quarantined directory:
+ * - `goes`: it is deleted
+ * - `waits`: it stays until its database has all replicas on other nodes
+ * - `kept`: it stays, because it may be the only copy of some rows (invariant I5)
  */
 type Verdict = 'goes' | 'waits' | 'kept'
 
@@ -27,7 +29,7 @@ export const judge = (
   others: ReadonlySet<string>,
 ): Verdict => {
   if (record === undefined || (generation === undefined && isReplaced !== true)) return 'kept'
-  // A `generation` means that the database was deleted or replaced. If it had several replicas, other nodes have quarantined copies, so this can go.
+  // `generation` is set if the whole database was deleted or replaced. Each replica was quarantined then, so keep ours only if it was the sole one.
   if (generation !== undefined) return wantedReplicas(record) > 1 ? 'goes' : 'kept'
   if (record.deleted || record.decree.clusterId !== clusterId) return 'goes'
   const isSafe = (peerId: string): boolean =>

@@ -49,7 +49,7 @@ export class Copier {
     if (rest === undefined && history?.follows(subject) === true) return undefined
     const settle = async () =>
       history !== undefined && rest !== undefined && rest !== 'ended' ? history.settle(subject, signal) : 'unreadable'
-    // First try to archive only the latest writes, if the history writer knows which backup they follow. This avoids listing the stored backups.
+    // Shortcut: if the history writer already knows a backup of this database, archive only the writes since. That saves listing the stored backups.
     const isKnown = history?.knows(subject) === true
     const known = isKnown ? await settle() : 'unreadable'
     if (known !== 'unreadable') return known
@@ -68,7 +68,7 @@ export class Copier {
   }
 
   /**
-   * Copies a database to the store. If the history is on and the database still exists, the copy is an image: the exact state at one Raft index.
+   * Copies a database to the backup store.
    * @returns undefined if this node's replica may lack writes, or if the database was purged meanwhile
    */
   async copy(
@@ -81,12 +81,12 @@ export class Copier {
     const nowMs = this.#components.nowMs()
     const file = join(this.#config.directory, `${database}.${randomBytes(4).toString('hex')}.sqlite`)
     try {
+      // The history of writes can be replayed only on an image: a copy of the exact state at one Raft index.
       const copied = await this.#components.copy({ ...wanted, ...(history && { asImage: true }) }, file, signal)
       if (copied === undefined) return undefined
       const { about, endedAtMs, position } = copied
       const isImage = history !== undefined && position !== undefined && copied.isImage === true
-      // Timestamp an image with the time at which copying finished, so that it contains no write newer than its timestamp.
-      // A point-in-time restore relies on this when it chooses the image to start from.
+      // A point-in-time restore assumes that an image has no write newer than `takenAtMs`. So an image gets the time at which copying finished.
       const takenAtMs = endedAtMs ?? (isImage ? this.#components.nowMs() : nowMs)
       if (isImage) await history.cover(database, position.index, signal)
       const needsPosition =
@@ -128,16 +128,14 @@ export class Copier {
     return { rest, currentAtMs: backup.takenAtMs, backup }
   }
 
-  /**
-   * Finds an intact backup of a deleted or replaced database. The backup must be at least as new as this node's quarantined replica.
-   * Before searching, this method adds the replica's remaining log entries to the history.
-   */
+  /** For a deleted or replaced database, finds an intact backup that is at least as new as this node's quarantined replica. */
   async #findEnded(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const catalog = this.#components.catalog()
     const nowMs = this.#components.nowMs()
     const { database, generation, position, rank, removedAtMs: takenAtMs = nowMs } = subject
     const last = { rest: 'ended', currentAtMs: takenAtMs }
     if (nowMs - takenAtMs > this.#config.keepEndedMs) return last
+    // First archive the writes that remain in the replica's Raft log.
     await this.#components.history()?.shipEnded(subject, signal)
     const { backups, purges } = await catalog.listing(database, signal)
     const own = { generation, position, rank, takenAtMs, isFinal: true, backup: undefined }

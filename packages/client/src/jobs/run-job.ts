@@ -41,7 +41,7 @@ const BACKUP_OPTIONS: OptionNames<BackupOptions> = { ...JOB_OPTIONS, requestId: 
 /** Sends the file of a job. Calls `onLastPart` before it sends the last part. */
 type SendFile = (transfer: string, onLastPart: () => void) => Promise<void>
 
-/** Error codes that mean lost contact with a job, rather than a failed job. With nodes before 0.4.0, only the code tells the two cases apart. */
+/** Error codes that mean lost contact with a job, not a failed job. Needed for nodes before 0.4.0, which do not flag job failures as such. */
 const LOST = ['NODE_UNREACHABLE', 'TIMEOUT', 'TRANSFER_NOT_FOUND', 'SHUTTING_DOWN']
 /** Error codes that mean that a node refused a request for the job's status. The job itself continues. */
 const REFUSED = ['UNAUTHENTICATED', 'RATE_LIMITED', 'CONCURRENCY_LIMITED', 'OVERLOADED']
@@ -104,8 +104,7 @@ export const runJob = async (
 
 /**
  * Starts a job. The job gets an id, so that a repeated request cannot start a second job.
- * Older servers reject job ids. The request is then sent again without the id, unless the caller chose the id.
- * `signal` is checked only before sending, because a job cannot be cancelled until the node responds. The node responds within a second.
+ * `signal` is checked only before sending: a job cannot be cancelled until the node has responded, which takes at most a second.
  */
 export const beginJob = async (
   ask: AskNodes,
@@ -122,6 +121,7 @@ export const beginJob = async (
     if (!isDbClusterError(error) || isJobFailure(error)) throw error
     const takesNoId = error.code === 'UPGRADE_REQUIRED' || error.message.includes('"job"')
     if (error.code !== 'OUTCOME_UNKNOWN') {
+      // Older servers reject job ids. Retry without the id, unless the caller chose it.
       if (takesNoId && given === undefined) return ask<JobKind>(operation)
       throw error
     }
@@ -133,7 +133,7 @@ export const beginJob = async (
 
 /**
  * Asks the nodes for the status of a job, after a request about that job has failed. Returns undefined if the status cannot be determined.
- * @param last the error of the failed request. It is rethrown if a node refused that request and no node knows the job
+ * @param last the error of the failed request
  * @throws DbClusterError when the job has failed
  */
 const lookUp = async (
@@ -143,16 +143,17 @@ const lookUp = async (
 ): Promise<OperationResults[JobKind] | undefined> => {
   const list = await ask<'jobs'>({ op: 'jobs', job }).catch(() => undefined)
   const known = decisiveJob(list?.jobs ?? [])
-  // Detect that `runJob` itself cancelled the job after a failed request. That request's error (`last`) is then thrown instead of `CANCELLED`.
+  // `runJob` cancels the job after a failed request. In that case `CANCELLED` would hide the real cause, so `last` is thrown instead.
   const isOwnEnd =
     known?.error?.code === 'CANCELLED' &&
     last instanceof Error &&
     (last as DbClusterError).code !== 'TRANSFER_NOT_FOUND'
-  // The failure may belong to another attempt with the same job id. Return "unknown" if our own attempt could be running on an unreachable node.
+  // Attempts of one job differ in `transfer`. The failure of another attempt says nothing about ours, which may be running on an unreachable node.
   if (known?.error !== undefined && list?.unreachable.length !== 0 && known.status.transfer !== transfer)
     return undefined
   if (known?.error !== undefined) throw isOwnEnd ? last : fromErrorBody(known.error)
   const isRefusal = isDbClusterError(last) && last.status < 499 && !LOST.includes(last.code)
+  // The request was refused and no node knows the job, so the refusal is the final answer.
   if (known === undefined && list?.unreachable.length === 0 && isRefusal) throw last
   return known?.status
 }

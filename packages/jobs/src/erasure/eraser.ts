@@ -35,13 +35,13 @@ const QUIET_ATTEMPTS = 8
 const DRAINED_MS = 2_000
 
 /**
- * Deletes this node's files of erased databases. Also empties the quarantine after the node is drained.
- * An erasure resumes after a crash or downtime, because the database's record lists this node as `pending` until the files are gone.
+ * Deletes this node's files of erased databases. On a drained node, it also deletes the quarantined replicas that are no longer needed.
+ * A database's record lists this node as `pending` until the files are gone, so the work resumes after a crash or downtime.
  */
 export class Eraser {
   readonly #components: EraserComponents
   readonly #stopping = new AbortController()
-  /** The databases that this node has yet to erase, with the time of the next attempt. There is at most one entry for each database record. */
+  /** The databases that this node has yet to erase, by name, with the time of the next attempt. The number of database records bounds its size. */
   readonly #due = new Map<string, { readonly attempts: number; readonly atMs: number }>()
   #wakeUp = new AbortController()
   #unsubscribe = (): void => undefined
@@ -80,7 +80,7 @@ export class Eraser {
   /** Runs the pending erasures one at a time, because they all read the same history files in the backup store. */
   async #run(): Promise<void> {
     const { signal } = this.#stopping
-    // Delete quarantined replicas of all databases that were ever erased. Such replicas can reappear if the disk is restored from an older copy.
+    // Repeat all past erasures in the quarantine folder, in case a restore of the disk has brought erased replicas back.
     await this.#eraseQuarantine(() => true).catch((error: unknown) => this.#warn(undefined, error))
     while (!signal.aborted) {
       this.#wakeUp = new AbortController()
@@ -182,11 +182,11 @@ export const isErased = (
   const { generation: erased, pending } = record.erasure
   if (record.decree.clusterId === clusterId && record.decree.generation > erased) return false
   if (successor?.decree.clusterId === clusterId && (successor?.decree.replaces ?? 0) > erased) return false
-  // Handle a `NAME.next` directory, left by a failed attempt to replace the database. Delete it if this node has not finished the erasure yet.
-  // It may contain erased rows even though its generation is newer, so the comparison of generations below does not apply.
+  // The names differ for `NAME.next`, which a failed attempt to replace the database left behind.
+  // Despite its newer generation, it may hold rows that must be erased. So delete it if this node has yet to finish the erasure.
   if (name !== record.name) return pending.includes(peerId)
   if (generation !== undefined) return generation <= erased
-  // The directory's generation is unknown, for example because the replica was moved or replaced. Assume that the directory has erased data.
-  // Keep it only if this node has finished the erasure and the name now belongs to a newer database.
+  // The directory's generation is unknown, as after a move or a replacement, so it may hold rows that must be erased.
+  // Delete it if this node has yet to finish the erasure, or if no newer database has reused the name.
   return pending.includes(peerId) || record.decree.generation === erased
 }

@@ -10,8 +10,8 @@ export interface FilePart {
 }
 
 /**
- * Replaces a result that contains a `FilePart` with the bytes of that part. Other results are returned unchanged.
- * Call this in the process that responds to the client, so that the node's main process does not have to load the bytes.
+ * Turns a result `{ part }`, which points into a file, into `{ bytes }` by reading that file. Other results are returned unchanged.
+ * Call this in the process that responds to the client, so that the bytes need not pass through the node's main process.
  * @throws DbClusterError `TRANSFER_NOT_FOUND` when the transfer has ended meanwhile
  */
 export const withBytes = async (result: unknown): Promise<unknown> => {

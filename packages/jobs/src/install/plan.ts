@@ -62,7 +62,7 @@ export interface Situation {
 
 /** How a file becomes a database. */
 export interface InstallPlan {
-  /** Which existing target database the install may overwrite: either `empty` (only one without tables), or the highest generation to overwrite. */
+  /** Which existing database the install may overwrite. `'empty'`: only one without tables. A number: any whose generation is at most that. */
   readonly replaces: 'empty' | number
   /** Whether the new database enforces foreign keys. If undefined, the node's configuration decides. */
   readonly foreignKeys: boolean | undefined
@@ -76,8 +76,8 @@ type Rule = (situation: Situation) => boolean
 const isCopy = ({ kind }: InstallRequest): boolean => kind === 'branch' || kind === 'create'
 const isItself: Rule = ({ request }) => request.source === request.target
 /**
- * Whether the request is a restore that applies the settings stored in the backup. False if the target has ever had settings of its own.
- * Also false if the request uses `replace` to overwrite the target with a backup of a different database.
+ * Whether the request is a restore that also restores the backup's settings. A new target always gets them.
+ * An existing target does not if it has ever had settings of its own, or if `replace` overwrites it with another database's backup.
  */
 const ifRestored: Rule = (situation) => {
   const { request, target } = situation
@@ -137,7 +137,7 @@ const planCreation = (situation: Situation): InstallPlan['replaces'] => {
     throw notFound(request.target, 'a promotion replaces a database; a branch makes a new one')
   checkMayCreate({ principal: caller }, request.target)
   checkQuota(caller.app, quota)
-  // The target does not exist yet, but a query may create it during the job. 'empty' lets the job overwrite such an empty target, and 0 does not.
+  // The target does not exist yet, but a query may create it during the job. 'empty' permits overwriting it if it has no tables; 0 never does.
   return mayFill(situation) ? 'empty' : 0
 }
 
@@ -146,7 +146,8 @@ const planReplacement = ({ request, caller, seenGeneration }: Situation, target:
   authorize(caller, OPERATIONS.delete.scope, request.target)
   checkUnprotected(target)
   checkWritable(target)
-  // Fail if the target's generation changed during the job, unless a query created the missing target. Apps may keep querying during a restore.
+  // A new generation means that someone created or replaced the target during the job, which is a conflict.
+  // The exception is a missing target that a query has created, so that apps can keep querying during a restore.
   const isCreatedByRequest = seenGeneration === 0 && seed === undefined
   if (generation !== seenGeneration && !isCreatedByRequest) throw changedMeanwhile(request)
   return generation
@@ -181,8 +182,8 @@ const firstSettings = (situation: Situation): SettingValues => {
   if (request.kind === 'branch' && request.source !== undefined) settings[BRANCH_OF] = request.source
   if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
     settings[RESTORED_FROM] = request.source
-  // Copy the target's expiry time, or the source's if the target has none. Copy neither if `replace` overwrites an existing target.
-  // Unlike the target's other settings, its expiry must be copied here. An expiry is tied to one Raft cluster, and the install creates a new one.
+  // The install creates a new Raft cluster, and an expiry time does not carry over to it as other settings do. So copy the expiry explicitly.
+  // The exception is `replace` on an existing target, which inherits no expiry.
   const inherited = request.replace && target !== undefined ? undefined : (kept.expires_at ?? expires_at)
   const expiry = request.expiresAtMs ?? (Number(inherited) > nowMs ? inherited : undefined)
   return expiry === undefined ? settings : { ...settings, expires_at: expiry }

@@ -1,7 +1,7 @@
 import { PeerMap } from './peer-map.js'
 import { ReplayWindow } from './replay-window.js'
 
-/** How many runs (process lifetimes) are tracked for each peer. Beyond this limit, the oldest run counts as ended, and its messages are rejected. */
+/** How many runs are tracked per peer; each restart begins a new run. At the limit, the oldest run counts as ended and its messages are rejected. */
 const RUNS_MAX = 4
 
 interface Author {
@@ -13,9 +13,8 @@ interface Author {
 }
 
 /**
- * Detects replayed gossip messages, without a clock or any state on disk. Each message names its author (a peer) and a run (one process lifetime).
- * If the author is connected, a message must come from the run that the author named in its handshake.
- * If the author is disconnected, a message may come from any run that is not known to have ended.
+ * Detects replayed gossip messages, without a clock or any state on disk.
+ * Each message names its author (a peer), the author's run (one process lifetime), and a counter. A counter is accepted only once per run.
  */
 export class Authors {
   readonly #authors = new PeerMap<Author>(
@@ -28,7 +27,7 @@ export class Authors {
     return this.#authors.size
   }
 
-  /** Records the current process run of an author that has connected. From now on, messages from the author's other runs are rejected. */
+  /** Records that a peer has connected. `run` identifies its current process; messages from its earlier processes are rejected from now on. */
   connected(peerId: string, run: Uint8Array): void {
     const author = this.#authors.of(peerId)
     const name = nameOf(run)
@@ -48,6 +47,7 @@ export class Authors {
   take(peerId: string, run: Uint8Array, counter: bigint): boolean {
     const author = this.#authors.of(peerId)
     const name = nameOf(run)
+    // A connected author must use the run that it named in its handshake. A disconnected one may use any run that is not known to have ended.
     if (author.ended.has(name) || (author.present !== undefined && author.present !== name)) return false
     let window = author.windows.get(name)
     if (window === undefined) {

@@ -9,7 +9,7 @@ import { CLEAR_NOTES, countNoter, NOTES, TEMPORARY } from './counts.js'
  * So extra SQL saves each write's outcome in a temporary table. The outcomes then go into the proof, a checksum that replicas compare.
  */
 
-/** The PRAGMA that marks a write as successful, by storing a number in an unused setting. Unlike an INSERT, it leaves `changes()` intact. */
+/** Stores a number that marks a write as successful. An unused SQLite setting serves as the variable, because an INSERT would alter `changes()`. */
 const MARK = 'PRAGMA temp.journal_size_limit='
 const READ_MARK = "(SELECT journal_size_limit FROM temp.pragma_journal_size_limit('temp'))"
 
@@ -20,7 +20,7 @@ const NO_CHANGES = `DELETE FROM ${NOTES} WHERE 0`
 export class WriteFailures {
   /** The first statement of the request. */
   readonly start: RqliteStatement = { sql: [...CLEAR_NOTES.map(({ sql }) => sql), NO_CHANGES].join(';') }
-  /** The base of the success marks: write i stores `#firstMark + i` if it succeeds. The base is random, so that older requests' marks do not match. */
+  /** Write number i records its success by storing `#firstMark + i`. Random, so that a number left by an earlier request cannot pass for success. */
   readonly #firstMark = randomInt(1, 2 ** 40)
   readonly #note: ReturnType<typeof countNoter>
   readonly #count: number
@@ -40,15 +40,16 @@ export class WriteFailures {
     return `(SELECT coalesce(sum(${each}),0)FROM ${NOTES} WHERE at<${this.#count})-${this.#expected}`
   }
 
-  /**
-   * Appends a PRAGMA to the SQL of a write. The PRAGMA runs only if the write succeeds, and records that success.
-   * If `returnsRows` is set, also prepends a dummy write. The dummy keeps rqlite from treating the SQL as a query and running only the PRAGMA.
-   */
+  /** Appends a PRAGMA to the SQL of a write. The PRAGMA runs only if the write succeeds, and records that success. */
   marked(at: number, sql: string, returnsRows: boolean): string {
+    // rqlite would treat SQL that returns rows as a query, and run only its last statement: the PRAGMA. A dummy write in front prevents that.
     return `${returnsRows ? `${TEMPORARY.sql};` : ''}${sql};${MARK}${this.#firstMark + at}`
   }
 
-  /** Returns SQL that resets `changes()`. Send it before a write that rqlite runs as a query. Such a write's only sign of success is its row count. */
+  /**
+   * Returns the SQL to send before a write that rqlite runs as a query. Such a write counts as successful if `changes()` is nonzero afterwards.
+   * So this SQL clears the count left by the previous statement.
+   */
   beforeQuery(at: number): readonly string[] {
     return at > this.#note.lastUse ? [NO_CHANGES] : []
   }

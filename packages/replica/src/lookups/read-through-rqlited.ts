@@ -10,8 +10,8 @@ import { describe, needsColumns, onSchemaCopy, SCHEMA_TEXTS } from '../reads/des
 import type { Reads, RowsOutcome } from '../reads/read.js'
 
 /**
- * Sends reads to rqlited when the node cannot answer them from the file, because the reader lacks a feature or the file is damaged.
- * This is only a fallback, because nothing can cancel a read inside rqlited or limit its memory.
+ * Sends reads to rqlited. Use it only if the SQLite file cannot be read directly, because it is damaged or the node's reader lacks a feature.
+ * A read inside rqlited cannot be cancelled, and has no memory limit.
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
 export const readThroughRqlited = (
@@ -59,7 +59,7 @@ const readExact = async (execution: Execution, checked: readonly CheckedStatemen
   })
 }
 
-/** Rewrites a read for rqlited. SQL that rqlited does not support gets a retryable error, because a retry may be able to read the file directly. */
+/** Rewrites a read for rqlited. If rqlited does not support the SQL, throws a retryable error: by the retry, the file may be readable again. */
 const forRqlited = ({ dialect }: Execution, statement: CheckedStatement): CheckedStatement => {
   try {
     return dialect.rewrite(statement)

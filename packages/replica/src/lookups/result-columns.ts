@@ -25,8 +25,8 @@ const KEPT_MAX_CHARS = 512 * 1024
 const COLUMN_CHARS = 128
 
 /**
- * Returns a function that runs statements against the leader's schema. It uses the replica's file if possible, or else a schema-only copy.
- * @param isChanged true if the statements include DDL, which must run on the copy
+ * Returns a function that runs statements on the leader's SQLite file or, failing that, on a copy that has the schema but no rows.
+ * @param isChanged true if the statements change the schema. They then always run on the copy
  */
 export const schemaAtLeader =
   (execution: Execution, isChanged: boolean): SchemaSource =>
@@ -52,10 +52,10 @@ export const keptWithSchema = async <T>(execution: Execution, key: string, load:
 }
 
 /**
- * Predicts the result columns of each statement in a request, taking the request's earlier DDL into account.
- * @param statements the statements in two forms: as the caller gave them, and as they are sent to rqlited
+ * Predicts the result columns of a request's statements. Earlier DDL in the request can change those columns, so it is run on a copy of the schema.
+ * @param statements `given` by the caller, and as `sent` to rqlited
  * @param from the index of the first statement that needs a prediction
- * @returns the predictions by statement index. DDL that was run to make the predictions also has an entry
+ * @returns the predictions by statement index, including an entry for each DDL statement that was run
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
 export const resultColumns = async (

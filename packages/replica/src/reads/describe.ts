@@ -33,8 +33,9 @@ export const SCHEMA_TEXTS: ReadStatement = {
 export const SCHEMA_LIMITS = { resultRowsMax: 100_000, resultBytesMax: 32 * 1024 * 1024 }
 
 /**
- * Whether the node must look up a statement's result columns before running it. rqlite alters some result values, and the rewrite
- * that prevents this needs the columns. False for PRAGMA and EXPLAIN, because rqlite never alters their integers and untyped text.
+ * Whether the node must look up a statement's result columns before running it.
+ * rqlite alters some values in results. The node rewrites the statement to protect those values, and needs the columns to do so.
+ * PRAGMA and EXPLAIN need no protection: they return only integers and untyped text, which rqlite leaves alone.
  */
 export const needsColumns = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (plan.kind === 'read' && !plan.explain && assert !== true)
@@ -54,7 +55,7 @@ export const onSchemaCopy =
     const schema = texts.map(([sql]) => String(sql))
     const together = await run(statements, schema)
     if (together !== undefined) return together
-    // This reader runs only one statement per call. Each call builds a new database from `schema`, so append each executed DDL statement to `schema`.
+    // The reader cannot run them together, so send them one by one. Each call starts afresh from `schema`, so executed DDL is added to `schema`.
     const outcomes: RowsOutcome[] = []
     for (const statement of statements) {
       const [outcome] = (await run([statement], schema)) ?? []
@@ -75,7 +76,7 @@ export const asDefinition = ({ sql, verb }: StatementPlan): ReadStatement => {
   return { sql: `${sql.slice(0, next.end)} SELECT * FROM (${sql.slice(next.end)}\n) LIMIT 0`, params: [] }
 }
 
-/** Returns a query with the same result columns as the statement. A write becomes a SELECT of its RETURNING expressions from its table. */
+/** Returns a query with the same result columns as the statement. For example, `DELETE FROM t RETURNING id` becomes `SELECT id FROM t`. */
 export const describedSql = (plan: StatementPlan): string => (plan.returning ? returningAsQuery(plan) : plan.sql)
 
 /** Finds columns that may get large values: generated columns, and those whose default is long or calls a function such as zeroblob(). */

@@ -51,7 +51,7 @@ const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
 /** The error codes that mean that rqlited cannot run a statement. In a batch, only that statement fails, and the others still run. */
 const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
 
-/** Matches DDL that may fail because of existing rows. The schema alone therefore cannot predict the columns of a `SELECT *` after such DDL. */
+/** Matches DDL whose success depends on the existing rows. Without running it, the node cannot know which columns a later `SELECT *` returns. */
 const MAY_FAIL_ON_ROWS = /^(?:ALTER|DROP) TABLE$/
 
 interface WriteOptions {
@@ -80,7 +80,7 @@ export interface RewriteState {
 
 export const FIRST_STATE: RewriteState = { schema: undefined, past: NO_PAST, hasWrites: false, hides: false, drawn: 0 }
 
-/** The maximum number of attempts per request. Each retry corrects a wrong guess, such as too few random values. A few attempts usually suffice. */
+/** The maximum number of attempts per request; a few usually suffice. A retry follows if the rewrite guessed wrong, say too few random values. */
 export const ATTEMPTS_MAX = 100
 
 /** Whether the rewritten statement relies on a guess, such as a row count. A wrong guess causes an error in this statement or in a later one. */
@@ -136,7 +136,7 @@ export class Rewriter {
 
   /**
    * Returns the rewritten form of each statement of the request.
-   * An open transaction's reads are rewritten for its private view. Pass `'withoutView'` to rewrite them for rqlited instead.
+   * @param way `'withoutView'` if an open transaction's reads will run in rqlited. By default they run on the transaction's private view
    * @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex`
    */
   async rewrite(way?: 'withoutView'): Promise<readonly CheckedStatement[]> {
@@ -274,7 +274,7 @@ export class Rewriter {
 /** Whether a statement calls uuid(). rqlited lacks that function, so the node must supply the values even for a read. */
 const callsUuid = ({ sql }: StatementPlan): boolean => MAY_BE_RANDOM.test(sql) && calledFunctions(sql).includes('uuid')
 
-/** Whether rewriting this statement may require a guess. For example, `INSERT … SELECT` may need random defaults for an unknown number of rows. */
+/** Whether the rewrite may have to guess something, such as how many rows of an `INSERT … SELECT` need a random default. */
 const mayDraw = ({ kind, isInsert, computed, sql }: StatementPlan): boolean =>
   kind === 'ddl' || (isInsert && computed.length > 0) || MAY_BE_RANDOM.test(sql)
 

@@ -16,11 +16,9 @@ export const commitFailure = (execution: Execution, error: DbClusterError): DbCl
   return (sizeLimit && explainFull(error, database.name, sizeLimit)) ?? differs(execution, error)
 }
 
-/**
- * Builds a retryable error for a write that had one result on the private view and another in rqlited. Different SQLite versions can cause this.
- * A retry that relied on a view would fail again. So for the next `DISTRUST_MS`, new transactions get the results of their writes from rqlited.
- */
+/** Builds a retryable error for a write that had one result on the private view and another in rqlited, as when their SQLite versions differ. */
 export const differs = ({ database }: Execution, cause: DbClusterError): DbClusterError => {
+  // A retry on a view would fail the same way. So for a while, new transactions get the results of their writes from rqlited.
   database.distrustsViewsUntilMs = monotonicMs() + DISTRUST_MS
   const why = cause.message.includes(DIFFERS_MARKER) ? 'it changes another number of rows' : cause.message
   return new DbClusterError('SQLITE_BUSY_SNAPSHOT', `a statement does not do the same as before: ${why}`, {

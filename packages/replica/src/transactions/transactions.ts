@@ -30,8 +30,8 @@ const IDLE_MS = 10_000
 /** The idle timeout of a transaction that is blocking other writers. */
 const IDLE_WANTED_MS = 2_000
 /**
- * How long a transaction may keep another app's database from waking (invariant I10). After this time, the transaction is rolled back.
- * A node at its `max_awake` limit must put one database to sleep to wake another, but a database with an open transaction cannot sleep.
+ * An open transaction keeps its database awake. On a node at its `max_awake` limit, that can keep another app's database from waking.
+ * A transaction that does so for this long is rolled back (invariant I10).
  */
 const PLACE_WANTED_MS = 3_000
 /** The longest time that a transaction may stay open. */
@@ -55,8 +55,8 @@ interface Held {
 }
 
 /**
- * Manages the open transactions of the databases that this node leads. A request identifies its transaction by a random id, called a name.
- * A name works only once, so a duplicate request does not run again. Each response contains a new name for the next request.
+ * Manages the open transactions of the databases that this node leads. A request identifies its transaction by a random id ("name" in the code).
+ * Each id works only once, so that a duplicate request does not run again. The response has the id for the next request.
  */
 export class Transactions {
   readonly #components: Omit<OpenTransactionComponents, 'hold'>
@@ -77,7 +77,7 @@ export class Transactions {
   async answer(execution: Execution, operation: InteractOperation, principal: Principal): Promise<InteractResult> {
     const { transaction, foreignKeys = true } = operation
     const state = transaction === undefined ? undefined : this.#stateOf(transaction, execution.clusterId)
-    // Verify that this replica is the leader: `leaseForWrite` throws otherwise. The router may have chosen a follower that has only just started.
+    // The router can mistake a follower that has only just started for the leader. `leaseForWrite` throws in that case.
     if (state === undefined) await execution.database.leaseForWrite('weak', execution.deadline)
     if (transaction === undefined)
       return this.#run(this.#begin(execution, holderOf(principal), foreignKeys), execution, operation, principal)
@@ -131,7 +131,7 @@ export class Transactions {
       const isUnknown = error.code === 'OUTCOME_UNKNOWN'
       if (isCommit && isUnknown) state.settle('inDoubt')
       else state.settle(isCommit && error.details?.applied === true ? 'committed' : 'rolledBack')
-      // If the deadline has expired, throw a timeout error. `OUTCOME_UNKNOWN` would mislead, because this request cannot have committed anything.
+      // Only a commit can have an unknown outcome. For any other request, report a timeout instead if the deadline has expired.
       if (!isCommit && isUnknown) execution.deadline.check()
       // Do not let the caller retry, because the transaction has ended. A retry would fail with a different error and hide the real cause.
       throw transaction !== undefined && mayRetry(error, !isCommit) ? endedBy(error) : error
@@ -171,13 +171,11 @@ export class Transactions {
     return held
   }
 
-  /**
-   * Resumes the idle transaction that a request refers to. Each response gives the transaction a new id, and normally only the newest id works.
-   * When the server splits a commit into two requests (`commitInSteps`), the client never sees the id from the first response.
-   * So between those two requests, a commit or rollback without statements may still use the previous id.
-   */
+  /** Resumes the idle transaction that a request refers to. Each response gives the transaction a new id, which the next request must use. */
   #take({ database }: Execution, state: TransactionState, operation: InteractOperation): Held | undefined {
     const { transaction = '' } = operation
+    // Exception: `commitInSteps` splits a commit into two requests, and the client never sees the id issued between them.
+    // So at that point, a commit or rollback without statements may use the previous id.
     const held =
       onlyEnds(operation) && state.awaitsCommit(transaction)
         ? [...this.#idle.values()].find((one) => one.state === state)

@@ -19,7 +19,7 @@ const STORED_COLUMNS = `SELECT rootpage, tbl_name, coalesce(
     (SELECT json_group_array(json_array(name, type)) FROM pragma_table_xinfo(s.name) WHERE hidden <> 2))
   FROM sqlite_schema AS s WHERE rootpage > 1 AND tbl_name NOT GLOB 'sqlite_*'`
 
-/** Constants for reading the type affinity in a comparison's operand `p5`. If `(p5 & mask) >= numeric`, SQLite converts text to numbers. */
+/** Decodes `p5`, the flags of a comparison in `EXPLAIN` output. If `(p5 & mask) >= numeric`, SQLite converts text to numbers before comparing. */
 const AFFINITY = { mask: 0x47, numeric: 0x43 } as const
 /** Declared types that give a column no numeric affinity (https://sqlite.org/datatype3.html#determination_of_column_affinity). */
 const NOT_NUMERIC = /^(?!.*INT)(?:$|.*(?:CHAR|CLOB|TEXT|BLOB))/i
@@ -43,7 +43,7 @@ interface Compared {
 type StoredColumn = readonly [name: string | null, type: string | null]
 
 /**
- * Finds repeated table scans that an index would avoid, including those in triggers and foreign keys.
+ * Looks for a missing index that explains a statement's timeout. The sign is a table scanned repeatedly, even by a trigger or a foreign key check.
  * @param steps the statements of the request, up to and including the statement that timed out
  */
 export const missingIndex = async (

@@ -9,8 +9,8 @@ import { fileInUse } from '../reads/read.js'
 import { missingIndex } from './missing-index.js'
 
 /**
- * The fraction of a request's remaining time that SQL may spend on a private view. rqlited then runs the same SQL, and needs less time for it.
- * If the SQL times out on the view, the node instead uses the leftover time to look for a missing index to suggest in the error.
+ * The fraction of a request's remaining time that SQL may spend on a private view.
+ * The rest is for rqlited, which runs the same SQL faster. After a timeout on the view, it is used to look for a missing index instead.
  */
 const TIME_SHARE = 0.8
 
@@ -48,8 +48,9 @@ export const runOnView = async (
 }
 
 /**
- * Whether a statement that failed on the private view might still succeed in rqlited. There are two such failures:
- * a syntax error when rqlited has a newer SQLite than the view, and a CREATE TABLE that was refused because of a pending import.
+ * Whether a statement that failed on the private view might still succeed in rqlited:
+ * - A pending import blocked a CREATE TABLE. Only rqlited can confirm that.
+ * - The view reported a syntax error, but rqlited has a newer SQLite.
  */
 const isForRqlited = ({ dialect }: Execution, message: string): boolean =>
   mentionsSeal(message) ||

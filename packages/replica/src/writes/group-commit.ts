@@ -16,7 +16,7 @@ const QUEUE_MAX_STATEMENTS = 4_096
 
 /** The maximum time that a commit waits for more writes. The wait lets the callers of the previous commit add their next writes. */
 const RETURN_LIMIT_MS = 10
-/** The cap on `#uselessWaits`, which is a backoff exponent. After a useless wait for more writes, at most 2^6 commits are sent without waiting. */
+/** Caps a backoff: each consecutive useless wait for more writes doubles the number of commits that skip the wait, up to 2^6. */
 const USELESS_WAITS_MAX = 6
 
 /** Sends statements as one entry of the Raft log. */
@@ -38,8 +38,8 @@ interface Queued {
 }
 
 /**
- * Collects the writes to one database while a commit is in progress, and then commits them as a group. This saves disk writes, because
- * a commit is one Raft log entry regardless of its number of statements. Each statement still gets its own result or error.
+ * Collects the writes to one database while a commit is in progress, and then commits them together as one Raft log entry, which saves disk I/O.
+ * Each statement still gets its own result or error.
  */
 export class GroupCommit {
   readonly #commit: Commit
@@ -157,8 +157,8 @@ export class GroupCommit {
   }
 
   /**
-   * Delays the next commit briefly, so that callers who just got a response can add their next writes. Without the delay, busy callers would
-   * form two groups that take turns committing. If few writes arrive during the delay, the next few commits are not delayed.
+   * Delays the next commit briefly, so that callers who just got a response can add their next writes.
+   * Otherwise they would always just miss that commit, and busy callers would split into two groups that take turns.
    * @param answered the number of writes in the previous commit
    * @param tookMs the duration of the previous commit. This caps the delay, because waiting longer would cost more than an extra commit
    */
@@ -176,6 +176,7 @@ export class GroupCommit {
     clearTimeout(timer)
     this.#awaited = undefined
     const returned = this.#queue.length - before
+    // The wait was useless if fewer than half of the callers came back. Then skip it for the next few commits.
     this.#uselessWaits = 2 * returned < answered ? Math.min(this.#uselessWaits + 1, USELESS_WAITS_MAX) : 0
     if (this.#uselessWaits > 0) this.#waitsToSkip = 2 ** this.#uselessWaits
   }

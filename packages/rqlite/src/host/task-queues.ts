@@ -7,8 +7,8 @@ export class TaskQueues {
   readonly #tasks = new Map<AbortController, string>()
 
   /**
-   * Aborts the signals of this replica's earlier tasks, waits for those tasks to end, and then runs `work`.
-   * @param work the task to run. Its signal aborts when a newer task asks this task to stop
+   * Asks the earlier tasks of the replica `name` to stop, waits for them to end, and then runs `work`.
+   * @param work receives a signal, which aborts if `take` is called again for the same replica
    */
   take<T>(name: string, work: (superseded: AbortSignal) => Promise<T>): Promise<T> {
     for (const [task, replica] of [...this.#tasks]) if (replica === name) task.abort()

@@ -3,9 +3,9 @@ import { columnsOf } from '../syntax/table-definition.js'
 import type { Tree } from '../syntax/tree.js'
 
 /**
- * A place where expressions occur within a statement. The special kinds are:
+ * A part of a statement that contains expressions. Some values of `kind` need explaining:
  * - `column`: a CHECK or a generated column
- * - `index`: an index key. It is rewritten as little as possible, because SQLite uses the index only for queries with the same expression
+ * - `index`: an index key. Rewrites change it as little as possible, because SQLite uses the index only if a query's expression matches the key
  * - `unique`: a unique index
  * - `target`: the conflict target of an upsert, which must match a unique index
  */

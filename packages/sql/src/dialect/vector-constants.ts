@@ -15,8 +15,7 @@ const LINEAR = /^(?:abs|coalesce|concat|ifnull|iif|json|json_array|length|lower|
 const KINDS = /^(?:case|cast|literal|operation|parameter|parentheses|type)$/
 
 /**
- * Replaces a `vector32()` call with its value if the argument is constant. Calls in CREATE and ALTER statements are left unchanged.
- * The reason is that nodes must sometimes recreate schema objects, and release 0.4 (level 4) cannot recreate one whose call was replaced.
+ * Replaces a `vector32()` call with its value if the argument is constant.
  * @returns false if this replacement does not apply to the call
  * @throws DbClusterError `SQL_ERROR` if the value is not a valid vector; `SQL_TOO_LARGE`
  */
@@ -24,6 +23,7 @@ export const foldVector = (statement: Statement, call: Expression): boolean => {
   const { tree } = statement
   const [operand, second] = call.operands
   if (!/^vector(?:32)?$/.test(call.name) || operand === undefined || second !== undefined) return false
+  // Leave DDL alone. Nodes must sometimes recreate a schema object, and release 0.4 (level 4) cannot if a call in it was replaced.
   if (/^(?:create|alter)/.test(tree.root.kind)) return false
   let [isConstant, zeros, arrays] = [true, 0, 0]
   walk(operand.node, (node) => {
@@ -33,8 +33,8 @@ export const foldVector = (statement: Statement, call: Expression): boolean => {
     return isConstant ? undefined : 'skip'
   })
   if (!isConstant) return false
-  // Count the cost of evaluating the argument toward the statement's work limit, because a short `zeroblob(N)` can produce many bytes.
-  // In the worst case, each token copies all those bytes, and each `json_array()` doubles their number.
+  // Short SQL such as `zeroblob(1000000)` can be costly to evaluate, so first charge the worst case to the statement's work limit.
+  // In that case, each token of the argument copies all the blobs' bytes (`zeros`), and each `json_array()` doubles them.
   if (zeros > 0) spend(statement, zeros * (operand.end - operand.from) * 2 ** arrays)
   const expression = expressionWithArguments(statement, call, operand)
   if (expression === undefined) return true

@@ -46,7 +46,7 @@ export const addDeleteCommand = (db: Command, init: ProcessInit): void => {
 
 /**
  * Deletes or erases one database, and returns the message to print. Sets the exit code to 1 if a node has not finished the erasure.
- * After a plain deletion, the message suggests the command `db restore`, with `given` as the database name.
+ * @param given the database name as the user typed it, for the message's hint about `db restore`
  */
 const deleteOne = async (
   client: Client,

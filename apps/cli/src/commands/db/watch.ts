@@ -60,14 +60,14 @@ const positionOf = (text: string): string | number | bigint => {
   return /^-?\d+\.\d+$/.test(text) ? Number(text) : text
 }
 
-/** Returns a function that prints one result and waits for the write to finish. Waiting makes the watch skip outdated results if stdout is slow. */
+/** Returns a function that prints one result and resolves once it is written. So with a slow stdout, outdated results are skipped, not queued. */
 const printerOf = ({ json, mode, cursor }: WatchOptions): ((result: WatchResult<unknown>) => Promise<void>) => {
   const { stdout } = process
   const results = new Results(stdout, { mode: mode ?? (stdout.isTTY ? 'box' : 'list') })
   return ({ id, rows, columns, values }) => {
     if (json === true) stdout.write(writeJson({ id, rows }, { bigIntegers: 'digits', infinities: 'tagged' }))
     else results.printRows({ columns, rows: values })
-    // In JSON output, the newline ends the line. In text output, it separates results, even empty ones. Text with --cursor is one unbroken list.
+    // End each result with a newline, even an empty result. The exception is text output with --cursor, where all results form one list.
     return new Promise((resolve) => stdout.write(json === true || cursor === undefined ? '\n' : '', () => resolve()))
   }
 }

@@ -7,7 +7,7 @@ import { formatBytes } from '../../terminal/units.js'
 /** The migrations of a folder. */
 export interface MigrationFolder {
   readonly migrations: Migrations
-  /** SQL files that are not applied: rollback scripts, files that the migration tool omits, and files whose paths do not match `MIGRATION`. */
+  /** SQL files that are not applied: rollback scripts, files that a tool such as Drizzle would not run, and paths that do not match `MIGRATION`. */
   readonly skipped: readonly string[]
 }
 
@@ -24,8 +24,7 @@ const DEPTH_MAX = 5
 const LAYOUT_HINT = 'name the folder that has files such as 0001_create_users.sql, or folders with a migration.sql'
 
 /**
- * Reads and checks the migrations of a folder.
- * @param directory the working directory, against which the folder's path (`given`) is resolved
+ * Reads and checks the migrations in the folder `given`. A relative path is resolved against `directory`.
  * @throws DbClusterError `INVALID_REQUEST` if the folder cannot be read or has no migrations; `FILE_INVALID`
  */
 export const readMigrationFolder = async (directory: string, given: string): Promise<MigrationFolder> => {

@@ -12,8 +12,8 @@ const MAX_MOVES = 100
 type Components = Pick<Hosting, 'replicas' | 'health'>
 
 /**
- * Tracks the replicas that are moving away from this node. To start a move, this node writes the destination into the database's record.
- * The leader's node then replaces the replica through Raft. The record keeps the destination afterwards, so that balancing does not undo the move.
+ * Tracks the replicas that are moving away from this node. This node only writes the destination into the database's record.
+ * The leader's node sees that entry and carries out the move. The entry stays afterwards, so that load balancing does not move the replica back.
  */
 export class Moves extends Part {
   readonly #view: Components & { readonly context: CoreContext }

@@ -26,10 +26,10 @@ interface Target extends Candidate {
 }
 
 /**
- * Chooses the next replica to move away from this node. Prefers moves that spread a database over more zones or hosts.
- * Replicas never move back and forth forever: each move either improves the spread, or keeps the spread and evens out the load.
+ * Chooses the next replica to move away from this node, preferably so that its database spans more zones or hosts.
+ * Any other move must even out the load without reducing that span. So replicas cannot move back and forth forever.
  * @param skipped the databases that must not be moved
- * @param isSpread true if no database can be spread more widely. The search then stops at the first move that balances the load
+ * @param isSpread true if no database can span more zones or hosts. The search then stops at the first move that evens out the load
  */
 export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boolean): BalancingMove | undefined => {
   const { context, replicas } = view
@@ -67,7 +67,7 @@ const targetsOf = (context: CoreContext): readonly Target[] => {
   })
 }
 
-/** Whether a move could spread a database more widely. True if there are several zones, or if one of several hosts runs more than one node. */
+/** Whether the choice of nodes can affect how many zones or hosts a database spans. For example, it cannot with one zone and one node per host. */
 const canSpreadDiffer = (context: CoreContext): boolean => {
   const sites = context.members.map(({ peerId }) => candidateOf(context, peerId))
   const hosts = new Set(sites.map(({ host }) => host)).size
@@ -99,7 +99,7 @@ const moveOf = (
   const present = crowding(own, staying)
   const better = targets.filter((target) => {
     if (staying.some(({ peerId }) => peerId === target.peerId)) return false
-    // `left` is this database's earlier move away from the target. Reverse that move only to improve the spread, and never if an operator made it.
+    // `left` is set if this database once moved away from `target`. Move back only to span more zones or hosts. Never undo an operator's move.
     const left = stateOf(target.peerId)?.move
     const gain = present - crowding(target, staying)
     return gain > 0 ? left?.by !== 'operator' : gain === 0 && target.isEmptier && left === undefined

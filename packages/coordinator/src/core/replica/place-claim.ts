@@ -16,8 +16,8 @@ export interface Claim {
   /**
    * - `waiting`: the replica waits for a place (the node's permission to run an rqlited)
    * - `incomplete`: the replica has a place, but too few other replicas have one for the database to serve
-   * - `stalled`: enough replicas have places, but the database has no leader
-   * - `starting`: enough replicas have places, but the database does not serve yet
+   * - `stalled`: enough replicas have places, but the database counts as unavailable for lack of a leader
+   * - `starting`: enough replicas have places, but fewer than a majority are ready so far
    * - `serving`: a majority of the replicas is ready
    * - `leaving`: the replica's process is stopping
    */
@@ -29,13 +29,13 @@ export interface Claim {
   /** Whether the replica is exempt from eviction. */
   readonly isPinned: boolean
   /**
-   * Whether this replica can start without risking a deadlock. In a deadlock, partly started databases fill the nodes, and none of them can serve.
-   * A start is safe if it gives the database enough replicas to serve. Otherwise only the waiting replica with the lowest peer id may go first.
+   * Whether it is this replica's turn to start: it gives its database enough replicas to serve, or has the lowest peer id of those that wait.
+   * This order prevents a deadlock in which partly started databases fill all nodes, and none has enough replicas to serve.
    */
   readonly isInOrder: boolean
   /** How many other replicas of the database have permission to run: none (`new`), too few to serve (`needed`), or enough (`spare`). */
   readonly demand: 'needed' | 'spare' | 'new'
-  /** Why the database is not fully awake: a replica is `starting`, or is `waiting` for permission to run. If both apply, the value is `starting`. */
+  /** Why the database is not fully awake: `starting` if any replica is still starting, or else `waiting` if one awaits permission to run. */
   readonly laggard: 'waiting' | 'starting' | undefined
   /** The relative cost of waking the replica again: 1 for a small database, at most `WAKE_COST_MAX`. */
   readonly wakeCost: number
@@ -82,14 +82,14 @@ export const wantsPlace = (pass: ReconcileContext): boolean => {
 }
 
 /**
- * Whether an import's replica must delay its start. The import replaces an empty database, which must first be sealed against new tables.
- * Sealing wakes the empty database. If the new replica started first, the node could reach `max_awake` and be unable to do that.
- * The node of the import's first replica does the sealing. The other nodes wait until that replica has reported a status.
+ * Whether an import's new replica must wait until the empty database that it replaces is sealed, that is, refuses new tables.
+ * Sealing has to wake the empty database, which is impossible if the new replica has taken the node's last `max_awake` slot.
  */
 export const awaitsSeal = (pass: ReconcileContext): boolean => {
   const { known, context, hosting } = pass
   if (known?.established !== false || !known.decree.ifEmpty) return false
   const first = known.decree.replicas[0]?.peerId ?? ''
+  // The first replica's node does the sealing. The other nodes wait until that replica has reported a status.
   return first === context.self.peerId ? hosting.creations.lacksSeal(known) : pass.stateOf(first) === undefined
 }
 
@@ -103,7 +103,7 @@ export const peersOf = ({ known, record, others, context, hosting }: ReconcileCo
     ({ peerId }) => peerId !== context.self.peerId && context.isLive(peerId) && !hosting.health.misses(peerId),
   )
 
-/** Whether a replica has reported that it may run its rqlited. `run` numbers the database's awake periods; reports from earlier ones are ignored. */
+/** Whether a replica has reported that it may start its rqlited. `run` is the number of the current awake period; older reports do not count. */
 export const hasPlace = (state: ReplicaState | undefined, run: number): boolean =>
   (state?.status === 'active' || state?.status === 'starting') && state.waits !== true && runOf(state) >= run
 

@@ -35,14 +35,14 @@ const ATTEMPTS_MAX = 50
 const PAUSE_MS = 100
 /** The number of failed searches for an up-to-date replica after which the node wakes the database. */
 const ATTEMPTS_BEFORE_READ = 10
-/** The size of the largest sleeping database that is copied without a child process. A direct copy is faster, but a wake must wait for it. */
+/** Sleeping databases up to this size are copied in the node's own process. That is faster than a child process, but delays a wake until done. */
 const SMALL_BYTES = 16 * 1024 * 1024
 /** The disk space that an install needs, as a multiple of the file's size. rqlited keeps one copy as its snapshot and one as its database. */
 const COPIES = 2
 
 /**
  * Starts a job that copies the current state of a database. The job runs on a node whose replica has every acknowledged write.
- * For an awake database, that is the leader's node. A sleeping database is copied from any replica, and is woken only if it cannot be read asleep.
+ * That is the leader's node or, if the database sleeps, any replica's node. The database is woken only if it cannot be read while asleep.
  * @param begin the function that starts the job. It is called on the chosen node
  * @throws DbClusterError `DATABASE_NOT_FOUND`, `DATABASE_UNAVAILABLE`; the error of `begin`
  */
@@ -66,8 +66,8 @@ export const fromPresent = async <T>(
       const hasNoReplica = toDbClusterError(error).details?.replicas !== undefined
       if (!hasNoReplica || context.hops > 0 || attempt === ATTEMPTS_MAX || context.deadline.leftMs() < 2 * PAUSE_MS)
         throw error
-      // After several failed attempts, wake the database with a read (`hasTables`), so that it elects a leader to copy from.
-      // Sleeping replicas cannot always confirm that they are up to date, for example if one was killed while stopping and another is down.
+      // Attempts keep failing if the sleeping replicas cannot confirm that they are up to date, say after one was killed and another is down.
+      // So wake the database with an arbitrary read (`hasTables`). It then elects a leader to copy from.
       if (attempt === ATTEMPTS_BEFORE_READ)
         await context.deadline.wait(hasTables(node, context, { database, record: first }).catch(() => undefined))
       await context.deadline.pause(PAUSE_MS)
@@ -119,7 +119,7 @@ const copyOnce = async (node: PresentComponents, name: string, target: CopyTarge
   return (await copyWhole(node, name, { ...target, asImage: true }))?.position?.index
 }
 
-/** Copies a small, sleeping database with an empty WAL in this process. @returns the copy's last Raft log index; undefined if no copy was made */
+/** Copies a database without a child process if it is small, asleep and has an empty WAL. Returns its last Raft log index, or else undefined. */
 const copySmallSleeper = async (
   { coordinator, databases }: PresentComponents,
   name: string,

@@ -33,12 +33,12 @@ interface Lease extends Held {
   stalledSinceMs: number | undefined
 }
 
-/** Obtains read leases for this node. It asks voters to promise that they allow no other writer, and sends heartbeats to keep the promises valid. */
+/** Obtains read leases for this node. It asks voters to promise that only one named node may write, and renews the promises by heartbeats. */
 export class Holder {
   readonly #config: LeaseConfig
   readonly #emit: Emit
   readonly #leases = new Map<string, Lease>()
-  /** The latest heartbeat response of each voter, by peer id. Lease promises made in the heartbeat session `epoch` are valid until `untilMs`. */
+  /** Each voter's latest heartbeat response, by peer id. It extends the voter's promises from one heartbeat session (`epoch`) to `untilMs`. */
   readonly #supports = new Map<string, { readonly epoch: string; readonly untilMs: number }>()
   /** The time at which this node last sent a heartbeat to each voter. */
   readonly #heartbeatsMs = new Map<string, number>()
@@ -61,13 +61,12 @@ export class Holder {
     return lease
   }
 
-  /**
-   * Returns the expiry time of a lease, and the ids (epochs) of the heartbeat sessions that keep the lease valid.
-   * Both come from the majority of voters whose promises expire last. For a follower's lease, that majority always includes the writer's node.
-   */
+  /** Returns the expiry time of a lease, and the ids (`epochs`) of the heartbeat sessions that keep the lease valid. */
   basis(name: string): Basis {
     const lease = this.#leases.get(name)
     if (lease === undefined) return { epochs: [], untilMs: NEVER }
+    // A lease needs promises from only a majority, so pick the voters whose promises expire last.
+    // A follower's lease also needs the promise of the writer's node (`grantor`), so rank that node first.
     const rankOf = (voter: string): number =>
       voter === lease.grantor ? Number.MAX_VALUE : Math.min(this.#untilMs(lease, voter), Number.MAX_VALUE / 2)
     const majority = lease.voters.toSorted((a, b) => rankOf(b) - rankOf(a) || 0).slice(0, majorityOf(lease.voters))
@@ -78,7 +77,7 @@ export class Holder {
     }
   }
 
-  /** Returns a map with one entry per voter: from the id of its heartbeat session (the epoch) to the time at which its lease promises expire. */
+  /** Returns the time at which each voter's lease promises expire. The keys are the ids of the voters' heartbeat sessions, not peer ids. */
   supports(): Readonly<Record<string, number>> {
     return Object.fromEntries([...this.#supports.values()].map(({ epoch, untilMs }) => [epoch, untilMs]))
   }
@@ -167,14 +166,12 @@ export class Holder {
     this.#emit({ type: 'send', to, message: { type: 'heartbeat', sentAtMs: nowMs } })
   }
 
-  /**
-   * Whether an unusable lease should be replaced. This is true if a majority has promised and a majority responds to heartbeats now.
-   * A follower's lease has two more conditions: the writer's node responds, and the lease has been unusable for half of `periodMs`.
-   */
+  /** Whether to request a new lease in place of an unusable one: the old one had a majority's promises, and a majority answers heartbeats now. */
   #isStuck({ stalledSinceMs, isGathered, grantor, voters }: Lease, nowMs: number): boolean {
     const supports = (voter: string): boolean =>
       voter === this.#config.peerId || nowMs < (this.#supports.get(voter)?.untilMs ?? NEVER)
     if (!isGathered || voters.filter(supports).length < majorityOf(voters)) return false
+    // A follower also waits until the writer's node (`grantor`) answers and the lease has been unusable for half a period.
     return (
       grantor === undefined || (supports(grantor) && nowMs - (stalledSinceMs ?? nowMs) >= this.#config.periodMs / 2)
     )

@@ -28,7 +28,7 @@ export interface Terms {
   readonly grantor?: string
 }
 
-/** The heartbeat sessions that keep a lease valid. A session is an unbroken series of responses from one voter. `epochs` lists the session ids. */
+/** What keeps a lease valid. `epochs` has the ids of its heartbeat sessions, each an unbroken series of responses from one voter. */
 export interface Basis {
   readonly epochs: readonly string[]
   /** The time at which the lease expires unless more heartbeats are answered. It is the earliest expiry time among the sessions. */
@@ -47,7 +47,7 @@ export type Effect =
   | { readonly type: 'send'; readonly to: string; readonly message: Message }
   /** Revoke the leases of this node's serving processes, then report `readsEnded`. */
   | { readonly type: 'endReads'; readonly lease: Ended }
-  /** Handle a follower's lease request. To grant it, read the data version and dispatch `versionRead` at once. To refuse it, do nothing. */
+  /** A follower requests a lease. To grant it, read the data version and report it at once in a `versionRead` event. To refuse, do nothing. */
   | { readonly type: 'readVersion'; readonly from: Sender; readonly request: MessageOf<'request'> }
 
 export type Emit = (effect: Effect) => void

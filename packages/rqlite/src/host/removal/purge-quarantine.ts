@@ -12,10 +12,7 @@ export interface PurgeInit {
   readonly logger: Logger
 }
 
-/**
- * Deletes quarantined directories that are older than `retentionMs`. It does so immediately, and again at regular intervals.
- * @returns a function that stops the timer
- */
+/** Deletes quarantined directories older than `retentionMs`, now and at regular intervals. Returns a function that stops the timer. */
 export const keepQuarantinePurged = (dataDir: string, init: PurgeInit): (() => void) => {
   const { retentionMs } = init
   if (retentionMs === 0) return () => undefined
@@ -26,7 +23,7 @@ export const keepQuarantinePurged = (dataDir: string, init: PurgeInit): (() => v
 
 /**
  * Opens the metadata store. If the disk is full, this deletes expired directories from the quarantine and tries again.
- * The regular purge cannot help here, because it runs only on a node that has started.
+ * The periodic purge cannot free that space: it begins after the node has started, and the node cannot start without the store.
  * @throws what `open` throws
  */
 export const openWithRoom = async <T>(open: () => Promise<T>, dataDir: string, init: PurgeInit): Promise<T> => {

@@ -20,7 +20,7 @@ const PART_BYTES = 1024 * 1024
 const UNPACED_BYTES = 4 * PART_BYTES
 /** How often received data is synced. One large sync at the end would block the writes of other databases. */
 const SYNC_MS = 100
-/** The disk space that a replica needs, as a multiple of the file's size. rqlited keeps the file as a snapshot, and builds the database beside it. */
+/** A replica made from a file needs this many times the file's size on disk: rqlited keeps the file as a snapshot, next to the live database. */
 const COPIES = 2
 
 /** Throttles the sending or receiving of a file, so that the node can serve other requests meanwhile. */
@@ -151,9 +151,8 @@ export const sendSeed = async (spec: ReplicaSpec, seed: SentSeed): Promise<void>
 }
 
 /**
- * The number of consecutive refused uploads after which the sender assumes that the replica already has the file.
- * Once a replica has the file, its rqlited takes over the port and refuses all uploads.
- * A single refusal proves nothing, because a replica whose start is cancelled can also refuse an upload.
+ * After this many refused uploads in a row, the sender assumes that the replica has the file and that its rqlited has taken over the port.
+ * One refusal is not enough, because it can also come from a replica whose start was cancelled.
  */
 const REFUSALS = 2
 

@@ -30,8 +30,6 @@ export interface SnapshotOf {
 
 /**
  * Takes a snapshot, and syncs it to disk. If the disk has room, an earlier snapshot (`wayBack`) is kept as a fallback until the sync ends.
- * If the previous snapshot failed or was interrupted, this one copies the whole database, because an incremental snapshot could miss changes.
- * An unfinished snapshot leaves a marker file behind, so it is detected even after a restart.
  * @throws Error if rqlited took no snapshot, or if the snapshot could not be verified
  */
 export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
@@ -54,28 +52,28 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
       .then(requireProof)
 
   const wayBack = await prepareWayBack(directory)
+  // After a failed or interrupted snapshot, an incremental one could miss changes, so copy the whole database.
+  // The marker file `snapshotOpen` reveals that case even after a restart, because only a successful snapshot removes it.
   const isWhole = of.isWhole === true || hasOpenSnapshot(directory)
   await writeFile(snapshotOpen, '', { mode: 0o600 })
   await withSync(directory, wayBack, async () => {
     if (wayBack === undefined) return request(wanted, isWhole)
-    // Keep all log entries since the fallback snapshot, because they are needed after a power cut. Raft can only be told to keep the last N entries.
-    // During a full snapshot, any number of new entries may arrive. No N is safe then, so keep the whole log.
+    // Recovery from a power cut needs all log entries since the fallback snapshot (`wayBack`), so tell Raft how many recent entries to keep.
+    // During a full snapshot, any number of entries may arrive and make that count too small. In that case keep the whole log.
     await request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
     await requireProof()
   })
   await rm(snapshotOpen, { force: true })
-  // With no fallback snapshot, check for missed writes only after the sync. A failed check before it would leave the only snapshot unsynced.
+  // Without a fallback, the new snapshot is the only one and must be synced in any case. So this check, which can throw, comes after the sync.
   if (wayBack === undefined) await requireProof()
 }
 
-/**
- * Checks that the disk has room for a snapshot. Every snapshot needs room to move the write-ahead log (WAL) into the SQLite file.
- * A full snapshot also copies the SQLite file. An incremental snapshot instead copies the WAL, and merges that copy into the previous snapshot.
- * @throws Error if the snapshot would leave less than `floorBytes` free
- */
+/** Checks that the disk has room for a snapshot. @throws Error if the snapshot would leave less than `floorBytes` free */
 export const checkRoomForSnapshot = async (directory: string, floorBytes: number): Promise<void> => {
   const { database, wal } = replicaFiles(directory)
   const isWhole = hasOpenSnapshot(directory) || (await newestSnapshotName(directory)) === undefined
+  // First the SQLite file grows by the size of its write-ahead log (WAL). A full snapshot then copies the grown file.
+  // An incremental snapshot instead needs the WAL's size twice more: to copy the WAL, and to merge that copy into the previous snapshot.
   const neededBytes = 2 * (await bytesOf(wal)) + (await bytesOf(isWhole ? database : wal))
   const free = await freeBytes(directory)
   if (free < neededBytes + floorBytes) throw new Error(`it takes ${neededBytes} bytes, and the disk has ${free} free`)

@@ -18,7 +18,7 @@ export const startOf = async (
 ): Promise<ReplicaStart | undefined> => {
   if (start.kind === 'warm' || (start.kind === 'bootstrap' && decree.seed === undefined)) return start
   const state = await raftStateOf(directory)
-  // Only a bootstrap from a seed file gets here. If the replica is already a member, an earlier start has loaded the file, so just restart.
+  // At this point, a bootstrap always has a seed file to load. If the replica is already a member, an earlier start has loaded it, so just restart.
   if (start.kind === 'bootstrap') return state === 'member' ? { kind: 'restart' } : start
   // Restart if the replica is already a member. An earlier join may have succeeded without the node noticing.
   if (start.kind === 'join') return state === 'member' ? { kind: 'restart' } : start

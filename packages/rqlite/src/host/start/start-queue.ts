@@ -2,13 +2,13 @@ import { availableParallelism } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
 import { createSpareTime } from './spare-time.js'
 
-/** By default, at least this many replicas may start at once. Even on one processor, one replica can compute while another waits for the disk. */
+/** The floor for the default limit on concurrent starts. Even on one processor, one replica can compute while another waits for the disk. */
 const LEAST_AT_ONCE = 2
 
 /** A request to start a replica. */
 export interface StartTicket {
   readonly name: string
-  /** Whether the database already serves requests without this replica. If so, the start waits a while for the machine to become idle. */
+  /** True if the other replicas already serve the database. Starting this one is then not urgent, so it waits a while for the machine to be idle. */
   readonly isSpare: boolean
 }
 
@@ -28,17 +28,13 @@ export interface StartQueueInit {
   readonly hasTime?: () => boolean
 }
 
-/** The precision with which the queue compares arrival times. Start requests that arrive in the same interval of this length count as simultaneous. */
+/** The queue rounds arrival times down to a multiple of this, so that starts requested at nearly the same time count as simultaneous. */
 const TOGETHER_MS = 500
 /** The longest time that a non-urgent start (`isSpare`) waits for the machine to become idle. */
 const SPARE_MS = 5_000
 const LOOK_MS = 250
 
-/**
- * Limits how many replicas start at once, because starting costs processor time. Apps take turns, so a busy app delays another by only one start.
- * Within an app, the queue is sorted by approximate arrival time, then by database name. All nodes thus choose a similar order without messages.
- * A shared order matters because a database serves requests only after a majority of its replicas has started.
- */
+/** Limits how many replicas start at once, because starts are CPU-heavy. Apps take turns, so a busy app delays another by only one start. */
 export class StartQueue {
   readonly #limit: number
   readonly #nowMs: () => number
@@ -55,10 +51,7 @@ export class StartQueue {
     this.#hasTime = hasTime ?? createSpareTime()
   }
 
-  /**
-   * Waits for a free slot.
-   * @returns an idempotent function that frees the slot; undefined if the signal aborted the wait
-   */
+  /** Waits for a free slot. Returns an idempotent function that frees the slot, or undefined if `signal` aborted the wait. */
   async enter({ name, isSpare }: StartTicket, signal: AbortSignal): Promise<(() => void) | undefined> {
     const untilMs = this.#nowMs() + SPARE_MS
     while (isSpare && !signal.aborted && this.#nowMs() < untilMs && !this.#isIdle())
@@ -111,6 +104,8 @@ export class StartQueue {
   }
 
   #isBefore(a: Waiting, b: Waiting): boolean {
+    // A database needs a majority of its replicas running, so all nodes should start databases in about the same order.
+    // Within an app, sorting by rounded arrival time and then by name achieves that without messages.
     const apart =
       this.#served.indexOf(a.app) - this.#served.indexOf(b.app) ||
       Math.floor(a.arrivedMs / TOGETHER_MS) - Math.floor(b.arrivedMs / TOGETHER_MS)

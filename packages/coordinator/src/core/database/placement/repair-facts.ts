@@ -29,8 +29,7 @@ export const standingsOf = (
     // Find out which replica the node's report is about. A report without an address is about the replica made at the database's creation.
     const subject = state && (state.address ?? decree.replicas.find((replica) => replica.peerId === peerId))
     const status = subject?.raftId === raftId ? state?.status : undefined
-    // Treat the voter as replaced if its node now reports a different replica. The reported replica must be the newer of the two,
-    // because a voter enters the placement only after its node has reported that voter.
+    // A voter enters `placed` only after its node has reported it. So a report with another Raft id is newer: the node has replaced this voter.
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
     const barsPorts = status === 'lost' && state?.former !== undefined
     const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(view, raftId)
@@ -39,7 +38,7 @@ export const standingsOf = (
   })
   const move = pendingMove(record)
   if (move === undefined || !view.context.isMember(move.to) || nodeCondition(view, move.to) !== 'sound') return voters
-  // Ignore the move if its target node already has a voter and the cluster has none to spare. A repair has then used that node for another voter.
+  // A move adds an extra voter on the target node. If that node has a voter but the cluster has no extra one, a repair put it there: ignore the move.
   if (voters.some(({ peerId }) => peerId === move.to) && voters.length <= wantedReplicas(record)) return voters
   return voters.map((voter) =>
     voter.peerId === move.from && voter.condition === 'sound'
@@ -79,7 +78,7 @@ export const nodesUp = (voters: readonly VoterStanding[]): readonly string[] => 
 const conditionOf = (view: NetworkView, raftId: string): VoterCondition => {
   const { members } = view.context
   const isKnown = members.some((member) => raftId.startsWith(`${member.peerId}.${member.incarnation}.`))
-  // The voter is dead if its node lost its store or was removed from the roster. Even if that node is back, it no longer knows this replica.
+  // `isKnown` is false if the voter's node lost its metadata store or left the roster. Even if that node is back, it has forgotten this replica.
   return isKnown ? nodeCondition(view, peerOfRaftId(raftId)) : 'dead'
 }
 
@@ -91,12 +90,12 @@ export const nodeCondition = ({ context, health }: NetworkView, peerId: string):
 }
 
 /**
- * Returns the major rqlite versions on the voters' nodes, in ascending order. Skips dead voters, which a repair removes before it adds a replica.
- * A new replica must run the same major version as all voters, because snapshot formats differ.
- * The versions come from the nodes' current records, because an upgrade makes the version in the decree outdated.
+ * Returns the major rqlite versions that the voters run, in ascending order. A new replica must match, because snapshot formats differ by version.
+ * Dead voters do not count, because a repair removes them before it adds the new replica.
  */
 export const majorsOf = (context: CoreContext, voters: readonly VoterStanding[]): readonly number[] => {
   const living = voters.filter(({ condition }) => condition !== 'dead')
+  // Use the nodes' current records. The version saved at the database's creation is outdated after an upgrade.
   const majors = living.flatMap(({ peerId }) => context.table.node(peerId)?.info.value.rqliteMajor ?? [])
   return [...new Set(majors)].sort((a, b) => a - b)
 }
