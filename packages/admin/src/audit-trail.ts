@@ -69,9 +69,10 @@ export class AuditTrail {
   }
 }
 
-/** Returns an operation's audit action, if any. `reservations` is audited only for releasing names. Its other uses are polls or steps of a restore. */
+/** Returns the action under which an operation appears in the audit log, or undefined if it is not logged. */
 const actionOf = (operation: Operation): AuditAction | undefined => {
   if (operation.op !== 'reservations') return OPERATIONS[operation.op].audit
+  // A `reservations` request that releases no names is only a poll or a step of a restore.
   return operation.release?.length ? 'releaseNames' : undefined
 }
 
@@ -112,7 +113,7 @@ const LABELS_LAST = [...SETTING_NAMES.filter((name) => name !== 'labels'), 'labe
 const describeChange = ({ labels, ...others }: SettingsChange): string =>
   JSON.stringify({ labels: labels && Object.keys(labels), ...others }, LABELS_LAST).slice(0, CHANGE_MAX_CHARS)
 
-/** Returns the id of an API key without verifying the key. The id is not secret, and shows in the log which key has leaked or was mistyped. */
+/** Returns the id of an API key without verifying the key. The id is not secret. Logging it tells operators which key a refused caller tried. */
 const claimedKey = (credential: string | undefined): string | undefined => {
   const id = credential === undefined ? undefined : parseApiKey(credential)?.id
   return id === undefined ? undefined : `unproven key:${id}`

@@ -13,7 +13,7 @@ import {
 
 /**
  * Converts a write's failure into the error for the client. A timeout or cancellation becomes `OUTCOME_UNKNOWN` if the write may still be applied.
- * A cancelled request to another node always has an unknown outcome, because the network layer does not report whether the request was sent.
+ * That includes every cancelled write that was being forwarded to another node: the network layer does not say whether it was already sent.
  */
 export const writeFailure = (thrown: unknown, deadline: Deadline, isTransaction = false): DbClusterError => {
   const error = toDbClusterError(thrown)

@@ -4,7 +4,7 @@ import { readNodeAccess } from '../connection/data-directory.js'
 import type { ClusterFile } from '../dev/cluster.js'
 
 /**
- * Serves the operators' dashboard for a development cluster until this process ends. It connects to a node when the first request arrives.
+ * Serves the dashboard of a development cluster until this process ends. The dashboard connects to a node only on its first request.
  * @returns the link that opens the dashboard
  */
 export const serveDevDashboard = async ({ nodes }: ClusterFile, logger: Logger): Promise<string> => {

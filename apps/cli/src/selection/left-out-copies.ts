@@ -13,14 +13,14 @@ export const noteCopies = async (
   if (filters.copies === true || filters.match?.some(isPattern) !== true) return
   const known = new Set(selected)
   const others = (await namesOf({ ...filters, copies: true })).filter((name) => !known.has(name))
-  // `others` may include ordinary databases that were created a moment ago. List the ordinary databases again, to avoid reporting them as copies.
+  // `others` has the restored copies, but also any database created since `selected` was listed. List again without copies to tell them apart.
   const own = new Set(others.length === 0 ? [] : await namesOf(filters))
   const copies = others.filter((name) => !own.has(name))
   if (copies.length > 0)
     process.stderr.write(`Left out as restored copies, which --copies selects: ${listed(copies)}\n`)
 }
 
-/** Returns a function that lists database names, without the app prefix if `isOwn` is true. `replicaMap` is the cheapest way to cover all apps. */
+/** Returns a function that lists database names through `replicaMap`, the cheapest request that covers all apps. `isOwn` strips app prefixes. */
 export const namesInMap =
   (ask: AskNetwork, isOwn: boolean): NamesOf =>
   async (filters) => {

@@ -46,7 +46,7 @@ export const withTargets = async <T>(
   )
 }
 
-/** Determines the app from the prefix of a name or pattern, such as `myapp_tenant-*`. A cluster from `npm start` has one app, so it needs no prefix. */
+/** Finds the app in the prefix of a name or pattern: `myapp` for `myapp_tenant-*`. For a cluster from `npm start`, uses its only app. */
 const findApp = async (
   { names, filters }: { readonly names: readonly string[]; readonly filters: ListFilters },
   init: DatabaseConnectionInit,
@@ -73,7 +73,7 @@ const findApp = async (
 const select = async (client: Client, filters: ListFilters): Promise<readonly string[]> => {
   const names = await namesOf(client, filters)
   const { match = [], exclude = [], labels = {}, prefix } = filters
-  // Check that each exact name in --match exists. This needs a second query, because another filter may have removed the name from `names`.
+  // An exact name in --match that is not in `names` either does not exist or was dropped by another filter. A second query tells which.
   const absent = match.filter((one) => !isPattern(one) && !names.includes(one))
   const existing = absent.length === 0 ? [] : await namesOf(client, { match: absent })
   const missing = absent.find((one) => !existing.includes(one))
@@ -95,8 +95,8 @@ const select = async (client: Client, filters: ListFilters): Promise<readonly st
 }
 
 /**
- * Throws if an `--exclude` has no effect because the user wrote the app prefix: `myapp_users` instead of `users`.
- * This mistake is likely, because `db list` shows the prefix. With `--app` or `--url`, however, names must be written without it.
+ * Throws if an `--exclude` matches nothing because it has the app prefix: `myapp_users` (as `db list` shows it) instead of `users`.
+ * With `--app` or `--url`, names must be written without the prefix.
  * @returns `names`, unchanged
  */
 const checkExclusions = async (

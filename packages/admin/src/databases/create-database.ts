@@ -40,9 +40,8 @@ export const checkMayCreate = ({ principal }: Pick<RequestContext, 'principal'>,
 export type Quota = Readonly<Record<'limit' | 'used', number>>
 
 /**
- * Returns the database quota of the app that owns the database `name`.
- * `used` includes the databases that running jobs are creating, other than `name`.
- * It omits databases that are being created implicitly by their first query. Concurrent queries can therefore exceed the limit.
+ * Returns the database quota of the app that owns `name`. `used` also counts the databases that running jobs are creating, except `name`.
+ * A database created by its first query has no job, and counts only once it exists. So concurrent first queries can exceed the limit.
  */
 export const quotaOf = ({ coordinator, admission }: QuotaComponents, name: string, jobs: readonly JobInfo[]): Quota => {
   const { app } = splitInternalName(name)

@@ -19,7 +19,7 @@ interface Components {
 
 /**
  * Reserves the names of databases that are waiting to be restored from the backups of a lost network.
- * A reservation ends automatically once a newer generation of the database exists, for example because the restore has created one.
+ * A reservation ends automatically once a new database is created under the name, for example by the restore.
  */
 export class ReservedNames {
   readonly #components: Components

@@ -2,7 +2,7 @@ import { UNDO } from '@dbcluster/replica'
 import type { CommandStatement } from '@dbcluster/rqlite'
 import { APPLICATION_ID_TABLE, isRead, originalDefinition, planStatement, splitStatements } from '@dbcluster/sql'
 
-/** Matches the node's own helper statements, which callers are not allowed to send. Helper reads are not matched; `onlyReads` detects those. */
+/** Matches the statements, other than reads, that the node adds to a caller's write. Callers are not allowed to send these themselves. */
 const OWN = new RegExp(
   `^(?:BEGIN|COMMIT|ROLLBACK|PRAGMA (?:(?:temp\\.)?journal_size_limit|application_id|foreign_keys)=|CREATE TEMP TABLE |CREATE TABLE ${APPLICATION_ID_TABLE}\\(|CREATE \\w+ IF NOT EXISTS _dbcluster_|(?:REPLACE INTO|INSERT INTO|DELETE FROM) (?:temp\\.)?_dbcluster_)`,
 )
@@ -15,10 +15,10 @@ const READS = /^(?:SELECT|VALUES|EXPLAIN)\b/i
 
 /**
  * Extracts the callers' writes from a Raft log entry that lacks a note (the SQL comment in which the node normally lists those writes).
- * Statements that the node added are left out. DDL is returned as the caller wrote it, and other writes as the node rewrote them.
- * Returns an empty list if the entry always ends in a rollback. The node sends such entries to get results without committing.
+ * DDL is returned as the caller wrote it, and other writes as the node rewrote them.
  */
 export const unnotedWrites = (statements: readonly CommandStatement[]): readonly CommandStatement[] => {
+  // An entry that ends in a rollback has no writes. The node sends such entries to get results without committing.
   if (statements.at(-1)?.sql === UNDO.sql) return []
   const texts = statements.map(({ sql }) => (sql.includes(';') ? splitStatements(sql).map((one) => one.sql) : [sql]))
   const has = (sql: string): boolean => texts.some((parts) => parts.includes(sql))

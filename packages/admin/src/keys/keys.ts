@@ -77,7 +77,7 @@ export interface KeyNaming extends Pick<KeyInfo, 'id' | 'name'> {
   readonly outlasts: boolean
 }
 
-/** The keys whose list of databases contains `database`. Includes keys that are no longer valid, and keys from this node's configuration. */
+/** Returns the API keys that explicitly list `database`, including keys that are no longer valid and keys from this node's configuration. */
 export const keysNaming = (node: KeyListComponents, app: string, database: string): readonly KeyNaming[] => {
   const stored = keysOfApp(node, app)
     .filter((key) => lists(key, database))

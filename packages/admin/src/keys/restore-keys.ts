@@ -9,7 +9,7 @@ type Components = Pick<StoreComponents, 'coordinator'>
 
 /**
  * Restores the API keys from the backup of a lost network. A key that is tied to one database stays inactive until that database is restored.
- * If activated earlier, the key could open an unrelated database with the same name and generation, because generations restart at 1 here.
+ * Otherwise the key could open an unrelated database that was created in the new network under the same name.
  * @throws DbClusterError `NOT_ADMITTED`
  */
 export const restoreKeys = async (

@@ -4,10 +4,7 @@ import type { KnownStore } from '../store/known-store.js'
 
 const POLL_EVERY_MS = 10_000
 const CLEAN_EVERY_MS = 6 * 3_600_000
-/**
- * The minimum delay before the first cleanup; the actual delay is up to twice as long. The delay avoids the busy time after a node's start.
- * It is kept short, so that even a node that restarts often gets to clean up.
- */
+/** The first cleanup waits one to two times this long: past the node's busy start, but short enough for a node that restarts often. */
 const FIRST_CLEAN_MS = 60_000
 
 interface UpkeepComponents extends Pick<BackupsComponents, 'logger' | 'random'> {

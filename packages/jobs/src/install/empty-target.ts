@@ -44,8 +44,6 @@ export const hasTables = async (
 
 /**
  * Creates a database from a file. If a database with that name exists and has no tables, it is replaced.
- * The old database is first sealed against new tables, because the replacement would discard them.
- * An empty database is replaced even if it is newer than `request.replacesUpTo` allows, because any query for the name can create an empty database.
  * @throws DbClusterError `CONFLICT` if the existing database has a table, or any error of the coordinator's `seed` request
  */
 export const seedIfEmpty = async (
@@ -58,10 +56,11 @@ export const seedIfEmpty = async (
   }: Pick<Target, 'database'> & { readonly request: CallerRequest<'seed'>; readonly signal: AbortSignal },
 ): Promise<void> => {
   signal.throwIfAborted()
+  // Ignore `replacesUpTo`, which protects newer databases from being replaced. A mere query for the name may have just created an empty one.
   const { replacesUpTo: _, ...wanted } = request
   const unsealed = new AbortController()
   const seeded = seedDatabase(node, { ...wanted, ifEmpty: true }, AbortSignal.any([signal, unsealed.signal]))
-  // In the background, block new tables in the existing database when the coordinator asks. If blocking fails, cancel the pending `seed` request.
+  // A table created in the old database from now on would be lost with it. So block new tables, and cancel the `seed` request if that fails.
   void sealWhenDue(node, context, { database, request }).catch((error: unknown) => unsealed.abort(error))
   try {
     await seeded

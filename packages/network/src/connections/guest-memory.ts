@@ -3,7 +3,7 @@ import type { NetworkConfig } from '../config.js'
 import type { NetworkCounts } from '../network.js'
 import type { Connections } from './connections.js'
 
-/** How much traffic triggers the next measurement of memory use, as a fraction of `guestMaxBytes`. Each measurement must visit every stream. */
+/** Measuring memory use visits every stream. So it is repeated only after traffic that amounts to this fraction of `guestMaxBytes`. */
 const COUNT_EVERY = 1 / 16
 
 /** The memory that one incoming stream takes. */

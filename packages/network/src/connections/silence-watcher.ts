@@ -4,11 +4,11 @@ import { Listeners } from '../listeners.js'
 import type { Connections } from './connections.js'
 
 /**
- * The number of timer ticks without data after which a peer is considered silent. Together, these ticks last `silenceMs`.
- * Measuring elapsed time instead would make peers look silent whenever this process stalls. A stall adds at most one tick.
+ * A peer counts as silent after this many timer ticks without data, which normally take `silenceMs` in total.
+ * Ticks are counted instead of time, so that a stall of this process is not blamed on the peer: even a long stall adds only one tick.
  */
 const SILENT_TICKS = 6
-/** The number of ticks without data after which a peer is probed. One tick is too few, because the first tick can come right after the request. */
+/** A peer is probed after this many timer ticks without data. With 1, a request sent just before a tick would cause a probe at once. */
 const PROBE_TICKS = 2
 
 interface Watched {

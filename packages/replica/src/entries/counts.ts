@@ -26,7 +26,7 @@ export const CLEAR_NOTES: readonly RqliteStatement[] = [
   { sql: `DELETE FROM ${NOTES}` },
 ]
 
-/** A function that builds SQL to save a statement's row count and last rowid. `at` is the statement's index. Run the SQL right after the statement. */
+/** Builds SQL that saves the row count and last rowid of the statement at index `at`. That SQL must run right after the statement. */
 export interface CountNoter {
   (at: number, changes?: string, id?: string): readonly string[]
   /** The index of the last statement that calls `changes()`; -1 if there is none. */
@@ -44,8 +44,8 @@ export const countNoter = (statements: readonly { readonly plan: StatementPlan }
 }
 
 /**
- * Builds SQL that restores `changes()` to N, the row count of the statement at index `at`. The SQL writes a dummy row (key `spare`) N times.
- * This is needed because saving N in {@link NOTES} is itself an INSERT, which sets `changes()` to 1.
+ * Builds SQL that sets `changes()` back to the row count of the statement at index `at`. Saving that count in {@link NOTES} has set it to 1.
+ * `changes()` cannot be assigned, so to restore a count of 5, the SQL writes a dummy row (key `spare`) 5 times.
  */
 const restoreChanges = (at: number, spare: number): string =>
   `REPLACE INTO ${NOTES} WITH n(i) AS (SELECT changes FROM ${NOTES} WHERE at = ${at} UNION ALL SELECT i - 1 FROM n WHERE i > 1) SELECT ${spare}, 0, 0 FROM n WHERE i > 0`

@@ -14,7 +14,7 @@ import { type Description, needsColumns } from '../reads/describe.js'
 import type { StatementOutcome } from '../results.js'
 import type { PlannedStatement } from './write-units.js'
 
-/** The error text of `REFUSED`, a query that always fails. When the node refuses a statement, it sends that query to rqlited as a stand-in. */
+/** In place of a statement that it refuses, the node sends rqlited the query `REFUSED`, which always fails with this text. */
 const REFUSED_MARKER = 'dbcluster refused this statement'
 const REFUSED = { sql: `SELECT json_extract('{}','${REFUSED_MARKER}')` }
 
@@ -23,7 +23,7 @@ const OTHER_COLUMNS = /^table _dbc\d* has \d+ values for/
 
 /**
  * Rewrites reads and RETURNING clauses so that rqlite returns their values exactly as SQLite stores them.
- * @param descriptions the description of each statement's result columns. A statement without a description goes through {@link plain} instead
+ * @param descriptions each statement's result columns, or undefined if its rows are not needed
  */
 export const withExactRows = (
   statements: readonly CheckedStatement[],
@@ -99,7 +99,7 @@ const otherColumns = (): DbClusterError =>
     hint: 'an earlier definition in the batch has failed, or another request has changed the table. Nothing of this statement was applied: send it again',
   })
 
-/** Whether the node knows in advance that this statement will fail. DDL that will fail is ignored when predicting later statements' columns. */
+/** Whether the node knows, before it sends this statement to rqlited, that the statement will fail. */
 export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean =>
   willFail === true || refusal !== undefined
 
@@ -107,8 +107,8 @@ export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean 
 export const STAR = /(?<!\()\*/
 
 /**
- * Replaces a batch's results with errors where the node may have predicted the wrong result columns.
- * The predictions come from running the batch's DDL on an empty copy of the schema. They are unreliable if that DDL later fails in rqlited.
+ * The node predicts the result columns of a batch's statements by trying the batch's DDL on an empty copy of the schema.
+ * If that DDL then fails in rqlited, later statements may have other columns than predicted. This function turns their results into errors.
  */
 export const afterFailedDefinition = async (
   outcomes: readonly StatementOutcome[],
@@ -145,7 +145,7 @@ const doubtfulNames = (
   // Return '' as a wildcard, because a rename may affect any table. The caller tests `sql.includes(name)`, which is always true for ''.
   if (plans.some(({ verb, sql }) => verb === 'ALTER TABLE' && /rename/i.test(sql))) return ['']
   const views = definitions.filter(({ type }) => type === 'view').map(({ name }) => name)
-  // Keep only the part of each name before any quote character. The caller searches SQL for the name, and would miss it if the quote is escaped.
+  // Cut each name at its first quote. The caller searches SQL text for the name, and there `a"b` may be escaped as `a""b`.
   return [...views, ...plans.map(({ target = '' }) => target)].map(
     (name) => name.toLowerCase().split(/["'`]/, 1)[0] ?? '',
   )

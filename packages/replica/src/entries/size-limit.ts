@@ -13,10 +13,10 @@ const ALL_BYTES =
 
 const HIDDEN_NAMES = [...HIDDEN_TABLES, `${KEYS_TABLE}_expiry`].map((name) => `'${name}'`).join()
 const PAGES = 'SELECT pgsize FROM temp.dbstat WHERE name'
-/** A query for the pages of `sqlite_schema` that are exempt from the size limit. Up to two are exempt, to fit the idempotency table's definition. */
+/** The node's table of idempotency keys needs room in `sqlite_schema`. So up to two pages there are exempt from the limit: this queries them. */
 const SCHEMA_PAGES = `${PAGES}='sqlite_schema' AND EXISTS(${PAGES}='${KEYS_TABLE}') LIMIT 2 OFFSET 1`
 
-/** A query for the bytes that count towards the limit: all used pages, minus the node's hidden tables. Many idempotency keys make it slow. */
+/** Queries the bytes that count towards the limit: all used pages minus the node's hidden tables. Slow if those hold many idempotency keys. */
 export const USED_BYTES = `SELECT (${ALL_BYTES}) - coalesce(sum(pgsize), 0) FROM (${PAGES} IN (${HIDDEN_NAMES}) UNION ALL SELECT * FROM (${SCHEMA_PAGES}))`
 
 /** SQLite's error message contains this text when {@link checkSize} fails. */
@@ -40,10 +40,7 @@ interface Limited {
   readonly ceilingBytes?: number | undefined
 }
 
-/**
- * Computes and caches a database's {@link SizeLimit}. A database that exceeds its limit is measured again before each write.
- * Any change of settings clears the cache. Comparing `max_size` alone would miss a limit that was lifted for a while, letting the database grow.
- */
+/** Computes and caches a database's {@link SizeLimit}. A database that exceeds its limit is measured again before each write. */
 export class SizeWatch {
   #known: { readonly limit: SizeLimit; readonly basis: unknown } | undefined
 
@@ -52,6 +49,7 @@ export class SizeWatch {
     limitBytes: number,
     readUsedBytes: () => Promise<number>,
   ): Promise<SizeLimit> {
+    // The cache key. `settings.clock` reveals a limit that was lifted and then set back: the database may have grown in between.
     const basis = [decree.clusterId, limitBytes, settings?.clock]
     const known = compareCanonical(this.#known?.basis, basis) === 0 ? this.#known?.limit : undefined
     if (known?.allowedBytes === limitBytes) return known
@@ -70,9 +68,8 @@ export const limitEach = <T extends Limited>(statements: readonly T[], limit: Si
   limit === undefined ? statements : statements.map((one) => withCeiling(one, ceilingOf([one], limit)))
 
 /**
- * Adds a size check after the last write of a transaction. If the transaction creates a temporary table, every write from there on is checked.
- * Temporary tables count towards the limit, but they may already be dropped when the last check runs.
- * @param eachFrom the statement index from which every write is checked in any case, so that an error can name the exact write
+ * Adds a size check after the last write of a transaction.
+ * @param eachFrom the statement index from which every write gets its own check, so that an error can name the exact write
  */
 export const limitTogether = <T extends Limited>(
   statements: readonly T[],
@@ -81,12 +78,13 @@ export const limitTogether = <T extends Limited>(
 ): readonly T[] => {
   if (limit === undefined) return statements
   const ceilingBytes = ceilingOf(statements, limit)
+  // Temporary tables count towards the limit, but may be dropped before the last check. So check every write from the first such table on.
   const temporaryAt = statements.findIndex(({ temporary }) => temporary !== undefined)
   const from = Math.min(eachFrom, temporaryAt < 0 ? statements.findLastIndex(mayGrow) : temporaryAt)
   return statements.map((one, at) => (at >= from && mayGrow(one) ? withCeiling(one, ceilingBytes) : one))
 }
 
-/** Merges the size checks of writes that commit as a group. Only the last statement is checked, against the lowest ceiling in the group. */
+/** Replaces the size checks of writes that commit together with one check after the last write. That check uses the lowest `ceilingBytes`. */
 export const limitGroup = <T extends Limited>(statements: readonly T[]): readonly T[] => {
   const ceilings = statements.flatMap(({ ceilingBytes }) => ceilingBytes ?? [])
   if (ceilings.length === 0) return statements
@@ -128,7 +126,7 @@ const mayGrow = ({ plan }: Limited): boolean => !isRead(plan) && plan.verb !== '
 
 const deletes = ({ plan }: Limited): boolean => plan.verb === 'DELETE' || plan.verb.startsWith('DROP')
 
-/** Returns the maximum size of the database after these statements. In an oversized database, inserts fail, but updates and deletes can succeed. */
+/** Returns the size that these statements must not exceed. Updates and deletes get more room than inserts, so they work in a full database. */
 const ceilingOf = (statements: readonly Limited[], { limitBytes, allowedBytes }: SizeLimit): number | undefined => {
   const writes = statements.filter(mayGrow)
   if (writes.length === 0) return undefined

@@ -17,7 +17,7 @@ import type { SentWrites } from './sent-writes.js'
 import { checkSize } from './size-limit.js'
 import { WriteFailures } from './write-failures.js'
 
-/** A prefix that disguises a guard query (`check`) as a write. Without the prefix, rqlite would treat the query as a read and skip it. */
+/** A prefix that turns a query into a write. `oneText` puts it before its `check` query, because rqlite skips a read that begins a longer text. */
 const CHECK = 'REPLACE INTO temp._dbcluster_insert'
 const COUNTS: RqliteStatement = { sql: 'SELECT changes(), last_insert_rowid()' }
 
@@ -45,7 +45,10 @@ export interface PlannedStatement extends CheckedStatement {
   readonly bound: RqliteStatement
   /** Decodes the statement's rows. @default the rows need no decoding */
   rows?(result: RqliteResult): RowsResult
-  /** Derives the number of changed rows and the last rowid from the RETURNING rows. @default rqlite or an extra query reports the counts */
+  /**
+   * Derives the number of changed rows and the last rowid from the RETURNING rows.
+   * @default both come from rqlite's response or from an extra query
+   */
   readonly counts?: ((result: RqliteResult) => Counts) | undefined
   /** Translates an error about the rewritten statement into an error for the caller. */
   explain?(error: DbClusterError): DbClusterError
@@ -106,7 +109,7 @@ export const writeUnits = (
   const statements: RqliteStatement[] = versionCheck === undefined ? [] : [versionCheck]
   // Create the temporary table that the helper statements use. This also prevents rqlite from treating the whole request as a read.
   if (needsTable) statements.push(TEMPORARY)
-  // Reset the last rowid, so that all replicas store the same rowid with the idempotency key. A restarted replica may have a different last rowid.
+  // The last rowid is stored with the idempotency key, so it must be equal on all replicas. Reset it to 0, as it is on a just-restarted replica.
   if (note !== undefined) statements.push(...CLEAR_NOTES, FORGET_ID)
   if (failures !== undefined) statements.push(failures.start)
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
@@ -138,7 +141,7 @@ export const writeUnits = (
     const at = push(
       noted === undefined || isQuery ? text : { ...text, sql: noted.marked(index, text.sql, returnsRows) },
     )
-    // `oneText` begins a transaction, which stays open if a statement fails. So send a ROLLBACK next. After a success, the ROLLBACK does nothing.
+    // The SQL from `oneText` has its own transaction, which a failure leaves open. ROLLBACK closes it, and changes nothing after a success.
     for (const sql of isOneText && after.length > 0 ? ['ROLLBACK'] : after) push(as({ sql }))
     const countsAt =
       asQuery && plan.kind === 'write' && one.counts === undefined
@@ -186,10 +189,7 @@ const oneText = (check: string | undefined, sql: string, after: readonly string[
   return after.length === 0 ? `${first};${sql}` : `${first};BEGIN IMMEDIATE;${sql}\n;${after.join(';')};COMMIT`
 }
 
-/**
- * Returns a function that says whether to reset SQLite's last rowid before a statement. Without a reset, an insert could report an old rowid.
- * There is no reset between the request's first insert and its last call of `last_insert_rowid()`, because a reset could change that call's result.
- */
+/** Returns a function that says whether to reset SQLite's last rowid before a statement. Without a reset, an insert could report an old rowid. */
 const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => boolean) => {
   const first = planned.findIndex(
     ({ plan, setsRowid }) => setsRowid === true || (plan.isInsert && !readsLastCounts(plan.sql)),
@@ -198,6 +198,7 @@ const forgetsId = (planned: readonly PlannedStatement[]): ((index: number) => bo
     planned.length > 2
       ? planned.findLastIndex(({ plan }) => firstCallOf(plan.sql, ['last_insert_rowid']) !== undefined)
       : -1
+  // Do not reset after the first insert while a call of `last_insert_rowid()` is still to come: that call could then return 0.
   return (index) => mayKeepOldId(planned[index] as PlannedStatement) && (index <= first || index > lastUse)
 }
 

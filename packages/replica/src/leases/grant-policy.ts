@@ -2,7 +2,7 @@ import { monotonicMs } from '@dbcluster/base'
 
 /** The minimum delay between a write and the next lease for a follower. Followers need 50 to 100 ms to learn that the write is committed. */
 export const QUIET_MS = 100
-/** How many reads, or how much time, must follow a write before followers get leases. The next write needs a round trip to recall those leases. */
+/** After a write, followers get leases only after this many reads or this much time, because recalling leases slows the next write. */
 export const PAYS_AFTER = { reads: 24, ms: 1_000 } as const
 
 /** Decides when the leader's node grants leases to followers. */
@@ -11,7 +11,7 @@ export class GrantPolicy {
   #reads = 0
   /** The number of writes that returned an error. rqlited may still apply such a write later. */
   #failedWrites = 0
-  /** How many of the failed writes were followed by a successful read through Raft. After such a read, rqlited can no longer apply them. */
+  /** How many of the failed writes can no longer take effect late. A successful read through Raft proves this for all writes before it. */
   #settledWrites = 0
 
   onRead(): void {

@@ -11,7 +11,7 @@ export class SchemaCache {
   /** Keeps columns from changing while a write that returns rows is in progress. Such writes share the lock. ALTER and DROP hold it exclusively. */
   readonly lock = new WriteLock(LOCK_WAIT_MS)
   readonly #answers = new Map<string, Promise<unknown>>()
-  /** The object that {@link check} last received. Each commit creates a new `DatabaseFile`, so the same object means that the schema is unchanged. */
+  /** The last argument of {@link check}. Each commit creates a new `DatabaseFile`, so getting this one again means that nothing was committed. */
   #checkedFile: DatabaseFile | undefined
   #version: string | undefined
 

@@ -64,7 +64,7 @@ export const answerRead = async (source: ReadSource, request: ReadRequest): Prom
 export const readChecked: typeof readStored = (source, checked, options) =>
   (checked.some(({ plan }) => readsCatalog(plan)) ? readCatalog : readStored)(source, checked, options)
 
-/** Runs queries on catalog tables such as `sqlite_schema`. The results show the SQL that the user wrote, without the node's rewrites. */
+/** Runs queries on catalog tables such as `sqlite_schema`. CREATE statements in the results appear as the user wrote them, not as rewritten. */
 const readCatalog: typeof readStored = async (source, checked, options) => {
   const statements = await withCatalogAsWritten(source, checked)
   const outcomes = statements && (await readStored(source, statements, options))

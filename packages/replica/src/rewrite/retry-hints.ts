@@ -39,8 +39,8 @@ export class RetryHints {
   }
 
   /**
-   * Estimates how many random bytes this statement needs. The estimate grows with `failures`, the number of failed attempts of the whole request.
-   * One failure thus raises the estimates of all statements, which avoids a separate retry for each statement.
+   * Updates `randomGuessBytes`, the estimate of how many random bytes this statement needs.
+   * @param failures the failed attempts of the whole request. Each raises the estimates of all its statements, so that they do not fail one by one
    * @param statements the number of statements in the request that need random values
    */
   guess(failures: number, statements: number): void {

@@ -71,13 +71,13 @@ export class OpenTransaction {
   readonly #journal: Journal
   readonly #view: TransactionView
   readonly #trust: ViewTrust
-  /** Tells the database's gate that the transaction has ended. Until then, the transaction counts as a running request and prevents sleep. */
+  /** Call this when the transaction ends. Until then, the transaction counts as a running request and keeps the database awake. */
   readonly #leave: () => void
   #unlock: (() => void) | undefined
   /** Detects changes by other writers. Undefined before the transaction's first statement. */
   #unchanged: UnchangedData | undefined
   #hasEnded = false
-  /** The run-time record of each statement in the current request. `#runTogether` plans the statements again, and copies the records from here. */
+  /** How long SQLite has worked on each statement of the current request. The map preserves these timers when `#runTogether` replans statements. */
   #ownTimes = new WeakMap<Statement, OwnTime | undefined>()
 
   /** Begins a transaction. If `foreignKeys` is false, the transaction does not enforce foreign keys. */
@@ -147,8 +147,8 @@ export class OpenTransaction {
   async #commit(execution: Execution): Promise<void> {
     const [{ writes }, { version }] = [this.#journal, this.#view]
     if (writes.length === 0) {
-      // There is nothing to commit. Still, confirm through Raft that this replica is the leader.
-      // The transaction's reads relied only on a lease, so a faulty clock could have let them see stale data.
+      // There is nothing to commit, but the transaction's reads relied on a lease, which a faulty clock can keep valid for too long.
+      // To rule out stale reads, confirm through Raft that this replica is still the leader.
       if (this.#unchanged !== undefined) await this.database.leaseForWrite('strong', execution.deadline)
       return
     }
@@ -217,7 +217,7 @@ export class OpenTransaction {
     this.#unchanged.onLease()
   }
 
-  /** Runs the statements on the private view, where a timeout can stop them. Falls back to `#attemptWithoutView` if the results are unreliable. */
+  /** Runs the statements on the private view, where a timeout can stop them. If the view's results are unreliable, runs them again without it. */
   async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<OpenAttempt> {
     const view = this.#view
     const viewed = await view.run(execution, sent)

@@ -83,7 +83,7 @@ export class TransactionState {
   }
 
   /**
-   * Answers a request whose single-use transaction id (`name`) is no longer valid. A repeat of a successful commit or rollback succeeds again.
+   * Answers a request whose single-use transaction id (`name`) is used up. It fails unless it repeats a successful commit or rollback.
    * @throws DbClusterError `TRANSACTION_NOT_FOUND`; `OUTCOME_UNKNOWN` if a commit has begun and its outcome is not known
    */
   async answerAgain(name: string, operation: InteractOperation, deadline: Deadline): Promise<InteractResult> {
@@ -103,7 +103,7 @@ export class TransactionState {
 export const onlyEnds = ({ statements, end }: InteractOperation): boolean =>
   end !== undefined && statements.length === 0
 
-/** Whether a request carries a transaction's last statements, with the commit to follow separately. `immediate: false` marks such a request. */
+/** Whether a request has a transaction's last statements, and the next request will commit. Clients signal this with `immediate: false`. */
 export const announcesCommit = ({ transaction, immediate, end }: InteractOperation): boolean =>
   transaction !== undefined && immediate === false && end === undefined
 

@@ -9,7 +9,7 @@ const LATE_WRITE_MS = 10 * 60_000
 
 /**
  * Checks that no other client has changed the data since a transaction's first read. As in SQLite, a failed write does not count as a change.
- * Comparing data versions would abort transactions needlessly, because even a failed write changes the version.
+ * That is why this class counts changes instead of comparing the version in the file's header, which even a failed write replaces.
  */
 export class UnchangedData {
   readonly #database: LocalDatabase

@@ -66,8 +66,8 @@ const plainCost = (plan: StatementPlan, effects: Effects, foreignKeys: boolean):
   }
   if (effects.withTriggers.has(table) || HAS_QUERY.test(sql)) return 'unbounded'
   if (isParent && (!isInsert || effects.insertsSearch || /\b(?:replace|update)\b/i.test(sql))) return 'unbounded'
-  // Treat a many-row INSERT as slow if its table is both a parent and a child in foreign keys. Once one row violates a foreign key,
-  // SQLite searches the child tables for every later row. The number of `(` in the SQL approximates the number of rows.
+  // A many-row INSERT can be slow if its table both has a foreign key and is referenced by one. Once a row violates a foreign key,
+  // SQLite searches the referencing tables for every later row. Counting `(` in the SQL estimates the number of rows.
   if (isParent && effects.children.has(table) && sql.split('(', PASSES_MAX + 3).length > PASSES_MAX + 2)
     return 'unbounded'
   return isInsert ? 'lookups' : 'pass'

@@ -10,7 +10,7 @@ export type Cost = 'lookups' | 'pass' | 'unbounded'
 /** The size limits of one database's cost cache, in entries and in characters of SQL. */
 const KEPT_MAX = 500
 const KEPT_MAX_CHARS = 256 * 1024
-/** The limits on a request's uncached statements: their number, and the length of each. Above either limit, all of them count as `unbounded`. */
+/** If a request has more uncached statements than this, or one longer than `SHAPE_MAX_CHARS`, none is analyzed: their cost is `unbounded`. */
 const NEW_SHAPES_MAX = 32
 const SHAPE_MAX_CHARS = 16 * 1024
 /** How many triggers and foreign key actions a statement may call before it counts as `unbounded`. Nested triggers multiply the cost. */
@@ -55,7 +55,7 @@ export class ShapeCosts {
   }
 }
 
-/** Returns a statement's shape: its SQL with each literal replaced by `?`. A cost estimated for the shape is therefore valid for all values. */
+/** Returns a statement's shape: its SQL with each literal replaced by `?`. Statements with the same shape share one cost estimate. */
 const shapeOf = (plan: StatementPlan): string => {
   if (plan.sql.length > SHAPE_MAX_CHARS) return plan.sql
   const { sql } = plan.returning && !/\bselect\b/i.test(plan.sql) ? withoutReturning(plan).plan : plan
@@ -77,7 +77,7 @@ const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Co
     calls > CALLS_MAX
       ? 'unbounded'
       : costOfLoops(routines, (_, { source }) => source?.opcode === 'VOpen' && source.p4 === clock)
-  // Detect a DELETE without subqueries or triggers. A subroutine belongs to a trigger if its first instruction has a name in the operand `p4`.
+  // Detect a DELETE without subqueries or triggers. Triggers and foreign key actions both compile to subroutines, but only triggers are named (`p4`).
   const onlyCascades =
     /^DELETE/i.test(shape) && !HAS_QUERY.test(shape) && routines.slice(1).every(([first]) => !first?.p4)
   // Rate a cascading delete as one scan if it finds its child rows by index. However deep the cascade goes, it deletes each row only once.

@@ -20,15 +20,15 @@ export const tryProgram = async (rewriter: Rewriter): Promise<readonly Statement
   // Reject a standalone write whose trial failed on a missing table or column. Such a trial does not show how long the write would take.
   // If the write were sent anyway, a concurrent migration could make it valid, and rqlited would run it without a time limit.
   if (options.atomicity === 'single') return outcomes.some(isForOtherSchema) ? outcomes : undefined
-  // The transaction failed in the trial. Do not send it to rqlited, because the statements after the failure are untested.
+  // The transaction failed in the trial. Do not send it: rqlited might get past the failure, and run later statements that were never timed.
   // Before reporting the failure, read through Raft to confirm that the trial did not use stale data.
   await execution.database.leaseForWrite('strong', execution.deadline)
   return forCaller(rewriter, outcomes)
 }
 
 /**
- * Runs a batch on a private view to correct the rewriter's guesses, such as how many rows need random values.
- * The guesses must be right before the commit, because a batch cannot be retried. @returns the statements to send
+ * Runs a batch on a private view to correct the rewriter's guesses, such as how many rows need random values. Returns the statements to send.
+ * A batch cannot be retried after a wrong guess, because its other statements are already committed by then.
  */
 export const tryGuesses = async (rewriter: Rewriter): Promise<readonly CheckedStatement[]> => {
   if ((await runTrial(rewriter)) === undefined) rewriter.guessHigh()
@@ -38,7 +38,7 @@ export const tryGuesses = async (rewriter: Rewriter): Promise<readonly CheckedSt
 /**
  * Runs the write on a private view. If a guess of the rewriter proves wrong, corrects the guess and tries again.
  * @returns the outcomes. Undefined if a view cannot give a reliable result
- * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` if the last of `ATTEMPTS_MAX` attempts loses its snapshot
+ * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` if, even in the last attempt, the state of the database that the view reads is no longer available
  */
 const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[] | undefined> => {
   const { execution, options } = rewriter
@@ -64,7 +64,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
   }
 }
 
-/** Corrects the rewriter's first wrong guess in a trial, and returns whether there was one. Later failures may just be effects of that guess. */
+/** Corrects a wrong guess of the rewriter, and returns whether there was one. Only the first counts: it may have caused the later failures. */
 const learns = (
   rewriter: Rewriter,
   sent: readonly CheckedStatement[],

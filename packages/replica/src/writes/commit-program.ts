@@ -13,7 +13,7 @@ import { runWithoutForeignKeys } from './without-foreign-keys.js'
 
 /**
  * Commits a write as one Raft log entry, which may also contain the writes of other callers.
- * The parameter `sent` contains the program's statements in their rewritten form.
+ * @param sent the program's statements after the rewrite
  * @throws DbClusterError the errors of `LocalDatabase.commit`; `SQLITE_BUSY_SNAPSHOT` if the data has changed since `program.version`
  */
 export const commitProgram = async (

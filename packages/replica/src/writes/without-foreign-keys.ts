@@ -44,8 +44,8 @@ export const tryWithoutForeignKeys = async (
   execution: Execution,
   statements: readonly RqliteStatement[],
 ): Promise<readonly RqliteResult[]> => {
-  // Put a BEGIN before each statement, so that nothing is ever committed. A failure can end the transaction, and rqlite would then run
-  // the remaining statements in autocommit mode. While the transaction is still open, each extra BEGIN fails harmlessly.
+  // A failure can end the transaction, and rqlite would then commit each remaining statement on its own. To prevent that, put a BEGIN
+  // before each statement. If the transaction is still open, that BEGIN just fails, and its result is dropped below.
   const guarded = statements.flatMap((statement) => [BEGIN, statement])
   const [, ...all] = await withForeignKeysOff(execution, [BEGIN_WRITE, ...guarded, ROLLBACK])
   const results = all.filter((_, at) => at % 2 === 1)
@@ -54,7 +54,7 @@ export const tryWithoutForeignKeys = async (
 }
 
 /**
- * Commits a transaction with foreign keys off. Migration tools need this to rebuild a table, because DROP TABLE would otherwise delete child rows.
+ * Commits a transaction with foreign keys off. Migration tools need this to drop and recreate a table without triggering ON DELETE CASCADE.
  * All statements are sent as one SQL string, so execution stops at the first failure.
  * @param check the query to run first. If it fails, none of the statements runs
  * @returns the outcomes up to the first failure
@@ -65,13 +65,13 @@ export const runWithoutForeignKeys = async (
   check = 'SELECT 1',
 ): Promise<readonly StatementOutcome[]> => {
   const nowMs = Date.now()
-  // Give each statement its own timestamp, by which a failed statement is identified below. A statement that has run before keeps its timestamp.
+  // Distinct timestamps let `outcomesOf` tell which statement failed. A statement whose time is already fixed (`moment`) keeps that time.
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
   // The SQL string must begin with a write, because rqlite runs only the last statement of a string that begins with a read.
   let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
   const keys = storeKeys(statements)
-  // Reset `last_insert_rowid()`, so that all replicas store the same row id with the idempotency key.
-  // The value left by the previous request can differ between replicas, because a restart clears it.
+  // `last_insert_rowid()` is stored with the idempotency key, so it must be the same on all replicas. Reset it first:
+  // a replica that has just restarted has 0, while the others still have the value from an earlier request.
   if (keys.length > 0) text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
   const note = countNoter(statements)
   const positions = statements.map((statement, at): StatementPosition => {

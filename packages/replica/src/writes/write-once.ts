@@ -18,7 +18,7 @@ interface Written {
 
 /**
  * Runs a write. If the write fails, looks up its idempotency key to find out whether an earlier request has already applied it.
- * The error alone cannot show this: a duplicate request can also fail with an ordinary SQL error, such as "table already exists".
+ * Even an ordinary SQL error needs this lookup: a repeated CREATE TABLE fails with "table already exists".
  * @throws DbClusterError as {@link runProgram} does; `CONFLICT` if the key was used for other SQL; `ALREADY_APPLIED` if a repeated write returns rows
  */
 export const writeOnce = async (execution: Execution, program: Program): Promise<Written> => {
@@ -44,8 +44,8 @@ const replay = async (
   if (key === undefined || mayRetry(error, false) || error.details?.applied === true) return undefined
   const results = await lookUp(execution, key).catch((cause: unknown) => {
     const failure = readFailure(cause, execution.deadline)
-    // The lookup failed, so an earlier request may have applied the write. Throw `failure`, because `error` would tell the caller "not applied".
-    // If `error` already says `OUTCOME_UNKNOWN`, throw `failure` only to report that the key was used for other SQL.
+    // Without the lookup, an earlier request may have applied the write. The write's `error` would claim "not applied", so throw `failure` instead.
+    // An `OUTCOME_UNKNOWN` makes no such claim and is kept, unless the lookup found that the key was used for other SQL.
     if (error.code !== 'OUTCOME_UNKNOWN' || failure.details?.idempotency_key !== undefined) throw failure
     return undefined
   })
@@ -53,7 +53,7 @@ const replay = async (
   return results && { outcomes: results.map((result) => ({ result })), isReplayed: true }
 }
 
-/** Returns the row counts stored for a key. Reads through Raft to see the writes of former leaders too. @returns undefined if the key is unused */
+/** Returns the row counts stored for an idempotency key, if any. Reads through Raft, so that it also sees the writes of former leaders. */
 const lookUp = async (execution: Execution, key: RequestKey): Promise<readonly WriteResult[] | undefined> => {
   const [outcome] = await readAtLeader(execution, 'strong', { statements: [findKey(key)], stopsAtFailure: true })
   if (outcome === undefined) throw new DbClusterError('INTERNAL', 'a read has no result')
@@ -77,7 +77,7 @@ const lookUp = async (execution: Execution, key: RequestKey): Promise<readonly W
 const returnsRows = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (isRead(plan) && assert !== true && !hasNoEffect(plan))
 
-/** Builds the error for a duplicate write whose rows cannot be returned, because they were not stored. An empty result would mean "no match". */
+/** The error for a repeated write that returns rows. Only its row counts were stored, and returning no rows would wrongly mean "no match". */
 const alreadyApplied = (idempotencyKey: string, results: readonly WriteResult[]): DbClusterError => {
   const counts = results.map(({ rowsAffected, lastInsertId }) => ({
     rows_affected: rowsAffected,

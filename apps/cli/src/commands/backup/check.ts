@@ -61,8 +61,8 @@ const resultOf = ({ last_backup, damaged, failures, gaps }: Checked): string => 
     ...(last_backup === null ? ['NO BACKUP'] : []),
     ...(damaged.length > 0 ? [`${damaged.length} DAMAGED`] : []),
     ...(failures.length > 0 ? ['FAILING'] : []),
-    // Report a gap in the history only if no backup has been made since the gap began.
-    // Older gaps cannot be repaired, so reporting them would make this command fail until they expire.
+    // Report only open gaps in the history, which a new backup can close.
+    // Nothing can be done about a closed gap, so reporting it would make this command fail until the gap expires.
     ...(gaps.some(({ to }) => to === null) ? ['OPEN GAP'] : []),
   ]
   return faults.length === 0 ? 'ok' : faults.join(', ')

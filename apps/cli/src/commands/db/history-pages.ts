@@ -18,7 +18,7 @@ export type HistorySelection = HistoryRequest & { readonly limit: number }
 export const WRITES_MAX = 100_000
 
 /**
- * Fetches and joins pages until they contain `limit` writes or the history ends. An empty page does not mean that the history has ended.
+ * Fetches and joins pages until they contain `limit` writes or the history ends. Only a null cursor marks the end; a page may be empty.
  * The result can exceed `limit`, because writes with the same position in the history are always returned together.
  * @param onPage a callback that runs between two pages, and receives all writes fetched so far
  */
@@ -43,7 +43,7 @@ export const readHistory = async (
   }
 }
 
-/** Polls a database's history, and returns each new write once. A gap (a range missing from the history) is returned again only if it changes. */
+/** Polls a database's history. Reports each new write once, and each gap (a range missing from the history) when it appears or changes. */
 export class HistoryFollower {
   readonly #fetchPage: FetchPage
   readonly #selection: HistorySelection
@@ -62,7 +62,7 @@ export class HistoryFollower {
   async poll(): Promise<HistoryPage> {
     const { match: _, values: __, ...unfiltered } = this.#selection
     const after = this.#head === undefined ? {} : { after: this.#head }
-    // Find the newest write without the `match` filter. The next poll starts after that write, and so does not rescan writes that were filtered out.
+    // Find the newest write, even if it fails the `match` filter. The next poll starts after it, so non-matching writes are not scanned again.
     const newest = await readHistory(this.#fetchPage, { ...unfiltered, ...after, limit: 1 })
     const head = newest.entries[0]?.position
     const page =

@@ -27,7 +27,7 @@ export const outcomeLine = ({ database, applied, recorded }: Outcome): string | 
 /** Whether the command changed the database, either by running a migration or by recording one as done without running it. */
 export const hasChanged = ({ applied, recorded }: Outcome): boolean => applied.length + recorded.length > 0
 
-/** Whether `--status` or `--dry-run` found migrations that the database still has to run, or to record as done without running them. */
+/** Whether the database has migrations left to run, or left to mark as done. Used for `--status` and `--dry-run`. */
 export const isBehind = ({ status, error }: Outcome): boolean =>
   error === undefined && status !== undefined && status.pending.length + status.toRecord.length > 0
 

@@ -15,17 +15,17 @@ export interface Rounds {
   readonly note: (text: string) => void
 }
 
-/** The maximum number of migration rounds. Without a limit, new copies of an unmigrated template could keep the command running forever. */
+/** Each round migrates the databases created during the previous one. This limit ends the command even if unmigrated ones keep appearing. */
 const ROUNDS_MAX = 10
 const POLL_MS = 250
 /** The longest wait for running jobs that copy a template or create a branch. */
 const WAIT_MAX_MS = 600_000
-/** The fixed wait for jobs that may be copying a template, used if the jobs cannot be listed. Such a job usually lasts about a second. */
+/** If the jobs cannot be listed, the command waits this long in case one is copying a template. Such a job usually takes about a second. */
 const UNSEEN_MS = 10_000
 
 /**
- * Migrates the selected databases, templates first. Each further round migrates the databases that were created during the previous round.
- * The function stops after a round that changes no database. From then on, new databases are copies of fully migrated templates.
+ * Migrates the selected databases, templates first. A database that is copied from a template meanwhile may still get the old schema.
+ * So each further round migrates the databases created during the previous one, until a round changes nothing.
  */
 export const migrateInRounds = async (names: readonly string[], rounds: Rounds): Promise<Run> => {
   const { client, filters, migrate, note } = rounds

@@ -17,7 +17,7 @@ export const allPlacesTaken = (context: CoreContext, peerIds: readonly string[])
   return `all places for awake databases are in use on ${nodes.join(', ')}`
 }
 
-/** Returns an error if the database may not stay awake permanently. Such databases may use at most half of each node's `max_awake` limit. */
+/** Returns an error if keeping this database awake would give always-awake databases more than half of a node's `max_awake` limit. */
 export const refusalToStayAwake = (context: CoreContext, record: DatabaseRecord): DbClusterError | undefined => {
   if (staysAwake(record)) return undefined
   const others = context.table.databases().filter((other) => staysAwake(other) && other.name !== record.name)

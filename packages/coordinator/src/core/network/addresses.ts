@@ -3,9 +3,9 @@ import type { CoreContext } from '../context.js'
 import type { PortHistory } from '../host-questions.js'
 
 /*
- * These functions keep two replicas of a database from using the same Raft address. An address stays reserved while any Raft configuration may list it.
- * Reusing an address sooner could lose committed writes, because Raft assumes that any replica at a voter's address is that voter.
- * An empty replica could then vote on behalf of a former voter, or one replica could count as two voters.
+ * These functions keep a replica's Raft address reserved while any Raft configuration of its database may still list that address.
+ * Raft takes whoever answers at a voter's address for that voter. With a reused address, an empty replica could vote in a former voter's name,
+ * or one replica could count as two voters. Either can lose committed writes.
  */
 
 /** A Raft address. */
@@ -16,7 +16,7 @@ type UsedAddress = RaftEndpoint & Pick<ReplicaAssignment, 'peerId' | 'raftId'>
 
 type Roster = Pick<CoreContext, 'isMember'>
 
-/** Lists a database's current and former replicas, with duplicates. The nodes' own reports come first, because the other sources may be stale. */
+/** Lists a database's current and former replicas, with duplicates. What each node reports about its own replica is freshest, and comes first. */
 export const replicasKnown = (record: DatabaseRecord): readonly ReplicaAssignment[] => {
   const reported = Object.entries(record.replicas).flatMap(([peerId, { value }]) =>
     value.address === undefined ? [] : [{ peerId, ...value.address }],

@@ -51,8 +51,7 @@ export function* recovering(
     chosen: chosen?.peerId ?? null,
   }
   if (!confirmed || chosen === undefined) return { details: { ...details, recovered: false } }
-  // Each recovery of a database has a sequence number. If the chosen replica is already recovering, keep its number.
-  // Otherwise choose a number above those of all earlier attempts. That includes failed attempts whose replica is lost.
+  // Recoveries are numbered. One in progress keeps its number. A new one gets a number above all earlier attempts, even failed ones.
   const recovery = chosen.recovering ?? latestRecovery(context.usable(name) ?? record) + 1
   context.send(chosen.peerId, { type: 'DATABASE_RECOVER_DO', ...about, recovery })
   while (recoveryOf(context.usable(name) ?? record) < recovery) {
@@ -91,8 +90,8 @@ export const onSurveyed = (
   // Report the recovery that this replica was told to perform, unless the metadata shows that the recovery has finished.
   const recovering = record !== undefined && ordered > recoveryOf(record) ? { recovering: ordered } : undefined
   const isSilent = (view ?? stopped ?? recovering) === undefined
-  // Wake a sleeping replica whose last log index is unknown. The index is not recorded if a replica is forced to sleep without a leader.
-  // Send no response yet: the asking node repeats its request.
+  // The response needs the last log index, but a replica that was forced to sleep without a leader has not recorded it.
+  // Wake the replica, and respond when the asking node repeats its request.
   if (isSilent && replica?.phase === 'asleep') return replicas.update(name, wake)
   const isWaking = replica?.failures === 0 && context.nowMs < (replica.wakingSinceMs ?? -SURVEY_MS) + SURVEY_MS / 2
   if (isSilent && isWaking) return
@@ -117,7 +116,7 @@ const unusableReplica = (replica: Replica | undefined): string | undefined => {
 
 /**
  * Restarts the local replica as a cluster of one, at an operator's request.
- * Does so even if an earlier attempt already saved the same recovery number. A failure of rqlited or the node may have cut that attempt short.
+ * The restart happens even if the number `recovery` is already saved on disk, because the attempt that saved it may have crashed halfway.
  */
 export const onRecover = (
   pass: ReconcileContext,

@@ -12,12 +12,12 @@ export interface UploadComponents
   readonly dialect: Dialect
 }
 
-/** The peak number of copies on disk during an import: the loaded database, rqlited's file and a snapshot. The upload is deleted before the peak. */
+/** An import has at most three copies on disk: the loaded database, rqlited's file and a snapshot. By then, the uploaded file is deleted. */
 const COPIES_MAX = 3
 
 /**
  * Returns a source that receives the caller's upload and loads it into a SQLite file.
- * @throws DbClusterError `REQUEST_TOO_LARGE` or `DISK_FULL` before the upload begins, if the caller has given the file's size
+ * @throws DbClusterError `REQUEST_TOO_LARGE` or `DISK_FULL` if the announced file size (`bytes`) is too large
  */
 export const fromUpload = async (
   { admission, copies, coordinator, dialect, transfersDirectory }: UploadComponents,

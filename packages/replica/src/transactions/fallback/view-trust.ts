@@ -9,11 +9,11 @@ import type { Viewed } from '../transaction-view.js'
 
 /** Decides for one transaction whether its private view gives the same results as rqlited would. */
 export class ViewTrust {
-  /** Whether the view may compute writes differently from rqlited. If so, {@link accepts} returns false once this transaction has written. */
+  /** True if the private view may compute writes differently from rqlited. The view is then trusted only until the transaction's first write. */
   #isLost: boolean
   /** Whether the last digits of floating-point numbers may differ between the view and rqlited. */
   #doubtsDigits = false
-  /** Whether a write may pick different rows on the view than in rqlited. Different SQLite versions can order rows with equal sort keys differently. */
+  /** True if a write may affect other rows on the private view than in rqlited, because their SQLite versions may break sort ties differently. */
   #doubtsRows = false
 
   constructor({ database }: Execution) {
@@ -39,7 +39,7 @@ export class ViewTrust {
     if (plans.length > 0 && dialect.mayNotCompile(plans, schema ?? (await knownSchema(execution)))) return false
     const showsRows = sent.some(({ plan }) => plan.returning || isRead(plan))
     if (!(this.#doubtsRows && showsRows) && !(this.#doubtsDigits && showsFraction(viewed))) return true
-    // rqlited might give different results, so prefer rqlited. Accept the view's results only if rqlited cannot run the SQL (it may lack a function).
+    // The view's results may differ from rqlited's. Accept them only if the SQL cannot be rewritten for rqlited, which may lack a function.
     return rewriter.rewrite('withoutView').then(
       () => false,
       () => true,

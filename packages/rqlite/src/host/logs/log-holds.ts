@@ -9,7 +9,7 @@ export class LogHolds {
   readonly #holds = new Map<string, number | undefined>()
   readonly #launchedAtMs = new Map<string, number>()
 
-  /** If `holdsAtFirst` is true, a newly started replica keeps its whole log until `set` is called for that replica, but for at most 10 minutes. */
+  /** @param holdsAtFirst whether a newly started replica keeps its whole log until `set` says what to keep, or until 10 minutes have passed */
   constructor(holdsAtFirst: boolean) {
     this.#holdsAtFirst = holdsAtFirst
   }
@@ -29,8 +29,9 @@ export class LogHolds {
     return isChange
   }
 
-  /** Records that a replica has started. A recovery reuses log indexes, so the index from `set` becomes invalid, and the whole log is kept instead. */
+  /** Records that a replica has started. */
   onLaunch(name: string, { kind }: ReplicaStart): void {
+    // A recovery reuses log indexes, so the stored index may now mean another entry. Keep the whole log until the next `set`.
     if (kind === 'recover' && this.#holds.get(name) !== undefined) this.#holds.set(name, 0)
     this.#launchedAtMs.set(name, performance.now())
   }

@@ -38,10 +38,11 @@ export const prepareStart = async (
   await checkAfterPowerCut(directory, logger)
   reservePorts()
   const stopped = await readStopRecord(directory)
-  // Keep the SQLite file as a fallback in case a power cut damages the next snapshot. Ignore errors, because a fallback can also be made later.
+  // Keep the SQLite file as a fallback in case a power cut damages the next snapshot. If this fails, a fallback can still be made later.
   if (stopped !== undefined) await keepSleepingFile(directory, stopped.lastIndex).catch(() => undefined)
-  // Remove the stop record, because the last log index in it is about to become outdated. `marks.count` below syncs the directory to disk.
+  // The stop record holds the log index at which the replica last stopped. That index is outdated as soon as rqlited runs again.
   await removeStopRecord(directory)
+  // This also syncs the directory to disk, so a power cut cannot bring the stop record back.
   await marks.count(name, member)
   await syncReceived(directory)
   // Before a recovery, make the latest snapshot final: either sync it to disk or roll it back.

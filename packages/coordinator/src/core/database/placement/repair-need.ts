@@ -5,7 +5,7 @@ import { refusalOf } from './refusal.js'
 import { candidates, majorsOf, moveTarget, type NetworkView, nodesUp, standingsOf } from './repair-facts.js'
 import { planRepair, type VoterStanding } from './repair-plan.js'
 
-/** The `urgency` values of a move and a drain. They are high because lower values go first, and replacing a missing replica matters more. */
+/** The `urgency` of a move and of a drain. Lower values go first, so both wait behind repairs that replace a missing replica. */
 const URGENCY = { move: 1_000, drain: 1_001 } as const
 
 /** Describes why the Raft members of a database must change. Every node with a replica computes this from the metadata. */

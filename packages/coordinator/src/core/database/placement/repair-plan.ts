@@ -47,7 +47,7 @@ export type RepairMove =
 
 /**
  * Decides the next step of a repair. A live voter is removed only after its replacement has joined and caught up.
- * For a dead voter, the order is: start the replacement, remove the dead voter, let the replacement join. Joining earlier could enlarge the quorum.
+ * A dead voter is removed after its replacement has started, but before it joins: going from 3 to 4 voters would raise the quorum from 2 to 3.
  */
 export const planRepair = (facts: RepairFacts): RepairMove => {
   const { voters, wanted, newcomerReady } = facts
@@ -63,8 +63,8 @@ export const planRepair = (facts: RepairFacts): RepairMove => {
 }
 
 /**
- * Whether `voter` is the leader of a two-voter cluster. Such a leader must stay until a third replica has joined, even if its node counts as dead.
- * If removed earlier, the leader might stop before it has replicated its own removal to the follower.
+ * Whether `voter` leads a two-voter cluster. It must then stay until a third replica has joined, even if only its rqlited is still alive.
+ * A leader that removes itself might stop before the follower has received that log entry.
  * Neither could then win an election: the old leader would no longer be a member, and the follower's log would be behind.
  */
 const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStanding | undefined): boolean =>
@@ -72,8 +72,8 @@ const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStandi
 
 /**
  * Returns the step that removes a dead voter, or `wait` if at least half of the other voters are still starting.
- * A starting voter may have a new address that the leader does not know yet. Meanwhile the quorum may depend on the "dead" voter,
- * because an rqlited can keep voting after its node has died.
+ * The leader may not reach those yet, because their addresses may have changed. Until it does, the quorum may need the "dead" voter,
+ * whose rqlited can outlive the node process and keep voting.
  */
 const removalOf = (dead: VoterStanding, voters: readonly VoterStanding[]): RepairMove => {
   const stay = voters.filter((voter) => voter !== dead)
