@@ -1,13 +1,12 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
-/*
- * How many of a seed id's 32 hex digits can store a network id. A seed is the file that a database was created from.
- * When a database is restored under its original name, these leading digits identify the network that made the backup.
- * The network id has no metadata field of its own, because nodes with an older release would refuse an unknown field.
- */
+/** How many leading hex digits of a seed's id can hold a network id. A seed is the file that a database was created from. */
 const NETWORK_CHARS = 12
 
-/** Replaces the first digits of a seed's id with those of `network`, to record which network the backup came from. */
+/**
+ * Records which network made the backup that a database is restored from, by overwriting the first digits of the seed's id with those of `network`.
+ * A separate metadata field is not possible, because nodes with an older release refuse unknown fields.
+ */
 export const withNetwork = (seed: string, network: string | undefined): string =>
   network === undefined ? seed : network.slice(0, NETWORK_CHARS) + seed.slice(NETWORK_CHARS)
 

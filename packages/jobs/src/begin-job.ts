@@ -47,8 +47,8 @@ export const beginJob = async (
   const subject = { digest, ...about }
   const lookUp = (): Promise<JobList> => listJobs(node, context, { op: 'jobs', app: subject.app, job })
   const list = await lookUp()
-  // A retry is "in doubt" if an earlier attempt of the same request may be running on an unreachable node.
-  // Only the node that the client contacted (`hops === 0`) decides this. That node forwards the flag `repeated` only if the retry is in doubt.
+  // A retry (`repeated`) is "in doubt" if an earlier attempt of the same request may be running on an unreachable node.
+  // A forwarded retry (`hops > 0`) is always in doubt, because the first node would otherwise have dropped `repeated`: see `marked` below.
   const isInDoubt = repeated && (kind === 'import' || mayChange(kind)) && (hops > 0 || list.unreachable.length > 0)
   const marked = { ...operation, digest, ...(isInDoubt && { repeated }) }
   const known = earlierAttempt(node, subject, list)

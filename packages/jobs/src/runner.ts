@@ -31,7 +31,7 @@ export const IDLE_MS = 60_000
 const IDLE_POLLS = 12
 /** The limits on the age and the number of stored records of ended jobs. The oldest records are deleted first. */
 const KEPT = { ms: 24 * 3_600_000, perApp: 256, perNode: 10_000 } as const
-/** Errors that a caller retries with the same job id. The runner frees the id by forgetting the job, unless a caller has seen the job's status. */
+/** Errors after which a caller starts the job again with the same id. To make that possible, the runner forgets the failed job. */
 const RETRIED_CODES: ReadonlySet<string> = new Set(['NOT_REPLICA', 'NOT_LEADER', 'NO_LEADER', 'DATABASE_UNAVAILABLE'])
 
 /** Settings and collaborators of a {@link JobRunner}. */
@@ -54,7 +54,7 @@ export interface JobRunnerInit {
 /** The id of a job, and what the job works on. */
 export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest' | 'generation'>
 
-/** The audit log's fields about a job's caller, plus `part`: the group within the app (one database, or the admins) whose job limit applies. */
+/** Who started a job: the fields for the audit log, and `part`, which selects the caller's share of the app's job limit (see {@link Holder}). */
 type JobCaller = Omit<JobRecord['audit'], 'action'> & Pick<Holder, 'part'>
 
 /** Admits, runs and cancels the jobs of a node. Each job's outcome is stored and written to the audit log once. */
@@ -77,7 +77,7 @@ export class JobRunner {
     this.#timer = setInterval(() => this.#cleanUp(idleMs), idleMs / IDLE_POLLS).unref()
   }
 
-  /** Loads the stored jobs at startup, without resuming any. An interrupted job is marked as done if its database was created, and else as failed. */
+  /** Loads the stored jobs at startup. Interrupted jobs are not resumed: they fail, unless the database that they were making was created. */
   async load(metadata: Pick<Coordinator, 'record'>): Promise<void> {
     for (const record of (await this.#store?.load()) ?? []) {
       const job = this.#add(record)
@@ -120,7 +120,7 @@ export class JobRunner {
     return [...this.#jobs.values()].map(({ info }) => info)
   }
 
-  /** Cancels an erased database's jobs from `generation` and earlier generations. Also deletes the job records, whose messages may quote rows. */
+  /** Cancels the jobs of an erased database, up to and including `generation`. Deletes their records too, because messages in them may quote rows. */
   async erase({
     app,
     database,
@@ -188,9 +188,10 @@ export class JobRunner {
 
   async #fail(job: Job, cause: DbClusterError): Promise<void> {
     const { info } = job
-    // During shutdown, store no outcome for a job that has begun to change a database. Other nodes may finish the change while this node is down.
+    // If shutdown interrupts a job that has begun to change a database, do not store it as failed: other nodes may still finish the change.
     if (this.#stopping.signal.aborted && job.record.intent !== undefined)
       return job.refuse(info.kind === 'erase' ? cause : undecided(info))
+    // A caller that has seen the job's status expects to find the job again, so such a job is not forgotten.
     if (!job.isKnown && RETRIED_CODES.has(cause.code)) {
       job.refuse(cause)
       return this.#forget(job)
@@ -203,8 +204,8 @@ export class JobRunner {
   #unexpected({ info, record }: Job, { message, stack, cause }: DbClusterError): ErrorBody {
     const about = { job: info.job, request_id: record.audit.requestId, error: message, stack }
     this.#init.logger.error('A job failed unexpectedly', about)
-    // Report a resource shortage, such as a full disk, only while `intent` is unset. A job sets `intent` just before it changes a database.
-    // A shortage error tells the client to retry, which is unsafe once a database may have changed.
+    // The error for a resource shortage, such as a full disk, tells the client to retry.
+    // So use it only if the job has not begun to change a database, that is, while `intent` is unset.
     const shortage = record.intent === undefined ? shortageOf(cause) : undefined
     if (shortage !== undefined) return shortage
     const hint = 'report it with the id of the job; the log of the node has the cause'
@@ -240,7 +241,7 @@ export class JobRunner {
       const count = (counts.get(app) ?? 0) + 1
       counts.set(app, count)
       const isOld = Date.parse(ended_at ?? '') < keptSinceMs || count > KEPT.perApp
-      // Keep an expired record while its caller still sends requests, because the caller may retry. But never keep more than `KEPT.perNode` records.
+      // `KEPT.perNode` is a hard limit. Below it, even an old job is kept while its caller still asks about it, because the caller may retry.
       if (newer >= KEPT.perNode || (isOld && job.idleMs > idleMs)) void this.#forget(job)
     }
   }

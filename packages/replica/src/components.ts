@@ -34,10 +34,7 @@ export interface QueryNetwork {
   }
 }
 
-/**
- * The limits of one request and its result, from the section `sql` of a node's configuration.
- * The limits on a statement's length and parameters are not here, because the planner enforces them.
- */
+/** The limits of one request and its result, from the configuration's `sql` section. The planner has those on SQL length and parameters. */
 export interface QueryLimits {
   /** The maximum number of statements in a batch or transaction. */
   readonly statementsMax: number

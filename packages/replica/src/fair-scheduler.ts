@@ -59,7 +59,7 @@ export class FairScheduler {
   #mayStart(caller: string): boolean {
     if (this.#waiting.has(caller)) return false
     if (this.#busy.size < SLOTS && this.#waiting.size === 0) return true
-    // A caller with less than an equal share of the slots may start even if all are taken. An earlier caller may have filled them while it was alone.
+    // One caller may have taken all slots while it was alone. So let any caller start that has less than its equal share, even if no slot is free.
     const busy = Array.from(this.#busy, (slot) => slot.caller)
     const callers = new Set([...busy, ...this.#waiting.keys(), caller]).size
     return busy.filter((other) => other === caller).length < Math.floor(SLOTS / callers)

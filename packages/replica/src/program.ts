@@ -3,8 +3,10 @@ import type { CheckedStatement } from './check-statements.js'
 import { keyOf, type RequestKey } from './entries/request-key.js'
 
 /**
- * How the statements of a write are committed. A `single` statement may share its commit with statements of other callers.
- * If a statement fails, a `transaction` is rolled back as a whole, but a `batch` applies the rest. Resending a failed batch is therefore unsafe.
+ * How the statements of a write are committed.
+ * - `single`: one statement, which may share its commit with statements of other callers
+ * - `batch`: if one statement fails, the others are still applied. Resending a failed batch is therefore unsafe
+ * - `transaction`: if one statement fails, all are rolled back
  */
 export type Atomicity = 'single' | 'batch' | 'transaction'
 
@@ -16,10 +18,7 @@ export interface Program {
   readonly foreignKeys: boolean
   /** The idempotency key. It is stored together with the write. If the key is already stored, the write fails. */
   readonly key?: RequestKey
-  /**
-   * The version of the data that an open transaction has seen. Set only if this program commits such a transaction.
-   * The commit fails if the version has changed since.
-   */
+  /** If this program commits an open transaction: the data version that the transaction has read. The commit fails if the version has changed. */
   readonly version?: number
 }
 

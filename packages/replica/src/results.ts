@@ -13,9 +13,10 @@ import { atIndex, tooLarge, withoutIndex } from './failures.js'
 /** What one statement did, or why it failed. */
 export type StatementOutcome = { readonly result: WriteResult } | { readonly error: DbClusterError }
 
-/** The options of {@link checkResultSize}. `isApplied` is true if the statements have already changed the database. A size error then says so. */
+/** The options of {@link checkResultSize}. */
 export interface ResultCheck {
   readonly limits: QueryLimits
+  /** Whether the statements have already changed the database. If so, the error for an oversized result tells the client that. */
   readonly isApplied: boolean
 }
 
@@ -48,7 +49,10 @@ export const writeResult = (
   return onlyResult(outcomes, check)
 }
 
-/** Returns the first `count` outcomes, which are the client's. If the node's cleanup statements failed, their error replaces the last outcome. */
+/**
+ * Drops the outcomes of the cleanup statements that the node appended to the client's `count` statements.
+ * If a cleanup statement failed, its error is reported as the outcome of the client's last statement.
+ */
 const ofCaller = (outcomes: readonly StatementOutcome[], count: number): readonly StatementOutcome[] => {
   const failure = firstFailure(outcomes.slice(count))
   return failure === undefined ? outcomes.slice(0, count) : [...outcomes.slice(0, count - 1), { error: failure.error }]
@@ -74,7 +78,8 @@ export const batchResult = (outcomes: readonly StatementOutcome[], check: Result
 }
 
 /**
- * Builds a transaction's result. If `reportsFailure` is true, a statement error with HTTP status 400 is returned in the result's `failure`.
+ * Builds a transaction's result.
+ * @param reportsFailure whether a statement's error with HTTP status 400 is returned in the result's `failure`, instead of being thrown
  * @throws DbClusterError for any other statement error
  */
 export const transactionResult = (

@@ -13,10 +13,9 @@ interface Waiter {
 }
 
 /**
- * Blocks the other writers of a database while an open transaction writes, so that their writes do not make the transaction fail.
- * Waiters get the lock in the order of their arrival.
- *
- * The lock only avoids retries. Lost updates are prevented by a check of the data version (`entries/data-version.ts`).
+ * Makes a database's other writers wait, in order of arrival, while an open transaction writes.
+ * Without the lock, their writes would fail the transaction's check of the data version (`entries/data-version.ts`), and force a retry.
+ * That check, not the lock, is what prevents lost updates.
  */
 export class WriteLock {
   readonly #waiters: Waiter[] = []

@@ -9,12 +9,12 @@ export interface DatabaseName {
 }
 
 /**
- * Splits a name from `dbcluster db list`, such as `myapp_users`, into app and database. A local cluster started by `npm start`
- * has only one app, so `users` is enough there.
+ * Splits a name from `dbcluster db list`, such as `myapp_users`, into app and database.
  * @param dataDir the data directory of the node that the command connects to
  * @throws DbClusterError `INVALID_NAME`
  */
 export const findDatabaseName = async (dataDir: string, given: string): Promise<DatabaseName> => {
+  // Only a local cluster started by `npm start` has a plan. Such a cluster has a single app, so `users` is short for `myapp_users`.
   const plan = await readPlan(dirname(dataDir))
   if (plan === undefined || given.startsWith(`${plan.app}_`)) return splitInternalName(given)
   return { app: plan.app, database: given }

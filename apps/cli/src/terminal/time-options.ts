@@ -34,7 +34,7 @@ export const durationOption = (text: string): number => {
 }
 
 /**
- * Parses a time, the word `now`, or a duration relative to `nowMs`. A time without a zone is local. A date such as 2026-12-17 means midnight UTC.
+ * Parses a time, the word `now`, or a duration relative to `nowMs`. `2026-12-17T16:30` is local time, but the bare date `2026-12-17` is midnight UTC.
  * @param direction the meaning of a duration: -1 for "ago", 1 for "from now"
  * @throws InvalidArgumentError
  */
@@ -64,7 +64,7 @@ const readDate = (text: string): TypedTime | undefined => {
   return { ms: exists ? Date.parse(text) : Number.NaN, isGuessed: true }
 }
 
-/** Creates an option that parses a time into milliseconds since 1970. If the input is ambiguous, it prints the assumed time on standard error. */
+/** Creates an option that parses a time into milliseconds since 1970. For ambiguous input, the assumed time is printed on standard error. */
 export const timeOption = (flags: string, description: string, direction: 1 | -1 = -1): Option => {
   const option = new Option(flags, description)
   return option.argParser((text) => {

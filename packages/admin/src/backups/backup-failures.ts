@@ -21,7 +21,7 @@ export const failingHere = async ({ backups, coordinator }: StoreComponents): Pr
   return backups.failing(probe.signal).finally(() => clearTimeout(timer))
 }
 
-/** Lists the nodes that host a database but cannot back it up. Nodes that are down are omitted, because the remaining nodes back the database up. */
+/** Lists the nodes that host a database but fail to back it up. A node that is down does not count as failing: the others take over its backups. */
 export const failuresOf = async (
   node: StoreComponents,
   context: RequestContext,

@@ -21,7 +21,6 @@ const LISTED_AT_ONCE = 16
 
 /**
  * Returns a backup summary for each database that exists or has a backup in the store, sorted by name.
- * If the request comes from another node (during a backup check), returns only the databases that this node cannot back up.
  * @throws DbClusterError `BACKUPS_OFF`, `BACKUP_STORE_FAILED`, `INVALID_VALUE`
  */
 export const listBackups = async (
@@ -31,6 +30,7 @@ export const listBackups = async (
 ): Promise<OperationResults['backups']> => {
   const { coordinator } = node
   const selection = selectionFor(node.network, principal, request)
+  // A forwarded request comes from a node that runs a backup check. That node only needs the databases that this node cannot back up.
   if (hops > 0) {
     const failing = (await failingHere(node)).filter(({ database }) => selection.includes(database, undefined))
     return { databases: [], failing }

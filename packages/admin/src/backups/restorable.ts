@@ -21,7 +21,7 @@ interface Found {
 
 /**
  * Lists the backups and quarantined replicas that a database can be restored from, oldest first.
- * If another node forwarded the request, only this node's quarantined replicas are listed.
+ * The node that the client reached builds the list by forwarding the request. Each peer then returns only its own quarantined replicas.
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const restorableOf = async (
@@ -32,7 +32,7 @@ export const restorableOf = async (
 
 /**
  * Like {@link restorableOf}, but first waits until the replicas of a deleted or replaced database are in quarantine.
- * Right after a deletion, the replicas may still be running and would not be listed. They may hold the only copy of the latest writes.
+ * Without the wait, the list would omit replicas that are still stopping, which may hold the only copy of the latest writes.
  */
 export const restorableOnceRemoved = async (
   node: RestorableComponents,
@@ -42,7 +42,7 @@ export const restorableOnceRemoved = async (
   const { deadline, hops } = context
   const spareMs = Math.max(deadline.leftMs() - REMOVAL_WITHIN_MS, deadline.leftMs() / 2)
   for (;;) {
-    // Read the record before listing the quarantines. In the opposite order, both steps could miss a replica that is quarantined between them.
+    // Read the record first. Otherwise a replica could reach the quarantine just after `find`: it would be neither listed nor waited for.
     const record = node.coordinator.record(internalName(context.principal.app, database))
     const found = await find(node, context, database)
     const isFirstOwn = record?.decree.generation === firstGenerationOf(context.principal, database) && !record?.deleted
@@ -68,14 +68,14 @@ const isBeingRemoved = (
 }
 
 /**
- * Returns the nodes whose entry in `record.replicas` still describes a replica of the old database, after the database was replaced.
- * A node that does not host the new database never updates its entry, so its old replica may be long gone.
- * Such a node is included only while the old database's final backup is still expected (`awaitsLastCopy`).
+ * After a database was replaced, returns the nodes that may still have to move their old replica to the quarantine.
+ * @param awaitsLastCopy whether the old database's final backup is still expected
  */
 const formerHolders = (record: DatabaseRecord, awaitsLastCopy: boolean): readonly string[] =>
   Object.entries(record.replicas)
     .filter(([, { value }]) => value.clusterId !== record.decree.clusterId && value.status !== 'lost')
     .map(([peerId]) => peerId)
+    // Only nodes that host the new database update their entries. Other entries may be stale, so count them only while that backup is expected.
     .filter((peerId) => awaitsLastCopy || holdersOf(record).includes(peerId))
 
 const find = async (node: RestorableComponents, context: RequestContext, database: string): Promise<Found> => {

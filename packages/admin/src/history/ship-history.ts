@@ -65,7 +65,7 @@ export const shipLastWrites = async (
   )
 }
 
-/** Uploads the last writes of a deleted or replaced database to the backup store. Uses only those `copies` that are quarantined replicas. */
+/** Uploads the last writes of a deleted or replaced database to the backup store, from the quarantined replicas among `copies`. */
 export const shipQuarantined = async (
   node: StoreComponents,
   context: RequestContext,

@@ -25,7 +25,7 @@ export const createToken = (
   if (record === undefined) throw notFound(database, 'create it first: a token cannot')
   if (credential === undefined || authenticator.signToken === undefined)
     throw new DbClusterError('INVALID_REQUEST', 'this node cannot sign a token for this request')
-  // The new token must not outlive the caller's credential. An operator is exempt, because it can renew its one-minute credential with the cluster key.
+  // The token must not outlive the caller's credential. An operator's credential counts as endless: it lasts a minute, but can always be renewed.
   const makerEndsMs = operator ? Number.POSITIVE_INFINITY : (authenticator.expiryMs?.(credential) ?? 0)
   const exp = Math.min(Math.ceil((nowMs() + lifeMs) / 1_000), Math.floor(makerEndsMs / 1_000))
   const token = authenticator.signToken(credential, { sub, app, database, life: lifeOf(record), scope, exp })

@@ -40,14 +40,14 @@ interface StatusComponents
   readonly databases: LocalDatabases
 }
 
-/** The number of polls, and the pause between them, while a database's status is still `waking`. Some replicas start later than others. */
+/** After a wake, the status stays `waking` while slower replicas start. These values limit the polling that waits for them. */
 const SETTLE = { polls: 40, pauseMs: 50 } as const
 /** Time limit for other nodes to report all their replicas, with their sizes on disk. */
 const INVENTORY_WITHIN_MS = 5_000
 
 /**
- * Returns the status of one database. It combines the metadata with reports from the nodes that have a replica.
- * If another node forwarded the request, the result lists only this node's replica.
+ * Returns the status of one database.
+ * The node that the client reached forwards the request, and merges the answers with the metadata. Each peer reports only its own replica.
  */
 export const databaseStatus = async (
   node: StatusComponents,
@@ -70,7 +70,7 @@ export const databaseStatus = async (
     const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
     if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
     const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
-    // Fall back to the status in our metadata if the peer's response omits its replica. A peer omits a replica that it knows to be removed.
+    // A peer whose replica was just removed answers without listing that replica. Then show the status from our metadata, not "unreachable".
     const known = answers.has(peerId) ? { status: toldCondition(record, peerId) } : {}
     return { ...unreachableReplica(peerId), ...assigned, ...known, ...reported }
   })
@@ -131,8 +131,8 @@ export const sleepOrWake = async (
 }
 
 /**
- * Lists the status of the databases of one app, or of all apps. It combines the metadata with one report from each node that has replicas.
- * If another node forwarded the request, the result lists only this node's replicas.
+ * Lists the status of the databases of one app, or of all apps.
+ * The node that the client reached forwards the request, and merges the answers with the metadata. Each peer reports only its own replicas.
  */
 export const inventory = async (
   node: StatusComponents,

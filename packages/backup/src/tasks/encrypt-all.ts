@@ -31,8 +31,8 @@ interface Encrypting {
 }
 
 /**
- * Encrypts every entry of a backup store with the first key in `keys`. Afterwards the store needs no other key.
- * Nodes may use the store meanwhile, if they have the same first key. After an interruption, it is safe to call this function again.
+ * Encrypts every entry of a backup store with the first key in `keys`, so that the store needs no other key. Safe to repeat after an interruption.
+ * Nodes may use the store meanwhile, if that key is also the first in their own key lists.
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const encryptAll = async (

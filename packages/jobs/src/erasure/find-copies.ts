@@ -2,8 +2,8 @@ import { earlierSourcesOf, sourcesOf } from '@dbcluster/metadata'
 import { compareText, type DatabaseRecord, type ErasureReport, finalName, splitInternalName } from '@dbcluster/protocol'
 
 /**
- * Finds the copies of a database, including copies of copies.
- * Deleted copies are included, even if their names have been reused, because their backups still exist. Erased copies are left out.
+ * Finds the databases that were copied from `database`, including copies of copies.
+ * A deleted copy lives on in its backups, so it is listed until it is erased, even if its name has been reused.
  * @param records the records of all databases of the app
  */
 export const findCopies = (records: readonly DatabaseRecord[], database: string): ErasureReport['copies'] => {

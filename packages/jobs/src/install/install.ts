@@ -33,7 +33,7 @@ export type InstallComponents = UnreservedComponents &
   JobListComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
 
-/** If an app may still create this many databases, the quota check skips counting its running jobs. An app never runs that many jobs at once. */
+/** More jobs than an app ever runs at once. If its quota has room for this many more databases, running jobs cannot fill it, and are not counted. */
 const AMPLE_QUOTA = 2_500
 
 /**
@@ -101,9 +101,9 @@ export class Install {
   }
 
   /**
-   * Asks the network to create the database from the fetched file. First repeats the planning, because the file's size and settings are now known.
-   * @param intend the callback that saves messages about the steps needed after the creation. The user sees the messages if the job is interrupted
-   * @returns messages for the user about steps that failed after the creation
+   * Asks the network to create the database from the fetched file. Then runs the follow-up steps: rebuilds indexes, and applies remaining settings.
+   * @param intend saves messages that tell the user which follow-up steps are left, in case the job is interrupted
+   * @returns messages for the user about follow-up steps that failed
    */
   async #install(
     fetched: Fetched & { readonly seed: string; readonly file: string },
@@ -116,6 +116,7 @@ export class Install {
     const [usedBytes, bytes] = await Promise.all([usedBytesOf(file), replicas.seeds.bytes(seed)])
     await this.#checkUnreserved()
     const ahead = await this.#jobsAhead(job.id)
+    // Plan again, because the file's size and settings were unknown when the job started.
     const { replaces, foreignKeys, settings } = await this.#planFile({ ...fetched, usedBytes }, ahead, signal)
     requireSettings(coordinator, Object.keys(settings))
     const { first, later } = splitSettings({ ...settings, ...this.#copyOfSetting() })
@@ -175,7 +176,7 @@ export class Install {
     })
   }
 
-  /** Plans the install of the fetched file. If the file is too large, retries without counting its idempotency keys, which the size limit exempts. */
+  /** Plans the install of the fetched file. */
   async #planFile(
     source: Fetched & { readonly file: string; readonly usedBytes: number },
     jobs: readonly JobInfo[],
@@ -185,6 +186,7 @@ export class Install {
       return this.#plan({ source }, jobs)
     } catch (error) {
       if (toDbClusterError(error).code !== 'DATABASE_FULL') throw error
+      // The file seems too large, but its stored idempotency keys do not count toward the size limit. Subtract them, and try again.
       const { hiddenBytes = 0 } = await this.#node.copies.countCopy(source.file, { signal, withHidden: true })
       return this.#plan({ source: { ...source, usedBytes: source.usedBytes - hiddenBytes } }, jobs)
     }
@@ -203,8 +205,8 @@ export class Install {
   }
 
   /**
-   * Rebuilds the indexes on computed values, because the file may come from a SQLite that computes those values differently.
-   * rqlited cannot change a row if the stored index entry differs from the entry that rqlited computes.
+   * Rebuilds the indexes on computed values. The SQLite that wrote the file may have computed other values than rqlited's SQLite does,
+   * and rqlited could then not change the affected rows.
    * @returns a warning for each index that could not be rebuilt. The import still succeeds
    */
   async #reindex(indexes: readonly string[]): Promise<readonly string[]> {
@@ -251,7 +253,7 @@ const leftUndone = (name: string, indexes: readonly string[], later: SettingValu
   ),
 ]
 
-/** Splits off the setting "never sleep", to be applied after the creation. The nodes may have no capacity for another always-awake database. */
+/** Defers the setting "never sleep" until after the creation, so that a lack of room for an always-awake database cannot fail the creation. */
 const splitSettings = (settings: SettingValues): Record<'first' | 'later', SettingValues> => {
   const { hibernation_timeout, ...first } = settings
   return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }

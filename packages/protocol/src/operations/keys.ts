@@ -24,12 +24,15 @@ export interface KeyOperations {
       app?: AppName
       /**
        * Limits the key to databases with these names, including databases that are created later. Use either this field or `database`.
-       * @schema KeyDatabasesSchema @form names @guess dbs
+       * @schema KeyDatabasesSchema
+       * @form names
+       * @guess dbs
        */
       databases?: string[]
       /**
        * Whether the key may create databases.
-       * @default true for the scopes `write` and `admin`, except with `database` @guess create noCreate
+       * @default true for the scopes `write` and `admin`, except with `database`
+       * @guess create noCreate
        */
       mayCreate?: boolean
       expiresAtMs?: ExpiryMs
@@ -45,7 +48,10 @@ export interface KeyOperations {
       scope?: 'read' | 'write'
       /**
        * The token's lifetime, from a second to a day. The token expires no later than the credential that creates it.
-       * @default 15 minutes @form tokenLife @http expires_in @option expiresInSeconds
+       * @default 15 minutes
+       * @form tokenLife
+       * @http expires_in
+       * @option expiresInSeconds
        * @guess expires expiresAt expiresIn expiry expiration ttl
        */
       lifeMs?: number

@@ -6,15 +6,15 @@ import type { CheckedStatement } from '../check-statements.js'
 import type { StatementOutcome } from '../results.js'
 
 /**
- * The upper bound for data versions. A database's data version is a random number that changes with each write.
- * Open transactions compare versions to detect other clients' writes. Followers compare them to check that their file is up to date.
- *
- * The version is stored in the file header as `application_id` (https://sqlite.org/pragma.html#pragma_application_id).
- * Using the header avoids an extra table, and the header is committed together with the write.
+ * The upper bound for data versions. A data version is a random number that each write replaces, so equal versions mean equal data.
+ * It is stored in the SQLite header field `application_id`, which needs no extra table and is committed together with the write.
  */
 const VERSION_MAX = 2 ** 31
 
-/** Returns a random data version. Avoids small numbers and four-letter ASCII codes, which an import would mistake for a user's `application_id`. */
+/**
+ * Returns a random data version, to be stored as the file's `application_id`.
+ * Avoids the values that users typically store there (small numbers and four-letter ASCII codes), so that an import can tell the two apart.
+ */
 export const newVersion = (): number => {
   const version = randomInt(2 ** 24, VERSION_MAX)
   const text = String.fromCharCode(version >> 24, (version >> 16) & 0xff, (version >> 8) & 0xff, version & 0xff)
@@ -24,13 +24,11 @@ export const newVersion = (): number => {
 /** Builds the statement that sets a new data version. Send it last in a request, so that the version changes only after all writes are visible. */
 export const raiseVersion = (version = newVersion()): RqliteStatement => ({ sql: `PRAGMA application_id=${version}` })
 
-/**
- * Whether a statement changed no data, judging by its outcome. The outcome omits changes by triggers, so also check {@link SIDE_EFFECTS}.
- * A successful insert always counts as a change, because it may raise an AUTOINCREMENT counter even if it adds no row.
- */
+/** Whether a statement's outcome shows that it changed no data. Outcomes omit changes by triggers, so callers must also check {@link SIDE_EFFECTS}. */
 export const isWithoutEffect = ({ plan }: CheckedStatement, outcome: StatementOutcome): boolean => {
   if (isRead(plan)) return true
   if ('error' in outcome) return outcome.error.code !== 'OUTCOME_UNKNOWN' && !/(?<!')\bfail\b/i.test(plan.sql)
+  // An insert counts as a change even if it adds no row, because it may raise an AUTOINCREMENT counter.
   return plan.kind === 'write' && !plan.isInsert && outcome.result.rowsAffected === 0
 }
 
@@ -39,8 +37,8 @@ const hasWord = (word: string): string => `lower(sql) GLOB '*[^a-z0-9_]${word}[^
 const HAS_FAIL = "lower(sql) GLOB '*[^a-z0-9_'']fail[^a-z0-9_]*'"
 
 /**
- * A query that returns a row if the schema allows hidden changes. A change is hidden if its write fails or reports 0 changed rows.
- * Hidden changes can come from the keyword `FAIL`, or from a trigger that runs before or instead of the write.
+ * A query that returns a row if the schema lets a write change data although the write fails or reports 0 changed rows.
+ * That can happen with `ON CONFLICT FAIL`, `RAISE(FAIL)`, or a trigger that runs before or instead of the write.
  */
 export const SIDE_EFFECTS = `SELECT 1 FROM sqlite_schema WHERE ${HAS_FAIL} OR type = 'trigger' AND (${hasWord('instead')} OR ${hasWord('ignore')} OR ${hasWord('before')} OR NOT ${hasWord('after')}) LIMIT 1`
 

@@ -10,7 +10,7 @@ export const SHOWN_SQL_MAX_CHARS = 4_000
 /** How many characters of original SQL one {@link Note} may store. If a statement does not fit, the history shows its rewritten SQL. */
 const TEXTS_MAX_CHARS = 64 * 1024
 
-/** Matches the PRAGMAs that may carry a note. They are safe to modify, because they never come from a client and SQLite never stores their text. */
+/** Matches the PRAGMAs to which a note may be appended. Only the node sends them, so a note never alters a client's SQL or the stored schema. */
 const CARRIER = 'PRAGMA (?:application_id=\\d+|foreign_keys=(?:ON|OFF))'
 const WITHOUT_NOTE = new RegExp(`^${CARRIER}$`)
 const WITH_NOTE = new RegExp(`^${CARRIER} /\\*dbcluster1 ([\\w-]+)\\*/$`)
@@ -24,9 +24,9 @@ export interface NotedWrite {
   /** The number of characters after the write in its SQL text. */
   readonly after: number
   readonly caller: string
-  /** The original SQL, if the node rewrote it. Truncated to {@link SHOWN_SQL_MAX_CHARS} + 1 characters, so that overlong SQL is still detectable. */
+  /** The original SQL, if the node rewrote it. Cut to {@link SHOWN_SQL_MAX_CHARS} + 1 characters: the extra one shows that the SQL was too long. */
   readonly written: string | undefined
-  /** The number of leading arguments that came from the caller rather than the rewrite. -1 if the rewrite renumbered or removed arguments. */
+  /** How many arguments the caller sent. Any further ones were appended by the rewrite. -1 if the rewrite renumbered or removed arguments. */
   readonly argumentCount: number
 }
 
@@ -40,14 +40,14 @@ export interface Note {
 }
 
 /**
- * The run-length encoding of `count` consecutive {@link NotedWrite}s that differ only in `at`. Each write's `at` is `step` above the previous one.
+ * Encodes `count` consecutive {@link NotedWrite}s that differ only in `at`, which grows by `step` each time: 2, 4, 6 has `count` 3 and `step` 2.
  * `caller` and `text` are indexes into the arrays `callers` and `texts` of {@link Stored}. `text` is -1 if no original SQL is stored.
  */
 type Run = [count: number, step: number, before: number, after: number, caller: number, text: number, args: number]
 type Stored = [id: string, isGroup: 0 | 1, callers: string[], texts: string[], runs: Run[]]
 
 /**
- * Appends a note to a request's last statement, as an SQL comment. The note is encoded as base64url, so its content cannot end the comment.
+ * Appends a note to a request's last statement, as an SQL comment.
  * @returns undefined if the last statement is a client's own SQL. Adding a comment could change what such a statement stores or returns
  */
 export const withNote = (
@@ -56,6 +56,7 @@ export const withNote = (
 ): readonly RqliteStatement[] | undefined => {
   const last = statements.at(-1)?.sql ?? ''
   if (!WITHOUT_NOTE.test(last)) return undefined
+  // base64url ensures that nothing in the note can end the SQL comment.
   const text = Buffer.from(JSON.stringify(pack(note))).toString('base64url')
   return [...statements.slice(0, -1), { sql: `${last} /*dbcluster1 ${text}*/` }]
 }

@@ -70,7 +70,7 @@ export class DatabaseLease {
     return this.#writes === 0 && this.basis('leader') !== undefined
   }
 
-  /** Returns the lease's expiry time and heartbeat sessions. Undefined unless this node holds a lease in `role` and has verified its file. */
+  /** Returns what keeps this node's lease in `role` valid. Undefined if there is no such lease, or the file is not yet known to be up to date. */
   basis(role: Role): Basis | undefined {
     return this.#held(role) && this.#leases.basis(this.#name)
   }
@@ -85,8 +85,8 @@ export class DatabaseLease {
   }
 
   /**
-   * Acquires a follower's read lease. This method never waits, so it must be called repeatedly. The first call sends a request to the leader's node.
-   * The response contains the leader's data version. A later call activates the lease if the local file has the same version.
+   * Takes the next step toward a follower's read lease, without waiting. The first call requests the lease from `grantor`, the leader's node.
+   * A later call activates the granted lease, if the local file has the data version that the leader sent with it.
    * @param versionHere a function that returns the data version of the local file, or undefined
    */
   follow(grantor: string, members: Members, versionHere: () => number | undefined): void {
@@ -100,8 +100,8 @@ export class DatabaseLease {
     if (this.#mutexUsers > 0 || nowMs < this.#requestAtMs) return
     this.#requestAtMs = nowMs + backoffMs(this.#refusals, FOLLOWER_PAUSES)
     this.#refusals += 1
-    // Any lease held here does not match the file's data version, so replace the lease. Waiting for a match could last forever:
-    // a write with an unknown outcome may already have moved the file past the lease's version.
+    // If `held` exists, its data version differs from the file's. Request a new lease instead of waiting for the file to catch up:
+    // after a write with an unknown outcome, the file may be ahead of the lease, and would never match.
     if (held !== undefined) this.end()
     this.#leases.dispatch({ type: 'wanted', name: this.#name, terms: { grantor, ...termsOf(members, grantor) } })
   }
@@ -138,19 +138,20 @@ export class DatabaseLease {
   }
 
   /**
-   * Waits until it is safe to acknowledge a committed write. If this node lost the writer's lease during the commit, it acquires the lease again.
-   * That step revokes any read leases that other nodes got in the meantime. Those nodes could otherwise serve reads that miss the write.
+   * Waits until it is safe to acknowledge a committed write.
    * @param members a function that returns the cluster's current members, as the local replica reports them
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
   async afterCommit(members: () => Promise<Members>): Promise<void> {
     if (this.leads) return
+    // The writer's lease was lost during the commit, so other nodes may now hold read leases on files that lack the write.
+    // Taking the writer's lease again revokes those read leases.
     await this.#fence(await members(), this.#leases.config.peerId)
   }
 
   /**
-   * Ends every node's lease on this database. Call this before adding or removing a voter.
-   * A lease is safe only while every majority includes a voter that granted the lease. One change of voters preserves this overlap, but two may not.
+   * Ends every node's lease on this database. Call this before adding or removing a voter, so that no lease outlives two such changes.
+   * After two changes, a new majority might contain none of the voters that granted the lease, and could write without recalling it.
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
   async endEverywhere(members: Members): Promise<void> {

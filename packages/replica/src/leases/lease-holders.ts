@@ -22,9 +22,8 @@ export class LeaseHolders {
   }
 
   /**
-   * Revokes all leases on the file. If a process does not respond, this method waits until that process's lease expires.
-   * The process cannot extend its lease meanwhile, because it receives the revocation before any renewal.
-   * @returns a promise that resolves when no revoked lease is in use any more; undefined if there is nothing to wait for
+   * Revokes all leases on the file.
+   * @returns a promise that resolves once each lease has been returned or has expired; undefined if there is nothing to wait for
    */
   revoke(): Promise<unknown> | undefined {
     const held = [...this.#holders].map((holder) => holder.revoke(this.#path))
@@ -40,6 +39,7 @@ export class LeaseHolders {
 
 const returnedOrExpired = (revoked: Promise<unknown>): Promise<void> =>
   new Promise((resolve) => {
+    // A holder that does not respond loses its lease within `LEASE_MS`: it cannot receive a renewal without first receiving the revocation.
     const cancel = callAt(monotonicMs() + LEASE_MS, resolve)
     const returned = (): void => {
       cancel()

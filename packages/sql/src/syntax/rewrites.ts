@@ -81,10 +81,7 @@ export class Rewrites {
       .join('')
   }
 
-  /**
-   * Renders a rewrite for storage in the schema. Replaced text is saved in SQL comments, so that the original statement can be restored.
-   * An operand that stays in its original position is not saved in a comment. An operand that the template repeats or moves is saved.
-   */
+  /** Renders a rewrite for storage in the schema. Replaced text is saved in SQL comments, so that the original statement can be restored. */
   #stored({ from, end, template, order }: Rewrite): string {
     const operands = template
       .filter((part) => typeof part !== 'string')
@@ -98,6 +95,7 @@ export class Rewrites {
       const replaced = this.#source.sql.slice(copied, replacedEnd)
       if (piece !== '' || replaced !== '') text += storedPiece(piece, replaced)
     }
+    // Operands that keep their original order stay in the SQL, and need not be saved. Moved or repeated ones count as part of the replacement.
     for (const operand of operands) {
       const at = this.#startOf(operand.from) < copied ? -1 : template.indexOf(operand, written)
       if (at < 0) continue

@@ -21,7 +21,7 @@ import { RestoreQueue } from './restore-queue.js'
 
 /** How many restores run at the same time. This is half of a node's limit for concurrent jobs. */
 const AT_ONCE = 8
-/** The minimum interval for asking the nodes which databases to restore first. Also the delay before a retry if the node runs too many jobs. */
+/** The pause between two polls, both for the databases to restore first and for a free job slot. */
 const POLL_MS = 500
 /** How many times a restore is retried while the node has no free job slot. The retries take about 10 minutes. */
 const SLOT_POLLS_MAX = 1_200
@@ -60,7 +60,8 @@ export const restoreAll = async ({ ask }: OperatorLine, { network, at }: Restore
   const { missing, taken } = await untilInterrupted((signal) =>
     restoreEach(found.databases, { ask, source, running, signal }),
   )
-  // Release the names that could not be restored because a database with tables has them. Ignore errors: reservations never block such a database.
+  // The names in `taken` are still reserved for the restore, so release them.
+  // Errors can be ignored: each of these names belongs to a database with tables, and a reservation never blocks such a database.
   await ask({ op: 'reservations', release: taken }).catch(() => undefined)
   if (taken.length > 0)
     process.stderr.write(

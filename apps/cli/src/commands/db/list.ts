@@ -94,7 +94,7 @@ const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<Invento
   return { databases, silent_nodes, ...(isOnePage && { next_cursor: pages[0]?.next_cursor ?? null }) }
 }
 
-/** Whether a replica is missing, stuck or still starting. A rolling restart can therefore continue as soon as `--unhealthy` lists nothing. */
+/** The filter of `--unhealthy`: true if a replica is missing or stuck. A starting replica counts as missing, so a rolling restart can wait for it. */
 export const lacksReplica = ({ replicas_up, replication_factor, replicas }: DatabaseOverview): boolean =>
   replicas_up < replication_factor || replicas.some(({ write_stuck }) => write_stuck)
 

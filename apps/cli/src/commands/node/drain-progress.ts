@@ -32,7 +32,7 @@ export class DrainProgress {
   }
 
   /**
-   * Updates the progress from the current status of the nodes. @returns the lines to print for the operator
+   * Updates the progress from the current status of the nodes, and returns the lines to print for the operator.
    * @throws DbClusterError `CONFLICT` when an operator undid the drain, `TIMEOUT` when nothing moved for 15 minutes
    */
   look(nodes: readonly NodeStatus[], nowMs: number, repairs?: RepairProgress): readonly string[] {

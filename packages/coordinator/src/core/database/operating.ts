@@ -13,8 +13,9 @@ export interface Survivor extends NodeMessageOf<'DATABASE_RECOVER_TOLD'> {
 }
 
 /**
- * A generator that runs a multi-step request and returns the answer. A timeout does not cancel work that the request has already started.
- * Each `yield` pauses the request until the next timer tick, or until another node sends a {@link Survivor} report.
+ * A multi-step request, written as a generator that returns the answer.
+ * Each `yield` waits for the next timer tick, or for a {@link Survivor} report from another node, which becomes the value of the `yield`.
+ * If the request times out, the work that its earlier steps started still goes on.
  */
 export type Steps = Generator<undefined, Answer, Survivor | undefined>
 

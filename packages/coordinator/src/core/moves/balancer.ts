@@ -20,8 +20,8 @@ const FAILED_MAX = 100
 type Components = Pick<Hosting, 'replicas' | 'health' | 'sync'> & { readonly moves: Pick<Moves, 'size' | 'begin'> }
 
 /**
- * Moves replicas away from this node, to balance the load or to spread a database over more zones or hosts. There is no central balancer.
- * Each node announces whether it wants to move a replica, and the fullest such node goes first. So only one move runs at a time.
+ * Moves replicas away from this node, to balance the load or to spread a database over more zones or hosts.
+ * Every node has a balancer, and they take turns: each announces when it wants to move a replica, and the fullest of those nodes goes first.
  */
 export class Balancer extends Part {
   readonly #view: Components & { readonly context: CoreContext }
@@ -31,8 +31,8 @@ export class Balancer extends Part {
   #epoch: number | undefined
   #move: BalancingMove | undefined
   /**
-   * The cached finding that no move can spread a database over more zones or hosts. `isEven` is true if no move can balance the load either.
-   * The finding expires at `untilMs`, or as soon as the possible target nodes (`key`) change.
+   * Caches that the last search found no move that spreads a database over more zones or hosts.
+   * The cache is valid until `untilMs`, and only for the target nodes in `key`. `isEven` means that the search found no move to balance load either.
    */
   #known: { readonly key: string; readonly untilMs: number; readonly isEven: boolean } | undefined
   readonly #failed = new Set<string>()
@@ -58,7 +58,7 @@ export class Balancer extends Part {
     context.isDue(this.#checkAtMs)
     this.#calmChecks = this.#isCalm() ? this.#calmChecks + 1 : 0
     this.#epoch = context.roster?.epoch
-    // Clear the cached search result while the network is unstable. A repair may put two replicas in the same zone or host, which calls for a move.
+    // While the network is unstable, a repair may put two replicas in the same zone or host. So forget the cached result "nothing to move".
     if (this.#calmChecks === 0) this.#known = undefined
     if (this.#calmChecks < CALM_INTERVALS) this.#state = undefined
     else if (this.#state === undefined) this.#state = this.#search() && 'waiting'
@@ -114,7 +114,7 @@ export class Balancer extends Part {
     const pauses = { firstMs: CALM_INTERVALS * config.balanceIntervalMs, maxMs: PAUSE_MAX_MS }
     this.#checkAtMs = nowMs + (hasFailed ? backoffMs(this.#failures, pauses) : config.balanceIntervalMs)
     this.#failures = hasFailed ? this.#failures + 1 : 0
-    // Stay out of the queue (`waiting`) during the pause after a failed move. Otherwise other nodes would wait for this node to take its turn.
+    // After a failed move, this node pauses. It must not announce `waiting` meanwhile, or emptier nodes would hold back their moves for it.
     this.#state = hasFailed ? undefined : 'waiting'
     this.#move = undefined
     if (this.#failed.size >= FAILED_MAX) this.#failed.clear()

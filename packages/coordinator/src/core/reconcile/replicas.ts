@@ -13,10 +13,10 @@ import { reconcile } from './reconcile.js'
 const SLEEPERS_PER_STEP = 200
 
 /**
- * Manages the replicas of this node. After an event has changed a replica's state, {@link reconcile} decides the replica's next step. This class then
- * stores the new state, reports it to the other nodes, and emits the effects, in this order.
+ * Manages the replicas of this node. After an event, {@link reconcile} decides what the affected replica does next.
+ * This class then stores the replica's new state, reports that state to the other nodes, and emits the effects, in this order.
  *
- * Most replicas are asleep. Sleeping replicas have no timer, and only {@link onStarted} and {@link onChange} iterate over all of them.
+ * Most replicas are asleep, so they must be cheap: they have no timers, and only {@link onStarted} and {@link onChange} visit them all.
  */
 export class Replicas extends Part implements LocalReplicas {
   readonly #replicas = new Map<string, Replica>()
@@ -191,10 +191,10 @@ export class Replicas extends Part implements LocalReplicas {
     if (reported !== undefined)
       report(this.context, name, { clusterId, run, ...recovery, ...reported, assignment, claim })
     if (placement !== undefined) this.#publishPlacement(replica, placement)
-    // Skip the effects if the `report` call above caused the replica to be renamed from `NAME.next` to `NAME`. The effects refer to the old name.
+    // `report` changes the metadata, which can rename this replica from `NAME.next` to `NAME`. Then drop the effects: they use the old name.
     if (!this.#replicas.has(name)) return
     for (const effect of effects) this.context.emit(effect)
-    // Once this replica is renamed from `NAME.next` to `NAME`, its old name is free. Check whether another replica is waiting for that name.
+    // This replica's rename from `NAME.next` to `NAME` has just finished. Another replica may be waiting to use the name `NAME.next`.
     if (before.takesName && !replica.takesName) this.onRecord(saved)
   }
 

@@ -66,8 +66,8 @@ export const fromPast = async (
       plan.copy.stored?.network,
     )
   }
-  // Forward the chosen copy's timestamp instead of the user's time. The other node sees only its own quarantine, and might choose another copy.
-  // That node omits its warnings (`notes`) if the requested time matches a copy exactly. So add 1 ms if there are warnings for the user.
+  // The node that has the chosen copy plans again, seeing only its own quarantine. Send the copy's timestamp, so that it picks the same copy.
+  // An exact match of the time would suppress the warnings for the user (`notes`), so add 1 ms if there are any.
   const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
   return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
     .result as TransferStatus
@@ -129,8 +129,8 @@ const findPast = async (
 const reaches = ({ copy, replay, notes }: RestorePlan, end: HistoryPosition, { atMs, before }: Moment): boolean => {
   const { generation, position, image } = copy.info
   if (before !== undefined || generation !== end.generation || position?.recovery !== end.recovery) return false
-  // Without a replay, the backup itself must have every write: either its index is at least `end.index`, or all later log entries are reads.
-  // A plan for the latest state (no `atMs`) has a warning in `notes` if the backup lacks writes. So no warning means that only reads followed.
+  // Without a replay, the backup itself must have every write. That is so if it reaches `end.index`, or if only reads were logged after it.
+  // Empty `notes` prove the second case: a plan for the latest state (no `atMs`) would have a warning there if writes were missing.
   if (replay === undefined)
     return position.index >= end.index || (image === true && atMs === undefined && notes.length === 0)
   const { segments, lastIndex } = replay.chain
@@ -166,16 +166,14 @@ const createsTable = (record: HistoryRecord): boolean =>
     ({ outcome }) => outcome === 'applied' || outcome === 'unknown',
   )
 
-/**
- * Lists the backups that `network` made of a database. Removes their `empty` flags, so that a restore does not skip backups without tables.
- * Skipping such a backup could bring back an older, deleted database of the same name.
- */
+/** Lists the backups that `network` made of a database. */
 const ofNetwork = async (
   { backups }: PastComponents,
   { deadline }: RequestContext,
   { network, name }: { readonly network: string; readonly name: string },
 ): Promise<readonly Restorable[]> =>
   ((await backups?.listOf(network, name, deadline.signal)) ?? []).map((stored) => {
+    // Drop the flag `empty`. A restore would skip a backup with that flag, and could then bring back an older, deleted database of the same name.
     const { empty: _, ...info } = describeBackup(stored)
     return { info, stored }
   })

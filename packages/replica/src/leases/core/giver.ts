@@ -2,7 +2,7 @@ import { type Emit, isOfLineage, type LeaseConfig, type MessageOf, type Sender }
 
 /** The holder of a lease may use only this fraction of the promised time. The rest is a safety margin, because the holder's clock may be slow. */
 const CLOCK_SHARE = 0.98
-/** The maximum number of unconfirmed lease recalls per holder. Above it, this node discards the holder's recalls and promises once they expire. */
+/** If a holder leaves more recalls than this unconfirmed, and its promises have expired, this node discards its state for that holder. */
 const MISSED_RECALLS_MAX = 64
 
 /** This node's state for one lease holder. All promises to the holder expire together at `untilMs`. The holder's heartbeats extend that time. */
@@ -30,7 +30,7 @@ export class Giver {
   readonly #supports = new Map<string, Support>()
   /** The lease promises that this node has given, keyed by database name and then by lease id. */
   readonly #given = new Map<string, Map<string, Given>>()
-  /** The lease promises that wait to be sent. Each names the only node that may write, and waits until promises that name other nodes have ended. */
+  /** The lease promises that wait to be sent. A promise that only node A may write must wait until an earlier one for node B has ended. */
   readonly #unsent = new Set<Given>()
   #epochs = 0
 
@@ -63,9 +63,9 @@ export class Giver {
     const { name, id, writer, version } = request
     const support = this.#supportOf(from, nowMs)
     if (support.recalls.has(id)) return
-    // Recall the promises that let a different node write. The newest request wins, because its sender has a current need, such as being the leader.
-    // Also recall the previous promise to this sender, to free memory. The sender no longer uses it, because a node has only one lease per database.
+    // A node has only one lease per database, so the sender no longer uses any earlier promise. Recalling that promise frees its memory.
     const isReplaced = (other: Given): boolean => other.support.peerId === from.peerId && other.id !== id
+    // Promises that name a writer other than `writer` conflict with this request. The request wins, because it reflects the more recent need.
     this.#recall(name, nowMs, (other) => other.writer !== writer || isReplaced(other))
     const given: Given = { name, id, writer, version, support }
     this.#given.set(name, (this.#given.get(name) ?? new Map<string, Given>()).set(id, given))
@@ -77,7 +77,7 @@ export class Giver {
     this.#forget(name, id)
   }
 
-  /** Recalls a database's lease promises from all other lineages. A lineage identifies the Raft cluster, and changes on replacement or recovery. */
+  /** Recalls a database's promises, except those for `lineage`, its current Raft cluster. A replacement or a recovery begins a new lineage. */
   keepOnly(name: string, lineage: string, nowMs: number): void {
     this.#recall(name, nowMs, ({ writer }) => !isOfLineage(writer, lineage))
   }
@@ -92,7 +92,7 @@ export class Giver {
     return this.#mayBeInUse(name, nowMs, isGrant)
   }
 
-  /** Sends the queued lease promises. Each names the only node that may write, so it stays queued while a promise naming another may be in use. */
+  /** Sends the queued lease promises. A promise that only node A may write stays queued while a promise for node B may still be in use. */
   sendDue(nowMs: number): void {
     for (const given of this.#unsent) {
       const { name, id, writer, version, support } = given

@@ -35,8 +35,8 @@ export const readFenced = async (
 ): Promise<FencedOutcome> => {
   if (version === undefined) return readWithVersion(execution, 'strong', reads)
   const read = await readWithVersion(execution, 'weak', reads)
-  // Check the data version again, because the read above may have seen part of another client's batch. A batch updates the version only at its end.
-  // A `strong` read goes through Raft, so it waits for the batch to finish and sees the new version.
+  // Another client's batch changes the data version only at its end, so the read above may have seen half a batch under the old version.
+  // To detect that, fetch the version again with a `strong` read, which goes through Raft and so waits for the batch to finish.
   const latest = hasWriteLock ? read : await readWithVersion(execution, 'strong', [])
   if (read.version !== version || latest.version !== version) throw changed()
   return read

@@ -20,8 +20,8 @@ interface Next extends Fence {
 }
 
 /**
- * Runs statements of an open transaction when the private view cannot run them. A transaction with only reads uses the replica's file.
- * For any other transaction, rqlited repeats the writes so far, runs the new statements, and rolls back. This costs one Raft log entry.
+ * Runs new statements of an open transaction when its private view cannot run them. If the transaction only reads, they run on the replica's file.
+ * Otherwise rqlited repeats the transaction's earlier writes, runs the new statements, and rolls everything back. This costs one Raft log entry.
  * @returns the outcomes of the new statements, and whether a failure among them ends the transaction
  * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`, or the error of a failed request to the replica
  */

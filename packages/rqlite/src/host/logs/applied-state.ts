@@ -2,7 +2,7 @@ import { LiveRaftLog } from '../../internals/live-raft-log.js'
 import type { Hosted } from '../hosted.js'
 import { viewOf } from '../view-of.js'
 
-/** The maximum age of a cached rqlited status. New log entries invalidate the cache sooner, but a loss of leadership can go unnoticed this long. */
+/** How long rqlited's status stays cached while its log does not grow. A loss of leadership can therefore go unnoticed for this long. */
 const STATUS_AGE_MAX_MS = 10_000
 
 /** How far a running replica has applied its log. */
@@ -17,7 +17,6 @@ export interface AppliedState {
 
 /**
  * Asks rqlited how far it has applied its log. The log file cannot show this, because it may contain entries that are never committed.
- * Asking is slow, so the previous result (`last`) is reused if it is recent and the log has not grown.
  * @returns undefined when rqlited does not answer
  */
 export const appliedStateOf = async (
@@ -27,6 +26,7 @@ export const appliedStateOf = async (
   const [launch, askedAtMs] = [process.state.launches, performance.now()]
   const rests = watched?.restingView !== undefined && watched.restingView.isLeader === last?.isLeader
   const isRecent = last?.launch === launch && (rests || askedAtMs - last.askedAtMs < STATUS_AGE_MAX_MS)
+  // Asking rqlited is slow, so reuse a recent result if the log has no entries beyond it.
   if (isRecent && (await LiveRaftLog.read(spec.directory, (log) => log.indexAt(-1))) === last.appliedIndex) return last
   const view = await viewOf(process.client)
   if (view === undefined) return undefined

@@ -17,8 +17,7 @@ export interface ImageTools {
 }
 
 /**
- * Takes a Raft snapshot, and copies the SQLite file without its write-ahead log. rqlited updates that file only during snapshots, so the copy
- * is the exact state at the snapshot's index. The caller must prevent the host from taking another snapshot meanwhile.
+ * Takes a Raft snapshot, and copies the database exactly as of that snapshot to `to`. The caller must prevent other snapshots meanwhile.
  * @returns the log index of the snapshot; undefined if there is no snapshot, or if the file changed during the copy
  * @throws Error if the copy fails or is aborted. The partial copy is removed
  */
@@ -43,12 +42,12 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
   if (before === undefined || (hasOwnSnapshots && before.mtimeMs > snapshot.takenAtMs)) return undefined
   let isExact = false
   try {
+    // Copy only the main SQLite file. Writes after the snapshot stay in the write-ahead log until the next snapshot.
     const source = createReadStream(file, { highWaterMark: PIECE_BYTES })
     await pipeline(source, createWriteStream(to, { mode: 0o600 }), { signal })
     const after = await statOf(file)
     const isSameFile = after?.ino === before.ino && after.mtimeNs === before.mtimeNs
-    // The copy is exact if neither the file nor the snapshot changed meanwhile, and `prove` confirms that the file has missed no write.
-    // Each snapshot is already checked for missed writes, but a snapshot can stay on disk after failing that check. So check again here.
+    // `prove` checks that the file has missed no write. Taking a snapshot checks that too, but a snapshot that failed the check can stay on disk.
     isExact = isSameFile && (await newestSnapshotName(directory))?.index === snapshot.index && (await hosted.prove())
     return isExact ? snapshot.index : undefined
   } finally {

@@ -19,7 +19,8 @@ import { DEFAULT_SNAPSHOT_POLICY, keepSnapshots, type SnapshotOutcome, type Snap
 import { checkRoomForSnapshot, type SnapshotOf, takeSnapshot } from './take-snapshot.js'
 
 /**
- * Calls `take` to take a snapshot, unless that would invalidate an open private view. If `isRequired` is true, open views only delay the call briefly.
+ * Waits briefly for a file's private views to close, because a snapshot can invalidate them. Then calls `take` to take the snapshot.
+ * @param isRequired whether to call `take` even if views are still open
  * @returns whether `take` was called
  */
 export type BetweenViews = (path: string, isRequired: boolean, take: () => Promise<void>) => Promise<boolean>
@@ -34,10 +35,10 @@ export interface SnapshotsInit {
   readonly releaseFile: (path: string) => Promise<unknown>
   /** Coordinates snapshots with open private views. @default there are no views */
   readonly betweenViews?: BetweenViews
-  /** Returns the last Raft log index that the history has archived. The history needs all later entries to stay in the log. @default it needs none */
+  /** Returns the last Raft log index that the history has archived. All later entries must stay in the log. @default no entries must stay */
   readonly heldAfter?: (name: string) => number | undefined
   /**
-   * Called when the disk has no room for a full snapshot, which is the only kind that can follow an interrupted snapshot.
+   * Called when a replica can take no more snapshots: one was interrupted, so the next must be a full one, but the disk has no room for that.
    * The callback can solve this by restarting the replica, because a restart undoes the interrupted snapshot.
    */
   readonly onStuck?: (name: string) => void
@@ -63,8 +64,8 @@ const STATUS_LIMIT_MS = 2_000
 const READ_GRACE_MS = 1_000
 
 /**
- * Whether the newest committed log entry may be a membership change. If so, callers should not request a snapshot, because Raft may refuse it.
- * A refusal is costly: rqlited still empties its write-ahead log, so the next snapshot must copy the whole database.
+ * Whether the newest committed log entry may be a membership change. Raft refuses a snapshot right after such a change.
+ * Do not try one anyway: even a refused attempt empties SQLite's write-ahead log, which forces the next snapshot to copy the whole database.
  */
 export const isChangeOfMembersLast = ({ fsmIndex, commitIndex }: RaftView): boolean => fsmIndex < commitIndex
 
@@ -83,8 +84,8 @@ export class Snapshots {
   }
 
   /**
-   * Takes a snapshot now.
-   * @param entriesMax the most log entries to keep, in addition to those held for the history
+   * Takes a snapshot now, and truncates the Raft log.
+   * @param entriesMax the most entries to leave in the log, not counting those that the history has yet to archive
    * @returns whether all applied entries are now in a snapshot
    */
   take(subject: SnapshotSubject, entriesMax = Number.POSITIVE_INFINITY): Promise<boolean> {
@@ -116,6 +117,7 @@ export class Snapshots {
     take: () => Promise<boolean>,
   ): Promise<SnapshotOutcome> {
     const { betweenViews } = this.#init
+    // Make the fallback copy first. Inside `betweenViews`, the copying would keep new private views waiting.
     await this.#prepareWayBack(subject)
     if (betweenViews === undefined) return take()
     let outcome: SnapshotOutcome = 'postponed'
@@ -125,10 +127,7 @@ export class Snapshots {
     return outcome
   }
 
-  /**
-   * Copies an existing snapshot, as a fallback in case a power cut damages the next snapshot. Errors are left for the next snapshot to report.
-   * The copy is made in advance to keep the snapshot itself short, because no private view can open during a snapshot.
-   */
+  /** Copies an existing snapshot, as a fallback in case a power cut damages the next one. Ignores errors: taking the next snapshot reports them. */
   async #prepareWayBack({ name, directory }: SnapshotSubject, isCutNeeded = false): Promise<void> {
     const { capabilities, logger } = this.#init
     if (!capabilities.failedSnapshotLeavesHole || isMarked(directory)) return
@@ -158,6 +157,7 @@ export class Snapshots {
         throw error
       })
       await this.#takeEndingReads(of)
+      // rqlite never skips a full snapshot. A dummy write would also prevent the skip, but followers and databases falling asleep cannot write.
       if (await hasSkippedVoters(directory, view)) await this.#takeEndingReads({ ...of, isWhole: true })
       return true
     } catch (error) {
@@ -172,13 +172,13 @@ export class Snapshots {
    */
   async takeForNewcomer(subject: SnapshotSubject): Promise<void> {
     const { lastLogIndex } = await subject.client.status()
-    // Keep `margin` extra entries. Raft keeps only the last N entries, so concurrent writes could push out entries that are not archived yet.
-    // Keeping many entries does no harm: Raft sends the snapshot to a new replica even if only entry 1 is missing from the log.
+    // Raft keeps a fixed number of the newest entries, so concurrent writes could push out entries that the history has not archived yet.
+    // As a margin, also keep half of the archived entries. The new replica still gets the snapshot, as long as entry 1 is dropped.
     const margin = Math.floor((this.#init.heldAfter?.(subject.name) ?? 0) / 2)
     const take = (): Promise<boolean> => this.take(subject, Math.max(NEWCOMER.trailingEntries, margin))
     if (lastLogIndex < NEWCOMER.worthFrom || !(await take())) return
-    // Stop if entry 1 is gone, because the truncation has then worked. If entry 1 remains, an old snapshot still depends on the log.
-    // That snapshot is the fallback for a power cut. Replace it with a newer one, and try again.
+    // If the log still begins at entry 1, it was not truncated: the old snapshot that is kept in case of a power cut still needs those entries.
+    // Then replace that snapshot with a newer one, and try again.
     if ((await LiveRaftLog.read(subject.directory, (log) => log.indexAt(0)).catch(() => 1)) > 1) return
     await this.#prepareWayBack(subject, true)
     await take()
@@ -238,13 +238,9 @@ export class Snapshots {
   }
 }
 
-/**
- * Whether the snapshot on disk lacks a change of voters. If so, the caller takes a full snapshot.
- * An incremental snapshot is not enough, because rqlite 10 silently skips it while the WAL is empty.
- * A dummy write would prevent the skip, but neither a follower nor a database that is falling asleep can write.
- */
+/** Whether the snapshot on disk lacks a change of voters. Such a change leaves the WAL empty, and rqlite 10 then silently skips incremental snapshots. */
 const hasSkippedVoters = async (directory: string, { fsmIndex }: RaftView): Promise<boolean> => {
   const index = (await snapshotIndexOnDisk(directory)) ?? 0
-  // If reading the log fails, assume that the voters have changed. The read can fail just because rqlited writes the log at the same time.
+  // Reading the log can fail while rqlited writes to it. To be safe, assume then that the voters have changed.
   return index < fsmIndex && hasConfigurationAfter(directory, index).catch(() => true)
 }

@@ -17,22 +17,20 @@ export interface LineageRequest {
 }
 
 /**
- * Stores a replica's recovery number before rqlited starts. The recovery number counts how often the cluster was rebuilt from a single replica.
- * A new replica adopts its cluster's recovery number. An existing member keeps the one that it has stored.
- *
- * A recovery (1) saves the new number as pending, (2) makes this replica the only voter in the Raft files, and (3) confirms the number.
- * If a crash interrupts these steps, the next start confirms the pending number only if step 2 was completed.
- * @returns the recovery number with which rqlited starts
+ * Stores and returns the recovery number with which a replica starts: how often its cluster has been rebuilt from a single replica.
+ * If this start is itself such a recovery, also makes the replica the only voter in its Raft files.
  */
 export const prepareLineage = async (directory: string, request: LineageRequest): Promise<number> => {
   const { start, recovery, self, stopStrays } = request
   const own = await settleLineage(directory, self)
   if (start.kind !== 'recover') {
+    // An existing member keeps its stored number. A new replica adopts the cluster's.
     if (isOfMember(start) || recovery === own) return own
     await writeLineage(directory, recovery)
     return recovery
   }
   await stopStrays()
+  // Save the number as pending first. After a crash, `settleLineage` confirms it only if `keepVoter` has completed.
   await writeMarkedFile(replicaFiles(directory).recover, { recovery: Math.max(own, recovery) })
   await keepVoter(directory, self)
   return settleLineage(directory, self)
