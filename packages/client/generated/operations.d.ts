@@ -242,7 +242,7 @@ export interface Options {
   readonly previewRestore: {
     /** What the database held at this time. @default a branch: the present. A restore: the last backup, if the database is awake */
     readonly at?: Date | string | undefined
-    /** The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. @default this network, or any other if it has no backup with a table */
+    /** The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. @default this network; any other network if this one has only empty backups of the database, or none */
     readonly network?: string | undefined
   }
   readonly restore: {
@@ -254,7 +254,7 @@ export interface Options {
     readonly as?: string | undefined
     /** Whether the restore may replace a database that has tables. @default false */
     readonly replace?: boolean | undefined
-    /** The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. @default this network, or any other if it has no backup with a table */
+    /** The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. @default this network; any other network if this one has only empty backups of the database, or none */
     readonly network?: string | undefined
   }
   readonly history: {
