@@ -4,7 +4,7 @@ import type { DatabaseRecord } from '@dbcluster/protocol'
 const NETWORK_CHARS = 12
 
 /**
- * Records which network made the backup that a database is restored from, by overwriting the first digits of the seed's id with those of `network`.
+ * Overwrites the first digits of a seed file's id with those of `network`. A restored database thereby records which network made its backup.
  * A separate metadata field is not possible, because nodes with an older release refuse unknown fields.
  */
 export const withNetwork = (seed: string, network: string | undefined): string =>

@@ -36,7 +36,7 @@ export class Job {
   #upload: Promise<Upload | undefined> = Promise.resolve(undefined)
   #touchedAtMs = performance.now()
 
-  /** Creates a job. `quietMs` returns how long this node's databases have been idle. The job slows its file transfer while they are busy. */
+  /** Creates a job, whose file transfer slows down while this node's databases are busy. `quietMs` returns how long they have been idle. */
   constructor(record: JobRecord, directory: string, quietMs: () => number) {
     this.record = record
     this.#directory = directory
@@ -56,7 +56,7 @@ export class Job {
     return this.record.info.state === 'running' || this.#download !== undefined
   }
 
-  /** The time since the caller's last request arrived. An active caller sends a request every few seconds, so a large value means that it is gone. */
+  /** The time since the caller's last request. Callers send one every few seconds, so a large value means that the caller is gone. */
   get idleMs(): number {
     return performance.now() - this.#touchedAtMs
   }

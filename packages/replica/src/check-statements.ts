@@ -46,7 +46,7 @@ export interface CheckedStatement extends Timed {
   readonly check?: string | undefined
   /** Statements that run after this one, in the same transaction, to recreate triggers or indexes. */
   readonly after?: readonly string[] | undefined
-  /** To predict result columns, the node runs statements on an empty copy of the schema. There, this SQL replaces ALTER COLUMN, which SQLite lacks. */
+  /** A substitute for ALTER COLUMN, which SQLite lacks. The node runs this SQL on an empty copy of the schema to predict result columns. */
   readonly onCopy?: readonly string[] | undefined
   /** The size limit of the database. The transaction fails if the database is larger after this statement. */
   readonly ceilingBytes?: number | undefined

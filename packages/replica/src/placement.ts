@@ -2,7 +2,7 @@ import { peerOfRaftId } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 
-/** Identifies a database's Raft cluster. `recovery` counts an operator's rebuilds from one replica: each keeps `clusterId`, but is a new lineage. */
+/** Identifies a database's Raft cluster. When an operator rebuilds the cluster from one replica, `clusterId` stays and `recovery` increases. */
 export interface Lineage {
   readonly clusterId: string
   readonly recovery: number

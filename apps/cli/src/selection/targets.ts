@@ -46,7 +46,7 @@ export const withTargets = async <T>(
   )
 }
 
-/** Finds the app in the prefix of a name or pattern: `myapp` for `myapp_tenant-*`. For a cluster from `npm start`, uses its only app. */
+/** Finds the app in the prefix of a name or pattern: `myapp_tenant-*` gives `myapp`. A cluster from `npm start` has one app, and needs no prefix. */
 const findApp = async (
   { names, filters }: { readonly names: readonly string[]; readonly filters: ListFilters },
   init: DatabaseConnectionInit,
@@ -95,8 +95,8 @@ const select = async (client: Client, filters: ListFilters): Promise<readonly st
 }
 
 /**
- * Throws if an `--exclude` matches nothing because it has the app prefix: `myapp_users` (as `db list` shows it) instead of `users`.
- * With `--app` or `--url`, names must be written without the prefix.
+ * Throws if an `--exclude` misses its database because of an app prefix: `myapp_users` instead of `users`.
+ * The mistake is easy to make: `db list` can show the prefix, but `--app` and `--url` require names without it.
  * @returns `names`, unchanged
  */
 const checkExclusions = async (

@@ -75,7 +75,7 @@ const resultOf = ({ outcome, rows, error }: HistoryEntry): string => {
   }
 }
 
-/** Matches either SQL text that must stay unchanged (group 1: strings, quoted names, line comments), or white space that can be collapsed. */
+/** Matches white space to collapse. Group 1 matches strings, quoted names and line comments, so that their white space can be kept. */
 const QUOTED_OR_SPACE = /('[^']*'|"[^"]*"|`[^`]*`|--[^\n]*\n?)|[ \t\r\n]+/g
 
 const statementOf = ({ sql, args }: HistoryEntry): string => {

@@ -8,13 +8,13 @@ const ARGUMENTS_MAX = 100
 const ARGUMENT_MAX_CHARS = 1_000
 const CUT = '…'
 
-/** Matches the SQL that decodes an argument, such as `unhex(?1)`. `bindTyped` adds it for what it encodes: blobs, infinities and some texts. */
+/** Matches the SQL that decodes an argument, such as `unhex(?1)`. `bindTyped` adds such SQL when it encodes blobs, infinities and some texts. */
 const DECODING = /\(unhex\(\?(\d+)\)\|\|''\)|unhex\(\?(\d+)\)|\(\?(\d+)\*9e999\)/g
 
 /** A write statement. `sql` is the text that rqlited received, and `written` is the caller's original text. */
 export interface FoundWrite extends CommandStatement {
   readonly written?: string | undefined
-  /** The number of leading `args` that came from the caller, or -1 if a rewrite has changed `args` so that they no longer fit `written`. */
+  /** The first `argumentCount` of `args` came from the caller. It is -1 if a rewrite renumbered or removed arguments. */
   readonly argumentCount?: number
 }
 
@@ -40,8 +40,8 @@ const restored = (values: SqlValue[], sent: string, written: string): readonly S
     if (written.includes(decoding)) continue
     if (infinity !== undefined && typeof value === 'number') values[at] = value * Number.POSITIVE_INFINITY
     else if (blob !== undefined && typeof value === 'string') values[at] = Buffer.from(value, 'hex')
-    // A parameter can occur twice in the SQL, but must be decoded from hex only once. A value with a quote is already decoded:
-    // hex has no quotes, and the original always has some, because `bindTyped` encodes only texts shaped like `x'00'`.
+    // Skip a text that is already decoded, because a parameter can occur twice in the SQL.
+    // `bindTyped` encodes only texts shaped like `x'00'`. A decoded text therefore contains a quote, and its hex form does not.
     else if (text !== undefined && typeof value === 'string' && !value.includes("'"))
       values[at] = Buffer.from(value, 'hex').toString()
   }

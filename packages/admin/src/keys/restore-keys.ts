@@ -35,7 +35,7 @@ export const restoreKeys = async (
   }
 }
 
-/** Activates the API keys of a database that has just been restored. `restoreKeys` left them inactive. `name` includes the app prefix. */
+/** Activates a database's API keys once the database is restored from a backup of `network`. `name` includes the app prefix. */
 export const resumeKeys = async (node: Components, name: string, network: string): Promise<void> => {
   const { coordinator } = node
   const record = coordinator.database(name)

@@ -47,7 +47,7 @@ const INVENTORY_WITHIN_MS = 5_000
 
 /**
  * Returns the status of one database.
- * The node that the client reached forwards the request, and merges the answers with the metadata. Each peer reports only its own replica.
+ * The first node forwards the client's request to the nodes with replicas. Each reports its own replica, and the first node adds the metadata.
  */
 export const databaseStatus = async (
   node: StatusComponents,
@@ -70,7 +70,7 @@ export const databaseStatus = async (
     const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
     if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
     const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
-    // A peer whose replica was just removed answers without listing that replica. Then show the status from our metadata, not "unreachable".
+    // If a peer answers but omits its replica, show the status from our metadata instead of "unreachable". The replica was just removed.
     const known = answers.has(peerId) ? { status: toldCondition(record, peerId) } : {}
     return { ...unreachableReplica(peerId), ...assigned, ...known, ...reported }
   })
@@ -132,7 +132,7 @@ export const sleepOrWake = async (
 
 /**
  * Lists the status of the databases of one app, or of all apps.
- * The node that the client reached forwards the request, and merges the answers with the metadata. Each peer reports only its own replicas.
+ * The first node forwards the client's request to the nodes with replicas. Each reports its own replicas, and the first node adds the metadata.
  */
 export const inventory = async (
   node: StatusComponents,

@@ -49,7 +49,7 @@ export class Copier {
     if (rest === undefined && history?.follows(subject) === true) return undefined
     const settle = async () =>
       history !== undefined && rest !== undefined && rest !== 'ended' ? history.settle(subject, signal) : 'unreadable'
-    // Shortcut: if the history writer already knows a backup of this database, archive only the writes since. That saves listing the stored backups.
+    // Avoid listing the stored backups if the history writer already knows one. Only the writes after that backup need to be archived.
     const isKnown = history?.knows(subject) === true
     const known = isKnown ? await settle() : 'unreadable'
     if (known !== 'unreadable') return known
@@ -86,7 +86,7 @@ export class Copier {
       if (copied === undefined) return undefined
       const { about, endedAtMs, position } = copied
       const isImage = history !== undefined && position !== undefined && copied.isImage === true
-      // A point-in-time restore assumes that an image has no write newer than `takenAtMs`. So an image gets the time at which copying finished.
+      // For an image, use the time at which copying finished. A point-in-time restore assumes that no write in it is newer than `takenAtMs`.
       const takenAtMs = endedAtMs ?? (isImage ? this.#components.nowMs() : nowMs)
       if (isImage) await history.cover(database, position.index, signal)
       const needsPosition =

@@ -42,7 +42,7 @@ export const encryptAll = async (
 ): Promise<Encrypted> => {
   const encrypted = new EncryptedStore(store, { keys })
   await encrypted.checkKeys(signal)
-  // Refuse unless a node has already marked the store as encrypted. Without that mark, the nodes may be unable to read encrypted entries.
+  // A node marks the store at its first encrypted write. Refuse an unmarked store, because the nodes may be unable to read encrypted entries.
   if (!encrypted.isMarked)
     throw new DbClusterError('BACKUP_STORE_FAILED', `no node has used a key in the backup store ${store.place} yet`, {
       hint: 'check that the store is mounted. Start the nodes with backup.encryption_key_file, and try again in two minutes',

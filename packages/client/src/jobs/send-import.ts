@@ -14,7 +14,7 @@ const KEEP_ALIVE_MS = 20_000
 
 /** Options to send, watch or cancel an import. */
 export interface SendImportOptions extends JobOptions {
-  /** The file's size, for sources of unknown length such as streams. It lets a node that lacks disk space refuse the import before the upload. */
+  /** The file's size, for sources of unknown length such as streams. With it, the node can check its disk space before the upload begins. */
   readonly bytes?: number | undefined
   /** Called at each phase of the import, and about once a second. During the upload, `status.bytes` is the number of bytes received so far. */
   readonly onProgress?: ((status: JobStatus) => void) | undefined

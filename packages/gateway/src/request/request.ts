@@ -33,7 +33,7 @@ export interface HttpResponse {
   readonly headers: Readonly<Record<string, string>>
   /** If the body is a stream, each chunk is sent as soon as it is produced. */
   readonly body: string | Uint8Array | ReadableStream<Uint8Array>
-  /** Whether the client may retry the request if the gateway drops this response for lack of memory. @default the setting of the route */
+  /** Whether the request is safe to retry. This matters if the gateway drops the response for lack of memory. @default the setting of the route */
   readonly isRepeatable?: boolean
 }
 

@@ -41,7 +41,7 @@ const DRAINED_MS = 2_000
 export class Eraser {
   readonly #components: EraserComponents
   readonly #stopping = new AbortController()
-  /** The databases that this node has yet to erase, by name, with the time of the next attempt. The number of database records bounds its size. */
+  /** The databases that this node has yet to erase, by name, with the time of the next attempt. It has at most one entry per database record. */
   readonly #due = new Map<string, { readonly attempts: number; readonly atMs: number }>()
   #wakeUp = new AbortController()
   #unsubscribe = (): void => undefined
@@ -182,11 +182,11 @@ export const isErased = (
   const { generation: erased, pending } = record.erasure
   if (record.decree.clusterId === clusterId && record.decree.generation > erased) return false
   if (successor?.decree.clusterId === clusterId && (successor?.decree.replaces ?? 0) > erased) return false
-  // The names differ for `NAME.next`, which a failed attempt to replace the database left behind.
-  // Despite its newer generation, it may hold rows that must be erased. So delete it if this node has yet to finish the erasure.
+  // A directory with another name than the record is `NAME.next`: a leftover from a failed replacement of the database.
+  // Its generation is newer, but it may hold rows that must be erased. Delete it if this node has not finished the erasure.
   if (name !== record.name) return pending.includes(peerId)
   if (generation !== undefined) return generation <= erased
-  // The directory's generation is unknown, as after a move or a replacement, so it may hold rows that must be erased.
-  // Delete it if this node has yet to finish the erasure, or if no newer database has reused the name.
+  // The directory's generation is unknown (for example, after a move or a replacement). It may therefore hold rows that must be erased.
+  // Delete it in two cases: this node has not finished the erasure, or no newer database has reused the name.
   return pending.includes(peerId) || record.decree.generation === erased
 }

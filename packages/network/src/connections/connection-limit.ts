@@ -16,8 +16,8 @@ export interface ConnectionLimitParts {
 }
 
 /**
- * Refuses connections beyond `maxConnections`.
- * Peers that the {@link Redialer} keeps connected (on a node, the other nodes) are never refused or counted, so they do not compete with applications.
+ * Refuses connections beyond `maxConnections`. The peers of the {@link Redialer} are exempt, and do not count toward the limit.
+ * On a node, those peers are the other nodes. Nodes therefore never compete with applications for connections.
  */
 export class ConnectionLimit {
   readonly #parts: ConnectionLimitParts
@@ -44,7 +44,7 @@ export class ConnectionLimit {
       : `max_connections (${config.maxConnections}) is reached`
   }
 
-  /** Returns the hooks that libp2p calls to admit a connection. The limit is checked after the handshake, because the peer id is unknown before. */
+  /** Returns libp2p's hooks for admitting a connection. Some peers are exempt from the limit, so it is checked after the handshake names the peer. */
   gater(): ConnectionGater {
     const { violations, redialer } = this.#parts
     return {

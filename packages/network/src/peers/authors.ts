@@ -1,7 +1,7 @@
 import { PeerMap } from './peer-map.js'
 import { ReplayWindow } from './replay-window.js'
 
-/** How many runs are tracked per peer; each restart begins a new run. At the limit, the oldest run counts as ended and its messages are rejected. */
+/** How many runs (process lifetimes) are tracked per peer. Beyond this limit, the oldest run counts as ended, and its messages are rejected. */
 const RUNS_MAX = 4
 
 interface Author {
@@ -47,7 +47,7 @@ export class Authors {
   take(peerId: string, run: Uint8Array, counter: bigint): boolean {
     const author = this.#authors.of(peerId)
     const name = nameOf(run)
-    // A connected author must use the run that it named in its handshake. A disconnected one may use any run that is not known to have ended.
+    // Reject messages from a process run that has ended. While the author is connected, accept only the run named in its handshake.
     if (author.ended.has(name) || (author.present !== undefined && author.present !== name)) return false
     let window = author.windows.get(name)
     if (window === undefined) {

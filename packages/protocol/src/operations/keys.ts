@@ -31,7 +31,7 @@ export interface KeyOperations {
       databases?: string[]
       /**
        * Whether the key may create databases.
-       * @default true for the scopes `write` and `admin`, except with `database`
+       * @default true for the scopes `write` and `admin`, unless `database` is set
        * @guess create noCreate
        */
       mayCreate?: boolean
@@ -86,7 +86,12 @@ export type KeyHash = string
 /** A human-readable label for an API key. @schema KeyNameSchema @title KeyNameSchema.description */
 export type KeyName = string
 
-/** The name of a database that an API key may access. @http database @level 4 @guess for db databaseName */
+/**
+ * The name of a database that an API key may access.
+ * @http database
+ * @level 4
+ * @guess for db databaseName
+ */
 type KeyDatabase = DatabaseName
 
 /** What a credential may do. `write` includes `read`, and `admin` includes both. */

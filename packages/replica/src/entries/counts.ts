@@ -12,8 +12,8 @@ export const TEMPORARY: RqliteStatement = {
 }
 
 /**
- * Resets last_insert_rowid() to 0 before an insert that may not set it, such as an upsert or an insert into a table WITHOUT ROWID.
- * Otherwise that insert would report the id of an earlier insert.
+ * Resets last_insert_rowid() to 0, so that the next insert cannot report the id of an earlier one.
+ * Some inserts may leave that value unchanged, such as an upsert or an insert into a table WITHOUT ROWID.
  */
 export const FORGET_ID: RqliteStatement = { sql: 'REPLACE INTO temp._dbcluster_insert VALUES (0)' }
 
@@ -44,8 +44,9 @@ export const countNoter = (statements: readonly { readonly plan: StatementPlan }
 }
 
 /**
- * Builds SQL that sets `changes()` back to the row count of the statement at index `at`. Saving that count in {@link NOTES} has set it to 1.
- * `changes()` cannot be assigned, so to restore a count of 5, the SQL writes a dummy row (key `spare`) 5 times.
+ * Builds SQL that restores `changes()` to the row count of the statement at index `at`.
+ * This is needed after the count is saved in {@link NOTES}, because that write sets `changes()` to 1.
+ * `changes()` cannot be assigned. To restore a count of 5, the SQL writes a dummy row (key `spare`) 5 times.
  */
 const restoreChanges = (at: number, spare: number): string =>
   `REPLACE INTO ${NOTES} WITH n(i) AS (SELECT changes FROM ${NOTES} WHERE at = ${at} UNION ALL SELECT i - 1 FROM n WHERE i > 1) SELECT ${spare}, 0, 0 FROM n WHERE i > 0`

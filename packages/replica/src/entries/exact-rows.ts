@@ -107,8 +107,8 @@ export const isKnownToFail = ({ willFail, refusal }: CheckedStatement): boolean 
 export const STAR = /(?<!\()\*/
 
 /**
- * The node predicts the result columns of a batch's statements by trying the batch's DDL on an empty copy of the schema.
- * If that DDL then fails in rqlited, later statements may have other columns than predicted. This function turns their results into errors.
+ * After DDL has failed in a batch, replaces later results with errors if their columns may be wrong.
+ * The node predicted those columns on an empty copy of the schema, where the same DDL succeeded.
  */
 export const afterFailedDefinition = async (
   outcomes: readonly StatementOutcome[],

@@ -17,14 +17,14 @@ const WITH_NOTE = new RegExp(`^${CARRIER} /\\*dbcluster1 ([\\w-]+)\\*/$`)
 
 /** The position and the origin of one write statement in a request to rqlited. */
 export interface NotedWrite {
-  /** The index of the SQL text that contains the write. A request to rqlited is a list of SQL texts, and one text can contain several writes. */
+  /** A request to rqlited is a list of SQL texts. This is the index of the text that contains the write. Several writes can share a text. */
   readonly at: number
   /** The number of characters before the write in its SQL text. */
   readonly before: number
   /** The number of characters after the write in its SQL text. */
   readonly after: number
   readonly caller: string
-  /** The original SQL, if the node rewrote it. Cut to {@link SHOWN_SQL_MAX_CHARS} + 1 characters: the extra one shows that the SQL was too long. */
+  /** The original SQL, if the node rewrote it. At most {@link SHOWN_SQL_MAX_CHARS} + 1 characters: the extra one signals that the text is cut. */
   readonly written: string | undefined
   /** How many arguments the caller sent. Any further ones were appended by the rewrite. -1 if the rewrite renumbered or removed arguments. */
   readonly argumentCount: number
@@ -40,7 +40,7 @@ export interface Note {
 }
 
 /**
- * Encodes `count` consecutive {@link NotedWrite}s that differ only in `at`, which grows by `step` each time: 2, 4, 6 has `count` 3 and `step` 2.
+ * Run-length encoding of {@link NotedWrite}s that differ only in `at`. Example: writes at 2, 4 and 6 have `count` 3 and `step` 2.
  * `caller` and `text` are indexes into the arrays `callers` and `texts` of {@link Stored}. `text` is -1 if no original SQL is stored.
  */
 type Run = [count: number, step: number, before: number, after: number, caller: number, text: number, args: number]

@@ -104,8 +104,9 @@ export class Notebook {
 }
 
 /**
- * Whether a log entry is a transaction that rolls itself back by ending with a deliberate error (`UNDO`). A replay can skip such an entry.
- * It leaves only connection state behind (the last rowid, the timestamp for triggers). No later entry relies on that, as any restart resets it.
+ * Whether a log entry is a transaction that rolls itself back by ending with a deliberate error (`UNDO`).
+ * A replay can skip such an entry, because it changes only connection state: the last rowid, and the timestamp for triggers.
+ * Later entries never rely on connection state, because any restart resets it.
  */
 const isTrial = ({ isTransaction, statements }: DecodedCommand): boolean =>
   isTransaction && statements.at(-1)?.sql === UNDO.sql

@@ -9,7 +9,7 @@ import { CLEAR_NOTES, countNoter, NOTES, TEMPORARY } from './counts.js'
  * So extra SQL saves each write's outcome in a temporary table. The outcomes then go into the proof, a checksum that replicas compare.
  */
 
-/** Stores a number that marks a write as successful. An unused SQLite setting serves as the variable, because an INSERT would alter `changes()`. */
+/** Stores a number that marks a write as successful. It uses a spare SQLite setting, because storing it in a table would alter `changes()`. */
 const MARK = 'PRAGMA temp.journal_size_limit='
 const READ_MARK = "(SELECT journal_size_limit FROM temp.pragma_journal_size_limit('temp'))"
 
@@ -20,7 +20,7 @@ const NO_CHANGES = `DELETE FROM ${NOTES} WHERE 0`
 export class WriteFailures {
   /** The first statement of the request. */
   readonly start: RqliteStatement = { sql: [...CLEAR_NOTES.map(({ sql }) => sql), NO_CHANGES].join(';') }
-  /** Write number i records its success by storing `#firstMark + i`. Random, so that a number left by an earlier request cannot pass for success. */
+  /** The write at index `at` stores `#firstMark + at` on success. The base is random, so that marks of earlier requests do not match. */
   readonly #firstMark = randomInt(1, 2 ** 40)
   readonly #note: ReturnType<typeof countNoter>
   readonly #count: number
@@ -42,13 +42,13 @@ export class WriteFailures {
 
   /** Appends a PRAGMA to the SQL of a write. The PRAGMA runs only if the write succeeds, and records that success. */
   marked(at: number, sql: string, returnsRows: boolean): string {
-    // rqlite would treat SQL that returns rows as a query, and run only its last statement: the PRAGMA. A dummy write in front prevents that.
+    // Prepend a dummy write to SQL that returns rows. Otherwise rqlite treats the text as a query, and runs only the final PRAGMA.
     return `${returnsRows ? `${TEMPORARY.sql};` : ''}${sql};${MARK}${this.#firstMark + at}`
   }
 
   /**
-   * Returns the SQL to send before a write that rqlite runs as a query. Such a write counts as successful if `changes()` is nonzero afterwards.
-   * So this SQL clears the count left by the previous statement.
+   * Returns SQL that resets `changes()` to 0. Send it before a write that rqlite runs as a query.
+   * Such a write counts as successful if `changes()` is nonzero afterwards. Without the reset, the previous statement's count could hide a failure.
    */
   beforeQuery(at: number): readonly string[] {
     return at > this.#note.lastUse ? [NO_CHANGES] : []

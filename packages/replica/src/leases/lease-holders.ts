@@ -39,7 +39,7 @@ export class LeaseHolders {
 
 const returnedOrExpired = (revoked: Promise<unknown>): Promise<void> =>
   new Promise((resolve) => {
-    // A holder that does not respond loses its lease within `LEASE_MS`: it cannot receive a renewal without first receiving the revocation.
+    // Wait at most `LEASE_MS`, after which the lease has expired. The holder cannot extend it: any renewal arrives after the revocation.
     const cancel = callAt(monotonicMs() + LEASE_MS, resolve)
     const returned = (): void => {
       cancel()

@@ -19,7 +19,7 @@ export interface JournalLimits {
 
 interface Totals {
   readonly state: RewriteState
-  /** One sample write for each SQL verb used so far. The verbs decide which size limit applies: a DELETE gets more room than an INSERT. */
+  /** One write for each SQL verb used so far. The database's size limit depends on the verbs: it is higher for a DELETE than for an INSERT. */
   readonly kinds: readonly CheckedStatement[]
   /** The size of the writes before the rewrite (`givenBytes`) and after it (`heldBytes`). */
   readonly givenBytes: number

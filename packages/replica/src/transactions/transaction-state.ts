@@ -36,8 +36,8 @@ export class TransactionState {
   readonly clusterId: string
   #phase: Phase = 'open'
   /**
-   * The transaction id that the latest request carried. Each id (a "name") works only once, and each response contains a new one.
-   * If a commit is split into two requests ({@link announcesCommit}), the list has the ids of both requests.
+   * The transaction id ("name") of the latest request. The id changes with every request: each response contains the next one.
+   * The list has two ids if a commit is split into two requests ({@link announcesCommit}).
    */
   #lastNames: readonly string[] = []
   /** Lets duplicate requests wait until the pending commit has ended. The field is set as soon as the commit's first request arrives. */
@@ -71,7 +71,7 @@ export class TransactionState {
     this.#commit = undefined
   }
 
-  /** Whether a two-request commit ({@link announcesCommit}) still awaits its second request. `name` must be the id that the first one carried. */
+  /** Whether the request with the transaction id `name` announced a commit ({@link announcesCommit}) that has not arrived yet. */
   awaitsCommit(name: string): boolean {
     return this.#commit !== undefined && !this.#isCommitting && this.#lastNames.includes(name)
   }
@@ -83,7 +83,7 @@ export class TransactionState {
   }
 
   /**
-   * Answers a request whose single-use transaction id (`name`) is used up. It fails unless it repeats a successful commit or rollback.
+   * Answers a request that reuses a single-use transaction id (`name`). Only a repeat of a successful commit or rollback succeeds.
    * @throws DbClusterError `TRANSACTION_NOT_FOUND`; `OUTCOME_UNKNOWN` if a commit has begun and its outcome is not known
    */
   async answerAgain(name: string, operation: InteractOperation, deadline: Deadline): Promise<InteractResult> {
@@ -103,7 +103,7 @@ export class TransactionState {
 export const onlyEnds = ({ statements, end }: InteractOperation): boolean =>
   end !== undefined && statements.length === 0
 
-/** Whether a request has a transaction's last statements, and the next request will commit. Clients signal this with `immediate: false`. */
+/** Whether the client announces that its next request will commit. It does so by sending its last statements with `immediate: false`. */
 export const announcesCommit = ({ transaction, immediate, end }: InteractOperation): boolean =>
   transaction !== undefined && immediate === false && end === undefined
 

@@ -9,8 +9,8 @@ import { fileInUse } from '../reads/read.js'
 import { missingIndex } from './missing-index.js'
 
 /**
- * The fraction of a request's remaining time that SQL may spend on a private view.
- * The rest is for rqlited, which runs the same SQL faster. After a timeout on the view, it is used to look for a missing index instead.
+ * The fraction of a request's remaining time that SQL may spend on a private view. The rest is for rqlited, which runs the same SQL faster.
+ * If the view times out, the node spends the rest on looking for a missing index.
  */
 const TIME_SHARE = 0.8
 
@@ -48,8 +48,8 @@ export const runOnView = async (
 }
 
 /**
- * Whether a statement that failed on the private view might still succeed in rqlited:
- * - A pending import blocked a CREATE TABLE. Only rqlited can confirm that.
+ * Whether a statement that failed on the private view might still succeed in rqlited. There are two cases:
+ * - A pending import blocked a CREATE TABLE. Only rqlited can confirm that the block still applies.
  * - The view reported a syntax error, but rqlited has a newer SQLite.
  */
 const isForRqlited = ({ dialect }: Execution, message: string): boolean =>

@@ -71,8 +71,8 @@ export const chooseState = async (
   if (preview !== undefined) {
     const { time, generation, has_ended } = preview
     const text = `what ${source} held at ${time} (generation ${generation})`
-    // Pin the restore to the previewed time. Otherwise it could pick a newer state that is stored while the user is deciding.
-    // That cannot happen to a deleted or replaced database (`has_ended`).
+    // Pin the restore to the previewed time, because a newer state may be stored while the user is deciding.
+    // A deleted or replaced database (`has_ended`) gets no newer state, so it needs no pinning.
     return { text, moment: has_ended ? moment : { atMs: Date.parse(time) }, remarks: remarksOn(name, preview) }
   }
   const text =
@@ -95,7 +95,7 @@ const remarksOn = (name: string, { is_present, notes }: RestorePreview): string 
     .map((remark) => `${name}: ${remark}\n`)
     .join('')
 
-/** A `catch` handler that rethrows unless the server is too old for restore previews (before 0.4.0). The caller then lists backups instead. */
+/** Ignores the error of a server without restore previews (before 0.4.0), so that the caller can list backups instead. Rethrows other errors. */
 const unlessTooOld = (error: unknown): undefined => {
   if (!['UPGRADE_REQUIRED', 'ROUTE_NOT_FOUND'].includes(toDbClusterError(error).code)) throw error
 }

@@ -14,8 +14,8 @@ export interface Survivor extends NodeMessageOf<'DATABASE_RECOVER_TOLD'> {
 
 /**
  * A multi-step request, written as a generator that returns the answer.
- * Each `yield` waits for the next timer tick, or for a {@link Survivor} report from another node, which becomes the value of the `yield`.
- * If the request times out, the work that its earlier steps started still goes on.
+ * Each `yield` waits for an event. It returns undefined on a timer tick, or a {@link Survivor} when another node sends that report.
+ * A timeout of the request does not cancel work that has already started.
  */
 export type Steps = Generator<undefined, Answer, Survivor | undefined>
 

@@ -11,13 +11,13 @@ import { keyOf } from '../replica/replica.js'
 import type { Repair } from '../replica/watch.js'
 
 /*
- * The leader's node uses these functions to add a new replica, called the newcomer. It asks other nodes for offers to host the newcomer,
- * and chooses one offer. The chosen node then starts an rqlited, which joins the cluster.
+ * The leader's node uses these functions to add a new replica, called the newcomer.
+ * Other nodes offer to host the newcomer, and the leader's node chooses one. The chosen node starts an rqlited, which joins the cluster.
  */
 
 /**
  * The time limit for each phase of replacing a replica. Most limits are generous, because no client is waiting.
- * `shortening` gets little time, because it is optional. That phase truncates the Raft log so that the new replica catches up faster.
+ * `shortening` gets little time, because it is optional: a shorter Raft log only lets the new replica catch up faster.
  */
 const PHASE_MS = { asking: 4_000, starting: 25_000, shortening: 5_000, joining: 30_000 } as const
 /** How often the leader's node repeats its request to the newcomer's node, in case a message is lost. */
@@ -77,7 +77,7 @@ export const onDialled = (pass: ReconcileContext, { question, answer: isReached 
   pass.emit({ type: 'shortenLog', ...keyOf(pass.replica) })
 }
 
-/** Moves a repair from `shortening` the Raft log to `joining`, even if the shortening failed. The new replica then just catches up more slowly. */
+/** Advances a repair from the phase `shortening` to `joining`. A failure to shorten the Raft log is ignored: it only slows the new replica. */
 export const onLogShortened = (pass: ReconcileContext): void => {
   const { repair } = pass.replica.watch
   if (repair?.phase !== 'shortening') return

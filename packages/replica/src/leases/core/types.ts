@@ -47,7 +47,7 @@ export type Effect =
   | { readonly type: 'send'; readonly to: string; readonly message: Message }
   /** Revoke the leases of this node's serving processes, then report `readsEnded`. */
   | { readonly type: 'endReads'; readonly lease: Ended }
-  /** A follower requests a lease. To grant it, read the data version and report it at once in a `versionRead` event. To refuse, do nothing. */
+  /** A follower has requested a lease. To grant it, read the data version and send a `versionRead` event at once. To refuse, do nothing. */
   | { readonly type: 'readVersion'; readonly from: Sender; readonly request: MessageOf<'request'> }
 
 export type Emit = (effect: Effect) => void

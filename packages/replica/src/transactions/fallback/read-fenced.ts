@@ -35,8 +35,8 @@ export const readFenced = async (
 ): Promise<FencedOutcome> => {
   if (version === undefined) return readWithVersion(execution, 'strong', reads)
   const read = await readWithVersion(execution, 'weak', reads)
-  // Another client's batch changes the data version only at its end, so the read above may have seen half a batch under the old version.
-  // To detect that, fetch the version again with a `strong` read, which goes through Raft and so waits for the batch to finish.
+  // The read above may have seen half of another client's batch. Its version would not show that, because a batch changes the version last.
+  // Fetch the version again with a `strong` read. Such a read goes through Raft, so it waits until the batch has finished.
   const latest = hasWriteLock ? read : await readWithVersion(execution, 'strong', [])
   if (read.version !== version || latest.version !== version) throw changed()
   return read

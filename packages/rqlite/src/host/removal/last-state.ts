@@ -52,7 +52,7 @@ const orderAwake = (view: RaftView | undefined): readonly string[] => {
   return [leaderId, ...others.sort()]
 }
 
-/** Returns the Raft ids of a sleeping database's voters, in order of `rank`. The order is arbitrary, because sleeping voters have the same data. */
+/** Returns the Raft ids of a sleeping database's voters. A voter's index becomes its `rank`. Any order works, since all have the same data. */
 const orderAsleep = async (directory: string): Promise<readonly string[]> =>
   (await readStopRecord(directory))?.voters.map(({ id }) => id) ?? []
 

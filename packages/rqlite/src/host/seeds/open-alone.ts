@@ -20,7 +20,7 @@ export interface LoneStart {
 
 /**
  * Checks that rqlited can open a database's initial SQLite file, by starting a temporary cluster with one voter.
- * Call this before sending the file to other replicas: if its schema needs a newer SQLite than rqlited has, none of them could start.
+ * Call this before sending the file to other replicas. A schema that is too new for rqlited's SQLite would keep every replica from starting.
  * @throws DbClusterError if rqlited rejects the file
  */
 export const openAlone = async (spec: ReplicaSpec, { binary, logger, processes, signal }: LoneStart): Promise<void> => {

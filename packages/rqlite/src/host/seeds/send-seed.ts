@@ -20,7 +20,7 @@ const PART_BYTES = 1024 * 1024
 const UNPACED_BYTES = 4 * PART_BYTES
 /** How often received data is synced. One large sync at the end would block the writes of other databases. */
 const SYNC_MS = 100
-/** A replica made from a file needs this many times the file's size on disk: rqlited keeps the file as a snapshot, next to the live database. */
+/** Disk space needed = `COPIES` * the file's size. rqlited keeps one copy as a snapshot, and one as the live database. */
 const COPIES = 2
 
 /** Throttles the sending or receiving of a file, so that the node can serve other requests meanwhile. */
@@ -151,7 +151,7 @@ export const sendSeed = async (spec: ReplicaSpec, seed: SentSeed): Promise<void>
 }
 
 /**
- * After this many refused uploads in a row, the sender assumes that the replica has the file and that its rqlited has taken over the port.
+ * The sender stops after this many refusals in a row. They mean that the replica has the file, and its rqlited now owns the upload port.
  * One refusal is not enough, because it can also come from a replica whose start was cancelled.
  */
 const REFUSALS = 2

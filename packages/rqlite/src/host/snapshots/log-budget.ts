@@ -8,15 +8,15 @@ import { rewriteRaftLog } from '../../internals/rewrite-raft-log.js'
 import { snapshotIndexOnDisk } from '../../internals/voters-on-disk.js'
 
 /**
- * How many entries the log keeps after a snapshot, so that members can catch up after a short outage. rqlited's automatic snapshots keep as many.
- * dbcluster requests snapshots itself instead, and must pass this number, or rqlited would keep the whole log.
+ * How many entries the log keeps after a snapshot, so that members can catch up after a short outage.
+ * rqlited uses the same number for its automatic snapshots. A snapshot request must state the number, or rqlited keeps the whole log.
  */
 export const TRAILING_ENTRIES = 10_240
 
 /** The size above which `freeLog` shrinks a log file. The file must also be larger than the database. */
 const ASLEEP_BYTES = 1024 * 1024
 
-/** The most unarchived entries that `freeLog` scans to make sure that none of them is a write. If there are more, it leaves the log unchanged. */
+/** `freeLog` scans unarchived entries for writes before it shrinks a log. It skips a log with more unarchived entries than this limit. */
 const ASLEEP_READS_MAX = 500
 
 /** The size limits of a Raft log. */
@@ -24,7 +24,7 @@ export interface LogLimits {
   /** The target size of the log after a snapshot. Entries that the history has not archived yet may use up to `heldBytes` more. */
   readonly logBytes: number
   readonly heldBytes: number
-  /** The log index after which all entries must be kept, because the history has not archived them yet. Undefined if the history needs none. */
+  /** Entries after this log index must be kept, because the history has not archived them yet. Undefined if the history needs no entries. */
   readonly heldAfter: number | undefined
 }
 
@@ -83,7 +83,7 @@ export const freeLog = async (directory: string, heldAfter: number | undefined):
   if (entries.length === 0) await rewriteRaftLog(directory, heldAfter + 1)
 }
 
-/** Returns the log's size limit: the database's size, or `atLeast` if larger. Beyond that, a follower catches up more cheaply from a snapshot. */
+/** Returns the log's size limit: max(database size, `atLeast`). If the log outgrows the database, a snapshot is the cheaper way to catch up. */
 const allowedBytes = async (directory: string, atLeast: number): Promise<number> => {
   const database = await stat(replicaFiles(directory).database).catch(() => undefined)
   return Math.max(atLeast, database?.size ?? 0)
