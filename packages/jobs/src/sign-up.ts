@@ -93,7 +93,7 @@ class SignUpRequest {
     return fromPresent(node, context, from, (source) => this.#make(source))
   }
 
-  /** Refreshes the database's record, in case this node missed a deletion. An empty `changeSettings` does that, because it consults a majority. */
+  /** Refreshes the database's record, in case this node missed a deletion. The empty `changeSettings` only serves to consult a majority. */
   async #catchUp(): Promise<void> {
     const { coordinator } = this.#node
     const known = coordinator.database(this.#name)

@@ -34,7 +34,7 @@ export interface QueryNetwork {
   }
 }
 
-/** The limits of one request and its result, from the configuration's `sql` section. The planner has those on SQL length and parameters. */
+/** The limits of one request and its result, from the configuration's `sql` section. `SqlPlanner` has the limits on SQL length and parameters. */
 export interface QueryLimits {
   /** The maximum number of statements in a batch or transaction. */
   readonly statementsMax: number

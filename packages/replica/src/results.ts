@@ -32,7 +32,7 @@ export const firstFailure = (
   return outcome !== undefined && 'error' in outcome ? { at, error: outcome.error } : undefined
 }
 
-/** Builds the result of a write. @throws DbClusterError if a statement failed, unless the result can carry that error, as in a batch */
+/** Builds the result of a write. @throws DbClusterError a statement's error, unless the result has a field for it (as a batch's result does) */
 export const writeResult = (
   operation: DataOperation,
   outcomes: readonly StatementOutcome[],
@@ -50,7 +50,7 @@ export const writeResult = (
 }
 
 /**
- * Drops the outcomes of the cleanup statements that the node appended to the client's `count` statements.
+ * Keeps the first `count` outcomes, which belong to the client's statements. The rest come from cleanup statements that the node appended.
  * If a cleanup statement failed, its error is reported as the outcome of the client's last statement.
  */
 const ofCaller = (outcomes: readonly StatementOutcome[], count: number): readonly StatementOutcome[] => {
@@ -79,8 +79,8 @@ export const batchResult = (outcomes: readonly StatementOutcome[], check: Result
 
 /**
  * Builds a transaction's result.
- * @param reportsFailure whether a statement's error with HTTP status 400 is returned in the result's `failure`, instead of being thrown
- * @throws DbClusterError for any other statement error
+ * @param reportsFailure if true, a statement error with HTTP status 400 is returned as `failure`
+ * @throws DbClusterError any statement error that is not returned
  */
 export const transactionResult = (
   outcomes: readonly StatementOutcome[],

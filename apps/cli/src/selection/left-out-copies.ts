@@ -13,14 +13,14 @@ export const noteCopies = async (
   if (filters.copies === true || filters.match?.some(isPattern) !== true) return
   const known = new Set(selected)
   const others = (await namesOf({ ...filters, copies: true })).filter((name) => !known.has(name))
-  // `others` has the restored copies, but also any database created since `selected` was listed. List again without copies to tell them apart.
+  // `others` mixes restored copies with databases created after the first listing. List again without copies to identify the new databases.
   const own = new Set(others.length === 0 ? [] : await namesOf(filters))
   const copies = others.filter((name) => !own.has(name))
   if (copies.length > 0)
     process.stderr.write(`Left out as restored copies, which --copies selects: ${listed(copies)}\n`)
 }
 
-/** Returns a function that lists database names through `replicaMap`, the cheapest request that covers all apps. `isOwn` strips app prefixes. */
+/** Returns a function that lists database names. `replicaMap` is the cheapest request for all apps. With `isOwn`, `myapp_users` becomes `users`. */
 export const namesInMap =
   (ask: AskNetwork, isOwn: boolean): NamesOf =>
   async (filters) => {

@@ -29,7 +29,7 @@ export const judge = (
   others: ReadonlySet<string>,
 ): Verdict => {
   if (record === undefined || (generation === undefined && isReplaced !== true)) return 'kept'
-  // `generation` is set if the whole database was deleted or replaced. Each replica was quarantined then, so keep ours only if it was the sole one.
+  // `generation` is set if the whole database was deleted or replaced. Any other replica is then in its own node's quarantine, so ours can go.
   if (generation !== undefined) return wantedReplicas(record) > 1 ? 'goes' : 'kept'
   if (record.deleted || record.decree.clusterId !== clusterId) return 'goes'
   const isSafe = (peerId: string): boolean =>

@@ -33,7 +33,7 @@ export type InstallComponents = UnreservedComponents &
   JobListComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
 
-/** More jobs than an app ever runs at once. If its quota has room for this many more databases, running jobs cannot fill it, and are not counted. */
+/** The quota check skips listing the network's jobs if `limit - used >= AMPLE_QUOTA`. An app never runs enough jobs at once to fill that room. */
 const AMPLE_QUOTA = 2_500
 
 /**
@@ -102,7 +102,7 @@ export class Install {
 
   /**
    * Asks the network to create the database from the fetched file. Then runs the follow-up steps: rebuilds indexes, and applies remaining settings.
-   * @param intend saves messages that tell the user which follow-up steps are left, in case the job is interrupted
+   * @param intend a function that saves messages about the remaining follow-up steps. The user gets them if the job is interrupted
    * @returns messages for the user about follow-up steps that failed
    */
   async #install(
@@ -205,8 +205,8 @@ export class Install {
   }
 
   /**
-   * Rebuilds the indexes on computed values. The SQLite that wrote the file may have computed other values than rqlited's SQLite does,
-   * and rqlited could then not change the affected rows.
+   * Rebuilds the indexes on computed values, because the file may come from a SQLite that computes them differently.
+   * rqlited cannot change a row if the row's index entry has an unexpected value.
    * @returns a warning for each index that could not be rebuilt. The import still succeeds
    */
   async #reindex(indexes: readonly string[]): Promise<readonly string[]> {
@@ -253,7 +253,7 @@ const leftUndone = (name: string, indexes: readonly string[], later: SettingValu
   ),
 ]
 
-/** Defers the setting "never sleep" until after the creation, so that a lack of room for an always-awake database cannot fail the creation. */
+/** Defers the setting "never sleep" until after the creation. Otherwise the creation could fail for lack of room for an always-awake database. */
 const splitSettings = (settings: SettingValues): Record<'first' | 'later', SettingValues> => {
   const { hibernation_timeout, ...first } = settings
   return hibernation_timeout === 0 ? { first, later: { hibernation_timeout } } : { first: settings, later: {} }

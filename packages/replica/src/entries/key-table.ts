@@ -10,7 +10,7 @@ import { NOTES } from './counts.js'
 
 /** The idempotency key of a request. */
 export interface WriteKey {
-  /** The hash of the caller's key, in hex. The key is hashed because it may contain customer data, and any reader can query the key table. */
+  /** The hash of the caller's key, in hex. The key is hashed because it may contain customer data, and anyone with read access sees the table. */
   readonly id: string
   /** Hash of the statements and their arguments, in hex. */
   readonly request: string
@@ -54,7 +54,7 @@ export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
 
 /**
  * Builds the SQL for one row of the key table. In the `counts` column, `0:2:17` means that statement 0 changed 2 rows, with last rowid 17.
- * There is one such item for each write that changed rows, separated by spaces.
+ * The column is a space-separated list of such items, one for each write that changed rows.
  */
 const rowOf = (key: WriteKey, statements: readonly Keyed[]): string => {
   const first = statements.findIndex((one) => one.key === key)

@@ -3,7 +3,7 @@ import type { ReadStatement } from '@dbcluster/reader'
 import { firstCallOf, type StatementPlan, typedArguments } from '@dbcluster/sql'
 
 /**
- * Binds the arguments of a read. Refuses functions such as changes(), because the read will run on a connection that has never written.
+ * Binds the arguments of a read. Refuses functions such as changes(): they would return 0, because reads and writes use different connections.
  * @throws DbClusterError as {@link boundRead} does; `NONDETERMINISTIC_SQL` for functions that report on earlier writes
  */
 export const readStatement = (...read: Parameters<typeof boundRead>): ReadStatement => {
@@ -21,7 +21,7 @@ const boundRead = (
   { types: withTypes = false }: Pick<Statement, 'types'> = {},
 ): ReadStatement => {
   const { sql, values: typed } = withWholeTexts(plan, typedArguments(plan, args))
-  // The cast hides that `typed` may contain a `WholeReal` (a whole number to bind as REAL). That is safe, because the reader accepts it.
+  // `typed` may contain a `WholeReal` (a whole number to bind as REAL). The cast is safe, because the reader accepts such values.
   // Adding `WholeReal` to the public type `SqlValue` instead would break applications.
   const values = typed as readonly SqlValue[]
   const written = sql === plan.sql ? undefined : { writtenSql: plan.sql }

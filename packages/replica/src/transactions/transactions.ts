@@ -30,8 +30,8 @@ const IDLE_MS = 10_000
 /** The idle timeout of a transaction that is blocking other writers. */
 const IDLE_WANTED_MS = 2_000
 /**
- * An open transaction keeps its database awake. On a node at its `max_awake` limit, that can keep another app's database from waking.
- * A transaction that does so for this long is rolled back (invariant I10).
+ * A transaction is rolled back once it has kept another app's database from waking for this long (invariant I10).
+ * An open transaction keeps its own database awake, and a node allows only `max_awake` awake databases.
  */
 const PLACE_WANTED_MS = 3_000
 /** The longest time that a transaction may stay open. */
@@ -174,8 +174,8 @@ export class Transactions {
   /** Resumes the idle transaction that a request refers to. Each response gives the transaction a new id, which the next request must use. */
   #take({ database }: Execution, state: TransactionState, operation: InteractOperation): Held | undefined {
     const { transaction = '' } = operation
-    // Exception: `commitInSteps` splits a commit into two requests, and the client never sees the id issued between them.
-    // So at that point, a commit or rollback without statements may use the previous id.
+    // `commitInSteps` splits a commit into two requests, and the client never sees the id from the first response.
+    // Between those requests, also accept the previous id, but only for a commit or rollback without statements.
     const held =
       onlyEnds(operation) && state.awaitsCommit(transaction)
         ? [...this.#idle.values()].find((one) => one.state === state)

@@ -9,7 +9,7 @@ const LATE_WRITE_MS = 10 * 60_000
 
 /**
  * Checks that no other client has changed the data since a transaction's first read. As in SQLite, a failed write does not count as a change.
- * That is why this class counts changes instead of comparing the version in the file's header, which even a failed write replaces.
+ * Even a failed write replaces the version in the file's header, so this class counts changes instead of comparing versions.
  */
 export class UnchangedData {
   readonly #database: LocalDatabase

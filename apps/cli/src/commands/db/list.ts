@@ -77,7 +77,7 @@ export const addListCommand = (db: Command, environment: ProcessInit): void => {
 const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<InventoryResult> => {
   const { url, unhealthy, sort = 'name', limit, cursor } = options
   const filters = filtersOf(options)
-  // Send --limit to the server only if the CLI need not filter or sort the list. The server cannot filter by --unhealthy, and sorts only by name.
+  // The server cannot filter by --unhealthy, and sorts only by name. If the CLI must filter or sort, fetch all pages and apply --limit afterwards.
   const isOnePage = limit !== undefined && sort === 'name' && unhealthy !== true
   const request = { ...filters, ...(isOnePage && { limit }), ...(cursor !== undefined && { cursor }) }
   const pages = await (url === undefined
@@ -94,11 +94,11 @@ const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<Invento
   return { databases, silent_nodes, ...(isOnePage && { next_cursor: pages[0]?.next_cursor ?? null }) }
 }
 
-/** The filter of `--unhealthy`: true if a replica is missing or stuck. A starting replica counts as missing, so a rolling restart can wait for it. */
+/** The `--unhealthy` filter: a replica is missing, stuck or still starting. A rolling restart can therefore wait until no database matches. */
 export const lacksReplica = ({ replicas_up, replication_factor, replicas }: DatabaseOverview): boolean =>
   replicas_up < replication_factor || replicas.some(({ write_stuck }) => write_stuck)
 
-/** Emulates the operator-only `inventory` operation with an app's credential. Requests the status of each database, which wakes none of them. */
+/** Emulates the operator-only `inventory` operation with an app's credential. Requests each database's status, without waking the database. */
 const inventoryOfApp = async (ask: AskNetwork, request: ListRequest): Promise<readonly InventoryResult[]> => {
   const pages = await fetchPages<'list'>(ask, { op: 'list', ...request })
   const names = pages.flatMap((page) => page.databases)

@@ -60,7 +60,7 @@ const positionOf = (text: string): string | number | bigint => {
   return /^-?\d+\.\d+$/.test(text) ? Number(text) : text
 }
 
-/** Returns a function that prints one result and resolves once it is written. So with a slow stdout, outdated results are skipped, not queued. */
+/** Returns a function that prints one result and waits for stdout. During that wait, the watch skips outdated results instead of queuing them. */
 const printerOf = ({ json, mode, cursor }: WatchOptions): ((result: WatchResult<unknown>) => Promise<void>) => {
   const { stdout } = process
   const results = new Results(stdout, { mode: mode ?? (stdout.isTTY ? 'box' : 'list') })

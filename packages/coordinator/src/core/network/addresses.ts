@@ -4,8 +4,8 @@ import type { PortHistory } from '../host-questions.js'
 
 /*
  * These functions keep a replica's Raft address reserved while any Raft configuration of its database may still list that address.
- * Raft takes whoever answers at a voter's address for that voter. With a reused address, an empty replica could vote in a former voter's name,
- * or one replica could count as two voters. Either can lose committed writes.
+ * Raft assumes that any process at a voter's address is that voter. If an address were reused, an empty replica could vote as a former voter.
+ * One replica could also count as two voters. Both mistakes can lose committed writes.
  */
 
 /** A Raft address. */
@@ -16,7 +16,7 @@ type UsedAddress = RaftEndpoint & Pick<ReplicaAssignment, 'peerId' | 'raftId'>
 
 type Roster = Pick<CoreContext, 'isMember'>
 
-/** Lists a database's current and former replicas, with duplicates. What each node reports about its own replica is freshest, and comes first. */
+/** Lists a database's current and former replicas, with duplicates. The nodes' own reports come first, because they are the freshest. */
 export const replicasKnown = (record: DatabaseRecord): readonly ReplicaAssignment[] => {
   const reported = Object.entries(record.replicas).flatMap(([peerId, { value }]) =>
     value.address === undefined ? [] : [{ peerId, ...value.address }],

@@ -17,8 +17,8 @@ const EXAMINED_PER_STEP = 200
 /** The interval between attempts to wake a database while its nodes have no room for another awake replica. */
 const WAKE_AGAIN_MS = 1_000
 /**
- * A node may wake one database for repair per this many places of `max_awake`. For example, `max_awake: 16` allows two repairs at once.
- * A repair takes 4 places across the network (3 existing replicas and a new one), so 8 leaves half of the places for other work.
+ * A node keeps at most `ceil(max_awake / PLACES_PER_REPAIR)` databases awake for repairs: two with `max_awake: 16`.
+ * A repair runs 4 replicas across the network (3 existing and 1 new). With the value 8, about half of the capacity remains for other work.
  */
 const PLACES_PER_REPAIR = 8
 /** The backoff before a database is woken again, after a repair attempt that made no progress. */
@@ -45,7 +45,7 @@ interface Job {
 type Components = Pick<Hosting, 'replicas' | 'health'>
 
 /**
- * Decides when this node wakes sleeping databases so that their leaders' nodes can repair or move replicas.
+ * Decides when this node wakes sleeping databases for a repair or a move. Once a database is awake, its leader's node does the work.
  * Databases closest to losing their quorum are woken first. The queue does not poll: it reacts when a database's record or a node's state changes.
  */
 export class RepairQueue extends Part {
@@ -56,7 +56,7 @@ export class RepairQueue extends Part {
   readonly #waiting = new UrgencyQueue()
   /** Maps each database that was woken for a repair to the deadline of that attempt. `#wakeNext` limits the number of entries. */
   readonly #woken = new Map<string, number>()
-  /** Maps each awake database with a feasible repair to the urgency of that repair. Repairs that other nodes are responsible for are included. */
+  /** The urgency of each feasible repair of an awake database, by database name. The map also includes the repairs of other nodes. */
   readonly #awake = new Map<string, number>()
   /** The databases to examine again. Each value gives the cause: true for a change in a node's state, false for a change in the database's record. */
   readonly #stale = new Map<string, boolean>()
@@ -92,7 +92,7 @@ export class RepairQueue extends Part {
 
   /**
    * Marks databases for another repair check when a node changes. If a node fails, returns or drains, all local databases are marked.
-   * If only a node's ability to host new replicas changes, just the awake databases and those with a stuck repair are marked.
+   * If a node only gains or loses the ability to host new replicas, fewer are marked: the awake databases, and those with a stuck repair.
    */
   #watchNetwork(): void {
     const { context, replicas } = this.#view
@@ -181,7 +181,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Removes a database's repair job. @param whole the database's record if it needs no more repair; only then can the job count as finished */
+  /** Removes a database's repair job. Pass the record as `whole` only if no repair is left. Without `whole`, the job never counts as finished. */
   #end(name: string, whole: DatabaseRecord | undefined): void {
     const job = this.#jobs.get(name)
     if (job === undefined) return
@@ -191,7 +191,7 @@ export class RepairQueue extends Part {
     this.#publishSoon()
   }
 
-  /** Gives the slots of repairs that have ended to awake databases that wait for one, the most urgent first. Returns true if any was waiting. */
+  /** Gives freed repair slots to the awake databases that are waiting, most urgent first. Returns true if any database was waiting. */
   #serveAwake(): boolean {
     const { replicas } = this.#view
     const watched = [...this.#awake].map(([name, urgency]) => ({ name, urgency, watch: replicas.get(name)?.watch }))

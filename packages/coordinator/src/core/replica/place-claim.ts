@@ -29,8 +29,8 @@ export interface Claim {
   /** Whether the replica is exempt from eviction. */
   readonly isPinned: boolean
   /**
-   * Whether it is this replica's turn to start: it gives its database enough replicas to serve, or has the lowest peer id of those that wait.
-   * This order prevents a deadlock in which partly started databases fill all nodes, and none has enough replicas to serve.
+   * Whether it is this replica's turn to start. The waiting replicas of a database take turns, lowest peer id first.
+   * A replica skips the line if the database can serve once it runs. Without turns, partly started databases could fill all nodes and deadlock.
    */
   readonly isInOrder: boolean
   /** How many other replicas of the database have permission to run: none (`new`), too few to serve (`needed`), or enough (`spare`). */
@@ -82,8 +82,8 @@ export const wantsPlace = (pass: ReconcileContext): boolean => {
 }
 
 /**
- * Whether an import's new replica must wait until the empty database that it replaces is sealed, that is, refuses new tables.
- * Sealing has to wake the empty database, which is impossible if the new replica has taken the node's last `max_awake` slot.
+ * Whether an import's new replica must wait for the seal. An import seals the empty target database, so that the target refuses new tables.
+ * Sealing has to wake the target. If the new replica started first, it could take the node's last `max_awake` slot and block that wake.
  */
 export const awaitsSeal = (pass: ReconcileContext): boolean => {
   const { known, context, hosting } = pass

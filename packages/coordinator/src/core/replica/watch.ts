@@ -36,7 +36,7 @@ export interface Watch {
   readonly removingUntilMs: number
   /** The Raft id of the voter that this node removed most recently. Unlike other missing voters, it is not expected to rejoin. */
   readonly removed?: string
-  /** When a live node's replica was first seen missing from Raft's voters. The repair waits a while, in case the replica is only changing address. */
+  /** The time since which Raft's voters have lacked a live node's replica. The repair waits, because an address change briefly removes a voter. */
   readonly absentSinceMs?: number | undefined
   /** The time since which the local rqlited has known no leader. */
   readonly leaderlessSinceMs?: number | undefined

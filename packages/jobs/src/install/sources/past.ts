@@ -66,8 +66,8 @@ export const fromPast = async (
       plan.copy.stored?.network,
     )
   }
-  // The node that has the chosen copy plans again, seeing only its own quarantine. Send the copy's timestamp, so that it picks the same copy.
-  // An exact match of the time would suppress the warnings for the user (`notes`), so add 1 ms if there are any.
+  // Send the chosen copy's timestamp, so that the other node picks the same copy. That node makes a new plan from its own quarantine only.
+  // If our plan has warnings (`notes`), add 1 ms. The other node would omit the warnings if the time matched the copy exactly.
   const exact = { ...operation, atMs: Date.parse(taken_at) + (plan.notes.length > 0 ? 1 : 0) }
   return (await forward(node.network, quarantine.peer_id, context, { readOnly: false, operation: exact }))
     .result as TransferStatus
@@ -129,8 +129,8 @@ const findPast = async (
 const reaches = ({ copy, replay, notes }: RestorePlan, end: HistoryPosition, { atMs, before }: Moment): boolean => {
   const { generation, position, image } = copy.info
   if (before !== undefined || generation !== end.generation || position?.recovery !== end.recovery) return false
-  // Without a replay, the backup itself must have every write. That is so if it reaches `end.index`, or if only reads were logged after it.
-  // Empty `notes` prove the second case: a plan for the latest state (no `atMs`) would have a warning there if writes were missing.
+  // Without a replay, the backup itself must have every write. Either it reaches `end.index`, or the later log entries are all reads.
+  // A plan for the latest state (no `atMs`) warns of missing writes in `notes`, so empty `notes` mean that only reads followed.
   if (replay === undefined)
     return position.index >= end.index || (image === true && atMs === undefined && notes.length === 0)
   const { segments, lastIndex } = replay.chain

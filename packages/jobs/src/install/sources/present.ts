@@ -35,9 +35,9 @@ const ATTEMPTS_MAX = 50
 const PAUSE_MS = 100
 /** The number of failed searches for an up-to-date replica after which the node wakes the database. */
 const ATTEMPTS_BEFORE_READ = 10
-/** Sleeping databases up to this size are copied in the node's own process. That is faster than a child process, but delays a wake until done. */
+/** The node copies sleeping databases up to this size itself, which is faster than a child process. The database cannot wake during the copy. */
 const SMALL_BYTES = 16 * 1024 * 1024
-/** The disk space that an install needs, as a multiple of the file's size. rqlited keeps one copy as its snapshot and one as its database. */
+/** An install needs `COPIES * file size` of disk space. rqlited keeps one copy as its snapshot and one as its database. */
 const COPIES = 2
 
 /**
@@ -66,8 +66,8 @@ export const fromPresent = async <T>(
       const hasNoReplica = toDbClusterError(error).details?.replicas !== undefined
       if (!hasNoReplica || context.hops > 0 || attempt === ATTEMPTS_MAX || context.deadline.leftMs() < 2 * PAUSE_MS)
         throw error
-      // Attempts keep failing if the sleeping replicas cannot confirm that they are up to date, say after one was killed and another is down.
-      // So wake the database with an arbitrary read (`hasTables`). It then elects a leader to copy from.
+      // Wake the database with an arbitrary read (`hasTables`), so that it elects a leader to copy from.
+      // While asleep, the replicas may be unable to confirm that they are up to date. For example, one was killed and another is down.
       if (attempt === ATTEMPTS_BEFORE_READ)
         await context.deadline.wait(hasTables(node, context, { database, record: first }).catch(() => undefined))
       await context.deadline.pause(PAUSE_MS)
@@ -119,7 +119,7 @@ const copyOnce = async (node: PresentComponents, name: string, target: CopyTarge
   return (await copyWhole(node, name, { ...target, asImage: true }))?.position?.index
 }
 
-/** Copies a database without a child process if it is small, asleep and has an empty WAL. Returns its last Raft log index, or else undefined. */
+/** Copies a small, sleeping database with an empty WAL in this process. Returns the copy's last Raft log index; undefined if nothing was copied. */
 const copySmallSleeper = async (
   { coordinator, databases }: PresentComponents,
   name: string,

@@ -24,7 +24,7 @@ export interface Held extends Terms {
 interface Lease extends Held {
   readonly name: string
   readonly asked: Set<string>
-  /** Maps each voter that has promised to the id of a heartbeat session (an epoch). The promise is valid only during that session. */
+  /** For each voter's promise, the id of its heartbeat session (an epoch). The promise is valid only during that session. */
   readonly promises: Map<string, string>
   version: number | undefined
   /** True once a majority of the voters has promised to allow no other writer. The node checks the file's freshness only after that. */
@@ -38,7 +38,7 @@ export class Holder {
   readonly #config: LeaseConfig
   readonly #emit: Emit
   readonly #leases = new Map<string, Lease>()
-  /** Each voter's latest heartbeat response, by peer id. It extends the voter's promises from one heartbeat session (`epoch`) to `untilMs`. */
+  /** Each voter's latest heartbeat response, by peer id. Promises made in the heartbeat session `epoch` stay valid until `untilMs`. */
   readonly #supports = new Map<string, { readonly epoch: string; readonly untilMs: number }>()
   /** The time at which this node last sent a heartbeat to each voter. */
   readonly #heartbeatsMs = new Map<string, number>()
@@ -166,7 +166,7 @@ export class Holder {
     this.#emit({ type: 'send', to, message: { type: 'heartbeat', sentAtMs: nowMs } })
   }
 
-  /** Whether to request a new lease in place of an unusable one: the old one had a majority's promises, and a majority answers heartbeats now. */
+  /** Whether to replace an unusable lease. The lease must once have had a majority's promises, and a majority must be answering heartbeats now. */
   #isStuck({ stalledSinceMs, isGathered, grantor, voters }: Lease, nowMs: number): boolean {
     const supports = (voter: string): boolean =>
       voter === this.#config.peerId || nowMs < (this.#supports.get(voter)?.untilMs ?? NEVER)

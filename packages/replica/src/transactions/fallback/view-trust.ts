@@ -13,7 +13,7 @@ export class ViewTrust {
   #isLost: boolean
   /** Whether the last digits of floating-point numbers may differ between the view and rqlited. */
   #doubtsDigits = false
-  /** True if a write may affect other rows on the private view than in rqlited, because their SQLite versions may break sort ties differently. */
+  /** True if the private view and rqlited may choose different rows for a write. Their SQLite versions may order tied rows differently. */
   #doubtsRows = false
 
   constructor({ database }: Execution) {
@@ -39,7 +39,7 @@ export class ViewTrust {
     if (plans.length > 0 && dialect.mayNotCompile(plans, schema ?? (await knownSchema(execution)))) return false
     const showsRows = sent.some(({ plan }) => plan.returning || isRead(plan))
     if (!(this.#doubtsRows && showsRows) && !(this.#doubtsDigits && showsFraction(viewed))) return true
-    // The view's results may differ from rqlited's. Accept them only if the SQL cannot be rewritten for rqlited, which may lack a function.
+    // The view's results may differ from rqlited's, so prefer rqlited. Accept them only if the rewrite for rqlited fails, say for a missing function.
     return rewriter.rewrite('withoutView').then(
       () => false,
       () => true,

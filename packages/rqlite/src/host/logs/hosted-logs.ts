@@ -23,7 +23,7 @@ import { LogHolds } from './log-holds.js'
 import { Replays, type ReplaysInit } from './replays.js'
 import { takeImage } from './take-image.js'
 
-/** For how many replicas to remember the range of the Raft log that was found committed and gapless. This saves checking that range again. */
+/** The size of a cache with one entry per replica. An entry names a range of the Raft log that is already verified as committed and gapless. */
 const VERIFIED_RUNS_MAX = 1_000
 
 /** The components of the replica host that {@link HostedLogs} uses. */

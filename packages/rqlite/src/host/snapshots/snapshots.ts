@@ -38,8 +38,8 @@ export interface SnapshotsInit {
   /** Returns the last Raft log index that the history has archived. All later entries must stay in the log. @default no entries must stay */
   readonly heldAfter?: (name: string) => number | undefined
   /**
-   * Called when a replica can take no more snapshots: one was interrupted, so the next must be a full one, but the disk has no room for that.
-   * The callback can solve this by restarting the replica, because a restart undoes the interrupted snapshot.
+   * Called when a replica can take no more snapshots. After an interrupted snapshot it needs a full snapshot, and the disk lacks the room.
+   * The callback can restart the replica, which undoes the interrupted snapshot.
    */
   readonly onStuck?: (name: string) => void
 }
@@ -157,7 +157,8 @@ export class Snapshots {
         throw error
       })
       await this.#takeEndingReads(of)
-      // rqlite never skips a full snapshot. A dummy write would also prevent the skip, but followers and databases falling asleep cannot write.
+      // If rqlite skipped the incremental snapshot, take a full one, which it never skips.
+      // A dummy write would also force a snapshot, but writes are impossible on a follower or while the database falls asleep.
       if (await hasSkippedVoters(directory, view)) await this.#takeEndingReads({ ...of, isWhole: true })
       return true
     } catch (error) {
@@ -177,8 +178,8 @@ export class Snapshots {
     const margin = Math.floor((this.#init.heldAfter?.(subject.name) ?? 0) / 2)
     const take = (): Promise<boolean> => this.take(subject, Math.max(NEWCOMER.trailingEntries, margin))
     if (lastLogIndex < NEWCOMER.worthFrom || !(await take())) return
-    // If the log still begins at entry 1, it was not truncated: the old snapshot that is kept in case of a power cut still needs those entries.
-    // Then replace that snapshot with a newer one, and try again.
+    // An older snapshot is kept as a fallback for power cuts, and it can prevent the truncation of the log.
+    // If the log still begins at entry 1, renew the fallback and try again.
     if ((await LiveRaftLog.read(subject.directory, (log) => log.indexAt(0)).catch(() => 1)) > 1) return
     await this.#prepareWayBack(subject, true)
     await take()
@@ -238,7 +239,7 @@ export class Snapshots {
   }
 }
 
-/** Whether the snapshot on disk lacks a change of voters. Such a change leaves the WAL empty, and rqlite 10 then silently skips incremental snapshots. */
+/** Whether the voters changed after the snapshot on disk. rqlite 10 silently skips an incremental snapshot if only voters changed (empty WAL). */
 const hasSkippedVoters = async (directory: string, { fsmIndex }: RaftView): Promise<boolean> => {
   const index = (await snapshotIndexOnDisk(directory)) ?? 0
   // Reading the log can fail while rqlited writes to it. To be safe, assume then that the voters have changed.

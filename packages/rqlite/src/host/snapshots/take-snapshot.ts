@@ -53,18 +53,18 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
 
   const wayBack = await prepareWayBack(directory)
   // After a failed or interrupted snapshot, an incremental one could miss changes, so copy the whole database.
-  // The marker file `snapshotOpen` reveals that case even after a restart, because only a successful snapshot removes it.
+  // Only a successful snapshot removes the marker file `snapshotOpen`, so a failure is noticed even after a restart.
   const isWhole = of.isWhole === true || hasOpenSnapshot(directory)
   await writeFile(snapshotOpen, '', { mode: 0o600 })
   await withSync(directory, wayBack, async () => {
     if (wayBack === undefined) return request(wanted, isWhole)
-    // Recovery from a power cut needs all log entries since the fallback snapshot (`wayBack`), so tell Raft how many recent entries to keep.
-    // During a full snapshot, any number of entries may arrive and make that count too small. In that case keep the whole log.
+    // Tell Raft how many log entries to keep. Recovery from a power cut needs all entries since the fallback snapshot (`wayBack`).
+    // For a full snapshot, keep the whole log, because any number of entries may arrive meanwhile.
     await request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
     await requireProof()
   })
   await rm(snapshotOpen, { force: true })
-  // Without a fallback, the new snapshot is the only one and must be synced in any case. So this check, which can throw, comes after the sync.
+  // Without a fallback, check the proof only after the sync. The new snapshot is the only one, so it must reach the disk even if the check throws.
   if (wayBack === undefined) await requireProof()
 }
 
@@ -72,8 +72,8 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
 export const checkRoomForSnapshot = async (directory: string, floorBytes: number): Promise<void> => {
   const { database, wal } = replicaFiles(directory)
   const isWhole = hasOpenSnapshot(directory) || (await newestSnapshotName(directory)) === undefined
-  // First the SQLite file grows by the size of its write-ahead log (WAL). A full snapshot then copies the grown file.
-  // An incremental snapshot instead needs the WAL's size twice more: to copy the WAL, and to merge that copy into the previous snapshot.
+  // Full snapshot: wal (growth of the SQLite file) + database + wal (a copy of the grown file).
+  // Incremental snapshot: wal (growth of the SQLite file) + wal (a copy of the WAL) + wal (merging that copy into the previous snapshot).
   const neededBytes = 2 * (await bytesOf(wal)) + (await bytesOf(isWhole ? database : wal))
   const free = await freeBytes(directory)
   if (free < neededBytes + floorBytes) throw new Error(`it takes ${neededBytes} bytes, and the disk has ${free} free`)

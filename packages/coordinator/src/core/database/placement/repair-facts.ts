@@ -29,7 +29,8 @@ export const standingsOf = (
     // Find out which replica the node's report is about. A report without an address is about the replica made at the database's creation.
     const subject = state && (state.address ?? decree.replicas.find((replica) => replica.peerId === peerId))
     const status = subject?.raftId === raftId ? state?.status : undefined
-    // A voter enters `placed` only after its node has reported it. So a report with another Raft id is newer: the node has replaced this voter.
+    // The node has replaced this voter if it now reports a different Raft id.
+    // Such a report cannot predate the voter, because a voter enters `placed` only after its node has reported the voter's id.
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
     const barsPorts = status === 'lost' && state?.former !== undefined
     const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(view, raftId)
@@ -38,7 +39,7 @@ export const standingsOf = (
   })
   const move = pendingMove(record)
   if (move === undefined || !view.context.isMember(move.to) || nodeCondition(view, move.to) !== 'sound') return voters
-  // A move adds an extra voter on the target node. If that node has a voter but the cluster has no extra one, a repair put it there: ignore the move.
+  // Ignore the move if a repair has already put a voter on the target node. A voter added by the move would raise the count above `wantedReplicas`.
   if (voters.some(({ peerId }) => peerId === move.to) && voters.length <= wantedReplicas(record)) return voters
   return voters.map((voter) =>
     voter.peerId === move.from && voter.condition === 'sound'
