@@ -54,7 +54,7 @@ export interface JobRunnerInit {
 /** The id of a job, and what the job works on. */
 export type JobSubject = Pick<JobInfo, 'job' | 'kind' | 'app' | 'database' | 'source' | 'digest' | 'generation'>
 
-/** Who started a job: the fields for the audit log, and `part`, which selects the caller's share of the app's job limit (see {@link Holder}). */
+/** Who started a job. `part` selects the caller's share of the app's job limit (see {@link Holder}). The other fields go to the audit log. */
 type JobCaller = Omit<JobRecord['audit'], 'action'> & Pick<Holder, 'part'>
 
 /** Admits, runs and cancels the jobs of a node. Each job's outcome is stored and written to the audit log once. */
@@ -77,7 +77,7 @@ export class JobRunner {
     this.#timer = setInterval(() => this.#cleanUp(idleMs), idleMs / IDLE_POLLS).unref()
   }
 
-  /** Loads the stored jobs at startup. Interrupted jobs are not resumed: they fail, unless the database that they were making was created. */
+  /** Loads the stored jobs at startup, without resuming any. An interrupted job succeeds if its database was created, and fails otherwise. */
   async load(metadata: Pick<Coordinator, 'record'>): Promise<void> {
     for (const record of (await this.#store?.load()) ?? []) {
       const job = this.#add(record)
@@ -188,7 +188,7 @@ export class JobRunner {
 
   async #fail(job: Job, cause: DbClusterError): Promise<void> {
     const { info } = job
-    // If shutdown interrupts a job that has begun to change a database, do not store it as failed: other nodes may still finish the change.
+    // On shutdown, do not store the job as failed if it has begun to change a database. Other nodes may still finish the change.
     if (this.#stopping.signal.aborted && job.record.intent !== undefined)
       return job.refuse(info.kind === 'erase' ? cause : undecided(info))
     // A caller that has seen the job's status expects to find the job again, so such a job is not forgotten.
@@ -204,8 +204,8 @@ export class JobRunner {
   #unexpected({ info, record }: Job, { message, stack, cause }: DbClusterError): ErrorBody {
     const about = { job: info.job, request_id: record.audit.requestId, error: message, stack }
     this.#init.logger.error('A job failed unexpectedly', about)
-    // The error for a resource shortage, such as a full disk, tells the client to retry.
-    // So use it only if the job has not begun to change a database, that is, while `intent` is unset.
+    // Report a resource shortage, such as a full disk, only while `intent` is unset. A shortage error tells the client to retry.
+    // Once `intent` is set, the job has begun to change a database, and a retry is not safe.
     const shortage = record.intent === undefined ? shortageOf(cause) : undefined
     if (shortage !== undefined) return shortage
     const hint = 'report it with the id of the job; the log of the node has the cause'
@@ -241,7 +241,7 @@ export class JobRunner {
       const count = (counts.get(app) ?? 0) + 1
       counts.set(app, count)
       const isOld = Date.parse(ended_at ?? '') < keptSinceMs || count > KEPT.perApp
-      // `KEPT.perNode` is a hard limit. Below it, even an old job is kept while its caller still asks about it, because the caller may retry.
+      // Keep an old job while its caller still asks about it, because the caller may retry. The hard limit `KEPT.perNode` overrides this rule.
       if (newer >= KEPT.perNode || (isOld && job.idleMs > idleMs)) void this.#forget(job)
     }
   }

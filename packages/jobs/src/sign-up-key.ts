@@ -27,7 +27,7 @@ export const checkKey = (node: KeyComponents, { app }: Principal, key: NonNullab
 }
 
 /**
- * Creates the API key that a `create` request asks for. If the database already existed, first verify that it belongs to `owner`.
+ * Creates the API key for a `create` request. If the database already existed, the caller must first check that it belongs to `owner`.
  * Do not `await` between that check and this call: meanwhile, the database could be deleted and someone else could take its name.
  * @throws DbClusterError if creating the key fails. The code is then `OUTCOME_UNKNOWN` if this request has created the database
  */
@@ -36,7 +36,7 @@ export const keyOfSignUp = async (
   context: RequestContext,
   { key: wanted, owner, database, created }: Pick<CreateOperation, 'key' | 'owner'> & Omit<CreateResult, 'key'>,
 ): Promise<KeyInfo | undefined> => {
-  // An existing database requires `owner`. Otherwise a customer could get a key to someone else's database just by choosing the same name.
+  // A key for an existing database requires `owner`. Otherwise a customer could get a key to someone else's database by choosing the same name.
   if (wanted === undefined || (!created && owner === undefined)) return undefined
   try {
     const key = await createDatabaseKey(node, context.principal, { scope: 'write', ...wanted, database })

@@ -14,8 +14,7 @@ interface Waiter {
 
 /**
  * Makes a database's other writers wait, in order of arrival, while an open transaction writes.
- * Without the lock, their writes would fail the transaction's check of the data version (`entries/data-version.ts`), and force a retry.
- * That check, not the lock, is what prevents lost updates.
+ * The lock only saves retries. Even without it, no update is lost: the commit fails if the data version has changed (`entries/data-version.ts`).
  */
 export class WriteLock {
   readonly #waiters: Waiter[] = []

@@ -33,7 +33,7 @@ export const momentOf = ({ at, before }: MomentOptions): Moment => ({
   ...(before !== undefined && { before }),
 })
 
-/** Strips the app prefix from the name `given`, which must be in the app of `source`. @throws DbClusterError `INVALID_NAME`, `INVALID_REQUEST` */
+/** Strips the app prefix: `myapp_users` becomes `users`. The app must be `source.app`. @throws DbClusterError `INVALID_NAME`, `INVALID_REQUEST` */
 export const findTarget = async (line: BackupLine, given: string, source: DatabaseName): Promise<string> => {
   // A name without an underscore has no app prefix, so it belongs to the app of the source database.
   if (!given.includes('_')) return given

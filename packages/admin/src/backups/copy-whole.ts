@@ -40,7 +40,7 @@ const LEADER_LIMIT_MS = 5_000
 
 /**
  * Copies the local replica to a new file, without waking the database or keeping it awake.
- * The copy must have all acknowledged writes, so it is made only at the leader, while the database sleeps, or if the caller sets `isComplete`.
+ * The copy must have all acknowledged writes. That requires one of three things: this replica leads, the database sleeps, or `isComplete` is set.
  * @returns undefined if another node must make the copy, or if the database fell asleep or woke meanwhile
  * @throws DbClusterError `DISK_FULL`, or the error that made the copy fail
  */
@@ -120,7 +120,7 @@ export const appliedByLeader = async (
   if (replica === undefined) return undefined
   const deadline = new Deadline(LEADER_LIMIT_MS)
   const view = await replica.viewNow(deadline).finally(() => deadline.end())
-  // `appliedIndex` adds an entry to the Raft log. That must not happen while the database is falling asleep, which a closed gate indicates.
+  // A closed gate means that the database is falling asleep. Its Raft log must not grow then, and `appliedIndex` would add an entry.
   if (view?.raft.isLeader !== true || gates.isClosed(name)) return undefined
   return replica.appliedIndex().catch((error: unknown) => {
     if (['NOT_LEADER', 'NOT_REPLICA'].includes(toDbClusterError(error).code)) return undefined

@@ -11,7 +11,7 @@ export interface PastCopy {
 export const firstGenerationOf = ({ life, since }: Principal, database: string): number | undefined =>
   life ?? (since !== undefined && Object.hasOwn(since, database) ? since[database] : undefined)
 
-/** Returns a filter that accepts the backups and other past copies that a credential may read. It can hide those of the name's earlier owners. */
+/** Returns a filter: may the credential read this backup or other past copy? A copy may belong to an earlier owner of the database name. */
 export const ownPastOf = (
   { coordinator }: { readonly coordinator: Pick<Coordinator, 'record' | 'roster'> },
   principal: Principal,

@@ -34,8 +34,8 @@ export async function* withVersions(records: AsyncIterable<HistoryRecord>): Asyn
 }
 
 /**
- * Repairs a backup image whose data version is 0, as in release 0.3.0's backups of sleeping databases.
- * Replaying the history on such an image would fail at a commit that checks the version. The repair writes the version that this commit expects.
+ * Repairs a backup image whose data version is 0. Release 0.3.0 made such images of sleeping databases.
+ * A replay would fail at the history's first version check, so the repair writes the expected version into the image.
  * @param records the history after the image
  * @returns warnings for the user
  */
@@ -64,7 +64,10 @@ interface Check {
   readonly record: HistoryRecord
 }
 
-/** Finds a commit that reveals a backup image's data version. If a commit expects a version that no earlier record wrote, it is the image's. */
+/**
+ * Finds a backup image's data version in the history after the image. Some commits check that the database has a certain version.
+ * If no earlier record wrote that version, the version must come from the image.
+ */
 const firstCheck = async (records: AsyncIterable<HistoryRecord>): Promise<Check | undefined> => {
   const later = new Set<number>()
   let found: Check | undefined

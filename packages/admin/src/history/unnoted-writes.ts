@@ -2,7 +2,7 @@ import { UNDO } from '@dbcluster/replica'
 import type { CommandStatement } from '@dbcluster/rqlite'
 import { APPLICATION_ID_TABLE, isRead, originalDefinition, planStatement, splitStatements } from '@dbcluster/sql'
 
-/** Matches the statements, other than reads, that the node adds to a caller's write. Callers are not allowed to send these themselves. */
+/** Matches the statements that the node adds to a caller's write. Callers may not send such statements. Added reads are not matched. */
 const OWN = new RegExp(
   `^(?:BEGIN|COMMIT|ROLLBACK|PRAGMA (?:(?:temp\\.)?journal_size_limit|application_id|foreign_keys)=|CREATE TEMP TABLE |CREATE TABLE ${APPLICATION_ID_TABLE}\\(|CREATE \\w+ IF NOT EXISTS _dbcluster_|(?:REPLACE INTO|INSERT INTO|DELETE FROM) (?:temp\\.)?_dbcluster_)`,
 )
@@ -14,8 +14,8 @@ const MAY_READ = /^(?:WITH|PRAGMA)\b/i
 const READS = /^(?:SELECT|VALUES|EXPLAIN)\b/i
 
 /**
- * Extracts the callers' writes from a Raft log entry that lacks a note (the SQL comment in which the node normally lists those writes).
- * DDL is returned as the caller wrote it, and other writes as the node rewrote them.
+ * Extracts the callers' writes from a Raft log entry without a note. A note is the SQL comment that normally lists those writes.
+ * DDL is returned in the caller's original form. Other writes are returned in the node's rewritten form.
  */
 export const unnotedWrites = (statements: readonly CommandStatement[]): readonly CommandStatement[] => {
   // An entry that ends in a rollback has no writes. The node sends such entries to get results without committing.

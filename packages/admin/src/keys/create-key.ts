@@ -41,8 +41,8 @@ export const createKey = async (node: KeyComponents, principal: Principal, wante
     })
   }
   checkKeyQuota(node, grant.app, keys)
-  // A key that reuses an invalid key's record gets an id that cannot be computed from its hash alone, which is how old clients find the id.
-  // So reuse a record only if the key has `name` or `life`, which old clients never set.
+  // Old clients compute a key's id from its hash. That gives the wrong id if the key reuses the record of an invalid key.
+  // Therefore only a key with `name` or `life` may reuse a record: old clients set neither.
   const mayReuse = (grant.name ?? grant.life) !== undefined
   if (!mayReuse && keys.length >= LIMITS.keyRecordsPerApp) throw tooManyRecords(grant.app)
   const free = mayReuse ? freeRecord(node, keys, grant.owner) : undefined

@@ -41,7 +41,7 @@ const BACKUP_OPTIONS: OptionNames<BackupOptions> = { ...JOB_OPTIONS, requestId: 
 /** Sends the file of a job. Calls `onLastPart` before it sends the last part. */
 type SendFile = (transfer: string, onLastPart: () => void) => Promise<void>
 
-/** Error codes that mean lost contact with a job, not a failed job. Needed for nodes before 0.4.0, which do not flag job failures as such. */
+/** Error codes for lost contact with a job. Nodes before 0.4.0 do not flag a job's own errors, so only the code tells the two cases apart. */
 const LOST = ['NODE_UNREACHABLE', 'TIMEOUT', 'TRANSFER_NOT_FOUND', 'SHUTTING_DOWN']
 /** Error codes that mean that a node refused a request for the job's status. The job itself continues. */
 const REFUSED = ['UNAUTHENTICATED', 'RATE_LIMITED', 'CONCURRENCY_LIMITED', 'OVERLOADED']
@@ -104,7 +104,7 @@ export const runJob = async (
 
 /**
  * Starts a job. The job gets an id, so that a repeated request cannot start a second job.
- * `signal` is checked only before sending: a job cannot be cancelled until the node has responded, which takes at most a second.
+ * `signal` is checked only before sending, because a job cannot be cancelled before the node's response. The node responds within a second.
  */
 export const beginJob = async (
   ask: AskNodes,
@@ -148,7 +148,7 @@ const lookUp = async (
     known?.error?.code === 'CANCELLED' &&
     last instanceof Error &&
     (last as DbClusterError).code !== 'TRANSFER_NOT_FOUND'
-  // Attempts of one job differ in `transfer`. The failure of another attempt says nothing about ours, which may be running on an unreachable node.
+  // Ignore the failure of another attempt at this job: our attempt may be running on an unreachable node. `transfer` identifies the attempt.
   if (known?.error !== undefined && list?.unreachable.length !== 0 && known.status.transfer !== transfer)
     return undefined
   if (known?.error !== undefined) throw isOwnEnd ? last : fromErrorBody(known.error)

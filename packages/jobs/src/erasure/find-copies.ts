@@ -3,7 +3,7 @@ import { compareText, type DatabaseRecord, type ErasureReport, finalName, splitI
 
 /**
  * Finds the databases that were copied from `database`, including copies of copies.
- * A deleted copy lives on in its backups, so it is listed until it is erased, even if its name has been reused.
+ * Deleted copies count too, because their backups remain. Only an erasure takes a copy off the list; reusing its name does not.
  * @param records the records of all databases of the app
  */
 export const findCopies = (records: readonly DatabaseRecord[], database: string): ErasureReport['copies'] => {

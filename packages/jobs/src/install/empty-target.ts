@@ -56,11 +56,11 @@ export const seedIfEmpty = async (
   }: Pick<Target, 'database'> & { readonly request: CallerRequest<'seed'>; readonly signal: AbortSignal },
 ): Promise<void> => {
   signal.throwIfAborted()
-  // Ignore `replacesUpTo`, which protects newer databases from being replaced. A mere query for the name may have just created an empty one.
+  // Drop the generation limit `replacesUpTo`: an empty database may be replaced however new it is. A mere query may have just created it.
   const { replacesUpTo: _, ...wanted } = request
   const unsealed = new AbortController()
   const seeded = seedDatabase(node, { ...wanted, ifEmpty: true }, AbortSignal.any([signal, unsealed.signal]))
-  // A table created in the old database from now on would be lost with it. So block new tables, and cancel the `seed` request if that fails.
+  // Block new tables in the old database, because the replacement would destroy them. If blocking fails, cancel the `seed` request.
   void sealWhenDue(node, context, { database, request }).catch((error: unknown) => unsealed.abort(error))
   try {
     await seeded

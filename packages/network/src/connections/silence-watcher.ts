@@ -4,11 +4,11 @@ import { Listeners } from '../listeners.js'
 import type { Connections } from './connections.js'
 
 /**
- * A peer counts as silent after this many timer ticks without data, which normally take `silenceMs` in total.
- * Ticks are counted instead of time, so that a stall of this process is not blamed on the peer: even a long stall adds only one tick.
+ * A peer counts as silent after this many timer ticks without data. One tick normally takes `silenceMs / SILENT_TICKS`.
+ * Counting ticks instead of time avoids blaming the peer when this process stalls. Even a long stall adds only one tick.
  */
 const SILENT_TICKS = 6
-/** A peer is probed after this many timer ticks without data. With 1, a request sent just before a tick would cause a probe at once. */
+/** The number of silent timer ticks before a peer is probed. One tick is too few, because it could come right after the request was sent. */
 const PROBE_TICKS = 2
 
 interface Watched {

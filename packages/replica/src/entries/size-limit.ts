@@ -4,7 +4,7 @@ import { HIDDEN_TABLES, isRead, KEYS_TABLE, type StatementPlan, type TemporaryCh
 
 /*
  * This module enforces a database's size limit. It adds a query to the write's transaction, and that query fails if the database is too large.
- * The limit is a literal in the query, and thus in the Raft log. So all replicas and all later replays apply the same limit (DESIGN.md).
+ * The Raft log stores the query with the limit as a literal, so all replicas and later replays apply the same limit (DESIGN.md).
  */
 
 /** Queries the size of all pages in use. The prefix `temp.` prevents an application's table from shadowing the pragma functions. */
@@ -13,7 +13,7 @@ const ALL_BYTES =
 
 const HIDDEN_NAMES = [...HIDDEN_TABLES, `${KEYS_TABLE}_expiry`].map((name) => `'${name}'`).join()
 const PAGES = 'SELECT pgsize FROM temp.dbstat WHERE name'
-/** The node's table of idempotency keys needs room in `sqlite_schema`. So up to two pages there are exempt from the limit: this queries them. */
+/** Queries up to two pages of `sqlite_schema` that are exempt from the limit. They make room for defining the node's table of idempotency keys. */
 const SCHEMA_PAGES = `${PAGES}='sqlite_schema' AND EXISTS(${PAGES}='${KEYS_TABLE}') LIMIT 2 OFFSET 1`
 
 /** Queries the bytes that count towards the limit: all used pages minus the node's hidden tables. Slow if those hold many idempotency keys. */
@@ -69,7 +69,7 @@ export const limitEach = <T extends Limited>(statements: readonly T[], limit: Si
 
 /**
  * Adds a size check after the last write of a transaction.
- * @param eachFrom the statement index from which every write gets its own check, so that an error can name the exact write
+ * @param eachFrom a statement index. Each write at or after this index gets its own check, so that an error can name the exact write
  */
 export const limitTogether = <T extends Limited>(
   statements: readonly T[],
@@ -78,13 +78,13 @@ export const limitTogether = <T extends Limited>(
 ): readonly T[] => {
   if (limit === undefined) return statements
   const ceilingBytes = ceilingOf(statements, limit)
-  // Temporary tables count towards the limit, but may be dropped before the last check. So check every write from the first such table on.
+  // Check every write once a temporary table appears. Such a table counts towards the limit, but may be dropped before the last check.
   const temporaryAt = statements.findIndex(({ temporary }) => temporary !== undefined)
   const from = Math.min(eachFrom, temporaryAt < 0 ? statements.findLastIndex(mayGrow) : temporaryAt)
   return statements.map((one, at) => (at >= from && mayGrow(one) ? withCeiling(one, ceilingBytes) : one))
 }
 
-/** Replaces the size checks of writes that commit together with one check after the last write. That check uses the lowest `ceilingBytes`. */
+/** Gives a group commit one size check after its last write, instead of one check per write. The check uses the lowest `ceilingBytes`. */
 export const limitGroup = <T extends Limited>(statements: readonly T[]): readonly T[] => {
   const ceilings = statements.flatMap(({ ceilingBytes }) => ceilingBytes ?? [])
   if (ceilings.length === 0) return statements

@@ -17,7 +17,7 @@ export class FileVersions {
   }
 
   /**
-   * Returns the sum of the file's data version and its checksum of writes. A follower gets a read lease only if its sum equals the leader's.
+   * Returns the file's `(data version + checksum of writes) % VERSIONS`. A follower gets a read lease only if it has the same value as the leader.
    * @returns undefined if the file cannot be read now
    */
   of(replica: RunningReplica, file: DatabaseFile): number | undefined {

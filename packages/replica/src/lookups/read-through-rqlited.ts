@@ -10,7 +10,7 @@ import { describe, needsColumns, onSchemaCopy, SCHEMA_TEXTS } from '../reads/des
 import type { Reads, RowsOutcome } from '../reads/read.js'
 
 /**
- * Sends reads to rqlited. Use it only if the SQLite file cannot be read directly, because it is damaged or the node's reader lacks a feature.
+ * Sends reads to rqlited. Use this fallback only if the SQLite file is damaged or the node's reader lacks a feature.
  * A read inside rqlited cannot be cancelled, and has no memory limit.
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
  */
@@ -59,7 +59,7 @@ const readExact = async (execution: Execution, checked: readonly CheckedStatemen
   })
 }
 
-/** Rewrites a read for rqlited. If rqlited does not support the SQL, throws a retryable error: by the retry, the file may be readable again. */
+/** Rewrites a read for rqlited. Unsupported SQL throws a retryable error, because a retry may be able to read the SQLite file directly. */
 const forRqlited = ({ dialect }: Execution, statement: CheckedStatement): CheckedStatement => {
   try {
     return dialect.rewrite(statement)

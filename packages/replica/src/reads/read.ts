@@ -31,7 +31,7 @@ export interface ReadContext {
 }
 
 /**
- * Runs reads directly on a replica's SQLite file. As Raft log entries, they could not be cancelled, and would be replayed at every start.
+ * Runs reads directly on a replica's SQLite file. Reads stay out of the Raft log, whose entries cannot be cancelled and are replayed at every start.
  * @returns undefined for the few results that only rqlited can give
  * @throws DbClusterError `RESULT_TOO_LARGE`; `DATABASE_UNAVAILABLE` or `OVERLOADED` if a retry may help
  */

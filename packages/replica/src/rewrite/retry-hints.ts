@@ -40,8 +40,8 @@ export class RetryHints {
 
   /**
    * Updates `randomGuessBytes`, the estimate of how many random bytes this statement needs.
-   * @param failures the failed attempts of the whole request. Each raises the estimates of all its statements, so that they do not fail one by one
-   * @param statements the number of statements in the request that need random values
+   * @param failures how often the whole request has failed. A failure raises every statement's estimate, so that the statements do not fail in turn
+   * @param statements how many of the request's statements need random values
    */
   guess(failures: number, statements: number): void {
     const bytes = Math.min(FIRST_BYTES * 4 ** failures, GUESS_MAX_BYTES / statements)

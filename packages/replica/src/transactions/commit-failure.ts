@@ -16,7 +16,7 @@ export const commitFailure = (execution: Execution, error: DbClusterError): DbCl
   return (sizeLimit && explainFull(error, database.name, sizeLimit)) ?? differs(execution, error)
 }
 
-/** Builds a retryable error for a write that had one result on the private view and another in rqlited, as when their SQLite versions differ. */
+/** Builds a retryable error for a write whose results on the private view and in rqlited differ. Different SQLite versions can cause that. */
 export const differs = ({ database }: Execution, cause: DbClusterError): DbClusterError => {
   // A retry on a view would fail the same way. So for a while, new transactions get the results of their writes from rqlited.
   database.distrustsViewsUntilMs = monotonicMs() + DISTRUST_MS

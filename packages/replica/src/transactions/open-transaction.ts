@@ -217,7 +217,7 @@ export class OpenTransaction {
     this.#unchanged.onLease()
   }
 
-  /** Runs the statements on the private view, where a timeout can stop them. If the view's results are unreliable, runs them again without it. */
+  /** Runs the statements on the private view, where a timeout can stop them. Falls back to `#attemptWithoutView` if the results are unreliable. */
   async #attempt(execution: Execution, rewriter: Rewriter, sent: readonly CheckedStatement[]): Promise<OpenAttempt> {
     const view = this.#view
     const viewed = await view.run(execution, sent)

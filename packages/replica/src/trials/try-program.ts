@@ -38,7 +38,7 @@ export const tryGuesses = async (rewriter: Rewriter): Promise<readonly CheckedSt
 /**
  * Runs the write on a private view. If a guess of the rewriter proves wrong, corrects the guess and tries again.
  * @returns the outcomes. Undefined if a view cannot give a reliable result
- * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` if, even in the last attempt, the state of the database that the view reads is no longer available
+ * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT` if the view loses its snapshot of the database during the last attempt
  */
 const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[] | undefined> => {
   const { execution, options } = rewriter
@@ -64,7 +64,7 @@ const runTrial = async (rewriter: Rewriter): Promise<readonly StatementOutcome[]
   }
 }
 
-/** Corrects a wrong guess of the rewriter, and returns whether there was one. Only the first counts: it may have caused the later failures. */
+/** Corrects only the rewriter's first wrong guess, because that guess may have caused the later failures. Returns false if no guess was wrong. */
 const learns = (
   rewriter: Rewriter,
   sent: readonly CheckedStatement[],

@@ -33,7 +33,7 @@ export const writeOnce = async (execution: Execution, program: Program): Promise
 }
 
 /**
- * After a write has failed with `error`, returns the stored row counts of an earlier request with the same idempotency key.
+ * Returns the stored row counts of an earlier request with the same idempotency key. Called after a write has failed with `error`.
  * @returns undefined if the caller should get the original error
  */
 const replay = async (
@@ -44,8 +44,9 @@ const replay = async (
   if (key === undefined || mayRetry(error, false) || error.details?.applied === true) return undefined
   const results = await lookUp(execution, key).catch((cause: unknown) => {
     const failure = readFailure(cause, execution.deadline)
-    // Without the lookup, an earlier request may have applied the write. The write's `error` would claim "not applied", so throw `failure` instead.
-    // An `OUTCOME_UNKNOWN` makes no such claim and is kept, unless the lookup found that the key was used for other SQL.
+    // The lookup failed, so we cannot tell whether an earlier request applied the write. Throw `failure`, because `error` would claim "not applied".
+    // Exception: keep an `error` of `OUTCOME_UNKNOWN`, which makes no such claim.
+    // A `failure` with `idempotency_key` is always thrown: it means that the key was used for other SQL.
     if (error.code !== 'OUTCOME_UNKNOWN' || failure.details?.idempotency_key !== undefined) throw failure
     return undefined
   })
@@ -77,7 +78,7 @@ const lookUp = async (execution: Execution, key: RequestKey): Promise<readonly W
 const returnsRows = ({ plan, assert }: CheckedStatement): boolean =>
   plan.returning || (isRead(plan) && assert !== true && !hasNoEffect(plan))
 
-/** The error for a repeated write that returns rows. Only its row counts were stored, and returning no rows would wrongly mean "no match". */
+/** The error for a repeated write that should return rows. The first run stored only row counts. An empty result would wrongly mean "no match". */
 const alreadyApplied = (idempotencyKey: string, results: readonly WriteResult[]): DbClusterError => {
   const counts = results.map(({ rowsAffected, lastInsertId }) => ({
     rows_affected: rowsAffected,

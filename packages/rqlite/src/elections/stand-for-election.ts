@@ -6,7 +6,7 @@ import type { RqliteClient } from '../client/rqlite-client.js'
 import { lookAgainMs } from '../process/look-again.js'
 import { raftPortOf } from './raft-port.js'
 
-/** The bounds of the poll interval. Keep them far below Raft's heartbeat timeout (at least 500 ms): `isMajorityUp` gives up after a gap that long. */
+/** The bounds of the poll interval. Keep them far below Raft's heartbeat timeout (at least 500 ms), or `isMajorityUp` may give up. */
 const LOOKS = { shortestMs: 10, longestMs: 60 } as const
 
 /**
@@ -30,7 +30,7 @@ export const standIfFirst = async (
   else if (request.rank === 0 || start.kind === 'bootstrap') await standForElection(spec, client, signal)
 }
 
-/** Waits for the bootstrap, which an early election would make fail. Returns true if this rqlited is then the only voter, but not yet leader. */
+/** Waits for the bootstrap, because an early election would break it. Returns true if this rqlited is then the only voter, but not yet leader. */
 const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boolean> => {
   const beganMs = performance.now()
   while (!signal.aborted) {
@@ -42,9 +42,9 @@ const isFounded = async (client: RqliteClient, signal: AbortSignal): Promise<boo
 }
 
 /**
- * Waits until a majority of the voters is up, including this replica. Returns false if a leader may already exist, which an election would depose.
- * @param options.mayDepose skips the check for a leader. Set it when creating a database from a file: the other replicas start first
- *   and may elect a leader, but that leader serves no requests yet
+ * Waits until a majority of the voters is up, including this replica. Returns false if a leader may already exist: an election would depose it.
+ * @param options.mayDepose skips the check for a leader. Set it when creating a database from a file.
+ *   The other replicas then start first and may elect a leader. That leader serves no requests yet
  */
 const isMajorityUp = async (own: ReplicaSpec, signal: AbortSignal, { mayDepose = false } = {}): Promise<boolean> => {
   const { start, timing } = own

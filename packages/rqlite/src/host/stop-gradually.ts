@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 
 const AT_ONCE = 3
-/** The longest wait for one replica to stop before the next is stopped too. By then the first needs no CPU: it awaits a request or the disk. */
+/** The longest wait for a stopping replica before moving on to the next. A slower stop needs no CPU: it is waiting for a request or the disk. */
 const SLOT_MS = 500
 
 /**

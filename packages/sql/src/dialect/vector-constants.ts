@@ -33,8 +33,8 @@ export const foldVector = (statement: Statement, call: Expression): boolean => {
     return isConstant ? undefined : 'skip'
   })
   if (!isConstant) return false
-  // Short SQL such as `zeroblob(1000000)` can be costly to evaluate, so first charge the worst case to the statement's work limit.
-  // In that case, each token of the argument copies all the blobs' bytes (`zeros`), and each `json_array()` doubles them.
+  // Charge the statement's work limit before evaluating, because short SQL such as `zeroblob(1000000)` can be costly.
+  // `zeros` is the total size of those blobs. At worst, each token of the argument copies that many bytes, and each `json_array()` doubles the size.
   if (zeros > 0) spend(statement, zeros * (operand.end - operand.from) * 2 ** arrays)
   const expression = expressionWithArguments(statement, call, operand)
   if (expression === undefined) return true

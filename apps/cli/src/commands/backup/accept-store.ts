@@ -1,6 +1,6 @@
 import { DbClusterError } from '@dbcluster/protocol'
 
-/** Makes a node forget which backup store it used, so that it accepts a new one. @throws DbClusterError `INVALID_REQUEST` if none is remembered */
+/** Makes a node forget its backup store, so that it accepts a new one. @throws DbClusterError `INVALID_REQUEST` if the node remembers no store */
 export const acceptStore = async (dataDir: string): Promise<void> => {
   // Import the package on demand, so that other commands start faster.
   const { forgetStore } = await import('@dbcluster/backup')

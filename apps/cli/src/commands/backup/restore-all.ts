@@ -114,7 +114,7 @@ const restoreEach = async (all: readonly Database[], run: Run): Promise<Failures
   const next = async (): Promise<Database | undefined> => {
     if (performance.now() >= nextPollMs) {
       nextPollMs = performance.now() + POLL_MS
-      // Move the databases that applications have requested to the front of the queue. A failed poll only affects the order, so ignore errors.
+      // If applications are asking for a database, move it to the front of the queue. A failed poll only affects the order, so ignore errors.
       polled = ask({ op: 'reservations' }).then(
         ({ requested }) => queue.prefer(requested),
         () => undefined,

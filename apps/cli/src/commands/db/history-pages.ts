@@ -62,7 +62,7 @@ export class HistoryFollower {
   async poll(): Promise<HistoryPage> {
     const { match: _, values: __, ...unfiltered } = this.#selection
     const after = this.#head === undefined ? {} : { after: this.#head }
-    // Find the newest write, even if it fails the `match` filter. The next poll starts after it, so non-matching writes are not scanned again.
+    // Find the newest write, ignoring the `match` filter. The next poll starts after that write, so non-matching writes are not scanned again.
     const newest = await readHistory(this.#fetchPage, { ...unfiltered, ...after, limit: 1 })
     const head = newest.entries[0]?.position
     const page =

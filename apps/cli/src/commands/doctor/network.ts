@@ -93,7 +93,7 @@ export const checkPeers = async (config: NodeConfig, signal: AbortSignal): Promi
 
 const NO_PEERS: Finding = { status: 'skipped', message: 'discovery.bootstrap_peers names no other node' }
 
-/** How far to backdate the token that tests a peer's clock. A token this old has expired, so a peer accepts it only if its clock is behind. */
+/** How far to backdate the token that tests a peer's clock. The token is then expired, so only a peer with a lagging clock accepts it. */
 const BEHIND_MS = 10 * 60_000
 const CENTURY_MS = 100 * 365 * 86_400_000
 

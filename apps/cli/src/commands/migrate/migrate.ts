@@ -125,7 +125,7 @@ const goThrough = async ({ names, filters }: Targets, job: Job, options: Options
     line.clear()
     print(process.stderr, [text])
   }
-  // If the process exits before all migrations are done, for example because its output pipe closed, it must not exit with 0 (invariant I15).
+  // Never exit with 0 while migrations are unfinished (invariant I15). A closed output pipe, for example, can end the process early.
   const onExit = (): void => {
     process.exitCode ||= 1
   }

@@ -15,17 +15,17 @@ export interface Rounds {
   readonly note: (text: string) => void
 }
 
-/** Each round migrates the databases created during the previous one. This limit ends the command even if unmigrated ones keep appearing. */
+/** The maximum number of rounds in `migrateInRounds`. The limit ends the command even if new, unmigrated databases keep appearing. */
 const ROUNDS_MAX = 10
 const POLL_MS = 250
 /** The longest wait for running jobs that copy a template or create a branch. */
 const WAIT_MAX_MS = 600_000
-/** If the jobs cannot be listed, the command waits this long in case one is copying a template. Such a job usually takes about a second. */
+/** How long to wait for possible copies of a template when the jobs cannot be listed. A copy usually takes about a second. */
 const UNSEEN_MS = 10_000
 
 /**
- * Migrates the selected databases, templates first. A database that is copied from a template meanwhile may still get the old schema.
- * So each further round migrates the databases created during the previous one, until a round changes nothing.
+ * Migrates the selected databases, templates first. Meanwhile, new databases may still be copied from a template with the old schema.
+ * Further rounds migrate those new databases, until a round changes nothing.
  */
 export const migrateInRounds = async (names: readonly string[], rounds: Rounds): Promise<Run> => {
   const { client, filters, migrate, note } = rounds

@@ -2,9 +2,7 @@ import { effectiveReplicas, settingsOf } from '@dbcluster/metadata'
 import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 
-/*
- * Error messages for nodes that have reached `database.max_awake`, their limit on running replicas. Each running replica uses one "place".
- */
+/** Hint for errors of nodes without a free place. Each running replica uses one place, and a node has `database.max_awake` places. */
 
 export const PLACES_HINT =
   'send the request again in a moment; if this happens often, raise database.max_awake or add nodes'

@@ -90,8 +90,8 @@ export const onSurveyed = (
   // Report the recovery that this replica was told to perform, unless the metadata shows that the recovery has finished.
   const recovering = record !== undefined && ordered > recoveryOf(record) ? { recovering: ordered } : undefined
   const isSilent = (view ?? stopped ?? recovering) === undefined
-  // The response needs the last log index, but a replica that was forced to sleep without a leader has not recorded it.
-  // Wake the replica, and respond when the asking node repeats its request.
+  // Wake the replica, because the response needs the last log index. A forced sleep without a leader does not record that index.
+  // Send no response now: the asking node will repeat its request.
   if (isSilent && replica?.phase === 'asleep') return replicas.update(name, wake)
   const isWaking = replica?.failures === 0 && context.nowMs < (replica.wakingSinceMs ?? -SURVEY_MS) + SURVEY_MS / 2
   if (isSilent && isWaking) return

@@ -12,7 +12,7 @@ export interface UploadComponents
   readonly dialect: Dialect
 }
 
-/** An import has at most three copies on disk: the loaded database, rqlited's file and a snapshot. By then, the uploaded file is deleted. */
+/** An import's peak number of copies on disk: the loaded database, rqlited's file and a snapshot. The upload is deleted before that peak. */
 const COPIES_MAX = 3
 
 /**

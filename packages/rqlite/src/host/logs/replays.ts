@@ -18,7 +18,7 @@ const REPLAYS = 'replays'
 const RUNNING_MAX = 2
 const WAITING_MAX = 64
 
-/** A replay needs this many times the free disk space that replicas need (`roomFloorBytes`). So as the disk fills, replays stop first. */
+/** A replay needs `FLOORS * roomFloorBytes` of free disk space. Replicas need only `roomFloorBytes`, so replays stop first as the disk fills. */
 const FLOORS = 4
 
 /** The options of {@link Replays}. */
@@ -94,8 +94,8 @@ export class Replays {
       throw new DbClusterError('OVERLOADED', `${WAITING_MAX} replays are waiting on this node`, {
         hint: 'try again when some restores have ended',
       })
-    // The queue frees a slot as soon as its signal aborts, but a running replay must keep its slot until its process and files are gone.
-    // So give the queue a separate signal, which follows `signal` only until the replay starts.
+    // Give the queue a separate signal, which follows `signal` only until the replay starts. An abort makes the queue free the slot at once,
+    // but a running replay must keep the slot until its process and files are gone.
     const waiting = new AbortController()
     const giveUp = (): void => waiting.abort(signal.reason)
     signal.addEventListener('abort', giveUp, { once: true })

@@ -25,8 +25,8 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
   const { snapshots, hasOwnSnapshots, signal } = tools
   const [{ file }, subject] = [hosted, subjectOf(hosted)]
   const { directory, client } = subject
-  // Raft refuses to take a snapshot if its log has no command after the last membership change, as in a new database.
-  // In that case, send a read through Raft. The read is logged as a command, which makes the snapshot possible.
+  // Raft refuses a snapshot unless its log has a command after the last membership change. A new database, for example, has no such command.
+  // A read through Raft adds a command, and makes the snapshot possible.
   if (await snapshots.isRefused(subject))
     await client
       .readThroughRaft({ timeoutMs: VIEW_LIMIT_MS, signal })
@@ -47,7 +47,7 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
     await pipeline(source, createWriteStream(to, { mode: 0o600 }), { signal })
     const after = await statOf(file)
     const isSameFile = after?.ino === before.ino && after.mtimeNs === before.mtimeNs
-    // `prove` checks that the file has missed no write. Taking a snapshot checks that too, but a snapshot that failed the check can stay on disk.
+    // Call `prove` to check that the file has missed no write. The snapshot had the same check, but may have failed it and stayed on disk.
     isExact = isSameFile && (await newestSnapshotName(directory))?.index === snapshot.index && (await hosted.prove())
     return isExact ? snapshot.index : undefined
   } finally {

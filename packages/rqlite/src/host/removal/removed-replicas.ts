@@ -101,7 +101,7 @@ const positionOf = async (directory: string, appliedIndex: number | undefined): 
   const recovery = await recoveryOnDisk(directory)
   const index = appliedIndex ?? (await readStopRecord(directory))?.lastIndex
   if (index !== undefined) return { recovery, index }
-  // rqlited empties SQLite's write-ahead log at each snapshot and each start. If it is still empty, the file holds exactly the latest snapshot.
+  // An empty WAL means that the database file equals the latest snapshot. rqlited empties the WAL at each snapshot and each start.
   if ((await sizeOf(wal)) === 0) return { recovery, index: await snapshotIndexByName(directory) }
   return { recovery, index: await raftLogEnd(directory), estimated: true }
 }

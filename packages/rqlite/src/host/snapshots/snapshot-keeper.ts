@@ -13,8 +13,7 @@ export interface SnapshotPolicy {
   /** A snapshot is due after this many new log entries, even if they changed nothing. @default 8_192 */
   readonly entries: number
   /**
-   * A snapshot trims the Raft log to this size or to the size of the database, whichever is larger.
-   * The next snapshot is due when the log exceeds twice that target.
+   * A snapshot trims the Raft log to `max(logBytes, database size)`. The next snapshot is due when the log exceeds twice that target.
    * @default 8 MiB
    */
   readonly logBytes?: number
@@ -32,7 +31,7 @@ export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
 
 /** Only one in this many checks for a due snapshot asks rqlited for its status. The other checks just read files, which is cheaper. */
 const LOOKS_PER_STATUS = 6
-/** The maximum number of periodic checks to skip after a failed snapshot. The pause lets whatever blocked it, such as a long read, finish. */
+/** The maximum number of periodic checks to skip after a failed snapshot. Waiting gives an obstacle, such as a long read, time to end. */
 const MOST_LOOKS_SKIPPED = 32
 
 /** Open private views can postpone a snapshot at most `looks` times, and only while the WAL is smaller than `walTimes * walBytes`. */
@@ -96,7 +95,8 @@ const isDue = async (
   { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
   askIt: boolean,
 ): Promise<boolean> => {
-  // A leftover marker file means that rqlited may still be working on the last snapshot. Request another: if that succeeds, the last one has ended.
+  // A leftover marker file means that rqlited may still be working on the previous snapshot.
+  // Request a new snapshot, whose success proves that the previous one has ended.
   if (isMarked(directory)) return true
   const held = await bytesOf(replicaFiles(directory).wal)
   if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)

@@ -42,7 +42,7 @@ export class LaunchMarks {
     return `its directory is a copy from its launch ${inside.launch}, before the last one, ${outside.launch}`
   }
 
-  /** Increments the launch counters inside and outside the replica's directory. The outer one needs no fsync: `mismatch` accepts it being lower. */
+  /** Increments the launch counters inside and outside the replica's directory. The outside counter is allowed to lag, so it needs no fsync. */
   async count(name: string, { clusterId, raftId }: Member): Promise<void> {
     const outside = asMark(await readMarkedFile(this.#outside(name)))
     const same = outside?.clusterId === clusterId && outside.raftId === raftId

@@ -8,7 +8,7 @@ const LEAST_AT_ONCE = 2
 /** A request to start a replica. */
 export interface StartTicket {
   readonly name: string
-  /** True if the other replicas already serve the database. Starting this one is then not urgent, so it waits a while for the machine to be idle. */
+  /** True if the other replicas already serve the database. Such a start is not urgent, and waits a while for the machine to become idle. */
   readonly isSpare: boolean
 }
 
