@@ -13,7 +13,7 @@ import {
 
 /**
  * Converts a write's failure into the error for the client. A timeout or cancellation becomes `OUTCOME_UNKNOWN` if the write may still be applied.
- * That includes every cancelled write that was being forwarded to another node: the network layer does not say whether it was already sent.
+ * A cancellation during forwarding always becomes `OUTCOME_UNKNOWN`. The network layer does not say whether it has already sent the write.
  */
 export const writeFailure = (thrown: unknown, deadline: Deadline, isTransaction = false): DbClusterError => {
   const error = toDbClusterError(thrown)
@@ -96,7 +96,7 @@ const EXPLANATIONS: Readonly<Record<Marker, { readonly message: string; readonly
   },
 }
 
-/** Translates the cryptic error of a failed guard into a clear one. Guards are checks that the node adds to SQL, e.g. to keep replicas identical. */
+/** Replaces a failed guard's cryptic error with a clear error. Guards are checks that the node adds to SQL, e.g. to keep replicas identical. */
 export const explainMarker = (error: DbClusterError, plan?: StatementPlan): DbClusterError => {
   const lost = lostRowsIn(error.message)
   if (lost !== undefined) return losesRows(lost, error)

@@ -152,7 +152,7 @@ export class LocalDatabase {
       deadline.check()
       checkWritable(this.#components.coordinator.database(this.name))
       const results = await this.#send(replica, statements, options).catch(async (error: DbClusterError) => {
-        // `RESULT_TOO_LARGE` tells the client that the write was applied. So, as for a success, confirm that this node still has the writer's lease.
+        // `RESULT_TOO_LARGE` tells the client that the write was applied. Every such acknowledgement requires a valid writer's lease.
         if (error.code === 'RESULT_TOO_LARGE') await this.leases.afterCommit(replica, deadline)
         throw error
       })
@@ -184,7 +184,7 @@ export class LocalDatabase {
   }
 
   /**
-   * Runs a task that uses the sleeping database's file from another process. A wake aborts the task's signal, and discards its result or error.
+   * Runs a task in which another process uses the sleeping database's file. A wake aborts `released`, and discards the task's result or error.
    * @returns the task's result, or undefined if no lease is available or the database began to wake
    */
   async whileAsleep<T>(

@@ -18,7 +18,7 @@ export interface Program {
   readonly foreignKeys: boolean
   /** The idempotency key. It is stored together with the write. If the key is already stored, the write fails. */
   readonly key?: RequestKey
-  /** If this program commits an open transaction: the data version that the transaction has read. The commit fails if the version has changed. */
+  /** The data version that an open transaction has read. Set only for that transaction's commit, which fails if the version has changed. */
   readonly version?: number
 }
 

@@ -21,7 +21,7 @@ interface Found {
 
 /**
  * Lists the backups and quarantined replicas that a database can be restored from, oldest first.
- * The node that the client reached builds the list by forwarding the request. Each peer then returns only its own quarantined replicas.
+ * The node that the client reached forwards the request to its peers, and builds the list. Each peer returns only its own quarantined replicas.
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const restorableOf = async (
@@ -75,7 +75,8 @@ const formerHolders = (record: DatabaseRecord, awaitsLastCopy: boolean): readonl
   Object.entries(record.replicas)
     .filter(([, { value }]) => value.clusterId !== record.decree.clusterId && value.status !== 'lost')
     .map(([peerId]) => peerId)
-    // Only nodes that host the new database update their entries. Other entries may be stale, so count them only while that backup is expected.
+    // Only the new database's nodes update their entries in `record.replicas`, so the entries of other nodes may be stale.
+    // Count those other nodes only while the old database's final backup is still expected.
     .filter((peerId) => awaitsLastCopy || holdersOf(record).includes(peerId))
 
 const find = async (node: RestorableComponents, context: RequestContext, database: string): Promise<Found> => {

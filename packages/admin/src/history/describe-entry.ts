@@ -13,7 +13,7 @@ const ENTRY_MAX_CHARS = 512 * 1024
 export interface DescribeOptions {
   /** Whether to show literals, arguments and comments. If false, each statement is shown with those removed. @default false */
   readonly values?: boolean | undefined
-  /** Shows only writes that contain this text, ignoring case, spacing and identifier quotes. Applied before the list is cut short. @default all */
+  /** Shows only writes that contain this text, ignoring case, spacing and identifier quotes. Filters the list before truncation. @default all */
   readonly match?: string | undefined
   /** Shows only writes that are known to have changed at least this many rows. @default all */
   readonly minRows?: number | undefined

@@ -18,7 +18,7 @@ interface PurgeComponents extends Stores, Pick<BackupsComponents, 'stateOf' | 'g
 /** The options of a purge. */
 export interface PurgeOptions {
   readonly signal: AbortSignal
-  /** Purges generations up to and including this one, which must already be deleted or replaced. @default everything before the current state */
+  /** The last generation to purge. It must already be deleted or replaced. @default everything before the current state */
   readonly through?: number | undefined
   /** Called with the fraction of the work that is done, from 0 to 1. */
   readonly onProgress?: ((progress: number) => void) | undefined
@@ -44,7 +44,7 @@ export const purgeDatabase = async (
   // Write the purge markers before deleting anything. They stop nodes from uploading the data again, and let a cleanup finish an interrupted purge.
   for (const key of [purgeKeyOf(mark), noticeKeyOf(mark)]) await new Marks(catalog.store).write(key, signal)
   // Wait until this node has told the others which writes it has archived. If the database is asleep, its last leader's node could otherwise
-  // take those writes for unarchived, and upload them again after the purge.
+  // assume that those writes are not archived, and upload them again after the purge.
   await parts.writer?.reporter.sent()
   const packed = await merger.merge(signal, { marks: [mark], dropsDamaged: true })
   onProgress?.(DONE.merge)

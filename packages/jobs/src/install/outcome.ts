@@ -6,8 +6,8 @@ import { type DatabaseRecord, DbClusterError, internalName, type JobInfo, succes
 import type { Intent, Stage } from '../work.js'
 
 /*
- * These functions let any node tell whether an install (a job that creates a database from a file) has succeeded, even if the job's node has died.
- * A database's metadata stores the id of the file that it was created from (its seed). That id is derived from the job's id, so it identifies the job.
+ * An install is a job that creates a database from a seed file. The database's metadata stores the seed's id, which is `hash(app, job id)`.
+ * By comparing that id, any node can tell whether an install has succeeded, even after the death of the job's node.
  */
 
 type Records = Pick<Coordinator, 'record'>

@@ -32,7 +32,7 @@ export const nodeGauges = ({
   backups,
   replicationFactor = 3,
 }: GaugeSources): NodeGauges => {
-  /** The local replicas whose size is reported: all of them, or only the awake and recently used ones if there are over `DATABASE_LABELS_MAX`. */
+  /** The local replicas whose size is reported. A node with over `DATABASE_LABELS_MAX` replicas reports only the awake or recently used ones. */
   const measured = (used: readonly string[]): readonly string[] => {
     const groups = census.groupsOn(network.peerId)
     if (groups.reduce((sum, { names }) => sum + names.size, 0) <= DATABASE_LABELS_MAX) return namesOf(groups)

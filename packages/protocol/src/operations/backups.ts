@@ -83,7 +83,7 @@ export interface BackupOperations {
 
 /**
  * The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store.
- * @default this network; any other network if this one has only empty backups of the database, or none
+ * @default this network if it has a non-empty backup of the database; otherwise any other network
  * @title 'the id of a network: 32 hex digits'
  */
 type EarlierNetwork = RandomId
@@ -101,7 +101,7 @@ export interface BackupListRequest extends ListRequest {
 
 /** The database names to reserve or release. They are full names, such as `myapp_users`. */
 export interface ReservationsChange {
-  /** The names to reserve. A reservation ends once its database exists with a generation above the given one. @maxItems LIMITS.reservedNames */
+  /** The names to reserve. A reservation ends once its database exists with a generation above `generation`. @maxItems LIMITS.reservedNames */
   readonly reserve?: { readonly name: ShortText; readonly generation: Count }[]
   readonly release?: 'all' | ReservedNames
 }

@@ -70,7 +70,7 @@ export class DatabaseLease {
     return this.#writes === 0 && this.basis('leader') !== undefined
   }
 
-  /** Returns what keeps this node's lease in `role` valid. Undefined if there is no such lease, or the file is not yet known to be up to date. */
+  /** Returns the lease's expiry time and heartbeat sessions. Undefined unless this node holds the lease in `role` and has verified its file. */
   basis(role: Role): Basis | undefined {
     return this.#held(role) && this.#leases.basis(this.#name)
   }
@@ -86,7 +86,7 @@ export class DatabaseLease {
 
   /**
    * Takes the next step toward a follower's read lease, without waiting. The first call requests the lease from `grantor`, the leader's node.
-   * A later call activates the granted lease, if the local file has the data version that the leader sent with it.
+   * The granted lease names a data version. A later call activates the lease if the local file has that version.
    * @param versionHere a function that returns the data version of the local file, or undefined
    */
   follow(grantor: string, members: Members, versionHere: () => number | undefined): void {
@@ -107,8 +107,8 @@ export class DatabaseLease {
   }
 
   /**
-   * Acquires a read lease on a sleeping database. Call it twice: the first call requests the lease, and the second activates it if `prove` succeeds.
-   * @param prove a function that verifies that the database sleeps and that the file has every write. It returns undefined on failure
+   * Acquires a read lease on a sleeping database in two calls. The first call requests the lease, and the second activates it.
+   * @param prove must verify that the database sleeps and its file has every write. If `prove` returns undefined, the call has no effect
    */
   async sleep<Proof extends Members>(prove: () => Promise<Proof | undefined>): Promise<Proof | undefined> {
     const held = this.#leases.held(this.#name)

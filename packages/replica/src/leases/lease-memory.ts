@@ -14,7 +14,7 @@ export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs'
 
 /**
  * Computes `startsAtMs`, the time by which all leases from before the node's restart have expired.
- * That time is counted from this call. So call this early, but only after the node's previous process has ended.
+ * Call this function early, because `startsAtMs = now + longest lease period`. But the node's previous process must have ended first.
  * @param periodMs the time for which one heartbeat response keeps leases valid
  */
 export const openLeaseMemory = async (file: string, periodMs: number, logger: Logger): Promise<LeaseMemory> => {
@@ -25,7 +25,7 @@ export const openLeaseMemory = async (file: string, periodMs: number, logger: Lo
       logger.warn('Could not store the period of the leases', { file, error: toDbClusterError(error).message }),
     )
   if (storedMs > 0 && storedMs < periodMs) await store()
-  // Create the file at the first lease, not at startup: the node may turn out to be too new for its network, and must then change no files.
+  // Create the file at the first lease, not at startup. A starting node must change no files if its release proves too new for the network.
   const storeConfirmed = (): void => {
     if (storedMs === 0) void store()
   }

@@ -75,7 +75,7 @@ export class ReplicaLeases {
   }
 
   /**
-   * Acquires the writer's lease (a majority's promise that no other node writes), so that the leader can read its SQLite file during a write.
+   * Acquires the writer's lease, so that the leader can read its SQLite file during a write. The lease keeps all other nodes from writing.
    * @returns false if the lease is already invalid again. The caller must then read through Raft before it trusts the file
    * @throws DbClusterError as {@link awake} does
    */

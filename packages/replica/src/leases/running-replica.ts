@@ -86,7 +86,7 @@ export class RunningReplica {
 
   /**
    * Returns the file for reads that prepare a write, such as a schema lookup.
-   * A write with an unknown outcome can change the file unnoticed. So this marks the file as changed, at most once per {@link RECENT_MS}.
+   * Also marks the file as changed, at most once per {@link RECENT_MS}. Otherwise, a write with an unknown outcome could go unnoticed.
    */
   writerFile(): DatabaseFile {
     const nowMs = monotonicMs()
@@ -95,7 +95,7 @@ export class RunningReplica {
     return this.renewFile()
   }
 
-  /** Returns a Raft status whose fields, except the voters, are at most {@link RECENT_MS} old. @throws DbClusterError `DATABASE_UNAVAILABLE` */
+  /** Returns a Raft status that is at most {@link RECENT_MS} old. Its list of voters may be older. @throws DbClusterError `DATABASE_UNAVAILABLE` */
   async recentRaft(): Promise<RaftView> {
     return (await this.#recentView()).raft
   }
@@ -113,7 +113,7 @@ export class RunningReplica {
     return raft
   }
 
-  /** Returns a `strong` lease, only for reads that arrived before this call. @throws DbClusterError `TIMEOUT`, or any error of {@link readBarrier} */
+  /** Returns a `strong` lease. It covers only reads that arrived before this call. @throws DbClusterError `TIMEOUT`, or as {@link readBarrier} does */
   async provenLease(deadline: Deadline): Promise<ReadLease> {
     const untilMs = monotonicMs()
     await deadline.wait(this.readBarrier())
@@ -148,7 +148,7 @@ export class RunningReplica {
 
   /**
    * Sends a read through Raft, to prove that this replica is the leader and has applied every acknowledged write.
-   * A read that is already running may miss the newest writes. So callers that arrive meanwhile share the next read instead.
+   * Concurrent callers share one read. They never join a read in progress, because it may miss the newest writes.
    * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, or any other error of the read
    */
   async readBarrier(): Promise<void> {

@@ -52,8 +52,8 @@ export const keptWithSchema = async <T>(execution: Execution, key: string, load:
 }
 
 /**
- * Predicts the result columns of a request's statements. Earlier DDL in the request can change those columns, so it is run on a copy of the schema.
- * @param statements `given` by the caller, and as `sent` to rqlited
+ * Predicts the result columns of a request's statements. Runs the request's DDL on a copy of the schema, because DDL can change those columns.
+ * @param statements the same statements in two forms: as `given` by the caller, and as `sent` to rqlited
  * @param from the index of the first statement that needs a prediction
  * @returns the predictions by statement index, including an entry for each DDL statement that was run
  * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`

@@ -8,10 +8,10 @@ const LOCK_WAIT_MS = 600_000
 
 /** Caches the results of schema lookups for the writes to one database. The cache is emptied when SQLite's `schema_version` changes. */
 export class SchemaCache {
-  /** Keeps columns from changing while a write that returns rows is in progress. Such writes share the lock. ALTER and DROP hold it exclusively. */
+  /** Keeps columns from changing during a write that returns rows. Such writes share the lock. ALTER and DROP hold it exclusively. */
   readonly lock = new WriteLock(LOCK_WAIT_MS)
   readonly #answers = new Map<string, Promise<unknown>>()
-  /** The last argument of {@link check}. Each commit creates a new `DatabaseFile`, so getting this one again means that nothing was committed. */
+  /** The file that {@link check} saw last. Each commit creates a new `DatabaseFile` object, so the same object implies the same schema. */
   #checkedFile: DatabaseFile | undefined
   #version: string | undefined
 

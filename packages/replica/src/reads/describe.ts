@@ -34,7 +34,7 @@ export const SCHEMA_LIMITS = { resultRowsMax: 100_000, resultBytesMax: 32 * 1024
 
 /**
  * Whether the node must look up a statement's result columns before running it.
- * rqlite alters some values in results. The node rewrites the statement to protect those values, and needs the columns to do so.
+ * The node needs the columns to rewrite the statement. The rewrite protects result values that rqlite would otherwise alter.
  * PRAGMA and EXPLAIN need no protection: they return only integers and untyped text, which rqlite leaves alone.
  */
 export const needsColumns = ({ plan, assert }: CheckedStatement): boolean =>
@@ -44,7 +44,7 @@ export const needsColumns = ({ plan, assert }: CheckedStatement): boolean =>
 export const isDefinition = ({ kind, verb }: StatementPlan): boolean =>
   kind === 'ddl' && /^(?:CREATE|ALTER|DROP|ANALYZE)/.test(verb)
 
-/** Returns a function that runs statements on a schema copy: an empty in-memory database that a reader process builds from the DDL in `texts`. */
+/** Returns a function that runs statements on a schema copy. A reader process builds this empty in-memory database from the DDL in `texts`. */
 export const onSchemaCopy =
   ({ database, deadline, reader }: Execution, texts: RowsResult['rows']): SchemaSource =>
   async (statements) => {
@@ -55,12 +55,13 @@ export const onSchemaCopy =
     const schema = texts.map(([sql]) => String(sql))
     const together = await run(statements, schema)
     if (together !== undefined) return together
-    // The reader cannot run them together, so send them one by one. Each call starts afresh from `schema`, so executed DDL is added to `schema`.
+    // Send the statements one by one, because the reader cannot run them together.
     const outcomes: RowsOutcome[] = []
     for (const statement of statements) {
       const [outcome] = (await run([statement], schema)) ?? []
       if (outcome === undefined) throw new DbClusterError('INTERNAL', 'the reader of this node cannot copy a schema')
       outcomes.push(outcome)
+      // Remember executed DDL, because each call of `run` builds a new copy from `schema`.
       if (statement.describesOnly !== true) schema.push(statement.sql)
     }
     return outcomes

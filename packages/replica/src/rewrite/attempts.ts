@@ -16,7 +16,7 @@ export interface Attempt {
 }
 
 /**
- * Rewrites the statements for a retry, if they failed because the last rewrite supplied too few random values or used an outdated schema.
+ * Rewrites failed statements for a retry. A retry helps if the last rewrite supplied too few random values or used an outdated schema.
  * @param attempt the number of the attempt that has just ended, starting at 1
  * @returns the statements to send next, or undefined if there should be no retry
  * @throws DbClusterError as {@link Rewriter.rewrite} does

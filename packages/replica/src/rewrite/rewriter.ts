@@ -51,7 +51,7 @@ const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
 /** The error codes that mean that rqlited cannot run a statement. In a batch, only that statement fails, and the others still run. */
 const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
 
-/** Matches DDL whose success depends on the existing rows. Without running it, the node cannot know which columns a later `SELECT *` returns. */
+/** Matches DDL that may fail because of existing rows. The columns of a later `SELECT *` are uncertain until such DDL has run. */
 const MAY_FAIL_ON_ROWS = /^(?:ALTER|DROP) TABLE$/
 
 interface WriteOptions {
@@ -80,7 +80,7 @@ export interface RewriteState {
 
 export const FIRST_STATE: RewriteState = { schema: undefined, past: NO_PAST, hasWrites: false, hides: false, drawn: 0 }
 
-/** The maximum number of attempts per request; a few usually suffice. A retry follows if the rewrite guessed wrong, say too few random values. */
+/** The maximum number of attempts per request; a few usually suffice. A rewrite causes a retry if, for example, it supplies too few random values. */
 export const ATTEMPTS_MAX = 100
 
 /** Whether the rewritten statement relies on a guess, such as a row count. A wrong guess causes an error in this statement or in a later one. */
@@ -136,7 +136,7 @@ export class Rewriter {
 
   /**
    * Returns the rewritten form of each statement of the request.
-   * @param way `'withoutView'` if an open transaction's reads will run in rqlited. By default they run on the transaction's private view
+   * @param way where an open transaction's reads will run. `'withoutView'` means rqlited. The default is the transaction's private view
    * @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex`
    */
   async rewrite(way?: 'withoutView'): Promise<readonly CheckedStatement[]> {

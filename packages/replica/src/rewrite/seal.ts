@@ -22,7 +22,8 @@ export const sealOf = (
   const living = coordinator.database(name)?.decree
   const known = coordinator.record(successorName(name))
   const next = living?.clusterId === clusterId && known?.decree.replaces === living.generation ? known : undefined
-  // Seals up to this generation come from abandoned imports, and are ignored. Once the database has been replaced, this is 0, so every seal counts.
+  // Each seal carries the generation of its import. The guard ignores generations <= `voidUpTo`, because those imports were abandoned.
+  // Once the database has been replaced, `voidUpTo` is 0, so every seal counts.
   const voidUpTo = next === undefined ? 0 : next.decree.generation - (next.deleted ? 0 : 1)
   return {
     guard: sealGuard(clusterId, voidUpTo),

@@ -26,7 +26,7 @@ export class TransactionView {
   #isClosed = false
   /** Whether the view contains writes that are not yet in the journal. The journal lists the writes that the transaction will commit. */
   #isAhead = false
-  /** True if `changes()` or `last_insert_rowid()` on the view may still report a write that was undone. The real commit would give other values. */
+  /** True if `changes()` or `last_insert_rowid()` on the view may still report an undone write. The real commit will not run that write. */
   #hasUndone = false
 
   constructor(journal: Journal) {
@@ -63,7 +63,7 @@ export class TransactionView {
     }
   }
 
-  /** Confirms that the view's latest writes are now in the journal (the writes to commit). Without this call, the next statement discards them. */
+  /** Keeps the view's latest writes, which the next statement would otherwise discard. First add them to the journal, the list of writes to commit. */
   accept(): void {
     this.#isAhead = false
   }

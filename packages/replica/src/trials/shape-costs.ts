@@ -10,7 +10,7 @@ export type Cost = 'lookups' | 'pass' | 'unbounded'
 /** The size limits of one database's cost cache, in entries and in characters of SQL. */
 const KEPT_MAX = 500
 const KEPT_MAX_CHARS = 256 * 1024
-/** If a request has more uncached statements than this, or one longer than `SHAPE_MAX_CHARS`, none is analyzed: their cost is `unbounded`. */
+/** Limits on the number and length of a request's uncached statements. Above either limit, they all count as `unbounded` without analysis. */
 const NEW_SHAPES_MAX = 32
 const SHAPE_MAX_CHARS = 16 * 1024
 /** How many triggers and foreign key actions a statement may call before it counts as `unbounded`. Nested triggers multiply the cost. */
@@ -80,7 +80,7 @@ const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Co
   // Detect a DELETE without subqueries or triggers. Triggers and foreign key actions both compile to subroutines, but only triggers are named (`p4`).
   const onlyCascades =
     /^DELETE/i.test(shape) && !HAS_QUERY.test(shape) && routines.slice(1).every(([first]) => !first?.p4)
-  // Rate a cascading delete as one scan if it finds its child rows by index. However deep the cascade goes, it deletes each row only once.
+  // Rate a cascading delete as one scan if it finds its child rows by index. Even a deep cascade deletes each row only once.
   return cost === 'unbounded' && onlyCascades && costOfLoops(routines, isExactSearch) !== 'unbounded' ? 'pass' : cost
 }
 

@@ -44,8 +44,8 @@ export const tryWithoutForeignKeys = async (
   execution: Execution,
   statements: readonly RqliteStatement[],
 ): Promise<readonly RqliteResult[]> => {
-  // A failure can end the transaction, and rqlite would then commit each remaining statement on its own. To prevent that, put a BEGIN
-  // before each statement. If the transaction is still open, that BEGIN just fails, and its result is dropped below.
+  // Put a BEGIN before each statement, because a failure can end the transaction. rqlite would otherwise commit each remaining statement.
+  // If the transaction is still open, the extra BEGIN just fails, and its result is dropped below.
   const guarded = statements.flatMap((statement) => [BEGIN, statement])
   const [, ...all] = await withForeignKeysOff(execution, [BEGIN_WRITE, ...guarded, ROLLBACK])
   const results = all.filter((_, at) => at % 2 === 1)
@@ -65,13 +65,14 @@ export const runWithoutForeignKeys = async (
   check = 'SELECT 1',
 ): Promise<readonly StatementOutcome[]> => {
   const nowMs = Date.now()
-  // Distinct timestamps let `outcomesOf` tell which statement failed. A statement whose time is already fixed (`moment`) keeps that time.
+  // Give each statement its own timestamp, which is stored just before the statement runs. The last stored one tells `outcomesOf` what failed.
+  // As an exception, a statement whose time is already fixed (`moment`) keeps that time.
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)
   // The SQL string must begin with a write, because rqlite runs only the last statement of a string that begins with a read.
   let text = `DELETE FROM ${NOTES};${execution.database.seal.guard};${BEGIN_WRITE.sql};${check}`
   const keys = storeKeys(statements)
-  // `last_insert_rowid()` is stored with the idempotency key, so it must be the same on all replicas. Reset it first:
-  // a replica that has just restarted has 0, while the others still have the value from an earlier request.
+  // Reset `last_insert_rowid()`. Its value is stored with the idempotency key, and must be the same on all replicas.
+  // Without the reset, a restarted replica would have 0, and the others would have the value from an earlier request.
   if (keys.length > 0) text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
   const note = countNoter(statements)
   const positions = statements.map((statement, at): StatementPosition => {

@@ -49,7 +49,7 @@ export const TOP_SORTS = {
 
 export type TopSort = keyof typeof TOP_SORTS
 
-/** Reads the usage counters for one page of the busiest databases. If there are more databases, adds one page of the busiest awake ones. */
+/** Reads the usage counters for one page of the busiest databases. If not all databases fit, adds one page of the busiest awake databases. */
 export const takeSample = async (ask: AskNetwork, filters: DatabasePageRequest): Promise<Sample> => {
   const request = { op: 'databases', sort: 'requests', limit: LIMITS.databasesPerPage, ...filters } as const
   const { databases, total, silent_nodes } = await ask<'databases'>(request)

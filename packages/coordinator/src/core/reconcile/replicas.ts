@@ -16,7 +16,7 @@ const SLEEPERS_PER_STEP = 200
  * Manages the replicas of this node. After an event, {@link reconcile} decides what the affected replica does next.
  * This class then stores the replica's new state, reports that state to the other nodes, and emits the effects, in this order.
  *
- * Most replicas are asleep, so they must be cheap: they have no timers, and only {@link onStarted} and {@link onChange} visit them all.
+ * Sleeping replicas must be cheap, because most replicas sleep. They have no timers, and only {@link onStarted} and {@link onChange} visit them all.
  */
 export class Replicas extends Part implements LocalReplicas {
   readonly #replicas = new Map<string, Replica>()
@@ -191,7 +191,7 @@ export class Replicas extends Part implements LocalReplicas {
     if (reported !== undefined)
       report(this.context, name, { clusterId, run, ...recovery, ...reported, assignment, claim })
     if (placement !== undefined) this.#publishPlacement(replica, placement)
-    // `report` changes the metadata, which can rename this replica from `NAME.next` to `NAME`. Then drop the effects: they use the old name.
+    // Drop the effects if `report` has triggered this replica's rename from `NAME.next` to `NAME`. They still use the old name.
     if (!this.#replicas.has(name)) return
     for (const effect of effects) this.context.emit(effect)
     // This replica's rename from `NAME.next` to `NAME` has just finished. Another replica may be waiting to use the name `NAME.next`.

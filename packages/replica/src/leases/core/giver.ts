@@ -2,7 +2,7 @@ import { type Emit, isOfLineage, type LeaseConfig, type MessageOf, type Sender }
 
 /** The holder of a lease may use only this fraction of the promised time. The rest is a safety margin, because the holder's clock may be slow. */
 const CLOCK_SHARE = 0.98
-/** If a holder leaves more recalls than this unconfirmed, and its promises have expired, this node discards its state for that holder. */
+/** The limit on unconfirmed recalls per lease holder. Above the limit, this node forgets the holder once all promises to it have expired. */
 const MISSED_RECALLS_MAX = 64
 
 /** This node's state for one lease holder. All promises to the holder expire together at `untilMs`. The holder's heartbeats extend that time. */
@@ -22,7 +22,7 @@ interface Given {
   readonly support: Support
 }
 
-/** The voter's side of the read lease protocol. A voter promises a lease holder that only one named node may write, until recall or expiry. */
+/** The voter's side of the read lease protocol. It gives lease holders promises such as "only node A may write". Each lasts until recall or expiry. */
 export class Giver {
   readonly #config: LeaseConfig
   readonly #emit: Emit
@@ -30,7 +30,7 @@ export class Giver {
   readonly #supports = new Map<string, Support>()
   /** The lease promises that this node has given, keyed by database name and then by lease id. */
   readonly #given = new Map<string, Map<string, Given>>()
-  /** The lease promises that wait to be sent. A promise that only node A may write must wait until an earlier one for node B has ended. */
+  /** The lease promises that wait to be sent. For example, "only node A may write" waits until "only node B may write" has ended. */
   readonly #unsent = new Set<Given>()
   #epochs = 0
 
@@ -77,7 +77,7 @@ export class Giver {
     this.#forget(name, id)
   }
 
-  /** Recalls a database's promises, except those for `lineage`, its current Raft cluster. A replacement or a recovery begins a new lineage. */
+  /** Recalls a database's promises from all lineages except `lineage`. Replacing or recovering the database's Raft cluster begins a new lineage. */
   keepOnly(name: string, lineage: string, nowMs: number): void {
     this.#recall(name, nowMs, ({ writer }) => !isOfLineage(writer, lineage))
   }
@@ -92,7 +92,7 @@ export class Giver {
     return this.#mayBeInUse(name, nowMs, isGrant)
   }
 
-  /** Sends the queued lease promises. A promise that only node A may write stays queued while a promise for node B may still be in use. */
+  /** Sends the queued lease promises. Each names the only permitted writer, and waits while a promise with a different writer may be in use. */
   sendDue(nowMs: number): void {
     for (const given of this.#unsent) {
       const { name, id, writer, version, support } = given

@@ -9,7 +9,7 @@ export class LogHolds {
   readonly #holds = new Map<string, number | undefined>()
   readonly #launchedAtMs = new Map<string, number>()
 
-  /** @param holdsAtFirst whether a newly started replica keeps its whole log until `set` says what to keep, or until 10 minutes have passed */
+  /** @param holdsAtFirst if true, a newly started replica keeps its whole log until the first call of `set`, for at most 10 minutes */
   constructor(holdsAtFirst: boolean) {
     this.#holdsAtFirst = holdsAtFirst
   }

@@ -57,7 +57,7 @@ export class Remains {
   }
 }
 
-/** Deletes a replica's directory. The JSON files that identify the replica are deleted last, so that the deletion can resume after a crash. */
+/** Deletes a replica's directory. The JSON files go last, because a retry after a crash needs them to identify the replica. */
 const removeReplica = async (directory: string): Promise<void> => {
   const entries = await readdir(directory).catch(() => [])
   const contents = entries.filter((entry) => !entry.endsWith('.json')).map((entry) => join(directory, entry))

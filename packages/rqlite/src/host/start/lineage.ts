@@ -17,8 +17,8 @@ export interface LineageRequest {
 }
 
 /**
- * Stores and returns the recovery number with which a replica starts: how often its cluster has been rebuilt from a single replica.
- * If this start is itself such a recovery, also makes the replica the only voter in its Raft files.
+ * Stores and returns a starting replica's recovery number. The number counts how often the cluster has been rebuilt from a single replica.
+ * For a start of kind `recover`, this function also makes the replica the only voter in its Raft files.
  */
 export const prepareLineage = async (directory: string, request: LineageRequest): Promise<number> => {
   const { start, recovery, self, stopStrays } = request
@@ -40,7 +40,7 @@ export const prepareLineage = async (directory: string, request: LineageRequest)
 export const recoveryOnDisk = async (directory: string): Promise<number> =>
   recoveryIn(await readMarkedFile(replicaFiles(directory).history)) ?? 0
 
-/** Resolves an interrupted recovery: confirms it if the Raft files list only this replica, and else discards it. @returns the recovery number */
+/** Confirms a completed recovery, or discards an incomplete one. @returns the replica's recovery number afterwards */
 const settleLineage = async (directory: string, { id }: RaftPeer): Promise<number> => {
   const { recover } = replicaFiles(directory)
   const ordered = recoveryIn(await readMarkedFile(recover))

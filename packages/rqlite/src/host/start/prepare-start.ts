@@ -22,7 +22,7 @@ export interface Preparation {
 
 /**
  * Prepares a replica's directory for a start.
- * @returns how to start the replica. If its data is lost, returns the reason instead, and leaves the directory unchanged
+ * @returns how to start the replica, or `{ lost: reason }` if its data is lost. The directory of a lost replica stays unchanged
  * @throws DbClusterError `RQLITED_REFUSED` if a power cut may have damaged the snapshot, and there is no fallback copy
  */
 export const prepareStart = async (

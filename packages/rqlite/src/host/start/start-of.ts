@@ -18,7 +18,7 @@ export const startOf = async (
 ): Promise<ReplicaStart | undefined> => {
   if (start.kind === 'warm' || (start.kind === 'bootstrap' && decree.seed === undefined)) return start
   const state = await raftStateOf(directory)
-  // At this point, a bootstrap always has a seed file to load. If the replica is already a member, an earlier start has loaded it, so just restart.
+  // Only a bootstrap from a seed file gets this far. A member just restarts, because it has loaded that file in an earlier start.
   if (start.kind === 'bootstrap') return state === 'member' ? { kind: 'restart' } : start
   // Restart if the replica is already a member. An earlier join may have succeeded without the node noticing.
   if (start.kind === 'join') return state === 'member' ? { kind: 'restart' } : start
