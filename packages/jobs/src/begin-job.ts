@@ -48,7 +48,7 @@ export const beginJob = async (
   const lookUp = (): Promise<JobList> => listJobs(node, context, { op: 'jobs', app: subject.app, job })
   const list = await lookUp()
   // A retry (`repeated`) is "in doubt" if an earlier attempt of the same request may be running on an unreachable node.
-  // A forwarded retry (`hops > 0`) is always in doubt, because the first node would otherwise have dropped `repeated`: see `marked` below.
+  // A node forwards `repeated` only when in doubt (see `marked`). With `hops > 0`, the flag therefore needs no check for unreachable nodes.
   const isInDoubt = repeated && (kind === 'import' || mayChange(kind)) && (hops > 0 || list.unreachable.length > 0)
   const marked = { ...operation, digest, ...(isInDoubt && { repeated }) }
   const known = earlierAttempt(node, subject, list)

@@ -29,7 +29,7 @@ export const checkImportSize = (bytes: number, maxBytes: number): void => {
   )
 }
 
-/** Returns the bytes in a SQLite file's used pages. The file must have no WAL. See https://sqlite.org/fileformat2.html#the_database_header */
+/** Returns a SQLite file's size minus its free pages. The file must have no WAL. See https://sqlite.org/fileformat2.html#the_database_header */
 export const usedBytesOf = async (file: string): Promise<number> => {
   const handle = await open(file)
   try {

@@ -189,8 +189,8 @@ export class QueryGates {
   }
 
   /**
-   * Waits until no operation is in progress, and then calls `go` to stop the replica. The wait is limited to {@link LEAVE_LIMIT_MS}.
-   * During the wait, the gate closes only for short periods. If it stayed closed, one slow operation would block all new ones.
+   * Calls `go` to stop the replica once no operation is in progress, or after {@link LEAVE_LIMIT_MS} at the latest.
+   * Each attempt closes the gate briefly to let operations drain. The gate reopens between attempts, so one slow operation cannot block the rest.
    */
   async leave(name: string, go: () => Promise<void>): Promise<void> {
     const untilMs = performance.now() + LEAVE_LIMIT_MS

@@ -13,8 +13,8 @@ export interface ConnectedDatabase {
 }
 
 /**
- * Runs `task` with an SDK client for a database, without creating the database. If `url` is set, the client connects to a gateway with
- * the application's credential. Otherwise, the client connects to a local node as an operator.
+ * Runs `task` with an SDK client for a database. Does not create the database.
+ * With `url`, the client connects to a gateway and uses the application's credential. Without `url`, it connects to a local node as an operator.
  * @param given the database's name, such as `users`. If neither `url` nor `app` is set, {@link findDatabaseName} resolves the name
  * @throws DbClusterError `CONFIG_INVALID`, `INVALID_NAME`, `KEY_MISSING`, `NODE_UNREACHABLE`, and what the task throws
  */

@@ -4,7 +4,7 @@ import { existing } from '../find-database.js'
 import { type KeyListComponents, keysNaming } from '../keys/keys.js'
 
 /**
- * Deletes a database. If the caller may see API keys, the result lists the keys that stay valid for a future database with the same name.
+ * Deletes a database. Some API keys would also open a future database of the same name. The result lists them, if the caller may see keys.
  * @throws DbClusterError `DATABASE_NOT_FOUND`, and the errors of the coordinator's `delete` request
  */
 export const deleteDatabase = async (

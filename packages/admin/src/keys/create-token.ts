@@ -7,7 +7,7 @@ import { notFound } from '../find-database.js'
 const VALIDITY_MIN_MS = 1_000
 
 /**
- * Signs a token for one database, and stores nothing. The token never has more rights or a later expiry than the caller's credential.
+ * Signs a token for one database, and stores nothing. The token never has more rights than the caller's credential.
  * @throws DbClusterError `FORBIDDEN`, `INVALID_VALUE`, `DATABASE_NOT_FOUND`
  */
 export const createToken = (
@@ -25,7 +25,7 @@ export const createToken = (
   if (record === undefined) throw notFound(database, 'create it first: a token cannot')
   if (credential === undefined || authenticator.signToken === undefined)
     throw new DbClusterError('INVALID_REQUEST', 'this node cannot sign a token for this request')
-  // The token must not outlive the caller's credential. An operator's credential counts as endless: it lasts a minute, but can always be renewed.
+  // The token must not outlive the caller's credential. Operators are exempt, because they can renew their one-minute credentials at will.
   const makerEndsMs = operator ? Number.POSITIVE_INFINITY : (authenticator.expiryMs?.(credential) ?? 0)
   const exp = Math.min(Math.ceil((nowMs() + lifeMs) / 1_000), Math.floor(makerEndsMs / 1_000))
   const token = authenticator.signToken(credential, { sub, app, database, life: lifeOf(record), scope, exp })

@@ -20,8 +20,8 @@ export interface ClientBackups extends DatabaseList<BackupSummary, BackupListReq
   /** Backs up a database now. In the result, `backup` identifies the backup, and `isNew` is false if the previous backup already had the same data. */
   create(name: string, options?: BackupOptions): Promise<JobStatus>
   /**
-   * Restores a database from a backup and the writes archived after it. The result has the restored state (`reached`), the `backup` used, and
-   * the number of `tables` and `rows`.
+   * Restores a database from a backup, and replays the archived writes that followed the backup.
+   * The result reports the restored state (`reached`), the chosen `backup`, and the numbers of `tables` and `rows`.
    * @throws DbClusterError `BACKUP_NOT_FOUND`, `BACKUP_DAMAGED`, `HISTORY_GAP`; `CONFLICT` if the target database has tables and `replace` is not set
    */
   restore(name: string, options?: RestoreOptions): Promise<JobStatus>

@@ -62,7 +62,7 @@ export interface Situation {
 
 /** How a file becomes a database. */
 export interface InstallPlan {
-  /** Which existing database the install may overwrite. `'empty'`: only one without tables. A number: any whose generation is at most that. */
+  /** What the install may overwrite. `'empty'` allows only a database without tables. A number allows a database with `generation <= replaces`. */
   readonly replaces: 'empty' | number
   /** Whether the new database enforces foreign keys. If undefined, the node's configuration decides. */
   readonly foreignKeys: boolean | undefined
@@ -76,8 +76,9 @@ type Rule = (situation: Situation) => boolean
 const isCopy = ({ kind }: InstallRequest): boolean => kind === 'branch' || kind === 'create'
 const isItself: Rule = ({ request }) => request.source === request.target
 /**
- * Whether the request is a restore that also restores the backup's settings. A new target always gets them.
- * An existing target does not if it has ever had settings of its own, or if `replace` overwrites it with another database's backup.
+ * Whether the request restores a backup's settings along with its data. A restore skips the settings in two cases:
+ * - The target exists, and has had settings of its own at some time.
+ * - The target exists, and `replace` overwrites it with another database's backup.
  */
 const ifRestored: Rule = (situation) => {
   const { request, target } = situation
@@ -137,7 +138,7 @@ const planCreation = (situation: Situation): InstallPlan['replaces'] => {
     throw notFound(request.target, 'a promotion replaces a database; a branch makes a new one')
   checkMayCreate({ principal: caller }, request.target)
   checkQuota(caller.app, quota)
-  // The target does not exist yet, but a query may create it during the job. 'empty' permits overwriting it if it has no tables; 0 never does.
+  // A query may create the missing target during the job. 'empty' lets the job overwrite such a target if it has no tables. 0 forbids overwriting.
   return mayFill(situation) ? 'empty' : 0
 }
 
@@ -146,9 +147,9 @@ const planReplacement = ({ request, caller, seenGeneration }: Situation, target:
   authorize(caller, OPERATIONS.delete.scope, request.target)
   checkUnprotected(target)
   checkWritable(target)
-  // A new generation means that someone created or replaced the target during the job, which is a conflict.
-  // The exception is a missing target that a query has created, so that apps can keep querying during a restore.
+  // Apps may keep querying during a restore. If the target was missing, such a query creates it, and the job may still replace it.
   const isCreatedByRequest = seenGeneration === 0 && seed === undefined
+  // Any other change of generation is a conflict: someone has created or replaced the target during the job.
   if (generation !== seenGeneration && !isCreatedByRequest) throw changedMeanwhile(request)
   return generation
 }
@@ -182,8 +183,8 @@ const firstSettings = (situation: Situation): SettingValues => {
   if (request.kind === 'branch' && request.source !== undefined) settings[BRANCH_OF] = request.source
   if (ifRestored(situation) && !isItself(situation) && request.source !== undefined)
     settings[RESTORED_FROM] = request.source
-  // The install creates a new Raft cluster, and an expiry time does not carry over to it as other settings do. So copy the expiry explicitly.
-  // The exception is `replace` on an existing target, which inherits no expiry.
+  // Copy the expiry time explicitly. Unlike other settings, it does not carry over to the new Raft cluster.
+  // If the request overwrites an existing database with `replace`, drop the old expiry instead.
   const inherited = request.replace && target !== undefined ? undefined : (kept.expires_at ?? expires_at)
   const expiry = request.expiresAtMs ?? (Number(inherited) > nowMs ? inherited : undefined)
   return expiry === undefined ? settings : { ...settings, expires_at: expiry }

@@ -37,8 +37,8 @@ const hasWord = (word: string): string => `lower(sql) GLOB '*[^a-z0-9_]${word}[^
 const HAS_FAIL = "lower(sql) GLOB '*[^a-z0-9_'']fail[^a-z0-9_]*'"
 
 /**
- * A query that returns a row if the schema lets a write change data although the write fails or reports 0 changed rows.
- * That can happen with `ON CONFLICT FAIL`, `RAISE(FAIL)`, or a trigger that runs before or instead of the write.
+ * A query that returns a row if the schema allows side effects. With those, even a write that fails or reports 0 rows may change data.
+ * The causes are `ON CONFLICT FAIL`, `RAISE(FAIL)`, and triggers that run before or instead of the write.
  */
 export const SIDE_EFFECTS = `SELECT 1 FROM sqlite_schema WHERE ${HAS_FAIL} OR type = 'trigger' AND (${hasWord('instead')} OR ${hasWord('ignore')} OR ${hasWord('before')} OR NOT ${hasWord('after')}) LIMIT 1`
 

@@ -8,7 +8,7 @@ import { CHANGED_MARKER, DIFFERS_MARKER } from './data-version.js'
 import { type NotedWrite, SHOWN_SQL_MAX_CHARS } from './note.js'
 import { isFull } from './size-limit.js'
 
-/** The history's error code for a write that failed because the node's rewrite guessed wrong, for example how many random values it needs. */
+/** The error code in the history for a wrong guess of the SQL rewriter. For example, the write needed more random values than it was given. */
 export const WRONG_GUESS = 'WRONG_GUESS'
 
 /** The position of a caller's statement in a request to rqlited. */
@@ -88,7 +88,7 @@ export const entryOutcome = (
   return isRolledBack ? { results, isRolledBack } : { results }
 }
 
-/** Returns the outcome of a request that threw. A deferred foreign key error means a rollback. Any other error gives undefined (unknown). */
+/** Returns the outcome of a request that threw, or undefined if it is unknown. Only a deferred foreign key error proves a rollback. */
 export const failedOutcome = (error: unknown): EntryOutcome | undefined =>
   isDbClusterError(error) && error.code === 'SQLITE_CONSTRAINT_FOREIGNKEY'
     ? { results: [], isRolledBack: true }

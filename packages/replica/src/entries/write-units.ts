@@ -17,7 +17,7 @@ import type { SentWrites } from './sent-writes.js'
 import { checkSize } from './size-limit.js'
 import { WriteFailures } from './write-failures.js'
 
-/** A prefix that turns a query into a write. `oneText` puts it before its `check` query, because rqlite skips a read that begins a longer text. */
+/** A prefix that turns a query into a write. In a string of several statements, rqlite would skip the first one if it were a read. */
 const CHECK = 'REPLACE INTO temp._dbcluster_insert'
 const COUNTS: RqliteStatement = { sql: 'SELECT changes(), last_insert_rowid()' }
 
@@ -73,9 +73,9 @@ export interface WriteUnits {
 
 /** The options of {@link writeUnits}. */
 interface Layout {
-  /** A query that fails if the data has changed since the transaction read it. `checkVersion` builds this query, and it is sent first. */
+  /** A query from `checkVersion`, sent before all other statements. It fails if the data has changed since the transaction's reads. */
   readonly versionCheck?: RqliteStatement | undefined
-  /** Whether to add the proof, a checksum by which replicas detect a missed write. All nodes must support this feature. @default false */
+  /** Whether to add the proof, a checksum by which replicas detect a missed write. Set this only if all nodes support proofs. @default false */
   readonly proves?: boolean
 }
 
@@ -109,7 +109,7 @@ export const writeUnits = (
   const statements: RqliteStatement[] = versionCheck === undefined ? [] : [versionCheck]
   // Create the temporary table that the helper statements use. This also prevents rqlite from treating the whole request as a read.
   if (needsTable) statements.push(TEMPORARY)
-  // The last rowid is stored with the idempotency key, so it must be equal on all replicas. Reset it to 0, as it is on a just-restarted replica.
+  // Reset the last rowid to 0, its value after a restart. All replicas then store the same rowid with the idempotency key.
   if (note !== undefined) statements.push(...CLEAR_NOTES, FORGET_ID)
   if (failures !== undefined) statements.push(failures.start)
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
@@ -141,7 +141,7 @@ export const writeUnits = (
     const at = push(
       noted === undefined || isQuery ? text : { ...text, sql: noted.marked(index, text.sql, returnsRows) },
     )
-    // The SQL from `oneText` has its own transaction, which a failure leaves open. ROLLBACK closes it, and changes nothing after a success.
+    // The SQL from `oneText` begins its own transaction, and leaves it open on failure. Send ROLLBACK either way: it cannot undo a COMMIT.
     for (const sql of isOneText && after.length > 0 ? ['ROLLBACK'] : after) push(as({ sql }))
     const countsAt =
       asQuery && plan.kind === 'write' && one.counts === undefined

@@ -19,7 +19,7 @@ export interface ReadLease {
   readonly term: number
   /** The lease is valid for requests that arrive before this time, measured with `monotonicMs()`. */
   readonly untilMs: number
-  /** The ids of the heartbeat sessions that back this lease. Heartbeats in all of them extend the lease beyond `untilMs`, unless it is revoked. */
+  /** The ids of the heartbeat sessions that back this lease. While all of them stay alive, the lease lasts beyond `untilMs` unless revoked. */
   readonly epochs?: readonly string[]
 }
 

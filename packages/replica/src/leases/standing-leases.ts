@@ -21,7 +21,7 @@ export interface StandingLeasesComponents {
   reaches(peerId: string): boolean
   /** Sends a packet to another node. The packet may be lost, delayed or duplicated. */
   send(peerId: string, packet: LeasePacket): void
-  /** Revokes the serving processes' leases. Resolves once no read uses them, and never rejects. Returns undefined if there is nothing to wait for. */
+  /** Revokes the serving processes' leases. The promise resolves when their reads have ended, and never rejects. Undefined if no wait is needed. */
   endReads(name: string): Promise<unknown> | undefined
   /** Returns the data version that a follower's file must have before the follower can use a lease. Undefined if no lease may be granted now. */
   versionToGrant(name: string): number | undefined
@@ -58,7 +58,7 @@ export class StandingLeases {
     return this.#core.holder.basis(name)
   }
 
-  /** Returns when each voter's lease promises expire. The key is the id (`epoch`) of this node's heartbeat session with that voter. */
+  /** Returns the expiry time of each voter's promises to this node. The keys are the ids (`epoch`) of the heartbeat sessions, one per voter. */
   supports(): Readonly<Record<string, number>> {
     this.#use()
     return this.#core.holder.supports()

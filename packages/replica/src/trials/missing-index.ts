@@ -43,7 +43,7 @@ interface Compared {
 type StoredColumn = readonly [name: string | null, type: string | null]
 
 /**
- * Looks for a missing index that explains a statement's timeout. The sign is a table scanned repeatedly, even by a trigger or a foreign key check.
+ * Looks for a missing index after a timeout. Searches the statement for repeated table scans, including those of triggers and foreign key checks.
  * @param steps the statements of the request, up to and including the statement that timed out
  */
 export const missingIndex = async (

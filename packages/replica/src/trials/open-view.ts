@@ -29,7 +29,7 @@ export const openView = async (
   })
 }
 
-/** Runs internal statements on a temporary private view. @returns an empty list if the view fails. @throws the errors of {@link openView} */
+/** Runs internal statements on a temporary private view. Returns `[]` if no view can run them. @throws the errors of {@link openView} */
 export const inspect = async (
   execution: Execution,
   steps: readonly ViewStep[],

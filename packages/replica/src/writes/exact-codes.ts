@@ -21,7 +21,7 @@ import { firstFailure, type StatementOutcome } from '../results.js'
  * A primary key and a unique index give the same message, and a trigger's RAISE can give any message.
  */
 
-/** Lists all unique keys, in the order that SQLite checks them, and all triggers with RAISE. A key on `t(a, b)` is listed as `t.a, t.b`. */
+/** Lists all triggers with RAISE, and all unique keys. The keys come in SQLite's order of checking. A key on `t(a, b)` appears as `t.a, t.b`. */
 const KEYS_AND_TRIGGERS = {
   sql: `WITH t AS MATERIALIZED (SELECT name FROM sqlite_schema WHERE type = 'table' AND rootpage > 0)
     SELECT 'pk', t.name || '.' || c.name, -1 FROM t, pragma_table_info(t.name) AS c
@@ -38,7 +38,7 @@ const UNIQUE = 'UNIQUE constraint failed: '
 /** The constraints of a schema, indexed by their error messages. */
 interface Constraints {
   readonly byMessage: ReadonlyMap<string, ErrorCode>
-  /** The fixed text of each computed RAISE message: `'bad id ' || NEW.id` gives `['bad id ']`. A matching error contains every part of one list. */
+  /** The string literals of each computed RAISE message, used to recognize its errors. For example, `'bad id ' || NEW.id` gives `['bad id ']`. */
   readonly raisedParts: readonly (readonly string[])[]
 }
 
@@ -52,8 +52,8 @@ type SchemaTexts = RowsResult['rows']
 const changesRows = ({ kind, verb }: StatementPlan): boolean => kind === 'write' || verb === 'DROP TABLE'
 
 /**
- * Reads the schema before a batch in which an ALTER or DROP follows a write. Returns undefined for other batches.
- * If that write fails, its exact error code depends on a constraint that the ALTER or DROP may have removed by the end of the batch.
+ * Reads the schema before a batch runs, if the batch has a write followed by ALTER or DROP. Returns undefined for other batches.
+ * A failed write's exact error code is looked up after the batch. By then, the ALTER or DROP may have removed the violated constraint.
  */
 export const schemaToKeep = async (
   execution: Execution,

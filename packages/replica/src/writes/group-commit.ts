@@ -38,7 +38,7 @@ interface Queued {
 }
 
 /**
- * Collects the writes to one database while a commit is in progress, and then commits them together as one Raft log entry, which saves disk I/O.
+ * Saves disk I/O by committing several writes to a database as one Raft log entry. Writes that arrive during a commit form the next group.
  * Each statement still gets its own result or error.
  */
 export class GroupCommit {
@@ -61,7 +61,7 @@ export class GroupCommit {
 
   /**
    * Queues one write, and waits until its group is committed. Use this only for writes with a small result.
-   * @param caller the name under which the database's history records this write
+   * @param caller who sent the write, for the database's history
    * @returns the write's result or error. The error is `OUTCOME_UNKNOWN` if the deadline expires after the write was sent
    * @throws DbClusterError `OVERLOADED`, `TIMEOUT`, `CANCELLED`
    */

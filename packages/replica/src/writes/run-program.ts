@@ -69,7 +69,7 @@ export const runProgram = async (execution: Execution, program: Program): Promis
   }
 }
 
-/** Chooses the mode of the schema lock. The lock stops ALTER and DROP from changing a write's result columns after the node has looked them up. */
+/** Chooses the mode of the schema lock. A write's result columns are looked up in advance, and the lock keeps ALTER and DROP from changing them. */
 const schemaLockOf = ({ statements }: Program): LockMode | undefined => {
   if (statements.some(({ plan }) => plan.kind === 'ddl' && /^(?:ALTER|DROP (?:TABLE|VIEW))/.test(plan.verb)))
     return 'exclusive'

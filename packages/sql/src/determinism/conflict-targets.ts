@@ -22,7 +22,7 @@ interface Target {
   readonly key: Node
 }
 
-/** Updates each ON CONFLICT target whose index dbcluster has rewritten. SQLite finds the index only if both have the same expressions. */
+/** Rewrites ON CONFLICT targets to match the indexes that dbcluster has rewritten. SQLite requires the same expressions in target and index. */
 export const withStoredTargets = (sql: string, plan: StatementPlan, schema: KnownSchema): string => {
   if (plan.insertsEachRow || !/conflict/i.test(sql)) return sql
   const indexes = uniqueIndexes(schema, asciiLower(plan.target ?? ''), true)

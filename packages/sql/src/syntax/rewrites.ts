@@ -95,7 +95,8 @@ export class Rewrites {
       const replaced = this.#source.sql.slice(copied, replacedEnd)
       if (piece !== '' || replaced !== '') text += storedPiece(piece, replaced)
     }
-    // Operands that keep their original order stay in the SQL, and need not be saved. Moved or repeated ones count as part of the replacement.
+    // Operands are the parts of the original SQL that the rewrite reuses, such as `x` when `f(x)` becomes `g(x)`.
+    // An operand in its original order needs no saving in a comment. A moved or repeated operand is treated as generated SQL.
     for (const operand of operands) {
       const at = this.#startOf(operand.from) < copied ? -1 : template.indexOf(operand, written)
       if (at < 0) continue

@@ -31,7 +31,7 @@ interface ShellOptions extends JsonOptions {
 /** The maximum length of `--idempotency-key`. The shell appends a sequence number, and the whole key must fit in 256 characters. */
 const KEY_MAX_CHARS = 200
 
-/** The exit code when all statements succeeded, but some output is missing: a retried write that was already applied cannot return its rows. */
+/** The exit code for success with missing output. If a write's response is lost, the retry confirms the write but cannot return its rows. */
 const LOST_ROWS_EXIT_CODE = 2
 
 /** `dbcluster db shell`: runs SQL from a prompt, from the arguments, or from a pipe. */

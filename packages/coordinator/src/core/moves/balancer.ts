@@ -31,8 +31,8 @@ export class Balancer extends Part {
   #epoch: number | undefined
   #move: BalancingMove | undefined
   /**
-   * Caches that the last search found no move that spreads a database over more zones or hosts.
-   * The cache is valid until `untilMs`, and only for the target nodes in `key`. `isEven` means that the search found no move to balance load either.
+   * A cached search result: no move would spread a database over more zones or hosts. If `isEven` is true, no move would balance the load either.
+   * The result expires at `untilMs`, or when the possible target nodes (`key`) change.
    */
   #known: { readonly key: string; readonly untilMs: number; readonly isEven: boolean } | undefined
   readonly #failed = new Set<string>()
@@ -58,7 +58,7 @@ export class Balancer extends Part {
     context.isDue(this.#checkAtMs)
     this.#calmChecks = this.#isCalm() ? this.#calmChecks + 1 : 0
     this.#epoch = context.roster?.epoch
-    // While the network is unstable, a repair may put two replicas in the same zone or host. So forget the cached result "nothing to move".
+    // Forget the cached "nothing to move" while the network is unstable. A repair may put two replicas in one zone or host, which calls for a move.
     if (this.#calmChecks === 0) this.#known = undefined
     if (this.#calmChecks < CALM_INTERVALS) this.#state = undefined
     else if (this.#state === undefined) this.#state = this.#search() && 'waiting'
@@ -114,7 +114,7 @@ export class Balancer extends Part {
     const pauses = { firstMs: CALM_INTERVALS * config.balanceIntervalMs, maxMs: PAUSE_MAX_MS }
     this.#checkAtMs = nowMs + (hasFailed ? backoffMs(this.#failures, pauses) : config.balanceIntervalMs)
     this.#failures = hasFailed ? this.#failures + 1 : 0
-    // After a failed move, this node pauses. It must not announce `waiting` meanwhile, or emptier nodes would hold back their moves for it.
+    // Do not announce `waiting` during the pause after a failed move. The fullest waiting node moves first, so this node would block emptier ones.
     this.#state = hasFailed ? undefined : 'waiting'
     this.#move = undefined
     if (this.#failed.size >= FAILED_MAX) this.#failed.clear()

@@ -26,8 +26,8 @@ interface Target extends Candidate {
 }
 
 /**
- * Chooses the next replica to move away from this node, preferably so that its database spans more zones or hosts.
- * Any other move must even out the load without reducing that span. So replicas cannot move back and forth forever.
+ * Chooses the next replica to move away from this node. The first choice is a move that spreads a database over more zones or hosts.
+ * The second choice evens out the load and keeps the spread. Every move is an improvement, so replicas cannot move back and forth forever.
  * @param skipped the databases that must not be moved
  * @param isSpread true if no database can span more zones or hosts. The search then stops at the first move that evens out the load
  */
@@ -67,7 +67,7 @@ const targetsOf = (context: CoreContext): readonly Target[] => {
   })
 }
 
-/** Whether the choice of nodes can affect how many zones or hosts a database spans. For example, it cannot with one zone and one node per host. */
+/** Whether some placements could span more zones or hosts than others. False, for example, if all nodes share a zone and each has its own host. */
 const canSpreadDiffer = (context: CoreContext): boolean => {
   const sites = context.members.map(({ peerId }) => candidateOf(context, peerId))
   const hosts = new Set(sites.map(({ host }) => host)).size
@@ -99,9 +99,10 @@ const moveOf = (
   const present = crowding(own, staying)
   const better = targets.filter((target) => {
     if (staying.some(({ peerId }) => peerId === target.peerId)) return false
-    // `left` is set if this database once moved away from `target`. Move back only to span more zones or hosts. Never undo an operator's move.
+    // The earlier move of this database away from `target`, if there was one.
     const left = stateOf(target.peerId)?.move
     const gain = present - crowding(target, staying)
+    // Undo that move only to span more zones or hosts, and never if an operator ordered it.
     return gain > 0 ? left?.by !== 'operator' : gain === 0 && target.isEmptier && left === undefined
   })
   const [target] = chooseNodes(better, staying)

@@ -33,7 +33,7 @@ const ANSWER_MS = 15_000
 const UNAVAILABLE_MS = 10_000
 /** How long to wait for an active replica to reappear among Raft's voters. A voter whose address changes is absent for about one round trip. */
 const ABSENT_MS = 1_000
-/** How long to wait for a starting replica to reappear among Raft's voters. rqlited tries to join for this long (see `joinLimitMs`). */
+/** How long to wait for a starting replica to reappear among Raft's voters. Matches rqlited's time limit for joining (see `joinLimitMs`). */
 const STARTING_MS = 12_000
 /** How long the leader's node waits before it tries again to remove its own replica. The removal is refused while queries are running. */
 const HANDOVER_PAUSE_MS = 1_000
@@ -54,7 +54,7 @@ export const pollRaft = (pass: ReconcileContext): boolean => {
   const fallsAsleep = phase === 'stopping' || closing !== undefined
   if (process === 'down' || fallsAsleep || !pass.isDue(watch.pollAtMs)) return false
   // While a new replica joins, the leader's node also reads through Raft at each poll, to confirm that the list of voters is committed.
-  // Followers skip that read. It fails without a leader, and their polls must keep working in order to report that the leader is gone.
+  // Followers skip that read, because it fails without a leader. A follower's poll must still be able to report that the leader is gone.
   poll(pass, watch.repair?.phase === 'joining' && watch.leads === true)
   return true
 }
@@ -64,7 +64,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const { record, context, saved, nowMs } = pass
   const isBusy = pass.replica.watch.repair !== undefined
   const isComingUp = view === undefined && pass.replica.process === 'starting'
-  // With too many voters, the leader may remove itself. Poll more often then: if this node is elected next, it must publish the new placement.
+  // Poll more often while there are too many voters. The leader may remove itself, and the next leader's node must publish the new placement.
   const mayLeadSoon = record !== undefined && pass.placed.length > wantedReplicas(record)
   const pauseMs = Math.min(
     context.config.repairLookMs,
@@ -75,8 +75,8 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   pass.watch({ pollAtMs: isBusy ? nowMs + BUSY_POLL_MS : nextMs, leads: view?.isLeader === true })
   pass.watch({ isPolling: false, awaitsSlot: false, ...(view && { dataBytes: view.dataBytes }) })
   if (record === undefined || view === undefined) return
-  // rqlited has answered, so any pending rename of its directory (`takesName`) is done: the rename happens before rqlited starts.
-  // Clear the flag now rather than when the replica is ready, which may not happen until a majority of the replicas is up.
+  // `takesName` marks a pending rename of the replica's directory. The rename precedes rqlited's start, so a response proves that it is done.
+  // Clear the flag now. Waiting for the replica to be ready could take until a majority of the replicas is up.
   pass.become({ takesName: false })
   // Stop if an operator has recovered the database from another replica. This replica's list of voters is then obsolete.
   if ((saved.recovery ?? 0) < (record.placement?.recovery ?? 0)) return
@@ -176,8 +176,8 @@ const isFleetingAbsence = (pass: ReconcileContext, view: RaftSeen): boolean => {
 }
 
 /**
- * Whether this node may change the cluster's members. That is the job of the leader's node, as long as that node is alive.
- * If it has died while its rqlited keeps leading, the live voter's node with the lowest peer id steps in, and first removes that leader.
+ * Whether this node may change the cluster's members. Normally only the leader's node may. But a node can die while its rqlited keeps leading.
+ * Among the live nodes with a voter, the one with the lowest peer id then takes over. It first removes the orphaned leader.
  */
 const mayAct = ({ context }: ReconcileContext, view: RaftSeen, voters: readonly VoterStanding[]): boolean => {
   if (view.isLeader) return true

@@ -9,7 +9,7 @@ import { wake, wakeFor } from './waking.js'
  * A replica waits in the phase `up` instead if it is new, or if its database is already awake on other nodes.
  */
 
-/** Drops an outdated wake request (`wish`), or gives a waiting replica a place to run if the node has plenty. Returns whether it did either. */
+/** Drops an outdated wake request (`wish`). Otherwise gives a waiting replica a place, if plenty are free. Returns whether anything changed. */
 export const seekPlace = (pass: ReconcileContext): boolean => {
   const { wish } = pass.replica
   if (wish !== undefined && (wish.run <= pass.saved.run || pass.isDue(wish.untilMs))) {
@@ -30,12 +30,12 @@ export const occupy = (pass: ReconcileContext): void => {
   else if (pass.record !== undefined && failures === 0) pass.report({ status: 'starting' })
 }
 
-/** Tells the other nodes when this replica of a new database starts or stops waiting for a place to run. Waiting extends the creation's timeout. */
+/** During a creation, tells the other nodes whether this replica is waiting for a place to run. The creation gets more time while it waits. */
 export const reportWait = (pass: ReconcileContext): boolean => {
   const { replica, known, context } = pass
   if (known?.established !== false || replica.phase !== 'up') return false
   const own = pass.stateOf(context.self.peerId)
-  // A replica that got its place at once reports only if it bootstraps the cluster (the others start after it), or if another one is waiting.
+  // A replica that never had to wait reports in only two cases: the others need it to bootstrap the cluster, or another replica is waiting.
   const isAwaited =
     bootstrapperOf(pass) === context.self.peerId || peersOf(pass).some(({ peerId }) => pass.stateOf(peerId)?.waits)
   const isNews = own === undefined ? !replica.hasPlace || isAwaited : replica.hasPlace && own.waits === true
@@ -55,7 +55,7 @@ export const awaitsBootstrap = (pass: ReconcileContext): boolean => {
 const bootstrapperOf = ({ known }: ReconcileContext): string | undefined =>
   known?.established === false ? known.decree.replicas[0]?.peerId : undefined
 
-/** Wakes a replica that must never sleep (`hibernation_timeout` 0), or whose directory awaits a rename (`takesName`), which needs a start. */
+/** Wakes a replica if its `hibernation_timeout` is 0, or if its directory must be renamed (`takesName`). Renaming happens only during a start. */
 export const keepAwake = (pass: ReconcileContext): boolean => {
   const { phase, wish, takesName } = pass.replica
   if (phase !== 'asleep' || wish !== undefined || !pass.hosting.sync.synced) return false

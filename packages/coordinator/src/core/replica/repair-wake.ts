@@ -10,9 +10,9 @@ import type { Replica } from './replica.js'
 
 /** The longest time that a database stays awake to wait for its repair to begin. */
 export const KEPT_AWAKE_MS = 20_000
-/** How long a database may wait for a new replica before it can be evicted. Each node multiplies this by its own factor between 1 and 2. */
+/** How long a database is safe from eviction while it waits for a new replica. Each node multiplies this time by its own factor from 1 to 2. */
 const KEEPS_PLACE_MS = 3_000
-/** If a database is found to need a repair within this time after waking, the node assumes that the database was woken for that repair. */
+/** A time window that begins when a database wakes. A need for repair that shows up in this window counts as the reason for the wake. */
 const NEWS_MS = 1_000
 /** How many times to try putting a repaired database to sleep. Each try first waits `SLEEP_AGAIN_MS`, so that followers can commit the last entry. */
 const SLEEP_TRIES = 10
@@ -26,17 +26,17 @@ export const staysAwakeFor = (view: NetworkView, { saved, watch }: Replica): str
   return watch.repair !== undefined || isWaiting ? 'it is being repaired' : undefined
 }
 
-/** Returns the reason why a database under repair cannot be evicted (put to sleep so that another can wake), or undefined if it can be. */
+/** Returns why a repair forbids evicting this database; undefined if eviction is allowed. Eviction puts a database to sleep to free its place. */
 export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   const { repair, woken } = pass.replica.watch
   const reason = staysAwakeFor(pass.hosting, pass.replica)
   if (reason === undefined || repair?.phase === 'shortening' || repair?.phase === 'joining') return reason
-  // Protect a waiting repair only for a limited time. Otherwise two repairs on full nodes could each wait forever for the other's database to sleep.
+  // Allow eviction after a while. Otherwise two repairs could deadlock: each database would hold the place that the other one needs.
   const sinceMs = repair?.startedMs ?? woken?.atMs ?? 0
   return pass.isDue(sinceMs + KEEPS_PLACE_MS * (1 + pass.context.stagger)) ? undefined : reason
 }
 
-/** Schedules an immediate poll of Raft's status, unless one is running. The running poll suffices: its result is checked against fresh metadata. */
+/** Schedules an immediate poll of Raft's status. A poll in progress needs no repeat, because it sees the latest metadata when it ends. */
 export const pollSoon = (pass: ReconcileContext): void => {
   const { process, watch } = pass.replica
   if (process === 'ready' && watch.isPolling !== true) pass.watch({ pollAtMs: 0 })
@@ -78,7 +78,7 @@ export const idleAfterRepair = (pass: ReconcileContext): number | undefined => {
   const isDue = pass.isDue(atMs)
   pass.watch({ woken: { ...woken, sleep: isDue ? { triesLeft: triesLeft - 1 } : { triesLeft, atMs } } })
   if (!isDue) return undefined
-  // Let the database sleep only if it looks unused since it woke. Ideally, its idle time would then equal rqlited's uptime.
-  // But the idle timer starts a little later than rqlited, so require only half of the uptime.
+  // The database may sleep only if nobody has used it since it woke. Its idle time is then close to rqlited's uptime.
+  // Require only half of the uptime, because the idle timer starts a little later than rqlited.
   return (nowMs - replica.processSinceMs) / 2
 }

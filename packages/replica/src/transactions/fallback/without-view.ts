@@ -20,7 +20,7 @@ interface Next extends Fence {
 }
 
 /**
- * Runs new statements of an open transaction when its private view cannot run them. If the transaction only reads, they run on the replica's file.
+ * Runs the next statements of an open transaction without a private view. A transaction without writes simply reads the replica's file.
  * Otherwise rqlited repeats the transaction's earlier writes, runs the new statements, and rolls everything back. This costs one Raft log entry.
  * @returns the outcomes of the new statements, and whether a failure among them ends the transaction
  * @throws DbClusterError `SQLITE_BUSY_SNAPSHOT`, or the error of a failed request to the replica

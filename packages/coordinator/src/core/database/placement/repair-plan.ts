@@ -6,7 +6,7 @@ import { type Candidate, worstPlacedFirst } from './spread.js'
  * - `sound`: the voter's node is healthy.
  * - `away`: the node does not answer, but does not count as dead yet.
  * - `leaving`: the node is healthy, but it is being drained or the replica is being moved.
- * - `dead`: the voter will never answer again. Its node is dead, was removed from the network, or has lost its metadata or the replica's files.
+ * - `dead`: the voter must be replaced. Its node is dead, was removed from the network, or has lost its metadata or the replica's files.
  */
 export type VoterCondition = 'sound' | 'away' | 'leaving' | 'dead'
 
@@ -47,7 +47,8 @@ export type RepairMove =
 
 /**
  * Decides the next step of a repair. A live voter is removed only after its replacement has joined and caught up.
- * A dead voter is removed after its replacement has started, but before it joins: going from 3 to 4 voters would raise the quorum from 2 to 3.
+ * For a dead voter, the order is: start the replacement, remove the voter, let the replacement join.
+ * Joining first would turn 3 voters into 4, and raise the quorum from 2 to 3.
  */
 export const planRepair = (facts: RepairFacts): RepairMove => {
   const { voters, wanted, newcomerReady } = facts
@@ -63,7 +64,7 @@ export const planRepair = (facts: RepairFacts): RepairMove => {
 }
 
 /**
- * Whether `voter` leads a two-voter cluster. It must then stay until a third replica has joined, even if only its rqlited is still alive.
+ * Whether `voter` leads a two-voter cluster. Such a leader must stay until a third replica has joined, even if its node process has died.
  * A leader that removes itself might stop before the follower has received that log entry.
  * Neither could then win an election: the old leader would no longer be a member, and the follower's log would be behind.
  */
@@ -72,8 +73,8 @@ const isLeaderOfTwo = ({ voters, leaderRaftId }: RepairFacts, voter: VoterStandi
 
 /**
  * Returns the step that removes a dead voter, or `wait` if at least half of the other voters are still starting.
- * The leader may not reach those yet, because their addresses may have changed. Until it does, the quorum may need the "dead" voter,
- * whose rqlited can outlive the node process and keep voting.
+ * A starting voter may have a new address, and so be unreachable for the leader at first.
+ * Meanwhile, the quorum may depend on the "dead" voter: an rqlited can outlive its node process and keep voting.
  */
 const removalOf = (dead: VoterStanding, voters: readonly VoterStanding[]): RepairMove => {
   const stay = voters.filter((voter) => voter !== dead)
@@ -102,7 +103,7 @@ const surplusMove = ({ voters, ownRaftId }: RepairFacts, dead: readonly VoterSta
   return { kind: 'remove', raftId: goes.raftId, why: goes.condition === 'leaving' ? 'leaving' : 'surplus' }
 }
 
-/** The order of removal: leaving voters, then unreachable ones, then healthy ones. The leader's own replica comes last in its group. */
+/** The order of removal: leaving voters, then unreachable ones, then healthy ones. Among voters in the same condition, the leader goes last. */
 const rank = ({ raftId, condition }: VoterStanding, ownRaftId: string): number => {
   if (condition === 'leaving') return raftId === ownRaftId ? 1 : 0
   if (condition === 'away') return 2
