@@ -163,7 +163,7 @@ export interface Options {
     readonly database?: string | undefined
     /** Limits the key to databases with these names, including databases that are created later. Use either this field or `database`. At most 1000. */
     readonly databases?: ReadonlyArray<string> | undefined
-    /** Whether the key may create databases. @default true for the scopes `write` and `admin`, except with `database` */
+    /** Whether the key may create databases. @default true for the scopes `write` and `admin`, unless `database` is set */
     readonly mayCreate?: boolean | undefined
     /** @default never */
     readonly expiresAt?: Date | string | undefined
@@ -242,7 +242,7 @@ export interface Options {
   readonly previewRestore: {
     /** What the database held at this time. @default a branch: the present. A restore: the last backup, if the database is awake */
     readonly at?: Date | string | undefined
-    /** The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. @default this network; any other network if this one has only empty backups of the database, or none */
+    /** The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. @default this network if it has a non-empty backup of the database; otherwise any other network */
     readonly network?: string | undefined
   }
   readonly restore: {
@@ -254,7 +254,7 @@ export interface Options {
     readonly as?: string | undefined
     /** Whether the restore may replace a database that has tables. @default false */
     readonly replace?: boolean | undefined
-    /** The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. @default this network; any other network if this one has only empty backups of the database, or none */
+    /** The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. @default this network if it has a non-empty backup of the database; otherwise any other network */
     readonly network?: string | undefined
   }
   readonly history: {
