@@ -20,7 +20,7 @@ export const checkUnreserved = async (
   if (!reserved.has(name)) return
   const record = coordinator.database(name)
   if (record !== undefined && (await hasTables(node, context, { database, record }))) {
-    // The restore would not overwrite a database that has tables, so there is nothing to wait for.
+    // Release the name. The database already has tables, so the pending restore would not overwrite it.
     await reserved.change({ release: [name] })
     return
   }

@@ -10,7 +10,7 @@ export const SHOWN_SQL_MAX_CHARS = 4_000
 /** How many characters of original SQL one {@link Note} may store. If a statement does not fit, the history shows its rewritten SQL. */
 const TEXTS_MAX_CHARS = 64 * 1024
 
-/** Matches the PRAGMAs to which a note may be appended. Only the node sends them, so a note never alters a client's SQL or the stored schema. */
+/** Matches the PRAGMAs that may carry a note as an SQL comment. Only the node sends these PRAGMAs, so a note never alters a client's SQL or the stored schema. */
 const CARRIER = 'PRAGMA (?:application_id=\\d+|foreign_keys=(?:ON|OFF))'
 const WITHOUT_NOTE = new RegExp(`^${CARRIER}$`)
 const WITH_NOTE = new RegExp(`^${CARRIER} /\\*dbcluster1 ([\\w-]+)\\*/$`)
@@ -19,7 +19,7 @@ const WITH_NOTE = new RegExp(`^${CARRIER} /\\*dbcluster1 ([\\w-]+)\\*/$`)
 export interface NotedWrite {
   /** A request to rqlited is a list of SQL texts. This is the index of the text that contains the write. Several writes can share a text. */
   readonly at: number
-  /** The number of characters before the write in its SQL text. */
+  /** The offset at which the write starts in the SQL text that `at` selects. */
   readonly before: number
   /** The number of characters after the write in its SQL text. */
   readonly after: number

@@ -18,7 +18,7 @@ export const commitFailure = (execution: Execution, error: DbClusterError): DbCl
 
 /** Builds a retryable error for a write whose results on the private view and in rqlited differ. Different SQLite versions can cause that. */
 export const differs = ({ database }: Execution, cause: DbClusterError): DbClusterError => {
-  // A retry on a view would fail the same way. So for a while, new transactions get the results of their writes from rqlited.
+  // A private view would disagree with rqlited again. So for a while, new transactions run their writes in rqlited instead.
   database.distrustsViewsUntilMs = monotonicMs() + DISTRUST_MS
   const why = cause.message.includes(DIFFERS_MARKER) ? 'it changes another number of rows' : cause.message
   return new DbClusterError('SQLITE_BUSY_SNAPSHOT', `a statement does not do the same as before: ${why}`, {

@@ -4,7 +4,7 @@ import type { Execution } from '../execution.js'
 import { innerLoops, type Loop, loopsOf, type Routine, routinesOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
-/** The maximum number of loops to examine per statement or trigger, and the maximum number of indexes to suggest. */
+/** The maximum number of loops to examine in the bytecode of a statement or trigger, and the maximum number of indexes to suggest. */
 const LOOPS_MAX = 100
 const INDEXES_MAX = 5
 

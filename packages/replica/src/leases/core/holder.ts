@@ -17,7 +17,7 @@ const NEVER = Number.NEGATIVE_INFINITY
 export interface Held extends Terms {
   /** The id of the lease. As long as the id stays the same, no node other than `writer` has acknowledged a write. */
   readonly id: string
-  /** The data version of the writer's replica. It is set only in a follower's lease. */
+  /** Set only in a follower's lease: the writer's data version, which the follower's file must match. */
   readonly version: number | undefined
 }
 
