@@ -2,13 +2,14 @@ import { dirname } from 'node:path'
 import type { Client } from '@dbcluster/client'
 import { checkDatabaseName, DbClusterError, isDbClusterError, isPattern, type ListFilters } from '@dbcluster/protocol'
 import { chooseDataDir } from '../connection/choose-data-dir.js'
-import { type DatabaseConnectionInit, withDatabase } from '../connection/database-connection.js'
+import { withDatabase } from '../connection/database-connection.js'
+import type { ConnectionInit } from '../connection/key-connection.js'
 import { findDatabaseName } from '../connection/database-name.js'
 import { readPlan } from '../dev/plan.js'
 import { noteCopies } from './left-out-copies.js'
 import { hasFilters, type SelectorOptions, selectorOf } from './selector.js'
 
-type Init = DatabaseConnectionInit & SelectorOptions
+type Init = ConnectionInit & SelectorOptions
 
 /**
  * Connects, and runs `task` on the databases that the user selected by name or by filters. The databases must belong to one application.
@@ -49,7 +50,7 @@ export const withTargets = async <T>(
 /** Finds the app in the prefix of a name or pattern: `myapp_tenant-*` gives `myapp`. A cluster from `npm start` has one app, and needs no prefix. */
 const findApp = async (
   { names, filters }: { readonly names: readonly string[]; readonly filters: ListFilters },
-  init: DatabaseConnectionInit,
+  init: ConnectionInit,
 ) => {
   const dataDir = await chooseDataDir(init, init.dataDir)
   const found = await Promise.all(names.map((name) => findDatabaseName(dataDir, name)))
