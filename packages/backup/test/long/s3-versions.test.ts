@@ -37,6 +37,8 @@ const openBucket = async ({ hasLock = false } = {}) => {
 
 const withHistory = async (store: S3Store) => {
   const net = new HistoryNetwork(store)
+  // MinIO dates the versions by the real clock.
+  net.nowMs = Date.now()
   folders.push(net.folder)
   for (let round = 0; round < 3; round += 1) {
     net.write()
