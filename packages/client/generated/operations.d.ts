@@ -963,7 +963,7 @@ export interface WhoamiResult {
   readonly databases: ReadonlyArray<string> | null
   readonly mayCreate: boolean
   /** @deprecated Use `mayCreate`. */ readonly may_create: boolean
-  /** Whether the caller is an operator, meaning someone who has the cluster key. */
+  /** Whether the caller is an operator. An operator has the cluster key. */
   readonly operator: boolean
 }
 

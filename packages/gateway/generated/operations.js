@@ -367,7 +367,7 @@ const WhoamiResult = {
   subject: { type: "string", description: "The caller's identity. For an API key, this is `key:` followed by the key's id. For a token, it is the token's subject." },
   databases: { type: ["array", "null"], items: { type: "string" }, description: "The databases that the credential may access. Null means all databases of the app." },
   may_create: { type: "boolean" },
-  operator: { type: "boolean", description: "Whether the caller is an operator, meaning someone who has the cluster key." },
+  operator: { type: "boolean", description: "Whether the caller is an operator. An operator has the cluster key." },
 }
 
 const TokenInfo = {

@@ -172,7 +172,7 @@ export class QueryGates {
     if (isWanted) gate.wantedSinceMs ??= performance.now()
   }
 
-  /** The time since this database was told to sleep to make room for another app's database. 0 if no such eviction is under way. */
+  /** The time since this database began to give its place to another app's database. 0 if no such eviction is in progress. */
   wantedMs(name: string): number {
     const sinceMs = this.#gates.get(name)?.wantedSinceMs
     return sinceMs === undefined ? 0 : performance.now() - sinceMs

@@ -139,6 +139,6 @@ export interface WhoamiResult {
   /** The databases that the credential may access. Null means all databases of the app. */
   readonly databases: readonly string[] | null
   readonly may_create: boolean
-  /** Whether the caller is an operator, meaning someone who has the cluster key. */
+  /** Whether the caller is an operator. An operator has the cluster key. */
   readonly operator: boolean
 }

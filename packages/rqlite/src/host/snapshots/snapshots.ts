@@ -38,7 +38,7 @@ export interface SnapshotsInit {
   /** Returns the last Raft log index that the history has archived. All later entries must stay in the log. @default no entries must stay */
   readonly heldAfter?: (name: string) => number | undefined
   /**
-   * Called when a replica can take no more snapshots. After an interrupted snapshot it needs a full snapshot, and the disk lacks the room.
+   * Called when a replica can take no more snapshots. An interrupted snapshot requires a full snapshot next, and the disk has no room for it.
    * The callback can restart the replica, which undoes the interrupted snapshot.
    */
   readonly onStuck?: (name: string) => void

@@ -32,7 +32,7 @@ export const needOf = (view: NetworkView, record: DatabaseRecord): RepairNeed | 
   const spare = up.length - Math.floor(voters.length / 2) - 1
   const isMove = moveTarget(voters, wanted) !== undefined
   const urgency = up.length < wanted ? spare * 16 + up.length : isMove ? URGENCY.move : URGENCY.drain
-  // Choose the node that reports the repair's progress. Prefer one that keeps its replica, so that it can report until the end.
+  // Choose the node that reports the repair's progress. Prefer a node that keeps its replica, so that it can report until the end.
   const [owner = up[0]] = nodesUp(voters.filter(({ condition }) => condition === 'sound'))
   const lacksNode = kind === 'seek' ? whyNoNewcomer(view.context, record, voters) : undefined
   const obstacle = spare < 0 ? 'a majority of the replicas is down' : lacksNode
