@@ -1018,6 +1018,9 @@ importers:
       '@libsql/client':
         specifier: 'catalog:'
         version: 0.18.0
+      '@photostructure/sqlite':
+        specifier: 'catalog:'
+        version: 2.6.0
       aws4fetch:
         specifier: 'catalog:'
         version: 1.0.20

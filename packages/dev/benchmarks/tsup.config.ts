@@ -2,11 +2,18 @@ import { cp } from 'node:fs/promises'
 import { defineConfig } from 'tsup'
 import { application, WITH_BINDINGS } from '../../../configs/tooling/tsup.mjs'
 
-/** `scale` writes to metadata stores, so it needs the binding of LevelDB. */
-const onSuccess = (): Promise<void> =>
-  cp('../../metadata/node_modules/classic-level/prebuilds', 'dist/prebuilds', { recursive: true })
+const PROGRAMS = {
+  main: 'src/main.ts',
+  load: 'src/throughput/load.ts',
+  'limit-node': 'src/mixed/limit/limit-node.ts',
+  profiler: 'src/mixed/profiler.ts',
+}
 
-/** The benchmarks, and the program that sends load: one file each with all that it needs, made from the sources of the workspace: nothing has to be built before it. */
-export default defineConfig(
-  application({ main: 'src/main.ts', load: 'src/throughput/load.ts' }, { ...WITH_BINDINGS, onSuccess }),
-)
+/** `scale` writes to metadata stores with LevelDB, and the limit of `mixed` reads with SQLite. */
+const onSuccess = async (): Promise<void> => {
+  await cp('../../metadata/node_modules/classic-level/prebuilds', 'dist/prebuilds', { recursive: true })
+  await cp('node_modules/@photostructure/sqlite/prebuilds', 'dist/sqlite/prebuilds', { recursive: true })
+}
+
+/** Each program is one file, made from the sources of the workspace: nothing has to be built before it. */
+export default defineConfig(application(PROGRAMS, { ...WITH_BINDINGS, onSuccess }))

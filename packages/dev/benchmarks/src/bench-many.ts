@@ -3,9 +3,9 @@ import { bareBinary } from '@dbcluster/testkit'
 import { acrossRow } from './many/across.js'
 import { asleepRow } from './many/asleep.js'
 import { failoverRow } from './many/failover.js'
-import { Fleet } from './many/fleet.js'
 import { joinsRow } from './many/joins.js'
 import { libsqlRow } from './many/libsql.js'
+import { ManyFleet } from './many/many-fleet.js'
 import { manyReport } from './many/many-report.js'
 import { measureRows, type Row } from './many/measure-rows.js'
 import { migrateRow } from './many/migrate.js'
@@ -41,7 +41,7 @@ const draw = async ({ plot: file, from }: ManyConfig, report: string): Promise<v
 
 const measure = async (config: ManyConfig): Promise<string> => {
   const { version } = await bareBinary()
-  await using fleet = new Fleet(config)
+  await using fleet = new ManyFleet(config)
   const measureParts = (rows: Partial<Record<ManyPart, Row>>) =>
     measureRows(
       config.parts.flatMap((part) => rows[part] ?? []),

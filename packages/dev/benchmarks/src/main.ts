@@ -12,6 +12,7 @@ import { benchLibsql } from './bench-libsql.js'
 import { benchLive } from './bench-live.js'
 import { benchMany } from './bench-many.js'
 import { benchMigrate } from './bench-migrate.js'
+import { benchMixed } from './bench-mixed.js'
 import { benchQuery } from './bench-query.js'
 import { benchScale } from './bench-scale.js'
 import { benchSize } from './bench-size.js'
@@ -26,6 +27,7 @@ import { benchWake } from './bench-wake.js'
 import { benchWakes } from './bench-wakes.js'
 import { describeMachine } from './machine.js'
 import { MANY_OPTIONS, MANY_USAGE } from './many/options.js'
+import { MIXED_OPTIONS, MIXED_USAGE } from './mixed/options.js'
 import { SCALE_OPTIONS, SCALE_PARTS } from './scale/options.js'
 import { SIZE_OPTIONS, SIZE_USAGE } from './size/options.js'
 import { OptionError, positiveInteger, THROUGHPUT_OPTIONS } from './throughput/options.js'
@@ -34,6 +36,7 @@ import { WORKLOADS } from './throughput/workloads.js'
 
 const BENCHMARKS = {
   create: { run: benchCreate, runs: 20, what: 'from asking for a new database to its first acknowledged write' },
+  mixed: { run: benchMixed, runs: 3, what: 'reads and writes over many databases beside the limit, with the targets' },
   throughput: { run: benchThroughput, runs: 3, what: 'requests a second and processor time, with the goals for them' },
   many: { run: benchMany, runs: 3, what: 'many databases beside one, and beside bare clusters, with the targets' },
   size: { run: benchSize, runs: 3, what: 'the same statements in databases of 1, 20 and 200 MB, with the targets' },
@@ -92,6 +95,8 @@ ${Object.entries(BENCHMARKS)
 
   --runs N      other than so many creations, requests, wake-ups, lost leaders or rounds (--rounds N is the same)
 
+${MIXED_USAGE}
+
 ${MANY_USAGE}
 
 ${SIZE_USAGE}
@@ -145,11 +150,11 @@ const main = async (): Promise<void> => {
     options: {
       runs: { type: 'string' },
       rounds: { type: 'string' },
-      databases: { type: 'string' },
       'max-awake': { type: 'string' },
       help: { type: 'boolean', short: 'h' },
       ...THROUGHPUT_OPTIONS,
       ...SCALE_OPTIONS,
+      ...MIXED_OPTIONS,
       ...MANY_OPTIONS,
       ...SIZE_OPTIONS,
       ...LARGE_OPTIONS,

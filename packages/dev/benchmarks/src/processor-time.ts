@@ -15,6 +15,18 @@ export const processorTimeMs = (pid: number): number => {
   }
 }
 
+/** @returns a function that gives the milliseconds that each group has used since this call. A process that has ended counts as 0. */
+export const watchProcessorTime = (
+  groups: Readonly<Record<string, readonly number[]>>,
+): (() => Record<string, number>) => {
+  const before = new Map(
+    Object.values(groups).flatMap((pids) => pids.map((pid) => [pid, processorTimeMs(pid)] as const)),
+  )
+  const usedMs = (pids: readonly number[]): number =>
+    pids.reduce((sum, pid) => sum + Math.max(0, processorTimeMs(pid) - (before.get(pid) ?? 0)), 0)
+  return () => Object.fromEntries(Object.entries(groups).map(([name, pids]) => [name, usedMs(pids)]))
+}
+
 /** A process and all that it started, and so on, which still run; only itself where there is no telling. */
 export const processTree = (pid: number): readonly number[] => {
   try {

@@ -11,7 +11,15 @@ const measurement = (
   target,
   workload: 'key',
   connections,
-  turns: rounds.map(([perSecond, p50Ms]) => ({ requests: 1, perSecond, p50Ms, p99Ms: 9, inserted: 0, cpuMs: {} })),
+  turns: rounds.map(([perSecond, p50Ms]) => ({
+    requests: 1,
+    perSecond,
+    p50Ms,
+    p99Ms: 9,
+    sent: 0,
+    inserted: 0,
+    cpuMs: {},
+  })),
 })
 
 describe('the goals of the data path', () => {

@@ -1,5 +1,5 @@
 import { createClient } from '@dbcluster/client'
-import type { Fleet } from './fleet.js'
+import type { ManyFleet } from './many-fleet.js'
 import type { Row } from './measure-rows.js'
 import { oneWakeMs } from './one-wake.js'
 import { progress } from './progress.js'
@@ -10,7 +10,7 @@ const DATABASES_PER_WAKE = 50
 const UNREADABLE_SHARE_MAX = 0.005
 
 /** One query over all sleeping databases, with the SDK's defaults. The slowest run counts. The row fails if it wakes one. */
-export const acrossRow = (fleet: Fleet): Row => ({
+export const acrossRow = (fleet: ManyFleet): Row => ({
   title: `one query over ${fleet.config.sleepers} sleeping databases, to one wake`,
   unit: 'ms',
   target: { max: fleet.config.sleepers / DATABASES_PER_WAKE },

@@ -1,10 +1,10 @@
 import type { HttpAddress } from '../throughput/protocols.js'
-import type { Fleet } from './fleet.js'
+import type { ManyFleet } from './many-fleet.js'
 import type { Row } from './measure-rows.js'
 import { rates, readsOfOne, SPREAD_READS } from './rates.js'
 
 /** Reads that are spread over many sleeping databases. The row fails if a read wakes one. */
-export const asleepRow = (fleet: Fleet): Row => ({
+export const asleepRow = (fleet: ManyFleet): Row => ({
   title: `reads over ${fleet.config.sleepers} sleeping databases, each with its own token, to reads of one`,
   unit: 'reads/s',
   target: { min: 0.5 },

@@ -1,8 +1,9 @@
 import { eventually, processesBelow, signalProcess, type TestNode } from '@dbcluster/testkit'
 import { leadingNode } from '../leading-node.js'
 import { inGroups, type Servers } from '../throughput/clusters.js'
-import { type Fleet, NODES } from './fleet.js'
+import { NODES } from './fleet.js'
 import { longestWaitMs } from './longest-wait.js'
+import type { ManyFleet } from './many-fleet.js'
 import type { Row } from './measure-rows.js'
 import { progress } from './progress.js'
 import { within } from './within.js'
@@ -20,7 +21,7 @@ const FAULTS = {
 } as const
 
 /** How long writes wait when the node of their leaders goes. The figure is the worst of all runs. */
-export const failoverRow = (fleet: Fleet, fault: keyof typeof FAULTS): Row => ({
+export const failoverRow = (fleet: ManyFleet, fault: keyof typeof FAULTS): Row => ({
   title: `longest wait of a write while the leader of ${fleet.config.led} databases ${FAULTS[fault].title}, to a period`,
   unit: 'ms',
   target: { max: FAULTS[fault].periods },

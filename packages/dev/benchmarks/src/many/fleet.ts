@@ -1,42 +1,39 @@
-import { createTestIssuer, eventually, type TestCluster, type TestNode } from '@dbcluster/testkit'
+import { eventually, type TestCluster, type TestClusterInit, type TestNode } from '@dbcluster/testkit'
 import { leadingNode } from '../leading-node.js'
 import { DATABASE, inGroups, type Servers, STARTS_AT_ONCE, startOurs } from '../throughput/clusters.js'
 import { restOfOurs } from '../throughput/rest.js'
 import { FILL, TABLES } from '../throughput/workloads.js'
-import type { ManyConfig } from './options.js'
 import { progress } from './progress.js'
 import { STALL_MS, within } from './within.js'
 
-/** Matches the first `--migrations` databases, and no others. */
-export const MIGRATED = `${DATABASE}*`
 /** Each node has a replica of each database. */
 export const NODES = 3
 /** The most that a node accepts. */
 const DATABASES_MAX = 60_000
 const PROGRESS_EVERY = 20
-const TOKEN_SECONDS = 24 * 3_600
 
-/** The cluster and the databases that all parts share. Both are made on first use. */
+interface FleetInit {
+  /** The most databases that will be awake at once. */
+  readonly awakeMax: number
+  readonly cluster: TestClusterInit
+  /** Directory for CPU profiles of the nodes' whole lives. */
+  readonly profile?: string | undefined
+}
+
+/** A cluster and its databases. Both are made on first use. */
 export class Fleet implements AsyncDisposable {
-  readonly config: ManyConfig
-  readonly #issuer = createTestIssuer()
+  readonly #init: FleetInit
   readonly #created = new Set<string>()
   readonly #awake = new Set<string>()
   #cluster: Promise<TestCluster> | undefined
 
-  constructor(config: ManyConfig) {
-    this.config = config
+  constructor(init: FleetInit) {
+    this.#init = init
   }
 
   /** The names of the first databases. */
   names(count: number): readonly string[] {
-    return Array.from({ length: count }, (_, at) => `${at < this.config.migrations ? DATABASE : 'other'}${at || ''}`)
-  }
-
-  /** A token that opens only this database. */
-  tokenFor(database: string): string {
-    const exp = Math.floor(Date.now() / 1_000) + TOKEN_SECONDS
-    return this.#issuer.token({ sub: database, scope: 'write', databases: [database], exp })
+    return Array.from({ length: count }, (_, at) => `${DATABASE}${at || ''}`)
   }
 
   /** Afterwards the first `count` databases are awake, and all others sleep. */
@@ -124,11 +121,11 @@ export class Fleet implements AsyncDisposable {
     this.#cluster = undefined
     this.#created.clear()
     this.#awake.clear()
-    if (ours !== undefined && this.config.profile !== undefined) {
+    if (ours !== undefined && this.#init.profile !== undefined) {
       // A process writes its profile when it ends by itself.
       const ended = Promise.all(ours.nodes.map((node) => node.kill('SIGTERM')))
       await within('the nodes write their profiles', ended).then(
-        () => progress(`the profiles are in ${this.config.profile}`),
+        () => progress(`the profiles are in ${this.#init.profile}`),
         (error: Error) => progress(error.message),
       )
     }
@@ -146,15 +143,15 @@ export class Fleet implements AsyncDisposable {
   }
 
   #started(): Promise<TestCluster> {
-    this.#cluster ??= startNodes(this.config, this.#issuer.publicKey)
+    this.#cluster ??= startNodes(this.#init)
     return this.#cluster
   }
 }
 
-const startNodes = ({ awake, mixed, led, profile }: ManyConfig, key: string): Promise<TestCluster> => {
+const startNodes = ({ awakeMax, cluster, profile }: FleetInit): Promise<TestCluster> => {
   progress('  the nodes start')
   // A node keeps one place for repairs.
-  const places = Math.max(awake, NODES * led, ...mixed) + STARTS_AT_ONCE + 1
+  const places = awakeMax + STARTS_AT_ONCE + 1
   const sets = [
     `database.max_databases=${DATABASES_MAX}`,
     `database.max_awake=${places}`,
@@ -162,7 +159,7 @@ const startNodes = ({ awake, mixed, led, profile }: ManyConfig, key: string): Pr
     'limits.databases_per_app=0',
     // The default. Test clusters check more often, which costs idle time and finds a lost node sooner.
     'discovery.health_check_interval=10s',
+    ...(cluster.sets ?? []),
   ]
-  const jwt = [{ algorithm: 'RS256', key, audience: 'dbcluster' }]
-  return startOurs({ gateway: false, databasesMax: places, sets, jwt }, profile)
+  return startOurs({ gateway: false, ...cluster, databasesMax: places, sets }, profile)
 }

@@ -1,9 +1,9 @@
-import type { Fleet } from './fleet.js'
+import type { ManyFleet } from './many-fleet.js'
 import type { Row } from './measure-rows.js'
 import { rates, readsOfOne, SPREAD_READS } from './rates.js'
 
 /** Reads that go to reader processes, unlike those by key. */
-export const joinsRow = (fleet: Fleet): Row => ({
+export const joinsRow = (fleet: ManyFleet): Row => ({
   title: `joins over ${fleet.config.awake} awake databases, to joins of one`,
   unit: 'reads/s',
   target: { min: 0.7 },

@@ -1,4 +1,4 @@
-import type { Fleet } from './fleet.js'
+import type { ManyFleet } from './many-fleet.js'
 import type { Row } from './measure-rows.js'
 import { rates } from './rates.js'
 
@@ -7,7 +7,7 @@ const LOADS = (['node-libsql', 'node'] as const).map(
 )
 
 /** Reads at the leader's node over both protocols, in turns. */
-export const libsqlRow = (fleet: Fleet): Row => ({
+export const libsqlRow = (fleet: ManyFleet): Row => ({
   title: 'reads of one database over libSQL, to the HTTP API',
   unit: 'reads/s',
   target: { min: 0.9 },

@@ -29,7 +29,8 @@ const cellsOf = ({
   const ratio = value / base
   const [bound, isInside] =
     'min' in target ? [`≥ ${target.min}`, ratio >= target.min] : [`≤ ${target.max}`, ratio <= target.max]
-  const verdict = Number.isFinite(ratio) && isInside ? 'met' : 'missed'
+  const judged = Number.isFinite(ratio) && isInside ? 'met' : 'missed'
+  const verdict = Number.isNaN(base) ? '' : judged
   return [title, unit, ...[value, base, ratio].map(format), bound, failure === undefined ? verdict : 'failed']
 }
 

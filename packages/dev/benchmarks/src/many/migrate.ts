@@ -1,6 +1,6 @@
 import { runMigrate, writeMigration } from '../migrate-command.js'
 import { inGroups } from '../throughput/clusters.js'
-import { type Fleet, MIGRATED } from './fleet.js'
+import { type ManyFleet, MIGRATED } from './many-fleet.js'
 import type { Row } from './measure-rows.js'
 import { oneWakeMs } from './one-wake.js'
 import { progress } from './progress.js'
@@ -9,7 +9,7 @@ const MIGRATION = "ALTER TABLE users ADD COLUMN tier TEXT NOT NULL DEFAULT 'free
 const CHECK = { sql: 'SELECT tier FROM users WHERE id = 1' }
 
 /** One run of the real command with its defaults, beside writes that wake one database. */
-export const migrateRow = (fleet: Fleet): Row => ({
+export const migrateRow = (fleet: ManyFleet): Row => ({
   title: `a migration of ${fleet.config.migrations} sleeping databases: time for each, to one wake`,
   unit: 'ms',
   target: { max: 1.5 },

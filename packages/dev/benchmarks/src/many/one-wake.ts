@@ -2,12 +2,12 @@ import { createHttpHelper } from '@dbcluster/testkit'
 import { wake } from '../bench-wake.js'
 import { Samples, timed } from '../samples.js'
 import { DATABASE } from '../throughput/clusters.js'
-import type { Fleet } from './fleet.js'
+import type { ManyFleet } from './many-fleet.js'
 
 const WAKES_PER_RUN = 3
 
 /** The median time of a write that wakes one database, in milliseconds. All databases sleep afterwards. */
-export const oneWakeMs = async (fleet: Fleet): Promise<number> => {
+export const oneWakeMs = async (fleet: ManyFleet): Promise<number> => {
   const { ours } = await fleet.asleep(1)
   const [http, wakes] = [createHttpHelper(() => ours.nodes[0]?.url ?? '', ours.key), new Samples()]
   while (wakes.count < WAKES_PER_RUN * fleet.config.runs) {

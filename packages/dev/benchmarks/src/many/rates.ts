@@ -88,7 +88,7 @@ const beginSeries = async (servers: Servers, load: Load, sender: LoadProcess) =>
       const report = await within(`a turn at ${title}`, sender.run(turn), STALL_MS + seconds * 1_000)
       expected += report.inserted
       coldRequests -= report.requests
-      progress(`  ${title}, ${label}: ${describe(report)}`)
+      progress(`  ${title}, ${label}: ${describeTurn(report)}`)
       return report.perSecond
     },
     checkInserts: async (): Promise<void> => {
@@ -105,7 +105,8 @@ const touch = async (address: Address): Promise<void> => {
   if (!question.isRight(protocol.outcome(answer))) throw new Error(`a wrong answer to a first read: ${answer}`)
 }
 
-const describe = ({ perSecond, p50Ms, p99Ms, cpuMs, requests }: TurnReport): string => {
+/** A turn in one line. */
+export const describeTurn = ({ perSecond, p50Ms, p99Ms, cpuMs, requests }: TurnReport): string => {
   const used = Object.entries(cpuMs).flatMap(([name, ms]) =>
     ms > 0 ? `${name} ${((1_000 * ms) / requests).toFixed(0)}` : [],
   )

@@ -1,14 +1,14 @@
 import type { BareCluster } from '@dbcluster/testkit'
 import { type Servers, startBare } from '../throughput/clusters.js'
-import type { Fleet } from './fleet.js'
 import { idlePercent } from './idle.js'
+import type { ManyFleet } from './many-fleet.js'
 import type { ManyConfig } from './options.js'
 import { type Point, titleOf } from './points.js'
 import { progress } from './progress.js'
 import { rates, readsOfOne, SPREAD_READS } from './rates.js'
 
 /** Measures the points of `planSweep`. Idle replicas use the processor, so only one side has processes at a time. */
-export const sweep = async (fleet: Fleet, plan: readonly Point[]): Promise<readonly Point[]> => {
+export const sweep = async (fleet: ManyFleet, plan: readonly Point[]): Promise<readonly Point[]> => {
   const bare: BareCluster[] = []
   const prepare = async ({ side, count }: Point): Promise<Servers> => {
     if (side === 'ours') return fleet.awake(count)

@@ -96,7 +96,10 @@ export const startOurs = (init: TestClusterInit, profile: string | undefined): P
       ...(init.sets ?? []),
     ],
     gatewaySets: [...QUIET.gatewaySets, 'gateway.concurrent_requests=1000'],
-    launcher: (index) => [...OWN_SESSION, ...(profile === undefined ? [] : profiled(profile)(index))],
+    launcher: (index, ports) => [
+      ...OWN_SESSION,
+      ...((profile === undefined ? init.launcher : profiled(profile))?.(index, ports) ?? []),
+    ],
   })
 
 /**
@@ -130,18 +133,27 @@ export const inGroups = async <Item>(items: readonly Item[], work: (item: Item) 
   await Promise.all(lanes)
 }
 
+/** Counts the rows that inserts have added to a database. */
+export const COUNT_INSERTED = { sql: 'SELECT count(*) FROM events' } as const
+
 /** The rows that inserts have added to all databases of one kind of cluster. */
 export const countInserted = async (clusters: Servers, name: BareName | 'ours'): Promise<number> => {
-  const statement = { sql: 'SELECT count(*) FROM events' }
-  const ofOurs = (database: string) => clusters.ours.ask(0, { op: 'query', database, statement, consistency: 'strong' })
-  // Many bare clusters fill the processors, and often lose their leaders.
-  const ofBare = (cluster: BareCluster) =>
+  if (name !== 'ours') return countInsertedOfBare(clusters[name])
+  const count = (database: string) =>
+    clusters.ours.ask(0, { op: 'query', database, statement: COUNT_INSERTED, consistency: 'strong' })
+  const results = await Promise.all(clusters.databases.map(count))
+  return results.reduce((sum, { rows }) => sum + Number(rows[0]?.[0]), 0)
+}
+
+/** The same for hand-started clusters. It retries, because many of them fill the processors and often lose their leaders. */
+export const countInsertedOfBare = async (clusters: readonly BareCluster[]): Promise<number> => {
+  const count = (cluster: BareCluster) =>
     eventually(
       'a bare cluster counts its rows',
-      async () => (await (await cluster.leader()).client.query([statement], { level: 'strong' })).results[0],
+      async () => (await (await cluster.leader()).client.query([COUNT_INSERTED], { level: 'strong' })).results[0],
     )
-  const results = await Promise.all(name === 'ours' ? clusters.databases.map(ofOurs) : clusters[name].map(ofBare))
-  return results.reduce((sum, result) => sum + Number(result?.rows?.[0]?.[0]), 0)
+  const results = await Promise.all(clusters.map(count))
+  return results.reduce((sum, { rows }) => sum + Number(rows?.[0]?.[0]), 0)
 }
 
 /** Makes each node, and the Node.js processes that it starts, write a profile of its whole life. */

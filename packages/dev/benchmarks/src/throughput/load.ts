@@ -3,7 +3,7 @@
  * process that watches. Each message is a {@link Turn}, and is answered with a {@link TurnReport} or the text of an error.
  */
 import { setTimeout as pause } from 'node:timers/promises'
-import { processorTimeMs } from '../processor-time.js'
+import { watchProcessorTime } from '../processor-time.js'
 import { Samples } from '../samples.js'
 import { type Address, type Protocol, protocolOf } from './protocols.js'
 import { ROWS, WORKLOADS, type WorkloadName } from './workloads.js'
@@ -25,6 +25,8 @@ export interface TurnReport {
   readonly perSecond: number
   readonly p50Ms: number
   readonly p99Ms: number
+  /** All requests, those before and after the measured time too. */
+  readonly sent: number
   /** Acknowledged inserts, those before and after the measured time too. */
   readonly inserted: number
   /** Processor time in the measured time; that of this program is `load`. */
@@ -64,18 +66,14 @@ const run = async ({ address, workload, connections, seconds, processes }: Turn)
         throw new Error(`a wrong answer to ${JSON.stringify(question)}: ${JSON.stringify(answer)}`)
     }
   }
-  const used = (): Record<string, number> => ({
-    ...Object.fromEntries(Object.entries(processes).map(([name, pids]) => [name, sum(pids.map(processorTimeMs))])),
-    load: processorTimeMs(process.pid),
-  })
   const work = Promise.all(lines.map(keepAsking))
   await Promise.race([work, pause(SETTLE_MS)])
-  const [startedMs, before] = [performance.now(), used()]
+  const [usedSince, startedMs] = [watchProcessorTime({ ...processes, load: [process.pid] }), performance.now()]
   state.measuring = true
   do await Promise.race([work, pause(seconds * 1_000)])
   while (samples.count < LEAST_ANSWERS)
   state.measuring = false
-  const [measuredMs, after] = [performance.now() - startedMs, used()]
+  const [measuredMs, cpuMs] = [performance.now() - startedMs, usedSince()]
   state.ended = true
   await work
   for (const line of lines) line.close()
@@ -84,12 +82,11 @@ const run = async ({ address, workload, connections, seconds, processes }: Turn)
     perSecond: samples.count / (measuredMs / 1_000),
     p50Ms: samples.percentile(0.5),
     p99Ms: samples.percentile(0.99),
+    sent: state.asked,
     inserted: state.inserted,
-    cpuMs: Object.fromEntries(Object.entries(after).map(([name, ms]) => [name, ms - (before[name] ?? 0)])),
+    cpuMs,
   }
 }
-
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
 
 process.on('message', (turn: Turn) => {
   run(turn).then(

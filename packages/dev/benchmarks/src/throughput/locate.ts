@@ -6,7 +6,8 @@ import type { Turn } from './load.js'
 import type { HttpAddress } from './protocols.js'
 import { TARGETS, type TargetName } from './targets.js'
 
-type Location = Pick<Turn, 'address' | 'processes'>
+/** Where a load goes, and which processes work for it. */
+export type Location = Pick<Turn, 'address' | 'processes'>
 
 /** Where the load of a target goes now, and which processes work for it. Leaders may change between two turns. */
 export const locate = async (target: TargetName, clusters: Servers): Promise<Location> => {
@@ -34,7 +35,11 @@ export const locate = async (target: TargetName, clusters: Servers): Promise<Loc
   }
 }
 
-const locateBare = async (clusters: readonly BareCluster[], role: 'leader' | 'follower' | 'all'): Promise<Location> => {
+/** The same for hand-started clusters. A leader or follower is one of the first cluster. */
+export const locateBare = async (
+  clusters: readonly BareCluster[],
+  role: 'leader' | 'follower' | 'all',
+): Promise<Location> => {
   const members = clusters.flatMap((cluster) => cluster.members)
   if (role === 'all') {
     return { address: { kind: 'spread', addresses: members.map(addressOf) }, processes: { rqlited: pidsOf(members) } }

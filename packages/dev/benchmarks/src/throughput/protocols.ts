@@ -1,4 +1,4 @@
-import { createClient } from '@dbcluster/client'
+import { type ClientInit, createClient } from '@dbcluster/client'
 import { bodyOf, HttpLine, requestOf } from './http-line.js'
 import type { Question } from './workloads.js'
 
@@ -14,6 +14,13 @@ export type Address =
   | HttpAddress
   /** Each request goes to one of these, chosen at random. All are of the same kind. */
   | { readonly kind: 'spread'; readonly addresses: readonly HttpAddress[] }
+  /** One SDK with all URLs. Each request goes to a random database. */
+  | {
+      readonly kind: 'sdk-http'
+      readonly urls: readonly string[]
+      readonly key: string
+      readonly databases: readonly string[]
+    }
   | {
       readonly kind: 'sdk'
       readonly peers: readonly string[]
@@ -39,7 +46,11 @@ export interface Protocol<Request = unknown, Answer = unknown> {
 
 /** @returns the protocol of an address; the SDK connects here */
 export const protocolOf = async (address: Address): Promise<Protocol> => {
-  if (address.kind === 'sdk') return sdk(address)
+  if (address.kind === 'sdk')
+    return sdk({ bootstrapPeers: address.peers, networkKey: address.networkKey, apiKey: address.key }, [
+      address.database,
+    ])
+  if (address.kind === 'sdk-http') return sdk({ url: address.urls, apiKey: address.key }, address.databases)
   return address.kind === 'spread' ? spread(address.addresses) : overHttp(address)
 }
 
@@ -117,9 +128,7 @@ const spread = (addresses: readonly HttpAddress[]): Protocol<Question, () => unk
   const pools = new Map(addresses.map(({ url }): [string, Line<Buffer, string>[]] => [url, []]))
   const servers = addresses.map((address) => ({ protocol: overHttp(address), idle: pools.get(address.url) ?? [] }))
   const ask = async (question: Question): Promise<() => unknown> => {
-    const server = servers[Math.floor(Math.random() * servers.length)]
-    if (server === undefined) throw new Error('the load has no address')
-    const { protocol, idle } = server
+    const { protocol, idle } = anyOf(servers)
     const line = idle.pop() ?? protocol.connect()
     const answer = await line.ask(protocol.prepare(question))
     idle.push(line)
@@ -131,19 +140,24 @@ const spread = (addresses: readonly HttpAddress[]): Protocol<Question, () => unk
   return { prepare: (question) => question, connect: () => ({ ask, close }), outcome: (decode) => decode() }
 }
 
-const sdk = async (address: Extract<Address, { kind: 'sdk' }>): Promise<Protocol> => {
-  const { peers, networkKey, key, database: name } = address
-  const client = createClient({ bootstrapPeers: peers, networkKey, apiKey: key })
+const sdk = async (init: ClientInit, names: readonly string[]): Promise<Protocol> => {
+  const client = createClient(init)
   await client.connect()
-  const database = await client.database(name)
+  const databases = await Promise.all(names.map((name) => client.database(name)))
   const protocol: Protocol<Question, { values: unknown } | { rowsAffected: number }> = {
     prepare: (question) => question,
     connect: () => ({
       ask: ({ sql, args, kind, consistency }) =>
-        kind === 'read' ? database.query(sql, args, { consistency }) : database.execute(sql, args),
+        kind === 'read' ? anyOf(databases).query(sql, args, { consistency }) : anyOf(databases).execute(sql, args),
       close: () => undefined,
     }),
     outcome: (answer) => ('values' in answer ? answer.values : answer.rowsAffected),
   }
   return protocol
+}
+
+const anyOf = <Item>(items: readonly Item[]): Item => {
+  const item = items[Math.floor(Math.random() * items.length)]
+  if (item === undefined) throw new Error('the load has no address')
+  return item
 }

@@ -1,0 +1,58 @@
+import { readFileSync } from 'node:fs'
+import { findPortRanges, type TestCluster, type TestClusterInit } from '@dbcluster/testkit'
+import { Fleet, NODES } from '../many/fleet.js'
+import { processTree } from '../processor-time.js'
+import { type Counts, parseCounts } from './counts.js'
+
+/** A fleet whose nodes serve their metrics, and can profile a turn. */
+export interface WatchedFleet extends AsyncDisposable {
+  readonly fleet: Fleet
+  /** The sums over all nodes. */
+  counts(): Promise<Counts>
+}
+
+interface WatchedFleetInit extends Pick<TestClusterInit, 'gateway' | 'sets'> {
+  readonly awakeMax: number
+  /** Directory for the CPU profiles of `profiler.ts`. */
+  readonly profile: string | undefined
+}
+
+/** The nodes start on first use. */
+export const createWatchedFleet = async ({
+  awakeMax,
+  profile,
+  ...cluster
+}: WatchedFleetInit): Promise<WatchedFleet> => {
+  const addresses = (await findPortRanges(NODES, 1)).map(({ start }) => `127.0.0.1:${start}`)
+  const profiler = profile && new URL(`profiler.js?${new URLSearchParams({ directory: profile })}`, import.meta.url)
+  const nodeOptions = profiler ? `--import="${profiler}"` : ''
+  const launcher = (index: number): readonly string[] =>
+    index < NODES ? ['sh', '-c', `exec "$0" ${nodeOptions} "$@" --set metrics.listen=${addresses[index]}`] : []
+  const scrape = async (address: string): Promise<string> =>
+    (await fetch(`http://${address}/metrics`, { headers: { connection: 'close' } })).text()
+  const fleet = new Fleet({ awakeMax, cluster: { ...cluster, launcher } })
+  return {
+    fleet,
+    counts: async () => parseCounts((await Promise.all(addresses.map(scrape))).join('\n')),
+    [Symbol.asyncDispose]: () => fleet.discard(),
+  }
+}
+
+/** The processes of all nodes. `children` are the readers, the spawners and the like. */
+export const processesByKind = (
+  ours: TestCluster,
+): Record<'node' | 'serving' | 'children' | 'rqlited', readonly number[]> => {
+  const node = ours.nodes.map(({ pid }) => pid)
+  const rqlited = ours.rqliteds().map(({ pid }) => pid)
+  const below = node.flatMap((pid) => processTree(pid).slice(1)).filter((pid) => !rqlited.includes(pid))
+  const serving = below.filter(isServing)
+  return { node, serving, children: below.filter((pid) => !serving.includes(pid)), rqlited }
+}
+
+const isServing = (pid: number): boolean => {
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('/serve.js')
+  } catch {
+    return false // it has ended
+  }
+}
