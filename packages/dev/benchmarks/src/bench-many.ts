@@ -2,7 +2,6 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { bareBinary } from '@dbcluster/testkit'
 import { acrossRow } from './many/across.js'
 import { asleepRow } from './many/asleep.js'
-import { failoverRow } from './many/failover.js'
 import { joinsRow } from './many/joins.js'
 import { libsqlRow } from './many/libsql.js'
 import { ManyFleet } from './many/many-fleet.js'
@@ -13,9 +12,7 @@ import { type ManyConfig, type ManyPart, type ManyValues, manyConfig } from './m
 import { plot } from './many/plot.js'
 import { parsePoints, pointsReport } from './many/points.js'
 import { progress } from './many/progress.js'
-import { sweep } from './many/sweep.js'
-import { planSweep, sweepResults } from './many/sweep-plan.js'
-import { writesRow } from './many/writes.js'
+import { planSweep, sweep } from './many/sweep.js'
 
 /**
  * Many databases beside one, and beside bare clusters. Exits with 1 if a figure could not be measured or drawn.
@@ -34,7 +31,7 @@ export const benchMany = async (runs: number, values: ManyValues): Promise<strin
 const draw = async ({ plot: file, from }: ManyConfig, report: string): Promise<void> => {
   if (file === undefined) return
   const points = parsePoints(from === undefined ? report : await readFile(from, 'utf8'))
-  if (points.length === 0) throw new Error('the output has no figures of the parts awake, idle, mixed or beside')
+  if (points.length === 0) throw new Error('the output has no figures of the part beside')
   await writeFile(file, plot(points))
   progress(`the plot is in ${file}`)
 }
@@ -47,18 +44,15 @@ const measure = async (config: ManyConfig): Promise<string> => {
       config.parts.flatMap((part) => rows[part] ?? []),
       { progress, onFailure: () => fleet.recover() },
     )
-  const first = await measureParts({ writes: writesRow(fleet), libsql: libsqlRow(fleet) })
+  const first = await measureParts({ libsql: libsqlRow(fleet) })
   const points = await sweep(fleet, planSweep(config))
   const last = await measureParts({
     joins: joinsRow(fleet),
     across: acrossRow(fleet),
     asleep: asleepRow(fleet),
     migrate: migrateRow(fleet),
-    stop: failoverRow(fleet, 'stop'),
-    kill: failoverRow(fleet, 'kill'),
-    freeze: failoverRow(fleet, 'freeze'),
   })
-  const results = [...first, ...sweepResults(config, points), ...last]
+  const results = [...first, ...last]
   if ([...results, ...points].some(({ failure }) => failure !== undefined)) process.exitCode = 1
   return [
     '# Many databases',

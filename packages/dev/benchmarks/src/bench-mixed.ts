@@ -4,6 +4,7 @@ import { describeMachine } from './machine.js'
 import { progress } from './many/progress.js'
 import { mixedReport } from './mixed/mixed-report.js'
 import { type MixedConfig, type MixedValues, mixedConfig } from './mixed/options.js'
+import { plot } from './mixed/plot.js'
 import { type Output, Run } from './mixed/run.js'
 import { runStages } from './mixed/stages.js'
 import { reasonOf } from './reason.js'
@@ -16,6 +17,7 @@ export const benchMixed = async (rounds: number, values: MixedValues): Promise<s
   const config = mixedConfig(rounds, values)
   const output: Output = config.from ? JSON.parse(await readFile(config.from, 'utf8')) : await measure(config)
   await save(config.json, () => `${JSON.stringify(output, undefined, 2)}\n`)
+  await save(config.plot, () => plot(output))
   if (config.from === undefined) return mixedReport(output)
   process.stdout.write(`${mixedReport(output)}\n${output.machine}\n`)
   return ''

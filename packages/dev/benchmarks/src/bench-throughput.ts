@@ -1,7 +1,7 @@
-import { join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { bareBinary } from '@dbcluster/testkit'
 import { leadingNode } from './leading-node.js'
-import { type Clusters, countInserted, DATABASE, startClusters } from './throughput/clusters.js'
+import { countInserted, DATABASE, type Servers, startClusters } from './throughput/clusters.js'
 import type { Cell, Measurement } from './throughput/comparison.js'
 import type { TurnReport } from './throughput/load.js'
 import { startLoadProcess } from './throughput/load-process.js'
@@ -10,36 +10,27 @@ import { type ThroughputConfig, type ThroughputValues, throughputConfig } from '
 import { clusterOf } from './throughput/targets.js'
 import { detailTable, goalTable, isAnyFarBelow, summaryTables } from './throughput/throughput-report.js'
 import { untilSteady } from './throughput/until-steady.js'
-import { MANY_DATABASES } from './throughput/workloads.js'
 
 /** How often the short check repeats all rounds while a ratio is far below its goal: something else may have used the machine. */
 const MEASURED_AGAIN = 2
 /** V8 compiles the code of a workload while it runs. On two cores that takes up to 10 s, and throughput doubles meanwhile. */
 const WARM_UP = { connections: 64, seconds: 2, turnsMax: 6, riseMin: 1.1, flatTurns: 1, bareSeconds: 0.3 } as const
-/** Each of the many databases gets only a small share of a turn's requests. */
-const MANY_TIMES_LONGER = 4
 
 /** Requests a second, latency and processor time of each way to the data, beside bare rqlited, in interleaved rounds. */
 export const benchThroughput = async (rounds: number, values: ThroughputValues): Promise<string> => {
   const { seconds, cells } = throughputConfig(values)
   const againMax = values.quick === true ? MEASURED_AGAIN : 0
-  const all: Measurement[] = []
-  // Idle replicas use the processor too. So the many databases run in clusters of their own, after the others.
-  for (const many of [false, true]) {
-    const part = cells.filter(({ workload }) => (workload === 'many') === many)
-    if (part.length === 0) continue
-    const targets = part.map(({ target }) => target)
-    const profile = values.profile && join(resolve(values.profile), many ? 'many' : '')
-    await using clusters = await startClusters({ targets, databaseCount: many ? MANY_DATABASES : 1, profile })
-    all.push(...(await measure(clusters, { seconds, cells: part }, { rounds, againMax })))
-    if (profile !== undefined) await writeProfiles(clusters, targets.includes('gateway'))
-  }
+  const targets = cells.map(({ target }) => target)
+  const profile = values.profile && resolve(values.profile)
+  await using clusters = await startClusters({ targets, profile })
+  const all = await measure(clusters, { seconds, cells }, { rounds, againMax })
+  if (profile !== undefined) await writeProfiles(clusters, targets.includes('gateway'))
   if (values.quick === true && isAnyFarBelow(all)) process.exitCode = 1
   return report(all, seconds)
 }
 
 const measure = async (
-  clusters: Clusters,
+  clusters: Servers,
   { cells, seconds }: ThroughputConfig,
   { rounds, againMax }: { readonly rounds: number; readonly againMax: number },
 ): Promise<readonly Measurement[]> => {
@@ -52,12 +43,12 @@ const measure = async (
   }
   const warm = new Set<string>()
   const runWarm = async (cell: Cell): Promise<TurnReport> => {
-    const [name, load] = [clusterOf(cell.target), `${cell.workload} ${cell.target}`]
-    if ((await clusters.switchTo(name)) || !warm.has(load)) {
+    const load = `${cell.workload} ${cell.target}`
+    if (!warm.has(load)) {
       await warmUp((seconds) => run({ ...cell, connections: WARM_UP.connections }, seconds), cell)
       warm.add(load)
     }
-    return run(cell, cell.workload === 'many' ? MANY_TIMES_LONGER * seconds : seconds)
+    return run(cell, seconds)
   }
   const all = cells.map((cell): Measurement => ({ ...cell, turns: [] }))
   const measureRounds = async (): Promise<void> => {
@@ -68,8 +59,7 @@ const measure = async (
   }
   await measureRounds()
   for (let again = 0; again < againMax && isAnyFarBelow(all); again += 1) await measureRounds()
-  for (const name of new Set(cells.map(({ target }) => clusterOf(target)).reverse())) {
-    await clusters.switchTo(name)
+  for (const name of new Set(cells.map(({ target }) => clusterOf(target)))) {
     const rows = await countInserted(clusters, name)
     if (rows !== inserted[name]) throw new Error(`${name}: ${inserted[name]} acknowledged inserts, but ${rows} rows`)
   }
@@ -77,14 +67,13 @@ const measure = async (
 }
 
 /** Runs the load until its rate stops rising. */
-const warmUp = async (run: (seconds: number) => Promise<TurnReport>, { target, workload }: Cell): Promise<void> => {
-  if (clusterOf(target) !== 'ours') return void (await run(workload === 'many' ? WARM_UP.seconds : WARM_UP.bareSeconds))
+const warmUp = async (run: (seconds: number) => Promise<TurnReport>, { target }: Cell): Promise<void> => {
+  if (clusterOf(target) !== 'ours') return void (await run(WARM_UP.bareSeconds))
   await untilSteady(async () => (await run(WARM_UP.seconds)).perSecond, WARM_UP)
 }
 
 /** A process writes its profile when it ends by itself. */
-const writeProfiles = async ({ ours, switchTo }: Clusters, hasGateway: boolean): Promise<void> => {
-  await switchTo('ours')
+const writeProfiles = async ({ ours }: Servers, hasGateway: boolean): Promise<void> => {
   const leader = await leadingNode(ours, DATABASE)
   const follower = followerOf(ours.nodes, leader)
   await Promise.all([...ours.nodes, ...(hasGateway ? [ours.gateway] : [])].map((one) => one.kill('SIGTERM')))
@@ -111,7 +100,7 @@ const report = async (all: readonly Measurement[], seconds: number): Promise<str
     '',
     detailTable(all),
     '',
-    `rqlite ${(await bareBinary()).version}. Medians of ${all[0]?.turns.length} interleaved rounds of ${seconds} s each (${MANY_TIMES_LONGER} times as long for ${MANY_DATABASES} databases); a ratio is the median of the rounds' ratios.`,
+    `rqlite ${(await bareBinary()).version}. Medians of ${all[0]?.turns.length} interleaved rounds of ${seconds} s each; a ratio is the median of the rounds' ratios.`,
     '',
   ].join('\n')
 }

@@ -130,7 +130,7 @@ Of throughput:
   --connections 1,64,256
   --workloads ${Object.keys(WORKLOADS).join(',')}
   --targets ${Object.keys(TARGETS).join(',')}
-                    the workload many goes to the targets *spread, and no other workload does
+                    the workload mix5 goes to the targets *spread, and no other workload does
   --profile DIR     writes CPU profiles of the nodes there
 
 Of scale, which exits with 1 when a target is missed:

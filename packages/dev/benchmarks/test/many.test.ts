@@ -4,7 +4,7 @@ import { measureRows, type Result, type Row } from '../src/many/measure-rows.js'
 import { manyConfig } from '../src/many/options.js'
 import { plot } from '../src/many/plot.js'
 import { type Point, parsePoints, pointsReport } from '../src/many/points.js'
-import { planSweep } from '../src/many/sweep-plan.js'
+import { planSweep } from '../src/many/sweep.js'
 import { within } from '../src/many/within.js'
 import { untilSteady } from '../src/throughput/until-steady.js'
 
@@ -12,21 +12,20 @@ const HEADING = { title: 'reads', unit: 'reads/s', target: { min: 0.7 } }
 
 test('without options, all parts run with the counts of the targets', () => {
   const config = manyConfig(3, {})
-  expect(config).toMatchObject({ awake: 100, sleepers: 1_000, mixed: [20, 60], led: 30, migrations: 200, runs: 3 })
-  expect(config.parts).toHaveLength(13)
+  expect(config).toMatchObject({ awake: 100, sleepers: 1_000, beside: [1, 20, 60], migrations: 200, runs: 3 })
+  expect(config.parts).toHaveLength(6)
 })
 
 test('parts run in the order that shares their databases', () => {
-  const config = manyConfig(1, { parts: 'asleep,idle,awake', awake: '60', seconds: '0.5' })
-  expect(config).toMatchObject({ parts: ['awake', 'idle', 'asleep'], awake: 60, seconds: 0.5 })
+  const config = manyConfig(1, { parts: 'asleep,joins,libsql', awake: '60', seconds: '0.5' })
+  expect(config).toMatchObject({ parts: ['libsql', 'joins', 'asleep'], awake: 60, seconds: 0.5 })
 })
 
 test.each([
-  ['parts', 'awake,nap', '--parts nap: there are writes, libsql'],
+  ['parts', 'joins,nap', '--parts nap: there are libsql, beside'],
   ['awake', '0', '--awake 0: a positive integer'],
   ['sleepers', '1.5', '--sleepers 1.5: a positive integer'],
-  ['mixed', '20,x', '--mixed x: a positive integer'],
-  ['led', '-1', '--led -1: a positive integer'],
+  ['beside', '20,x', '--beside x: a positive integer'],
   ['migrations', '', '--migrations : a positive integer'],
   ['seconds', 'Infinity', '--seconds Infinity: a positive number'],
   ['profile', '', '--profile: a directory'],
@@ -43,6 +42,7 @@ test.each<[Partial<Result>, string[]]>([
   [{ value: 18, base: 9, target: { max: 2 } }, ['18.0', '9.00', '2.00', '≤ 2', 'met']],
   [{ value: 166, base: 9, target: { max: 2 } }, ['166', '9.00', '18.4', '≤ 2', 'missed']],
   [{ value: 100, base: 0 }, ['100', '0.00', '', '≥ 0.7', 'missed']],
+  [{ value: 100 }, ['100', '', '', '≥ 0.7', '']],
   [{ base: 100, failure: 'timeout' }, ['', '100', '', '≥ 0.7', 'failed']],
   [{ value: 100, base: 100, failure: 'a lost row' }, ['100', '100', '1.00', '≥ 0.7', 'failed']],
 ])('the row of %j is %j', (result, cells) => {
@@ -76,9 +76,11 @@ test('a failure ends only its own row', async () => {
 })
 
 test('each figure is measured once, and the number of databases only rises on each side', () => {
-  const plan = planSweep(manyConfig(1, { parts: 'awake,asleep,mixed', mixed: '60,20' }))
+  const plan = planSweep(manyConfig(1, { parts: 'beside', beside: '60,20,60' })).filter(
+    ({ metric }) => metric === 'mixed',
+  )
   expect(plan.map(({ side, metric, count }) => `${side} ${metric} ${count}`).join(', ')).toBe(
-    'ours mixed 20, ours mixed 60, ours reads 100, bare mixed 20, bare mixed 60',
+    'ours mixed 20, ours mixed 60, bare mixed 20, bare mixed 60',
   )
 })
 

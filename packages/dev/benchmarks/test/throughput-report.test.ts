@@ -96,10 +96,6 @@ describe('--goals', () => {
     )
   })
 
-  test('spreads the load of many databases, at 64 connections only', () => {
-    expect(cellsOf({ workloads: 'many' })).toEqual(['many 64 plain-spread', 'many 64 rqlited-spread', 'many 64 spread'])
-  })
-
   test('refuses a selection without a goal', () => {
     expect(() => cellsOf({ targets: 'gateway' })).toThrow('nothing to measure')
   })

@@ -1,7 +1,6 @@
 import { eventually, type TestCluster, type TestClusterInit, type TestNode } from '@dbcluster/testkit'
 import { leadingNode } from '../leading-node.js'
 import { DATABASE, inGroups, type Servers, STARTS_AT_ONCE, startOurs } from '../throughput/clusters.js'
-import { restOfOurs } from '../throughput/rest.js'
 import { FILL, TABLES } from '../throughput/workloads.js'
 import { progress } from './progress.js'
 import { STALL_MS, within } from './within.js'
@@ -79,7 +78,8 @@ export class Fleet implements AsyncDisposable {
   }
 
   async sleep(database: string): Promise<void> {
-    await restOfOurs(await this.#started(), [database]).begin()
+    const ours = await this.#started()
+    await eventually(`hibernate ${database}`, () => ours.ask(0, { op: 'hibernate', database }))
     this.#awake.delete(database)
   }
 

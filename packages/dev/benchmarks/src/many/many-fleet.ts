@@ -1,6 +1,6 @@
 import { createTestIssuer, type TestIssuer } from '@dbcluster/testkit'
 import { DATABASE } from '../throughput/clusters.js'
-import { Fleet, NODES } from './fleet.js'
+import { Fleet } from './fleet.js'
 import type { ManyConfig } from './options.js'
 
 /** Matches the first `--migrations` databases, and no others. */
@@ -16,7 +16,7 @@ export class ManyFleet extends Fleet {
     const issuer = createTestIssuer()
     const jwt = [{ algorithm: 'RS256', key: issuer.publicKey, audience: 'dbcluster' }]
     super({
-      awakeMax: Math.max(config.awake, NODES * config.led, ...config.mixed),
+      awakeMax: Math.max(config.awake, ...config.beside),
       cluster: { jwt },
       profile: config.profile,
     })

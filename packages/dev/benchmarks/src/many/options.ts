@@ -1,34 +1,19 @@
 import { resolve } from 'node:path'
 import { chosen, OptionError, positive, positiveInteger, refuseOthers } from '../throughput/options.js'
 
-/** Later parts use the databases of earlier ones, and the faults come last. */
-const PARTS = [
-  'writes',
-  'libsql',
-  'awake',
-  'idle',
-  'mixed',
-  'beside',
-  'joins',
-  'across',
-  'asleep',
-  'migrate',
-  'stop',
-  'kill',
-  'freeze',
-] as const
+/** Later parts use the databases of earlier ones. */
+const PARTS = ['libsql', 'beside', 'joins', 'across', 'asleep', 'migrate'] as const
 /** What can be measured by itself. */
 export type ManyPart = (typeof PARTS)[number]
 
-const DEFAULTS = { awake: '100', sleepers: '1000', mixed: '20,60', led: '30', migrations: '200', seconds: '4' }
+const DEFAULTS = { awake: '100', sleepers: '1000', beside: '1,20,60', migrations: '200', seconds: '4' }
 
 /** Options of the command line, as `parseArgs` takes them. */
 export const MANY_OPTIONS = {
   parts: { type: 'string' },
   awake: { type: 'string' },
   sleepers: { type: 'string' },
-  mixed: { type: 'string' },
-  led: { type: 'string' },
+  beside: { type: 'string' },
   migrations: { type: 'string' },
   seconds: { type: 'string' },
   profile: { type: 'string' },
@@ -39,14 +24,13 @@ export const MANY_OPTIONS = {
 /** Their section of `--help`. */
 export const MANY_USAGE = `Of many, which exits with 1 when a part fails:
   --parts ${PARTS.join(',')}
-  --awake N         databases of the parts awake, idle and joins (${DEFAULTS.awake})
+  --awake N         databases of the part joins (${DEFAULTS.awake})
   --sleepers N      databases of the part asleep, each with its own token (${DEFAULTS.sleepers})
-  --mixed N,N       databases and bare clusters of the parts mixed and beside (${DEFAULTS.mixed})
+  --beside N,N      databases and bare clusters of the part beside (${DEFAULTS.beside})
   --migrations N    databases of the part migrate (${DEFAULTS.migrations})
-  --led N           busy databases that the node leads in the parts stop, kill and freeze (${DEFAULTS.led})
   --seconds N       the measured time of each turn (${DEFAULTS.seconds})
   --profile DIR     writes CPU profiles of the nodes there
-  --plot FILE.svg   draws the figures of the parts awake, idle, mixed and beside
+  --plot FILE.svg   draws the figures of the part beside
   --from FILE       with --plot: draws the saved output of one or more runs, and measures nothing`
 
 /** The options as they were given. */
@@ -57,8 +41,7 @@ export interface ManyConfig {
   readonly parts: readonly ManyPart[]
   readonly awake: number
   readonly sleepers: number
-  readonly mixed: readonly number[]
-  readonly led: number
+  readonly beside: readonly number[]
   readonly migrations: number
   readonly seconds: number
   readonly runs: number
@@ -81,8 +64,7 @@ export const manyConfig = (runs: number, values: ManyValues): ManyConfig => {
     parts: chosen('parts', PARTS, given.parts),
     awake: positiveInteger('awake', given.awake),
     sleepers: positiveInteger('sleepers', given.sleepers),
-    mixed: given.mixed.split(',').map((text) => positiveInteger('mixed', text)),
-    led: positiveInteger('led', given.led),
+    beside: given.beside.split(',').map((text) => positiveInteger('beside', text)),
     migrations: positiveInteger('migrations', given.migrations),
     seconds: positive('seconds', given.seconds),
     runs,

@@ -16,8 +16,6 @@ export interface Point {
   readonly metric: keyof typeof METRICS
   readonly count: number
   readonly value?: number
-  /** The rate of reads of one of the databases, in turns with `value`. */
-  readonly ofOne?: number
   readonly failure?: string
 }
 

@@ -1,5 +1,4 @@
-import type { BareCluster } from '@dbcluster/testkit'
-import { countInserted, inGroups, type Servers, startBare } from '../throughput/clusters.js'
+import { countInserted, inGroups, type Servers } from '../throughput/clusters.js'
 import { type Cell, median } from '../throughput/comparison.js'
 import type { TurnReport } from '../throughput/load.js'
 import { type LoadProcess, startLoadProcess } from '../throughput/load-process.js'
@@ -58,18 +57,6 @@ export const rates = async (
 export const readsOfOne = async (servers: Servers): Promise<Load> => {
   const { address } = await locate('spread', { ...servers, databases: servers.databases.slice(0, 1) })
   return { ...SPREAD_READS, address, title: 'one database' }
-}
-
-/** Runs one bare cluster for each database while the work lasts. */
-export const withBare = async <T>(servers: Servers, work: (servers: Servers) => Promise<T>): Promise<T> => {
-  const bare: BareCluster[] = []
-  try {
-    progress('  the bare clusters start')
-    await startBare('bare', servers.databases.length, bare)
-    return await work({ ...servers, bare })
-  } finally {
-    await Promise.all(bare.map((cluster) => cluster.stop()))
-  }
 }
 
 const beginSeries = async (servers: Servers, load: Load, sender: LoadProcess) => {

@@ -3,9 +3,17 @@ import { type Servers, startBare } from '../throughput/clusters.js'
 import { idlePercent } from './idle.js'
 import type { ManyFleet } from './many-fleet.js'
 import type { ManyConfig } from './options.js'
-import { type Point, titleOf } from './points.js'
+import { keysOf, METRICS, type Point, SIDES, titleOf } from './points.js'
 import { progress } from './progress.js'
-import { rates, readsOfOne, SPREAD_READS } from './rates.js'
+import { rates, SPREAD_READS } from './rates.js'
+
+/** The points of the part `beside`. The counts of a side only rise, so each database and bare cluster starts once. */
+export const planSweep = ({ parts, beside }: ManyConfig): readonly Point[] => {
+  const counts = parts.includes('beside') ? [...new Set(beside)].sort((a, b) => a - b) : []
+  return keysOf(SIDES).flatMap((side) =>
+    counts.flatMap((count) => keysOf(METRICS).map((metric) => ({ side, metric, count }))),
+  )
+}
 
 /** Measures the points of `planSweep`. Idle replicas use the processor, so only one side has processes at a time. */
 export const sweep = async (fleet: ManyFleet, plan: readonly Point[]): Promise<readonly Point[]> => {
@@ -21,9 +29,9 @@ export const sweep = async (fleet: ManyFleet, plan: readonly Point[]): Promise<r
     for (const point of plan) {
       progress(titleOf(point))
       try {
-        const figures = await measure(await prepare(point), point, fleet.config)
+        const value = await measure(await prepare(point), point, fleet.config)
         await fleet.checkProcesses()
-        points.push({ ...figures, ...point })
+        points.push({ value, ...point })
       } catch (error) {
         const failure = error instanceof Error ? error.message : String(error)
         progress(`failed: ${failure}`)
@@ -37,15 +45,10 @@ export const sweep = async (fleet: ManyFleet, plan: readonly Point[]): Promise<r
   return points
 }
 
-const measure = async (
-  servers: Servers,
-  { side, metric, count }: Point,
-  config: ManyConfig,
-): Promise<Pick<Point, 'value' | 'ofOne'>> => {
+const measure = async (servers: Servers, { side, metric }: Point, config: ManyConfig): Promise<number> => {
   const target = side === 'ours' ? 'spread' : 'rqlited-spread'
-  if (metric === 'idle') return { value: await idlePercent(servers, target, config) }
-  const load = { ...SPREAD_READS, target, workload: metric === 'reads' ? 'key' : 'many' } as const
-  const isCompared = side === 'ours' && metric === 'reads' && count === config.awake
-  const [value = 0, ofOne] = await rates(servers, isCompared ? [load, await readsOfOne(servers)] : [load], config)
-  return { value, ...(ofOne !== undefined && { ofOne }) }
+  if (metric === 'idle') return idlePercent(servers, target, config)
+  const load = { ...SPREAD_READS, target, workload: metric === 'reads' ? 'key' : 'mix5' } as const
+  const [value = 0] = await rates(servers, [load], config)
+  return value
 }

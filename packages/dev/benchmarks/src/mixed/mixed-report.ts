@@ -42,18 +42,22 @@ const resultsOf = ({ plan, figures }: Output): readonly Result[] =>
 
 const timeTable = (series: readonly Series[]): string =>
   markdownTable(
-    ['', 'requests/s in each round', 'p50 ms', 'p99 ms', ...PROCESSES],
+    ['', 'requests/s in each round', 'p50 ms', 'p99 ms', 'busy cores', ...PROCESSES],
     series.map(({ title, turns }) => [
       title,
       turns.map(({ perSecond }) => format(perSecond)).join('; '),
       format(median(turns.map(({ p50Ms }) => p50Ms))),
       format(median(turns.map(({ p99Ms }) => p99Ms))),
+      median(turns.map(busyCores)).toFixed(2),
       ...PROCESSES.map((kind) => {
         const usedMs = total(turns, ({ cpuMs }) => cpuMs[kind])
         return usedMs > 0 ? (usedMs / total(turns, ({ requests }) => requests)).toFixed(3) : ''
       }),
     ]),
   )
+
+const busyCores = ({ cpuMs, requests, perSecond }: CountedTurn): number =>
+  (Object.values(cpuMs).reduce((sum, ms) => sum + ms, 0) / requests) * (perSecond / 1_000)
 
 const countTable = (series: readonly Series[]): string =>
   markdownTable(

@@ -3,7 +3,7 @@ import { reasonOf } from '../reason.js'
 import type { TurnReport } from '../throughput/load.js'
 import type { Counts } from './counts.js'
 import type { Plan } from './options.js'
-import { type FigureName, ratiosOf } from './rows.js'
+import { FIGURES, type FigureName, ratiosOf } from './rows.js'
 
 /** A turn, and what the nodes have counted for all requests that it has `sent`. */
 export interface CountedTurn extends TurnReport {
@@ -44,6 +44,14 @@ export class Run {
 
   needs(name: FigureName): boolean {
     return this.#needed.has(name)
+  }
+
+  /** Measures one figure if it is needed. */
+  record(name: FigureName, measure: () => Promise<Figure>): Promise<void> {
+    return this.attempt([name], async () => {
+      progress(FIGURES[name])
+      this.figures[name] = await measure()
+    })
   }
 
   /** Does the work if one of its figures is needed. An error fails those that are still missing, and the run goes on. */

@@ -12,7 +12,6 @@ import {
 } from '@dbcluster/testkit'
 import { leadingNode } from '../leading-node.js'
 import { QUIET } from '../quiet.js'
-import { restOfBare, restOfOurs } from './rest.js'
 import { type BareName, clusterOf, type TargetName } from './targets.js'
 import { FILL, TABLES } from './workloads.js'
 
@@ -34,48 +33,27 @@ export interface Servers extends Readonly<Record<BareName, readonly BareCluster[
   readonly databases: readonly string[]
 }
 
-/** Our nodes, and one hand-started cluster of each kind for each database. All have the same tables. */
-export interface Clusters extends AsyncDisposable, Servers {
-  /** With many databases, lets the other kinds rest. @returns whether this kind was resting */
-  switchTo(name: BareName | 'ours'): Promise<boolean>
-}
-
 interface ClustersInit {
   /** Hand-started clusters and the gateway run only if one of these needs them. */
   readonly targets: readonly TargetName[]
-  readonly databaseCount: number
   /** Directory for CPU profiles. */
   readonly profile: string | undefined
 }
 
-/** Starts the clusters and fills their tables. */
-export const startClusters = async ({ targets, databaseCount, profile }: ClustersInit): Promise<Clusters> => {
+/** Starts our nodes with one database, and one hand-started cluster of each kind. All get the same tables. */
+export const startClusters = async ({ targets, profile }: ClustersInit): Promise<Servers & AsyncDisposable> => {
   const ours = await startOurs({ gateway: targets.includes('gateway') }, profile)
-  const databases = Array.from({ length: databaseCount }, (_, at) => (at === 0 ? DATABASE : `${DATABASE}${at}`))
   const started: Record<BareName, BareCluster[]> = { bare: [], plain: [] }
   const stop = async (): Promise<void> => {
     await Promise.all([ours, ...started.bare, ...started.plain].map((cluster) => cluster.stop()))
   }
-  const rests = { ours: restOfOurs(ours, databases), bare: restOfBare(started.bare), plain: restOfBare(started.plain) }
-  let running: keyof typeof rests = 'ours'
-  const switchTo: Clusters['switchTo'] = async (name) => {
-    if (databaseCount === 1 || name === running) return false
-    await rests[running].begin()
-    running = name
-    await rests[name].end()
-    return true
-  }
   try {
-    await inGroups(databases, async (database) => {
-      for (const sql of [...TABLES, FILL]) await ours.ask(0, { op: 'execute', database, statement: { sql } })
-      await leadingNode(ours, database)
-    })
+    for (const sql of [...TABLES, FILL]) await ours.ask(0, { op: 'execute', database: DATABASE, statement: { sql } })
+    await leadingNode(ours, DATABASE)
     for (const name of ['bare', 'plain'] as const) {
-      if (!targets.some((target) => clusterOf(target) === name)) continue
-      await switchTo(name)
-      await startBare(name, databaseCount, started[name])
+      if (targets.some((target) => clusterOf(target) === name)) await startBare(name, 1, started[name])
     }
-    return { ours, databases, ...started, switchTo, [Symbol.asyncDispose]: stop }
+    return { ours, databases: [DATABASE], ...started, [Symbol.asyncDispose]: stop }
   } catch (error) {
     await stop()
     throw error
@@ -117,6 +95,17 @@ export const startBare = async (name: BareName, count: number, started: BareClus
       if (result.error !== undefined) throw result.error
     }
   })
+}
+
+/** Runs bare clusters while the work lasts. */
+export const withBare = async (count: number, work: (bare: readonly BareCluster[]) => Promise<void>): Promise<void> => {
+  const bare: BareCluster[] = []
+  try {
+    await startBare('bare', count, bare)
+    await work(bare)
+  } finally {
+    await Promise.all(bare.map((cluster) => cluster.stop()))
+  }
 }
 
 /** Works on a few items at a time. After a failure it starts no further item, waits for the running ones, and throws. */

@@ -17,7 +17,6 @@ const GOALS: readonly Goal[] = [
   { workloads: ['insert', 'returning'], targets: ['node', 'follower'], ratios: WRITES },
   // ORMs connect through a libSQL client.
   { workloads: ['orm'], targets: ['node-libsql', 'follower-libsql'], ratios: WRITES },
-  { workloads: ['many'], targets: ['spread'], ratios: { 64: 1.2 } },
 ]
 
 /** The least ratio of requests per second to bare rqlited with the same flags, in the same role. Most cells have none. */

@@ -54,10 +54,10 @@ export const throughputConfig = (values: ThroughputValues): ThroughputConfig => 
   return { seconds: positive('seconds', values.seconds ?? (goals ? '0.7' : quick ? '1' : '2')), cells }
 }
 
-/** Only `many` is spread over all nodes. A libSQL client cannot choose the level of a read. */
+/** Only `mix5` is spread over all nodes. A libSQL client cannot choose the level of a read. */
 const isPossible = ({ target, workload }: Cell): boolean => {
   const { role, way } = TARGETS[target]
-  return (role === 'all') === (workload === 'many') && !(way === 'libsql' && workload === 'strong')
+  return (role === 'all') === (workload === 'mix5') && !(way === 'libsql' && workload === 'strong')
 }
 
 /** Adds both hand-started clusters in the role of each cell. @param cells of one workload and number of connections */

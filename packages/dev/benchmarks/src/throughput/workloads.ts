@@ -13,10 +13,8 @@ export interface Question {
 
 export const ROWS = 1_000
 const RESULT_ROWS = 100
-/** Every fifth request of `mix` is an insert, and every twentieth of `many`. */
-const INSERT_EVERY = { mix: 5, many: 20 } as const
-/** Databases of the workload `many`. All other workloads use one. */
-export const MANY_DATABASES = 20
+/** Every fifth request of `mix` is an insert, and every twentieth of `mix5`. */
+const INSERT_EVERY = { mix: 5, mix5: 20 } as const
 
 export const TABLES = [
   'CREATE TABLE users (id INTEGER PRIMARY KEY, name TEXT NOT NULL, age INTEGER NOT NULL)',
@@ -95,9 +93,9 @@ export const WORKLOADS = {
     title: '80 % read by key, 20 % insert',
     ask: (id: number): Question => (id % INSERT_EVERY.mix === 0 ? insert(id) : byKey(id)),
   },
-  many: {
-    title: `${MANY_DATABASES} databases, 95 % reads`,
-    ask: (id: number): Question => (id % INSERT_EVERY.many === 0 ? insert(id) : byKey(id)),
+  mix5: {
+    title: '95 % read by key, 5 % insert',
+    ask: (id: number): Question => (id % INSERT_EVERY.mix5 === 0 ? insert(id) : byKey(id)),
   },
 } as const
 

@@ -103,7 +103,10 @@ const startReplica = async (
 /** @param root the reaper ends each process that has this directory in its command line */
 const startNode = (init: LimitNodeInit, root: string): Promise<number> =>
   new Promise((resolve, reject) => {
-    const child = fork(new URL('limit-node.js', import.meta.url), [JSON.stringify(init), join(root, 'node')])
+    // Linux divides the processors among sessions, and each of our nodes has its own too.
+    const child = fork(new URL('limit-node.js', import.meta.url), [JSON.stringify(init), join(root, 'node')], {
+      detached: true,
+    })
     child.once('message', () => resolve(pidOf(child)))
     child.once('exit', (code) => reject(new Error(`a node of the limit ended with ${code}`)))
   })
