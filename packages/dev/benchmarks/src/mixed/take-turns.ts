@@ -59,7 +59,7 @@ export const takeTurns = (
 }
 
 /** The profiler of V8 first walks the heap, and stops its process for that. */
-const PROFILER_START_MS = 1_000
+const PROFILER_START_MS = 3_000
 
 const runTurn = async (
   sender: LoadProcess,
