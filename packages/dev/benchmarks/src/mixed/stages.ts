@@ -71,7 +71,7 @@ const withOneDatabase = async (run: Run): Promise<void> => {
 /** Row 8. Both networks are new, because V8 has compiled more in the nodes of an earlier stage. */
 const withStore = async (run: Run): Promise<void> => {
   const { databases, isAlone } = run.plan
-  const store = mkdtempSync(join(realpathSync(tmpdir()), 'dbcluster-store-'))
+  const store = mkdtempSync(join(realpathSync(tmpdir()), 'dbcluster-test-store-'))
   const reaper = startReaper(store)
   try {
     const init = { awakeMax: databases, profile: run.profile }

@@ -37,7 +37,7 @@ const JOIN_MS = 200
 /** Starts three replicas of each database with filled tables, and three nodes that share the leaders evenly. */
 export const startLimit = async (databases: readonly string[]): Promise<Limit> => {
   const binary = await bareBinary()
-  const root = mkdtempSync(join(realpathSync(tmpdir()), 'dbcluster-limit-'))
+  const root = mkdtempSync(join(realpathSync(tmpdir()), 'dbcluster-test-limit-'))
   const { reap } = startReaper(root)
   try {
     const leaders: Leader[] = []
