@@ -114,6 +114,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     security: createReplicaSecurity(replicaSecrets(keys)),
     processes,
     elections,
+    onRequest: metrics.rqlitedRequest,
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
     betweenViews: (path, isRequired, take) => reader.views.checkpoint(path, isRequired, take),
     beforeVotersChange: (name, committed) => query.leases.beforeVotersChange(name, committed),

@@ -7,11 +7,14 @@ import { type NodeGauges, registerGauges } from './register-gauges.js'
 const WAKE_SECONDS = [0.1, 0.2, 0.3, 0.5, 0.75, 1, 1.5, 2, 3, 5, 8, 15, 30]
 const REPLACE_SECONDS = [0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300]
 const REQUEST_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60]
+const RQLITED_KINDS = ['write', 'read', 'poll', 'other'] as const
 
 /** What a node counts. */
 export interface NodeMetrics extends LogCounters {
   readonly registry: Registry
   clientRequests(code: string, count: number): void
+  /** @internal */
+  rqlitedRequest(kind: (typeof RQLITED_KINDS)[number]): void
   watch(gauges: NodeGauges): void
 }
 
@@ -33,6 +36,13 @@ export const createNodeMetrics = (logTap: LogTap, nowMs: () => number = Date.now
     labelNames: ['code'],
     registers,
   })
+  const rqlitedRequests = new Counter({
+    name: 'dbcluster_rqlited_requests_total',
+    help: 'HTTP requests of this node to the rqlited processes of its replicas, by kind',
+    labelNames: ['kind'],
+    registers,
+  })
+  for (const kind of RQLITED_KINDS) rqlitedRequests.inc({ kind }, 0)
   const queries = new Counter({
     name: 'dbcluster_node_database_requests_total',
     help: 'Operations that this node answered, by database',
@@ -77,6 +87,7 @@ export const createNodeMetrics = (logTap: LogTap, nowMs: () => number = Date.now
       if (database !== '') queries.inc({ database: labels.of(database) })
     },
     clientRequests: (code, count) => clientRequests.inc({ code }, count),
+    rqlitedRequest: (kind) => rqlitedRequests.inc({ kind }),
     slept: () => sleeps.inc(),
     woke: (ms) => wakes.observe(ms / 1_000),
     started: () => starts.inc(),

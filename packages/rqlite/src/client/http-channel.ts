@@ -15,6 +15,9 @@ export interface HttpReply {
   readonly text: string
 }
 
+/** What a request is for. A `poll` requests rqlited's own state. */
+export type Purpose = 'write' | 'read' | 'poll' | 'other'
+
 export interface HttpChannelInit {
   readonly httpPort: number
   /** Header that comes with each request. */
@@ -22,6 +25,7 @@ export interface HttpChannelInit {
   readonly connections: number
   readonly responseMaxBytes: number
   readonly timeoutMs: number
+  readonly onRequest: ((purpose: Purpose) => void) | undefined
 }
 
 /** Keep-alive HTTP to one rqlited on loopback. Redirects are not followed: they mean "not the leader". */
@@ -71,6 +75,7 @@ export const createHttpChannel = (init: HttpChannelInit): HttpChannel => {
       const onAbort = (): void => giveUp(cancelled(request, 'unknown'))
       signal?.addEventListener('abort', onAbort, { once: true })
       const { method, path, body = null } = request
+      init.onRequest?.(purposeOf(path))
       pool.dispatch(
         { method, path, body, headers: headersOf(request) },
         {
@@ -105,6 +110,7 @@ export const createHttpChannel = (init: HttpChannelInit): HttpChannel => {
     try {
       if (deadline.signal.aborted) throw cancelled(request, 'notSent')
       const { method, path, body = null } = request
+      init.onRequest?.(purposeOf(path))
       const reply = await pool.request({ method, path, body, headers: headersOf(request), signal: deadline.signal })
       if (isRedirect(reply.statusCode)) {
         await reply.body.dump()
@@ -125,6 +131,12 @@ export const createHttpChannel = (init: HttpChannelInit): HttpChannel => {
   }
 
   return { send, stream, close: () => pool.destroy() }
+}
+
+const purposeOf = (path: string): Purpose => {
+  if (/^\/db\/(?:execute|request)/.test(path)) return 'write'
+  if (path.startsWith('/db/query')) return 'read'
+  return /^\/(?:status|readyz|nodes|debug)/.test(path) ? 'poll' : 'other'
 }
 
 const isRedirect = (status: number): boolean => status >= 300 && status < 400

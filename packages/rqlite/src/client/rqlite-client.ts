@@ -7,7 +7,7 @@ import { TAKE_WRITE_LOCK } from '../internals/write-lock.js'
 import { basicAuthorization, type ReplicaCredential } from '../security/replica-credential.js'
 import { decodeReply } from './decode-results.js'
 import { encodeStatements } from './encode-statements.js'
-import { createHttpChannel, type HttpRequest } from './http-channel.js'
+import { createHttpChannel, type HttpRequest, type Purpose } from './http-channel.js'
 import { separateFaults } from './ordinary-errors.js'
 import { requestError, unknownOutcome } from './request-error.js'
 import { refuseIfSealed } from './seal.js'
@@ -47,6 +47,8 @@ export interface RqliteClientInit {
   readonly onFault?: (error: DbClusterError) => void
   /** Called when a write fails because an import has sealed the database. A seal is pending, or final. @default nobody */
   readonly onSealed?: (isPending: boolean) => void
+  /** Called for each HTTP request. @internal */
+  readonly onRequest?: ((purpose: Purpose) => void) | undefined
 }
 
 /**
@@ -92,6 +94,7 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
     connections: init.connections ?? 32,
     responseMaxBytes: init.responseMaxBytes ?? 64 * 1024 * 1024,
     timeoutMs: init.timeoutMs ?? 30_000,
+    onRequest: init.onRequest,
   }
   const channel = createHttpChannel(channelInit)
 

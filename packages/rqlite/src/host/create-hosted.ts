@@ -21,7 +21,7 @@ import { viewOf } from './view-of.js'
 import { WriteWatch } from './write-watch.js'
 
 /** What a host gives each replica that it runs. */
-export interface HostedInit extends Pick<HostComponents, 'logger' | 'releaseFile' | 'elections'> {
+export interface HostedInit extends Pick<HostComponents, 'logger' | 'releaseFile' | 'elections' | 'onRequest'> {
   readonly binary: RqliteBinary
   readonly decree: Decree
   readonly processes: ProcessHost
@@ -32,7 +32,7 @@ export interface HostedInit extends Pick<HostComponents, 'logger' | 'releaseFile
 
 /** Makes a replica for a host to run. Its process has not started yet. */
 export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
-  const { binary, logger, listener, ordinal, elections, rebuilds } = init
+  const { binary, logger, listener, ordinal, elections, rebuilds, onRequest } = init
   const onFault = (error: DbClusterError): void => rebuilds.onFault(hosted, error)
   const onSealed = (isPending: boolean): void => listener({ type: 'replicaSealed', isPending })
   const { database: name, raftId, clusterId, recovery = 0, directory, start } = spec
@@ -66,7 +66,8 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
     proof = new ReplicaProof(components, plain)
     return proof.client
   }
-  const settings = { spec: elections?.isQuiet ? withLongTimeouts(spec) : spec, binary, onFault, onSealed, wrapClient }
+  const callbacks = { onFault, onSealed, onRequest, wrapClient }
+  const settings = { spec: elections?.isQuiet ? withLongTimeouts(spec) : spec, binary, ...callbacks }
   const process: ReplicaProcess = createReplicaProcess(settings)({ logger, host: init.processes })
   process.onStateChanged(() => watched?.onProcessChanged())
   const about = { file: replicaFiles(directory).database, raftId, clusterId, spec, listener, ordinal, condemned }

@@ -2,7 +2,7 @@ import type { Decree, Logger, ReplicaAssignment, SettingValues, StopRecord } fro
 import type { ReplicaStart } from '../arguments/replica-spec.js'
 import type { ReplicaTiming, TimingProfile } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
-import type { RqliteClient } from '../client/rqlite-client.js'
+import type { RqliteClient, RqliteClientInit } from '../client/rqlite-client.js'
 import type { Elections } from '../elections/elections.js'
 import type { Leadership } from '../elections/watched-replica.js'
 import type { ReplicaLogs } from '../history/replica-logs.js'
@@ -53,6 +53,8 @@ export interface ReplicaHostComponents {
   readonly beforeVotersChange?: (name: string, committed: RaftView) => Promise<void>
   /** Starts the elections of the replicas, and pauses idle leaders. @default Raft's timers start elections */
   readonly elections?: Elections
+  /** Called for each HTTP request to the rqlited of a replica. @internal */
+  readonly onRequest?: RqliteClientInit['onRequest']
   readonly logger: Logger
   readonly ports: ReplicaPorts
   readonly security: ReplicaSecurity
@@ -63,7 +65,8 @@ export interface ReplicaHostComponents {
 }
 
 /** The components with their defaults. */
-export type HostComponents = ReplicaHostComponents & Required<Omit<ReplicaHostComponents, 'betweenViews' | 'elections'>>
+export type HostComponents = ReplicaHostComponents &
+  Required<Omit<ReplicaHostComponents, 'betweenViews' | 'elections' | 'onRequest'>>
 
 /** A replica that the host should start. */
 export interface HostedReplicaRequest {

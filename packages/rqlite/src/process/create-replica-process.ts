@@ -22,7 +22,7 @@ import {
 } from './supervisor-machine.js'
 import { watchRenewal } from './watch-renewal.js'
 
-export interface ReplicaProcessInit extends Pick<RqliteClientInit, 'onFault' | 'onSealed'> {
+export interface ReplicaProcessInit extends Pick<RqliteClientInit, 'onFault' | 'onSealed' | 'onRequest'> {
   readonly spec: ReplicaSpec
   readonly binary: RqliteBinary
   /** @default DEFAULT_RESTART_POLICY */
@@ -89,6 +89,7 @@ class SupervisedReplica implements ReplicaProcess {
       raftId,
       capabilities: init.binary.capabilities,
       directory: init.spec.directory,
+      onRequest: init.onRequest,
       ...(init.onFault === undefined ? {} : { onFault: init.onFault }),
       ...(init.onSealed === undefined ? {} : { onSealed: init.onSealed }),
       ...(security === undefined ? {} : { credential: security.credentials(clusterId)[0] }),
