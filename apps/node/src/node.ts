@@ -115,6 +115,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     processes,
     elections,
     onRequest: metrics.rqlitedRequest,
+    readRows: (file, sql) => reader.hiddenRows(file, sql),
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
     betweenViews: (path, isRequired, take) => reader.views.checkpoint(path, isRequired, take),
     beforeVotersChange: (name, committed) => query.leases.beforeVotersChange(name, committed),

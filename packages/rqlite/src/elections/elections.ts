@@ -51,7 +51,15 @@ const RESTING_TICK_MS = 30_000
 /** Changes within this time share a packet. */
 const GATHER_MS = 2
 /** Tasks of one kind on a node. More would only make each slower. */
-const AT_ONCE: Readonly<Record<Task, number>> = { poll: 16, probe: 16, stand: 4, stepDown: 8, reelect: 4, settle: 8 }
+const AT_ONCE: Readonly<Record<Task, number>> = {
+  poll: 16,
+  refresh: 16,
+  probe: 16,
+  stand: 4,
+  stepDown: 8,
+  reelect: 4,
+  settle: 8,
+}
 /** A node hands leaders to another one while it has this many more, and this many times as many. */
 const UNEVEN = { difference: 4, factor: 1.5 } as const
 /** A node that has failed to take a leader over is the last choice for this long. Each attempt holds requests. */

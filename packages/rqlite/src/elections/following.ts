@@ -1,5 +1,13 @@
 import type { RaftReport } from '@dbcluster/protocol'
-import { type Decision, heardOf, isMajorityWith, type Other, pollAfter, type Situation } from './situation.js'
+import {
+  type Decision,
+  heardOf,
+  isMajorityWith,
+  type Other,
+  pollAfter,
+  refreshAfter,
+  type Situation,
+} from './situation.js'
 
 /** The decisions of a replica that does not lead, during one term. It has no clock and no I/O. */
 export class Following {
@@ -61,7 +69,7 @@ export class Following {
     if (mayLead) report.mayLead = true
     if (needsLeader(at)) return { report: { ...report, isBusy: true } }
     if (index === undefined || heir !== undefined) return { report }
-    if (view.appliedIndex < index) return { report, action: pollAfter(at, times.periodMs / 2) }
+    if (view.appliedIndex < index) return { report, action: refreshAfter(at, times.periodMs / 2) }
     report.index = index
     this.#rests = true
     return { report, rests: true }

@@ -1,4 +1,12 @@
-import { type Decision, heardOf, isMajorityWith, pollAfter, QUIET_TIMEOUT_MS, type Situation } from './situation.js'
+import {
+  type Decision,
+  heardOf,
+  isMajorityWith,
+  pollAfter,
+  QUIET_TIMEOUT_MS,
+  refreshAfter,
+  type Situation,
+} from './situation.js'
 
 /**
  * What a probe of the Raft ports has found.
@@ -58,8 +66,8 @@ export class Leading {
     const [report, index] = [{ role: 'leader', term: view.term } as const, view.lastLogIndex]
     const pauses =
       idleMs >= Math.max(PAUSE_AFTER.ms, PAUSE_AFTER.periods * times.periodMs) && idleMs < 2 * times.silenceMs
-    if (idleMs < times.silenceMs) return { report, pauses, action: pollAfter(at, 2 * times.silenceMs) }
-    if (at.polledAtMs <= this.#neededAtMs) return { report, pauses, action: 'poll' }
+    if (idleMs < times.silenceMs) return { report, pauses, action: refreshAfter(at, 2 * times.silenceMs) }
+    if (at.polledAtMs <= this.#neededAtMs) return { report, pauses, action: 'refresh' }
     if (view.appliedIndex < index) return { report, action: pollAfter(at, times.periodMs) }
     const followers = heardOf(at).filter((other) => other.report.role === 'follower' && voters.includes(other.peerId))
     const rests = followers.every((other) => other.report.index === index)

@@ -82,6 +82,7 @@ export class ReplicaActions {
   /** Each returns whether it has worked. */
   readonly #tasks: Readonly<Record<Task, () => Promise<boolean>>> = {
     poll: () => this.#poll().then(() => true),
+    refresh: () => this.#replica.refresh({ timeoutMs: this.#node.times.silenceMs }).then(() => true),
     probe: async () => {
       const { role, view, init, guard } = this.#replica
       if (!(role instanceof Leading) || view === undefined) return true

@@ -55,9 +55,10 @@ export interface Situation {
 
 /**
  * - `poll`: request the status
+ * - `refresh`: update the status, from the replica's files if they show it
  * - `probe`: try the Raft ports of all voters
  */
-export type Action = 'poll' | 'probe' | 'stand' | 'stepDown'
+export type Action = 'poll' | 'refresh' | 'probe' | 'stand' | 'stepDown'
 
 /** What a replica reports and does now. */
 export interface Decision {
@@ -72,6 +73,9 @@ export interface Decision {
 /** Polls if the last status is at least this old. */
 export const pollAfter = ({ nowMs, viewAtMs }: Situation, ageMs: number): Action | undefined =>
   nowMs - viewAtMs >= ageMs ? 'poll' : undefined
+
+/** Refreshes if the last status is at least this old. */
+export const refreshAfter = (at: Situation, ageMs: number): Action | undefined => pollAfter(at, ageMs) && 'refresh'
 
 export const heardOf = ({ others }: Situation): readonly Other[] => others.filter(({ contact }) => contact === 'heard')
 

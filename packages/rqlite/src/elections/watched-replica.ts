@@ -18,6 +18,8 @@ export interface WatchedInit {
   readonly startsWith: readonly string[]
   readonly client: RqliteClient
   readonly port: RaftPort
+  /** Derives the status from the files and from an earlier poll with the same key, or else polls. @internal */
+  readonly derive?: ((key: string, poll: () => Promise<RaftView>) => Promise<RaftView>) | undefined
   state(): Pick<ReplicaProcessState, 'phase' | 'answered' | 'launches' | 'pid'>
   signal(name: 'SIGSTOP' | 'SIGCONT'): void
 }
@@ -174,6 +176,28 @@ export class WatchedReplica implements Leadership {
     } finally {
       this.#openPolls -= 1
     }
+  }
+
+  /** The status for routine work. While all nodes agree on the leader, it needs no request. @throws DbClusterError as the client does */
+  async refresh(options?: CallOptions): Promise<RaftView> {
+    const [key, atMs, { derive }] = [this.#steadyKey(), this.#node.nowMs(), this.init]
+    if (key === undefined || derive === undefined || (this.isPaused && this.rests)) return this.client.status(options)
+    const view = await derive(key, () => this.poll(options))
+    if (view.sameVotersSince === undefined) return view
+    if (key !== this.#steadyKey()) return this.client.status(options)
+    if (atMs > this.#polledAtMs) this.#see(view, atMs)
+    return view
+  }
+
+  /** Names the process, its term and its leader. Undefined if an error or a report suggests that one of them may change. */
+  #steadyKey(): string | undefined {
+    const { view, guard, term } = this
+    const isCalm = (report: RaftReport): boolean =>
+      !report.isBusy && report.heir === undefined && report.term === term && /leader|follower/.test(report.role)
+    const areAllCalm = this.others.every(({ contact, report }) => contact !== 'heard' || isCalm(report))
+    const isSure = this.isReady && !this.isRetired && !this.#isDoubted && !guard.isUnsettled && !guard.isHeld
+    const isSteady = isSure && isCalm(this.report) && areAllCalm && this.#hasLeader() && view?.leaderId !== undefined
+    return isSteady ? `${this.#launch.count} ${term} ${view.leaderId}` : undefined
   }
 
   async #status(options?: CallOptions): Promise<RaftView> {

@@ -13,7 +13,8 @@ import type { ReplicaProcess } from '../process/replica-process.js'
 import { originOf } from '../proof/proof-table.js'
 import type { ProverComponents } from '../proof/prover.js'
 import { ReplicaProof } from '../proof/replica-proof.js'
-import type { Hosted } from './hosted.js'
+import { DerivedStatus } from './derived-status.js'
+import { type Hosted, replicaOf } from './hosted.js'
 import { onProcessReplaced } from './on-process-replaced.js'
 import type { Rebuilds } from './rebuilds.js'
 import type { HostComponents, HostedReplicaListener } from './replica-host.js'
@@ -21,7 +22,8 @@ import { viewOf } from './view-of.js'
 import { WriteWatch } from './write-watch.js'
 
 /** What a host gives each replica that it runs. */
-export interface HostedInit extends Pick<HostComponents, 'logger' | 'releaseFile' | 'elections' | 'onRequest'> {
+export interface HostedInit
+  extends Pick<HostComponents, 'logger' | 'releaseFile' | 'elections' | 'onRequest' | 'readRows'> {
   readonly binary: RqliteBinary
   readonly decree: Decree
   readonly processes: ProcessHost
@@ -39,6 +41,13 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
   const [end, condemned] = [new AbortController(), new AbortController()]
   let watched: WatchedReplica | undefined
   const writes = new WriteWatch()
+  const readRows = (sql: string): readonly (readonly number[])[] => {
+    // The file is released before rqlited closes or replaces it, and must stay closed then.
+    if (init.readRows === undefined || end.signal.aborted || process.state.phase !== 'ready')
+      throw new Error(`the file of ${name} cannot be read now`)
+    return init.readRows({ path: hosted.file, run: replicaOf(hosted).incarnation }, sql)
+  }
+  const derived = new DerivedStatus({ directory, readRows })
   const watch = (client: RqliteClient): RqliteClient => {
     if (elections === undefined || start.kind === 'warm') return client
     const voters = 'voters' in start ? start.voters : undefined
@@ -46,6 +55,7 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
       {
         ...{ name, client, key: `${clusterId}.${recovery}`, port: raftPortOf(spec) },
         startsWith: voters?.map(({ id }) => id) ?? init.decree.replicas.map((replica) => replica.raftId),
+        derive: init.readRows && ((key, poll) => derived.get(key, poll)),
         state: () => process.state,
         signal: (signal) => process.signal?.(signal),
       },
@@ -63,7 +73,7 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
       mayAccept: (verdict) => rebuilds.mayAccept(hosted, verdict),
       onUnproved: (verdict) => rebuilds.onUnproved(hosted, verdict, true),
     }
-    proof = new ReplicaProof(components, plain)
+    proof = new ReplicaProof(components, plain, watched && { refresh: watched.refresh.bind(watched), readRows })
     return proof.client
   }
   const callbacks = { onFault, onSealed, onRequest, wrapClient }

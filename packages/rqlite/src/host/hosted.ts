@@ -6,7 +6,7 @@ import type { ReplicaProof } from '../proof/replica-proof.js'
 import type { HostedReplica, HostedReplicaListener } from './replica-host.js'
 import type { RoomWatch } from './room-watch.js'
 import type { SnapshotSubject, Snapshots } from './snapshots/snapshots.js'
-import { viewOf } from './view-of.js'
+import { VIEW_LIMIT_MS, viewOf } from './view-of.js'
 
 /** Up to where the log of a replica is known to name no other voters than its newest snapshot. */
 export interface KeptVoters {
@@ -80,6 +80,10 @@ export const replicaOf = ({
     incarnation: `${ordinal}.${launches}`,
   }
 }
+
+/** Its status for routine work, which seldom needs a request; undefined when it does not answer. */
+export const routineViewOf = ({ watched, process }: Hosted): Promise<RaftView | undefined> =>
+  watched?.refresh({ timeoutMs: VIEW_LIMIT_MS }).catch(() => undefined) ?? viewOf(process.client)
 
 /** Takes a snapshot of a replica that is about to stop. @returns its status then; undefined without a snapshot */
 export const lastViewOf = async (

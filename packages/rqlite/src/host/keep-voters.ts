@@ -27,10 +27,11 @@ export const keepVoters = (
   const before = hosted.votersKept
   const seenIndex = view.lastLogIndex
   if (before?.text === text) {
-    hosted.votersKept = { ...before, seenIndex }
+    const index = (view.sameVotersSince ?? Number.POSITIVE_INFINITY) <= before.index ? seenIndex : before.index
+    hosted.votersKept = { text, index, seenIndex }
     const added = seenIndex - before.seenIndex
     // On a busy machine, polls come faster than checks end. A stop would wait for all of them.
-    if (seenIndex === before.index || added > ENTRIES_MAX || hosted.awaitsVotersCheck) return
+    if (seenIndex === index || added > ENTRIES_MAX || hosted.awaitsVotersCheck) return
   }
   hosted.votersKept = { text, index: seenIndex, seenIndex }
   const { directory } = subject

@@ -12,7 +12,7 @@ import type { ReplicaProcess } from '../process/replica-process.js'
 import { stopStrays } from '../process/stop-strays.js'
 import { createHosted } from './create-hosted.js'
 import { readProved, runningHere, tellFailure } from './host-errors.js'
-import { type Hosted, lastViewOf, replicaOf, subjectOf } from './hosted.js'
+import { type Hosted, lastViewOf, replicaOf, routineViewOf, subjectOf } from './hosted.js'
 import { type ReplicaDirectory, replicaDirectories } from './inspect.js'
 import { keepVoters } from './keep-voters.js'
 import { listenTo } from './listen-to.js'
@@ -142,7 +142,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   async view(name: string, mayLag = false): Promise<RaftView | undefined> {
     const hosted = this.#hosted.get(name)
     if (hosted === undefined) return undefined
-    const view = (mayLag ? hosted.watched?.restingView : undefined) ?? (await viewOf(hosted.process.client))
+    const view = await (mayLag ? (hosted.watched?.restingView ?? routineViewOf(hosted)) : viewOf(hosted.process.client))
     keepVoters(hosted, view, subjectOf(hosted), this.#snapshots, this.#tasks)
     return view
   }

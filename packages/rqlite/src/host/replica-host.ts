@@ -53,6 +53,11 @@ export interface ReplicaHostComponents {
   readonly beforeVotersChange?: (name: string, committed: RaftView) => Promise<void>
   /** Starts the elections of the replicas, and pauses idle leaders. @default Raft's timers start elections */
   readonly elections?: Elections
+  /** Reads numbers from the SQLite file of a running replica; no rows if the table is missing. Without it, the host polls. @internal */
+  readonly readRows?: (
+    file: { readonly path: string; readonly run: string },
+    sql: string,
+  ) => readonly (readonly number[])[]
   /** Called for each HTTP request to the rqlited of a replica. @internal */
   readonly onRequest?: RqliteClientInit['onRequest']
   readonly logger: Logger
@@ -66,7 +71,7 @@ export interface ReplicaHostComponents {
 
 /** The components with their defaults. */
 export type HostComponents = ReplicaHostComponents &
-  Required<Omit<ReplicaHostComponents, 'betweenViews' | 'elections' | 'onRequest'>>
+  Required<Omit<ReplicaHostComponents, 'betweenViews' | 'elections' | 'onRequest' | 'readRows'>>
 
 /** A replica that the host should start. */
 export interface HostedReplicaRequest {
@@ -178,7 +183,7 @@ export interface ReplicaHost {
   readFile<T>(name: string, read: (path: string, stopping: AbortSignal) => Promise<T>): Promise<T>
   /**
    * What the local rqlited knows of Raft; undefined when none answers.
-   * @param mayLag the status of an idle follower may lack the writes of the last second
+   * @param mayLag the status of an idle follower may lack the writes of the last second, and any status the last snapshot
    */
   view(name: string, mayLag?: boolean): Promise<RaftView | undefined>
   /**

@@ -7,7 +7,7 @@ import { VIEW_LIMIT_MS } from './view-of.js'
  *
  * Raft's indexes cannot show that: rqlited's status needs the connection that writes, so it does not answer while a write runs. Its counters
  * do answer. So one write is running while each status times out and the count of begun statements stays the same. The node polls the status
- * of each replica that does not rest, and this class sends a request only after such a timeout.
+ * of each replica whose file lags behind its log, and this class sends a request only after such a timeout.
  */
 export class WriteWatch {
   #write: { readonly begun: number; readonly sinceMs: number; seenAtMs: number } | undefined

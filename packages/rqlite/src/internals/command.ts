@@ -58,6 +58,12 @@ export const lastStatementsOf = (command: Uint8Array, count: number): readonly s
     .slice(-count)
     .map((statement) => bytesIn(fieldsOf(statement), STATEMENT.sql).toString())
 
+/** The data version that a node's write sets with its last statement; undefined for other commands. @throws Error when the bytes are no command */
+export const dataVersionOf = (command: Uint8Array): number | undefined => {
+  const digits = /^PRAGMA application_id=(\d+)/.exec(lastStatementsOf(command, 1)[0] ?? '')?.[1]
+  return digits === undefined ? undefined : Number(digits)
+}
+
 /**
  * Whether a command may change the database. An unknown type may. So may a request with both kinds of statements: rqlited puts it into
  * the log only if one of them writes.

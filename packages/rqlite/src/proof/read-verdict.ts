@@ -1,4 +1,5 @@
 import type { RqliteClient } from '../client/rqlite-client.js'
+import type { RqliteResult } from '../client/types.js'
 import { lastStatementsOf } from '../internals/command.js'
 import { LiveRaftLog, type RaftEntry } from '../internals/live-raft-log.js'
 import type { RaftView } from '../internals/raft-view.js'
@@ -17,6 +18,8 @@ export interface Proved {
   readonly client: RqliteClient
   readonly directory: string
   readonly origin: number
+  /** Reads the SQLite file itself; no rows if the table is missing. @default rqlited reads it */
+  readonly readRows?: ((sql: string) => RqliteResult['rows']) | undefined
 }
 
 interface Range {
@@ -32,12 +35,16 @@ interface Range {
  * @throws DbClusterError why rqlited did not answer. Error when the log cannot be read
  */
 export const readVerdict = async (replica: Proved, view: RaftView, provedIndex = 0): Promise<Verdict> => {
-  const { client, directory, origin } = replica
-  const [result] = (await client.query([{ sql: PROOF_QUERY }], { level: 'none', timeoutMs: PROOF_LIMIT_MS })).results
-  if (result?.error !== undefined && !result.error.message.startsWith('no such table')) throw result.error
-  const rows = rowsOf(result?.rows ?? [])
+  const { client, directory, origin, readRows } = replica
+  const rows = rowsOf(readRows?.(PROOF_QUERY) ?? (await requestRows(client)))
   const range = { from: view.fsmIndex, downTo: provedIndex, snapshot: await newestSnapshotName(directory) }
   return judge(origin, rows, await LiveRaftLog.read(directory, (log) => lastClaims(backwards(log, range), rows)))
+}
+
+const requestRows = async (client: RqliteClient): Promise<RqliteResult['rows']> => {
+  const [result] = (await client.query([{ sql: PROOF_QUERY }], { level: 'none', timeoutMs: PROOF_LIMIT_MS })).results
+  if (result?.error !== undefined && !result.error.message.startsWith('no such table')) throw result.error
+  return result?.rows ?? []
 }
 
 /** The claims of the last applied entries: all that may have no outcome at the leader yet. */

@@ -5,7 +5,7 @@ import { LiveRaftLog } from '../internals/live-raft-log.js'
 import type { RaftView } from '../internals/raft-view.js'
 import { PROOF_QUERY, rowsOf } from './proof-table.js'
 import { Prover, type ProverComponents } from './prover.js'
-import { PROOF_LIMIT_MS, readVerdict } from './read-verdict.js'
+import { PROOF_LIMIT_MS, type Proved, readVerdict } from './read-verdict.js'
 import { isPastState, judge, type Verdict } from './verdict.js'
 
 /** How long a follower waits for the claim that covers a failed write. A leader sends it before it responds to that write. */
@@ -33,6 +33,11 @@ export interface Proof {
   }
 }
 
+/** Lets a proof succeed without a request to rqlited. */
+interface Files extends Pick<Proved, 'readRows'> {
+  readonly refresh: RqliteClient['status']
+}
+
 /** Shows that the file of a running replica has all that it has applied, as the leader applied it. */
 export class ReplicaProof implements Proof {
   /** The replica's client. It adds the proof to each write that asks for one. */
@@ -40,16 +45,18 @@ export class ReplicaProof implements Proof {
   readonly #components: ProverComponents
   readonly #prover: Prover
   readonly #plain: RqliteClient
+  readonly #files: Files | undefined
   /** Up to which index of the log the file of a process is proved. */
   #proved = { launch: -1, index: 0 }
 
   /** @param plain a client whose requests do not count as use. That of a follower would resume its paused leader */
-  constructor(components: ProverComponents, plain: RqliteClient = components.client) {
+  constructor(components: ProverComponents, plain: RqliteClient = components.client, files?: Files) {
     const { client } = components
     const prover = new Prover(components)
     this.#components = components
     this.#prover = prover
     this.#plain = plain
+    this.#files = files
     this.client = {
       ...client,
       execute: (statements, options) =>
@@ -83,10 +90,12 @@ export class ReplicaProof implements Proof {
     if (provedIndex >= end) return undefined
     let first: { readonly index: number; readonly untilMs: number; last?: number } | undefined
     for (let isLate = false; ; await pause(POLL_MS)) {
-      const view = await client.status({ timeoutMs: PROOF_LIMIT_MS })
+      const status = (first === undefined && this.#files?.refresh) || client.status
+      const view = await status({ timeoutMs: PROOF_LIMIT_MS })
       // The status has waited for a write that was running.
       first ??= { index: view.fsmIndex, untilMs: performance.now() + CLAIM_LIMIT_MS }
       if (await this.#prover.hasSeenAll(view)) break
+      if (await this.#isProvedByFiles(view, provedIndex)) break
       const replica = { ...this.#components, client: view.isLeader ? client : this.#plain }
       const verdict = await readVerdict(replica, view, provedIndex)
       first.last ??= verdict.last
@@ -97,5 +106,13 @@ export class ReplicaProof implements Proof {
     }
     this.#proved = { launch: launched, index: first.index }
     return undefined
+  }
+
+  /** A verdict against the replica is left to rqlited's own read, which also reports a damaged file. */
+  async #isProvedByFiles(view: RaftView, provedIndex: number): Promise<boolean> {
+    if (view.sameVotersSince === undefined) return false
+    const replica = { ...this.#components, readRows: this.#files?.readRows }
+    const verdict = await readVerdict(replica, view, provedIndex).catch(() => undefined)
+    return verdict?.differs === false && verdict.doubts.length === 0
   }
 }

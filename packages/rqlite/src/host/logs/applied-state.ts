@@ -1,6 +1,5 @@
 import { LiveRaftLog } from '../../internals/live-raft-log.js'
-import type { Hosted } from '../hosted.js'
-import { viewOf } from '../view-of.js'
+import { type Hosted, routineViewOf } from '../hosted.js'
 
 /** How long rqlited's status stays cached while its log does not grow. A loss of leadership can therefore go unnoticed for this long. */
 const STATUS_AGE_MAX_MS = 10_000
@@ -16,19 +15,21 @@ export interface AppliedState {
 }
 
 /**
- * Asks rqlited how far it has applied its log. The log file cannot show this, because it may contain entries that are never committed.
+ * Finds how far a replica has applied its log. The log file alone cannot show this, because it may contain entries that are never committed.
+ * The previous result (`last`) is reused if it is recent and the log has not grown.
  * @returns undefined when rqlited does not answer
  */
 export const appliedStateOf = async (
-  { process, spec, watched }: Hosted,
+  hosted: Hosted,
   last: AppliedState | undefined,
 ): Promise<AppliedState | undefined> => {
+  const { process, spec, watched } = hosted
   const [launch, askedAtMs] = [process.state.launches, performance.now()]
   const rests = watched?.restingView !== undefined && watched.restingView.isLeader === last?.isLeader
   const isRecent = last?.launch === launch && (rests || askedAtMs - last.askedAtMs < STATUS_AGE_MAX_MS)
   // Asking rqlited is slow, so reuse a recent result if the log has no entries beyond it.
   if (isRecent && (await LiveRaftLog.read(spec.directory, (log) => log.indexAt(-1))) === last.appliedIndex) return last
-  const view = await viewOf(process.client)
+  const view = await routineViewOf(hosted)
   if (view === undefined) return undefined
   return LiveRaftLog.read(spec.directory, async (log) => {
     // rqlited's applied index ignores Raft's internal entries. They change no data, so count them as applied once they are committed.

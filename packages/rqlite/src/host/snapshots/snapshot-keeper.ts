@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { RqliteClient } from '../../client/rqlite-client.js'
+import { LiveRaftLog } from '../../internals/live-raft-log.js'
 import { bytesOf, replicaFiles } from '../../internals/replica-files.js'
+import { snapshotIndexByName } from '../../internals/snapshot-files.js'
 import { isMarked } from '../../power/snapshot-records.js'
 import { logBudget } from './log-budget.js'
 
@@ -29,9 +30,7 @@ export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
   heldBytes: 1024 * 1024 * 1024,
 }
 
-/** Only one in this many checks for a due snapshot asks rqlited for its status. The other checks just read files, which is cheaper. */
-const LOOKS_PER_STATUS = 6
-/** The maximum number of periodic checks to skip after a failed snapshot. Waiting gives an obstacle, such as a long read, time to end. */
+/** The longest backoff after failed snapshots, counted in intervals of `lookMs`. Backing off gives the cause, such as a long read, time to end. */
 const MOST_LOOKS_SKIPPED = 32
 
 /** Open private views can postpone a snapshot at most `looks` times, and only while the WAL is smaller than `walTimes * walBytes`. */
@@ -42,7 +41,6 @@ export type SnapshotOutcome = boolean | 'postponed'
 
 export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly directory: string
-  readonly client: RqliteClient
   /** Returns the last log index if the replica is known to be idle, and undefined otherwise. @default always undefined */
   readonly restsAt?: () => number | undefined
   /** Returns whether the replica's file contains every write. Starts a rebuild if a write is missing. Never rejects. @default no check */
@@ -64,7 +62,7 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
   let postponed = 0
   /** The values of `restsAt` and `heldAfter` when the replica was last found idle. The loop skips its work until one of them changes. */
   let checked: string | undefined
-  for (let look = 1; ; look += 1) {
+  for (;;) {
     try {
       // Busy replicas pause for a random time, so that they do not all take a snapshot at once. Idle replicas pause until a multiple of `lookMs`,
       // so that their timers fire together and wake the node process only once.
@@ -81,7 +79,7 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
     skip -= 1
     if (skip > 0) continue
     checked = state
-    if (!(await isDue(init, state !== undefined || look % LOOKS_PER_STATUS === 0))) continue
+    if (!(await isDue(init))) continue
     checked = undefined
     const isLarge = (await bytesOf(replicaFiles(init.directory).wal)) >= POSTPONED_MAX.walTimes * init.walBytes
     const outcome = await take(isLarge || postponed >= POSTPONED_MAX.looks)
@@ -91,21 +89,17 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
   }
 }
 
-const isDue = async (
-  { directory, client, walBytes, entries, logBytes, heldBytes, heldAfter }: SnapshotKeeperInit,
-  askIt: boolean,
-): Promise<boolean> => {
-  // A leftover marker file means that rqlited may still be working on the previous snapshot.
-  // Request a new snapshot, whose success proves that the previous one has ended.
+const isDue = async (init: SnapshotKeeperInit): Promise<boolean> => {
+  const { directory, walBytes, entries, logBytes, heldBytes, heldAfter } = init
+  // A leftover marker file means that the last snapshot may be unfinished. Take a new snapshot, whose success proves that the old one has ended.
   if (isMarked(directory)) return true
   const held = await bytesOf(replicaFiles(directory).wal)
   if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)
     return true
-  if (!askIt) return false
   try {
-    const { lastLogIndex, snapshotIndex } = await client.status()
-    return lastLogIndex - snapshotIndex >= entries
+    const lastIndex = await LiveRaftLog.read(directory, (log) => log.indexAt(-1))
+    return lastIndex >= entries && lastIndex - (await snapshotIndexByName(directory)) >= entries
   } catch {
-    return false // rqlited is down or busy; the next check tries again
+    return false // the log is missing or busy; the next check tries again
   }
 }
