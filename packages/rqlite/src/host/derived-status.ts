@@ -5,8 +5,8 @@ import type { RaftView } from '../internals/raft-view.js'
 
 /** A poll is cheaper than reading more of the log than this. */
 const TAIL_MAX = { entries: 256, bytes: 1024 * 1024 } as const
-/** The waits for the last entry to reach the SQLite file. A follower hears of a commit within 100 ms. */
-const WAITS_MS = [30, 90, 200, 400] as const
+/** The waits for the last entry to reach the SQLite file. A follower hears of a commit within 100 ms, unless the machine is busy. */
+const WAITS_MS = [40, 120, 400, 1_000] as const
 /** After this time, rqlited has to show again that it answers. */
 const POLL_AGE_MAX_MS = 120_000
 
@@ -76,7 +76,7 @@ export class DerivedStatus {
       if (versions.includes(version)) {
         const index = endIndex + versions.indexOf(version)
         const indexes = { lastLogIndex: index, commitIndex: index, appliedIndex: index, fsmIndex: index }
-        return { ...view, ...indexes, lastLogTerm: view.term, dataBytes, sameVotersSince }
+        return { ...view, ...indexes, configurationIndex: index, lastLogTerm: view.term, dataBytes, sameVotersSince }
       }
       if (attempt === WAITS_MS.length) return undefined
       await pause(WAITS_MS[attempt])

@@ -4,9 +4,17 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { createClient } from '@dbcluster/client'
-import { eventually, halfInTurn, type RqlitedRef, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import {
+  eventually,
+  findPortRanges,
+  halfInTurn,
+  type RqlitedRef,
+  startTestCluster,
+  type TestCluster,
+} from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
+import { describeRqlitedRequests } from '../suites/rqlited-requests.js'
 import { allActive } from '../support/asleep.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
 import { makeRowsSoon, rowsAt, rowsByHttp, writeSoon } from '../support/rows.js'
@@ -15,15 +23,20 @@ import { localRows, replicasOf } from '../support/rqlite-view.js'
 const NODES = [0, 1, 2]
 
 const store = mkdtempSync(join(tmpdir(), 'dbcluster-missed-'))
+const metricsPorts = (await findPortRanges(NODES.length, 1)).map(({ start }) => start)
 let cluster: TestCluster
 beforeAll(async () => {
   const sets = ['database.hibernation_timeout=0', 'http.listen=127.0.0.1:0', 'http.processes=1']
-  cluster = await startTestCluster({ gateway: false, sets: [...sets, `backup.directory=${store}`] })
+  const launcher = (at: number) => ['sh', '-c', `exec "$@" --set metrics.listen=127.0.0.1:${metricsPorts[at]}`, 'sh']
+  cluster = await startTestCluster({ gateway: false, launcher, sets: [...sets, `backup.directory=${store}`] })
 })
 afterAll(async () => {
   await cluster?.stop()
   rmSync(store, { recursive: true })
 })
+
+// First, while nothing has failed: the routine proof of a replica needs no request.
+describeRqlitedRequests(() => cluster, metricsPorts)
 
 const small = (n: number) => ({ sql: `INSERT INTO rows(n) VALUES (${n})` })
 /** Its pages do not fit under {@link limit}, but its entry of the log and the other writes do. */

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { LiveRaftLog } from '../../internals/live-raft-log.js'
+import { raftLogFile } from '../../internals/raft-log.js'
 import { bytesOf, replicaFiles } from '../../internals/replica-files.js'
 import { snapshotIndexByName } from '../../internals/snapshot-files.js'
 import { isMarked } from '../../power/snapshot-records.js'
@@ -93,9 +94,10 @@ const isDue = async (init: SnapshotKeeperInit): Promise<boolean> => {
   const { directory, walBytes, entries, logBytes, heldBytes, heldAfter } = init
   // A leftover marker file means that the last snapshot may be unfinished. Take a new snapshot, whose success proves that the old one has ended.
   if (isMarked(directory)) return true
-  const held = await bytesOf(replicaFiles(directory).wal)
-  if (held >= walBytes || (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded)
-    return true
+  if ((await bytesOf(replicaFiles(directory).wal)) >= walBytes) return true
+  // The budget takes a dozen reads, and a small file cannot exceed it.
+  const isLarge = (await bytesOf(raftLogFile(directory))) > 2 * logBytes
+  if (isLarge && (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded) return true
   try {
     const lastIndex = await LiveRaftLog.read(directory, (log) => log.indexAt(-1))
     return lastIndex >= entries && lastIndex - (await snapshotIndexByName(directory)) >= entries
