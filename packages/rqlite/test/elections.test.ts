@@ -50,6 +50,20 @@ describe('an idle database', () => {
     expect([leader.raft.isPaused, network.total('elections')]).toEqual([true, 1])
   })
 
+  test('is paused 150 ms after each write, wherever the ticks of its node fall', async () => {
+    const { leader } = await settled()
+    // The model has no files, so an old status would cause a poll that resumes the leader.
+    void leader.watched.poll()
+    for (let count = 0; count < 5; count += 1) {
+      void write(leader)
+      while (!leader.watched.guard.isIdle) await pass(0.01)
+      await pass(0.14)
+      expect(leader.raft.isPaused).toBe(false)
+      await pass(0.03)
+      expect(leader.raft.isPaused).toBe(true)
+    }
+  })
+
   test("resumes for a request to a follower, and before Raft's timeouts expire", async () => {
     const { followers } = await settled()
     const ready = followers[0].watched.client.ready()

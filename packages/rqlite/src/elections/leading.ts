@@ -6,6 +6,7 @@ import {
   QUIET_TIMEOUT_MS,
   refreshAfter,
   type Situation,
+  type Times,
 } from './situation.js'
 
 /**
@@ -24,6 +25,9 @@ const PAUSE_MAX_MS = QUIET_TIMEOUT_MS / 3
 
 /** Raft reports a commit to the followers within 100 ms. */
 const PAUSE_AFTER = { ms: 150, periods: 0.15 } as const
+
+/** How long a leader runs after its last request. */
+export const pauseAfterMs = ({ periodMs }: Times): number => Math.max(PAUSE_AFTER.ms, PAUSE_AFTER.periods * periodMs)
 
 /** The decisions of a leader, during one term. It has no clock and no I/O. */
 export class Leading {
@@ -64,8 +68,7 @@ export class Leading {
   #whileIdle(at: Situation, idleMs: number): Decision {
     const { view, voters, times } = at
     const [report, index] = [{ role: 'leader', term: view.term } as const, view.lastLogIndex]
-    const pauses =
-      idleMs >= Math.max(PAUSE_AFTER.ms, PAUSE_AFTER.periods * times.periodMs) && idleMs < 2 * times.silenceMs
+    const pauses = idleMs >= pauseAfterMs(times) && idleMs < 2 * times.silenceMs
     if (idleMs < times.silenceMs) return { report, pauses, action: refreshAfter(at, 2 * times.silenceMs) }
     if (at.polledAtMs <= this.#neededAtMs) return { report, pauses, action: 'refresh' }
     if (view.appliedIndex < index) return { report, action: pollAfter(at, times.periodMs) }

@@ -8,6 +8,9 @@ export interface RequestGuardComponents {
   onUse(): void
   /** The replica's role may have changed. */
   onDoubt(): void
+  /** Called when no request has been open for `idleMs`. */
+  onIdle(): void
+  readonly idleMs: number
 }
 
 /** Codes after which rqlited may still work on the request. */
@@ -23,6 +26,7 @@ export class RequestGuard {
   #open = 0
   #endedAtMs = Number.NEGATIVE_INFINITY
   #held: Promise<unknown> | undefined
+  #idleTimer: NodeJS.Timeout | undefined
 
   constructor(components: RequestGuardComponents) {
     this.#components = components
@@ -100,6 +104,7 @@ export class RequestGuard {
   }
 
   #begin(): void {
+    clearTimeout(this.#idleTimer)
     this.#open += 1
     this.stalledSinceMs ??= this.#components.nowMs()
     this.#components.onUse()
@@ -109,5 +114,6 @@ export class RequestGuard {
     this.#open -= 1
     this.#endedAtMs = this.#components.nowMs()
     if (isAnswered) this.onProgress()
+    if (this.isIdle) this.#idleTimer = setTimeout(this.#components.onIdle, this.#components.idleMs).unref()
   }
 }

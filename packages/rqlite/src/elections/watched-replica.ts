@@ -4,7 +4,7 @@ import type { CallOptions } from '../client/types.js'
 import type { RaftView } from '../internals/raft-view.js'
 import type { ReplicaProcessState } from '../process/replica-process.js'
 import { Following, hearsLeader } from './following.js'
-import { Leading } from './leading.js'
+import { Leading, pauseAfterMs } from './leading.js'
 import type { RaftPort } from './raft-port.js'
 import { RequestGuard } from './request-guard.js'
 import { type Action, type Decision, type Other, QUIET_TIMEOUT_MS, type Times } from './situation.js'
@@ -86,7 +86,9 @@ export class WatchedReplica implements Leadership {
       this.#isDoubted = this.role instanceof Leading
       node.onChanged(this)
     }
-    this.guard = new RequestGuard({ nowMs: node.nowMs, onUse: () => this.resume(), onDoubt })
+    // A leader that ran until the node's next tick would cost half a write more.
+    const idle = { idleMs: pauseAfterMs(node.times), onIdle: () => node.onChanged(this) }
+    this.guard = new RequestGuard({ nowMs: node.nowMs, onUse: () => this.resume(), onDoubt, ...idle })
     this.client = this.guard.wrap(init.client, (options) => this.#status(options))
   }
 
@@ -111,9 +113,8 @@ export class WatchedReplica implements Leadership {
 
   resume(): void {
     this.#resumedAtMs = this.#node.nowMs()
-    if (!this.rests && !this.isPaused) return
+    if (this.rests) this.#node.onChanged(this)
     this.#rest({})
-    this.#node.onChanged(this)
   }
 
   mayForwardTo(peerId: string): boolean {
@@ -185,7 +186,8 @@ export class WatchedReplica implements Leadership {
     const view = await derive(key, () => this.poll(options))
     if (view.sameVotersSince === undefined) return view
     if (key !== this.#steadyKey()) return this.client.status(options)
-    if (atMs > this.#polledAtMs) this.#see(view, atMs)
+    // An open poll may bring news, and must not count as the older status.
+    if (atMs > this.#polledAtMs && this.#openPolls === 0) this.#see(view, atMs)
     return view
   }
 
