@@ -156,6 +156,7 @@ describe('adoption', () => {
     const environment = await readFile(`/proc/${pid}/environ`, 'utf8')
     expect(environment.split('\0').filter((entry) => entry !== '')).toEqual([
       'TZ=UTC',
+      'GOMAXPROCS=1',
       `SQLITE_TMPDIR=${spec.directory}`,
     ])
   })

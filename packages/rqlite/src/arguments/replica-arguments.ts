@@ -5,8 +5,11 @@ import type { ReplicaSpec, ReplicaStart } from './replica-spec.js'
 import { securityArguments } from './security-arguments.js'
 import { type ReplicaTiming, timingOf } from './timing.js'
 
-/** The only environment that rqlited gets: it reads none of ours, and SQLite's local time is the same everywhere. */
-export const RQLITED_ENVIRONMENT: Readonly<Record<string, string>> = { TZ: 'UTC' }
+/**
+ * The only environment that rqlited gets: it reads none of ours, and SQLite's local time is the same everywhere.
+ * A write passes several goroutines in turn. With more processors, Go would wake another thread for each step.
+ */
+export const RQLITED_ENVIRONMENT: Readonly<Record<string, string>> = { TZ: 'UTC', GOMAXPROCS: '1' }
 
 /**
  * The command line of one replica (https://rqlite.io/docs/guides/config/). HTTP is bound to loopback only, whatever the

@@ -154,7 +154,9 @@ export const createRqliteClient = (init: RqliteClientInit): RqliteClient => {
       if (statements.length === 0) return []
       const endpoint = options.returnsRows === true ? '/db/request' : '/db/execute'
       const isTransaction = options.transaction === true
-      const path = `${endpoint}?${AS_WRITTEN}${redirectUnless(options.forward)}&retries=0&timings${isTransaction ? '&transaction' : ''}`
+      // rqlited needs its parser only to find RETURNING. Early versions of 8 would parse each statement for that.
+      const parse = statements.some(({ sql }) => /returning/i.test(sql)) ? '' : '&noparse'
+      const path = `${endpoint}?${AS_WRITTEN}${parse}${redirectUnless(options.forward)}&retries=0&timings${isTransaction ? '&transaction' : ''}`
       const added = isTransaction ? [TAKE_WRITE_LOCK] : []
       const request = { what: 'execute', writes: true, method: 'POST', path } as const
       const body = encodeStatements([...added, ...statements])
