@@ -34,7 +34,7 @@ test.each<[string, number, Operation]>([
   ['VACUUM', 1, single('VACUUM')],
   ['a batch', 1, batch('CREATE TABLE IF NOT EXISTS t(a)', INSERT, 'SELECT changes()', 'PRAGMA user_version = 3')],
   ['a migration', 1, { op: 'transaction', database, statements: [{ sql: INSERT }], foreignKeys: false }],
-  ['an insert that fails', 2, single(DUPLICATE)],
+  ['the first insert that fails', 4, single(DUPLICATE)],
   ['a batch with a failure', 2, batch(INSERT, DUPLICATE, INSERT)],
   ['a transaction that fails', 2, { op: 'transaction', database, statements: [{ sql: DUPLICATE }] }],
   ['a migration that fails', 2, { op: 'transaction', database, statements: [{ sql: DUPLICATE }], foreignKeys: false }],
@@ -46,6 +46,15 @@ test.each<[string, number, Operation]>([
     await limited.ask(operation)
     expect(await own('SELECT max(number) FROM _dbcluster_proof')).toBe(before + entries)
   }
+})
+
+test('a lone write that fails keeps what OR FAIL has changed, and the next failure is sent only once', async () => {
+  const lastNumber = async () => Number(await own('SELECT max(number) FROM _dbcluster_proof'))
+  await world.ask(single('INSERT OR FAIL INTO t VALUES (-1, 0), (1, 0)'))
+  expect(await own('SELECT min(id) FROM t')).toBe(-1)
+  const before = await lastNumber()
+  await world.ask(single(DUPLICATE))
+  expect(await lastNumber()).toBe(before + 2)
 })
 
 test('the proof of a batch differs for each set of writes that fail', async () => {

@@ -6,6 +6,7 @@ import { limitGroup } from '../entries/size-limit.js'
 import { type PlannedStatement, type WriteUnits, writeUnits } from '../entries/write-units.js'
 import { writeFailure } from '../failures.js'
 import type { StatementOutcome } from '../results.js'
+import { HAS_QUERY } from '../trials/shape-costs.js'
 
 /** The most statements in one group. */
 const GROUP_MAX_STATEMENTS = 128
@@ -18,6 +19,9 @@ const QUEUE_MAX_STATEMENTS = 4_096
 const RETURN_LIMIT_MS = 10
 /** Caps a backoff: each consecutive useless wait for more writes doubles the number of commits that skip the wait, up to 2^6. */
 const USELESS_WAITS_MAX = 6
+
+/** A lone write that fails in a transaction is sent twice. So after a failure, this many writes must succeed before the next such attempt. */
+const SUCCESSES_AFTER_FAILURE = 16
 
 /** Sends statements as one entry of the Raft log. */
 export type Commit = (
@@ -52,6 +56,8 @@ export class GroupCommit {
   #uselessWaits = 0
   /** The number of upcoming groups to send immediately, without waiting for more writes. */
   #waitsToSkip = 0
+  /** How many writes have succeeded since the last failure. */
+  #successes = Number.POSITIVE_INFINITY
 
   /** Creates an empty queue. If `proves()` returns true, each log entry updates the checksum with which replicas detect a missed write. */
   constructor(commit: Commit, proves = (): boolean => false) {
@@ -71,6 +77,7 @@ export class GroupCommit {
     return new Promise((resolve) => {
       const settle = (outcome: StatementOutcome): void => {
         stopListening()
+        this.#successes = 'error' in outcome ? 0 : this.#successes + 1
         resolve(outcome)
       }
       const queued: Queued = { planned, caller, deadline, settle, isSent: false }
@@ -121,10 +128,15 @@ export class GroupCommit {
       for (const [index, outcome] of outcomes?.entries() ?? []) part[index]?.settle(outcome)
       return outcomes !== undefined
     }
-    const isSettled = group.length > 1 && (await settle(group, this.#asTransaction(group, deadline)))
+    const isSettled = this.#triesTransaction(group) && (await settle(group, this.#asTransaction(group, deadline)))
     if (!isSettled)
       await Promise.all(apart(group).map((part) => settle(part, this.#commitUnits(part, part.some(hasKey), deadline))))
     deadline.end()
+  }
+
+  /** A transaction also pays for a lone write: its proof needs no notes, and SQLite commits once instead of three times. */
+  #triesTransaction(group: readonly Queued[]): boolean {
+    return group.length > 1 || (this.#successes >= SUCCESSES_AFTER_FAILURE && group.every(isPlain) && this.#proves())
   }
 
   /**
@@ -183,6 +195,13 @@ export class GroupCommit {
 }
 
 const hasKey = ({ planned }: Queued): boolean => planned.key !== undefined
+
+/** Whether a write has no key, and probably changes few rows. A transaction would keep a copy of each page that a large one changes. */
+const isPlain = ({ planned: { key, plan } }: Queued): boolean =>
+  key === undefined &&
+  plan.kind === 'write' &&
+  !HAS_QUERY.test(plan.sql) &&
+  (plan.isInsert || /\bwhere\b/i.test(plan.sql))
 
 /** Splits a group so that its writes fail independently. Each write with an idempotency key gets its own transaction. The rest share one request. */
 const apart = (group: readonly Queued[]): readonly (readonly Queued[])[] =>
