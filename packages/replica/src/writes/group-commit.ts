@@ -6,7 +6,6 @@ import { limitGroup } from '../entries/size-limit.js'
 import { type PlannedStatement, type WriteUnits, writeUnits } from '../entries/write-units.js'
 import { writeFailure } from '../failures.js'
 import type { StatementOutcome } from '../results.js'
-import { HAS_QUERY } from '../trials/shape-costs.js'
 
 /** The most statements in one group. */
 const GROUP_MAX_STATEMENTS = 128
@@ -200,7 +199,7 @@ const hasKey = ({ planned }: Queued): boolean => planned.key !== undefined
 const isPlain = ({ planned: { key, plan } }: Queued): boolean =>
   key === undefined &&
   plan.kind === 'write' &&
-  !HAS_QUERY.test(plan.sql) &&
+  !/\bselect\b/i.test(plan.sql) &&
   (plan.isInsert || /\bwhere\b/i.test(plan.sql))
 
 /** Splits a group so that its writes fail independently. Each write with an idempotency key gets its own transaction. The rest share one request. */
