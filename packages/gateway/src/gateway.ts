@@ -33,6 +33,8 @@ export interface GatewayComponents {
   readonly registry?: Registry
   /** For `/readyz?majority` of a node: why it reaches no majority of its network, or undefined if it does. @default it does */
   readonly whyCutOff?: () => Promise<string | undefined>
+  /** The node that serves this API, for the header `X-Node`. A gateway has none. @internal */
+  readonly peerId?: string
 }
 
 /** A gateway: a Hono app with all routes. Pass it to `serveGateway`, or mount it in another Hono app. */
@@ -50,7 +52,7 @@ export interface GatewayApp extends Hono<GatewayEnv> {
  */
 export const createGateway =
   (init: GatewayInit = {}) =>
-  ({ transport, logger, registry, whyCutOff }: GatewayComponents): GatewayApp => {
+  ({ transport, logger, registry, whyCutOff, peerId }: GatewayComponents): GatewayApp => {
     const config = resolveConfig(init)
     const metrics = createMetrics(registry)
     const rateChecks = new SharedInterval(RATE_CHECK_INTERVAL_MS)
@@ -63,7 +65,7 @@ export const createGateway =
       ...createLibsqlRoutes(components),
       ...createSite({ ...components, whyCutOff }),
     ]
-    const respond = createResponder(components)
+    const respond = createResponder({ metrics, logger, peerId })
     const app = createApp(routes, { config, respond, logger })
     listOpenApiPaths(app, routes)
     const listener = withShortcut(createListener(app, { isUnmounted: true }), routes, respond)

@@ -23,7 +23,7 @@ export interface ServingInit {
 /** The methods that a node calls in a serving process. */
 export interface ServingMethods {
   /** @returns the URL that the process listens on. @throws DbClusterError `LISTEN_FAILED`, `CONFIG_INVALID` */
-  start(init: ServingInit & { readonly certificate: Certificate | undefined }): string
+  start(init: ServingInit & { readonly certificate: Certificate | undefined; readonly peerId: string }): string
   /** The node follows the files, so that a process that starts while they are invalid gets the last valid pair. */
   setCertificate(certificate: Certificate): void
   /** Ends the leases on the file at this path, because another node may write. */

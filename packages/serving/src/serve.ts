@@ -1,12 +1,12 @@
 import type { Duplex } from 'node:stream'
 import { Channel, streamPort } from '@dbcluster/base'
-import { type Certificate, type GatewayServer, serveApi } from '@dbcluster/gateway'
+import { type GatewayServer, serveApi } from '@dbcluster/gateway'
 import { UsageCounter } from '@dbcluster/monitor/usage'
 import type { Logger } from '@dbcluster/protocol'
 import { FileReader } from '@dbcluster/reader'
 import { createSqlPlanner, refusingSqliteFaults } from '@dbcluster/sql'
 import { LeasedReads } from './leased-reads.js'
-import type { LogLevel, NodeChannel, NodeMethods, ServingInit, ServingMethods } from './messages.js'
+import type { LogLevel, NodeChannel, NodeMethods, ServingMethods } from './messages.js'
 import { ServingRegistry } from './metrics.js'
 import { NodeTransport } from './node-transport.js'
 import { returnLostConnections } from './return-lost-connections.js'
@@ -28,7 +28,7 @@ export const serve = (stream: Duplex, end: () => void): void => {
   let reader: FileReader | undefined
   let usage: UsageCounter | undefined
 
-  const start = async (init: ServingInit & { readonly certificate: Certificate | undefined }): Promise<string> => {
+  const start = async ({ peerId, ...init }: Parameters<ServingMethods['start']>[0]): Promise<string> => {
     reader = new FileReader(init.reader)
     const logger = loggerTo(node, init.debug)
     usage = new UsageCounter(
@@ -44,7 +44,7 @@ export const serve = (stream: Duplex, end: () => void): void => {
       requestRenewal: (report) => node.request('renew', report).catch(() => undefined),
     })
     const transport = new NodeTransport(node, reads)
-    serving = serveApi({ ...init.api, tls: init.certificate }, { transport, logger, registry, whyCutOff })
+    serving = serveApi({ ...init.api, tls: init.certificate }, { transport, logger, registry, whyCutOff, peerId })
     return (await serving).url
   }
 

@@ -125,7 +125,15 @@ export class ServingProcesses {
       removeMetrics()
     })
     const url = await child.channel
-      .request('start', { sql, reader, debug, api: this.#api, slowQueryMs, certificate: this.#certificate?.current })
+      .request('start', {
+        sql,
+        reader,
+        debug,
+        api: this.#api,
+        slowQueryMs,
+        certificate: this.#certificate?.current,
+        peerId: this.#components.peerId,
+      })
       .catch((error: unknown) => {
         child.kill()
         throw error

@@ -20,7 +20,7 @@ export interface AppComponents {
 const EXCHANGE = 'dbclusterExchange'
 /** Paths that pages of other origins may call. The SDK probes its URLs at `/readyz`. */
 const CORS_PATHS = ['/v1/*', '/v2/*', '/v3/*', '/db/*', '/readyz']
-const EXPOSED_HEADERS = ['X-Request-Id', 'Retry-After', 'X-Served-By', 'Server-Timing', ...RATE_HEADERS]
+const EXPOSED_HEADERS = ['X-Request-Id', 'Retry-After', 'X-Node', 'X-Served-By', 'Server-Timing', ...RATE_HEADERS]
 
 /** Creates the Hono app. A request passes CORS, the responder and the guard of its route, and then reaches the handler. */
 export const createApp = (routes: readonly Route[], components: AppComponents): Hono<GatewayEnv> => {

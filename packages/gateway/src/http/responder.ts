@@ -8,6 +8,8 @@ import { createErrorResponder } from '../response/error-response.js'
 export interface ResponderComponents {
   readonly metrics: GatewayMetrics
   readonly logger: Logger
+  /** The node that serves this API. Undefined on a gateway. */
+  readonly peerId: string | undefined
 }
 
 /**
@@ -32,7 +34,7 @@ const SECURITY_HEADERS = Object.entries({
 const LARGE_BODY_CHARS = 64 * 1024
 
 /** Creates the responder that the Hono app and the shortcut share. */
-export const createResponder = ({ metrics, logger }: ResponderComponents): Responder => {
+export const createResponder = ({ metrics, logger, peerId }: ResponderComponents): Responder => {
   const toErrorResponse = createErrorResponder()
   return async (route, request, next) => {
     const recordEnd = metrics.begin()
@@ -47,13 +49,14 @@ export const createResponder = ({ metrics, logger }: ResponderComponents): Respo
     const { status } = response
     const durationMs = Math.round(recordEnd({ route: route.path, method: request.method, status }) * 100) / 100
     logResponse(logger, { request_id: request.requestId, route: route.path, status, duration_ms: durationMs }, failure)
-    return finalize(response, request)
+    return finalize(response, request, peerId)
   }
 }
 
-const finalize = (response: HttpResponse, { requestId, isEncrypted }: HttpRequest): FinalResponse => {
+const finalize = (response: HttpResponse, { requestId, isEncrypted }: HttpRequest, peerId?: string): FinalResponse => {
   const { status, headers: own, body } = response
   const headers = ['x-request-id', requestId]
+  if (peerId !== undefined) headers.push('x-node', peerId)
   for (const name in own) headers.push(name, own[name] as string)
   for (const [name, value] of SECURITY_HEADERS) if (own[name] === undefined) headers.push(name, value)
   if (isEncrypted) headers.push('strict-transport-security', 'max-age=31536000')
