@@ -24,8 +24,8 @@ export type CredentialInit = (
 /** A client of a gateway; runs in browsers, workers and Node. */
 export type HttpClientInit = CredentialInit & {
   /**
-   * A node or gateway, such as `http://gateway:8080`, or up to 64 of one network, as a list or with commas between them. The first
-   * that is up gets the requests.
+   * A node or gateway, such as `http://gateway:8080`, or up to 64 of one network, as a list or with commas between them. A request
+   * goes to the node of its database's leader once the client knows it, and otherwise to the first that is up.
    */
   readonly url: Urls
   /** @default the global `fetch` */

@@ -1,7 +1,7 @@
 import { formatSwarmKey, generateNetworkKey, type Network } from '@dbcluster/network'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { type Client, createClient } from '../src/index.js'
-import { Backend } from './support/backend.js'
+import { Backend, gate } from './support/backend.js'
 import { fault, startNode } from './support/node.js'
 import { describeWire } from './wire.js'
 
@@ -77,6 +77,33 @@ describe('libp2p among several nodes', () => {
     const before = backends[0].requests.length
     for (let at = 0; at < 5; at++) expect((await db.execute('I')).lastInsertRowid).toBe(1)
     expect(backends[0].requests).toHaveLength(before)
+  })
+
+  test('it follows a moved leader after one write, and a late read of the old leader does not bring it back', async () => {
+    const { key, nodes, backends } = await threeNodes()
+    const db = await clientOf(key, [nodes.second, nodes.third]).database('users')
+    const write = async (): Promise<unknown> => (await db.execute('I')).lastInsertRowid
+    const readAnywhere = () => db.query('S', [], { consistency: 'none' })
+    const [arrived, released] = [gate(), gate()]
+    for (const [at, backend] of backends.entries()) {
+      backend.answer = async ({ requestId }) => {
+        if (requestId === 'late') {
+          arrived.open()
+          await released.promise
+        }
+        return { columns: ['at'], rows: [[at]], rowsAffected: 1, lastInsertId: at }
+      }
+    }
+    await until(async () => (await readAnywhere()).rows[0]?.at === 2)
+    await until(async () => (await write()) === 1 && (await write()) === 1)
+    const late = db.query('S', [], { requestId: 'late' })
+    await arrived.promise
+    for (const backend of backends) backend.meta = { servedBy: nodes.third.peerId, durationMs: 1 }
+    expect([await write(), await write()]).toEqual([1, 2])
+    backends[1].meta = { servedBy: nodes.second.peerId, durationMs: 1, consistency: 'weak' }
+    released.open()
+    await late
+    expect(await write()).toBe(2)
   })
 
   test('it goes on when the leader is gone: to another node, reads and writes that were not delivered', async () => {

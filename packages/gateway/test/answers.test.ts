@@ -172,6 +172,17 @@ describe('headers', () => {
   })
 })
 
+test.each([
+  ['a node', { peerId: '12D3here' }, '12D3here'],
+  ['a gateway', {}, null],
+])('X-Node of %s is the same in results, errors and probes, and browsers may read it', async (_name, own, expected) => {
+  const { app } = make(() => ({ rowsAffected: 1, lastInsertId: 1 }), { corsOrigins: ['*'] }, own)
+  const probe = await app.request('/readyz?majority', { headers: { origin: 'https://app.example' } })
+  for (const response of [probe, await app.request(EXEC, exec), await app.request(EXEC, post({}))])
+    expect(response.headers.get('x-node')).toBe(expected)
+  expect(probe.headers.get('access-control-expose-headers')).toContain('X-Node')
+})
+
 test('log lines hold neither SQL nor credentials', async () => {
   const { app, lines } = make(() => {
     throw new DbClusterError('NO_LEADER', 'no leader')

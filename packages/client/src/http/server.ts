@@ -7,15 +7,22 @@ const PROBE_MS = 1_500
 const FRESH_MS = 1_000
 /** The least time between two probes that no call waits for. */
 const RECHECK_MS = 5_000
+/** After a change of its node, a URL counts as a load balancer until it has named only one node for this long. */
+const STEADY_MS = 60_000
 
-/** One URL of a client, and whether it is up. That is only a hint for the choice of a URL. */
+/** One URL of a client, whether it is up, and which node it is. These are only hints for the choice of a URL. */
 export class Server {
   readonly url: string
   isDown = false
   /** Whether the last probe got a response. A node without a majority is down, and yet it can serve some requests. */
   isReachable = false
+  /** The node at this URL. Undefined before the first response, and for a gateway, a load balancer or a node before 0.5.0. */
+  peerId: string | undefined
   readonly #fetch: typeof fetch
   readonly #closing: CancelSignal
+  /** The header `X-Node` of the last response. */
+  #lastNamed: string | undefined
+  #changedAtMs = Number.NEGATIVE_INFINITY
   #heardAtMs = Number.NEGATIVE_INFINITY
   #probedAtMs = Number.NEGATIVE_INFINITY
   /** Aborts when the last probe has ended. */
@@ -28,9 +35,13 @@ export class Server {
   }
 
   /** Notes that the server has served a request. */
-  heard(): void {
+  heard({ headers }: Response): void {
     this.isDown = false
     this.#heardAtMs = performance.now()
+    const named = headers.get('x-node') ?? undefined
+    if (this.#lastNamed !== undefined && named !== this.#lastNamed) this.#changedAtMs = this.#heardAtMs
+    this.#lastNamed = named
+    this.peerId = this.#heardAtMs - this.#changedAtMs < STEADY_MS ? undefined : named
   }
 
   /** Whether the server is up now. Without a fresh response, it waits for a probe or for `signal`. */
@@ -63,6 +74,6 @@ export class Server {
     const response = await this.#fetch(`${this.url}/readyz?majority`, { signal })
     await response.text()
     this.isReachable = true
-    if (response.ok) this.heard()
+    if (response.ok) this.heard(response)
   }
 }

@@ -1,4 +1,13 @@
-import { Cancellation, type CancelSignal, mayRepeat, type Operation } from '@dbcluster/protocol/client'
+import {
+  Cancellation,
+  type CancelSignal,
+  mayRepeat,
+  needsLeader,
+  type Operation,
+  type ResultMeta,
+} from '@dbcluster/protocol/client'
+import { databaseKey, hintsAtLeader } from '../leader-hint.js'
+import { Leaders } from './leaders.js'
 import { Server } from './server.js'
 
 /** While a request waits, its server has to show this often that it is up. */
@@ -13,23 +22,42 @@ export interface Sending {
   readonly failed: ReadonlySet<Server>
   /** Whether the server has to prove first that it is up, because the request cannot be sent twice. */
   readonly needsProof: boolean
+  /** The key of the database whose leader's node should get the request. */
+  readonly database?: string | undefined
+}
+
+/** An operation that has succeeded. */
+interface Served {
+  readonly operation: Operation
+  readonly meta: ResultMeta
 }
 
 /** Chooses among the URLs of a client. A single URL gets every request, and no probe. */
 export class Servers {
   readonly #all: readonly Server[]
+  readonly #leaders: Leaders
   /** When no server is up, the client tries them round-robin. */
   #turn = 0
 
   constructor(urls: readonly string[], send: typeof fetch, closing: CancelSignal) {
     this.#all = urls.map((url) => new Server(url, send, closing))
+    this.#leaders = new Leaders(this.#all)
   }
 
-  /** The first server that is up and has not failed. Otherwise any that a probe finds up, or else the next in turn. */
-  async choose({ signal, failed, needsProof }: Sending): Promise<Server> {
+  /** The key of an operation's database, if its leader matters for the choice. */
+  databaseOf(operation: Operation, credential: string | undefined): string | undefined {
+    return this.#all.length > 1 && needsLeader(operation) ? databaseKey(operation, credential) : undefined
+  }
+
+  /**
+   * The first server that is up and has not failed, beginning with that of the database's leader. Otherwise any that a probe finds up,
+   * or else the next in turn.
+   */
+  async choose({ signal, failed, needsProof, database }: Sending): Promise<Server> {
     const all = this.#all
     if (all.length === 1) return all[0] as Server
-    for (const server of all) {
+    const leader = database === undefined ? undefined : this.#leaders.serverOf(database)
+    for (const server of leader === undefined ? all : [leader, ...all]) {
       if (server.isDown) server.probe()
       else if (!failed.has(server) && (!needsProof || (await server.answers(signal)))) return server
     }
@@ -37,6 +65,18 @@ export class Servers {
     const reachable = all.filter((server) => server.isReachable)
     const rest = reachable.length > 0 ? reachable : all
     return found ?? (rest[this.#turn++ % rest.length] as Server)
+  }
+
+  /** Takes the hint of a response. A gateway or a load balancer chooses the node itself, so it keeps its requests. */
+  learn({ peerId }: Server, { database }: Sending, { operation, meta }: Served): void {
+    if (database === undefined) return
+    if (peerId === undefined) this.#leaders.delete(database)
+    else if (hintsAtLeader(operation, meta, peerId)) this.#leaders.set(database, meta.servedBy)
+  }
+
+  /** Drops the hint of a call that has failed, so that a wrong hint cannot make later calls fail too. */
+  forget({ database }: Sending): void {
+    if (database !== undefined) this.#leaders.delete(database)
   }
 
   /** Whether a call can go on without a pause. */

@@ -20,7 +20,7 @@ import { checkUrls, type Urls } from './urls.js'
 
 /** Settings of the HTTP transport. */
 export interface HttpTransportInit {
-  /** Where the nodes or gateways are, at most 64. The first that is up gets the requests. A path is kept as a prefix. */
+  /** Where the nodes or gateways are, at most 64. A request goes to its leader's node, or to the first that is up. A path is kept as a prefix. */
   readonly url: Urls
   /** @default the global `fetch` */
   readonly fetch?: typeof fetch
@@ -95,16 +95,21 @@ class HttpTransport implements Transport {
     const deadline = startDeadline({ closing: this.#closing, ...options })
     const attempts = new Attempts(operation)
     const failed = new Set<Server>()
-    const sending = { signal: deadline.signal, failed, needsProof: !mayRepeat(operation) }
+    const database = this.#servers.databaseOf(operation, options.credential)
+    const sending = { signal: deadline.signal, failed, needsProof: !mayRepeat(operation), database }
     try {
       // A round asks each server that is up. Only rounds have a pause between them.
       for (let attempt = 1, round = 1; ; attempt++) {
         const server = await this.#servers.choose(sending)
         if (deadline.signal.aborted) throw deadline.error(operation.op, false)
         try {
-          return await this.#attempt<O>(attempts.next(operation), options, { server, deadline, attempt })
+          const answer = await this.#attempt<O>(attempts.next(operation), options, { server, deadline, attempt })
+          this.#servers.learn(server, sending, { operation, meta: answer.meta })
+          return answer
         } catch (error) {
           if (!isDbClusterError(error)) throw error
+          // An error in the SQL is the same at every node.
+          if (!error.code.startsWith('SQL')) this.#servers.forget(sending)
           if (error.code === 'SHUTTING_DOWN') server.isDown = true
           else if (error.status >= 499) this.#servers.suspect(server)
           if (!attempts.failed(error)) throw error
@@ -166,7 +171,7 @@ class HttpTransport implements Transport {
       stopWatching()
     }
     this.#status = { ready: true }
-    if (response.ok) server.heard()
+    if (response.ok) server.heard(response)
     if (typeof body !== 'string') {
       return { result: { bytes: body } as TransportAnswer<O>['result'], meta: readMeta({}, attempt) }
     }

@@ -1,3 +1,5 @@
+import { LruMap } from '@dbcluster/base/portable'
+
 /** Most databases whose placement we keep. Beyond that, the least recently used placement is dropped. */
 export const PLACEMENTS_MAX = 4_096
 
@@ -6,11 +8,10 @@ export type Placement = readonly string[]
 
 /** Which nodes hold which database. If a placement is out of date, the node that we ask forwards the request. */
 export class Placements {
-  readonly #byKey = new Map<string, Placement>()
-  readonly #max: number
+  readonly #byKey: LruMap<Placement>
 
   constructor(max: number = PLACEMENTS_MAX) {
-    this.#max = max
+    this.#byKey = new LruMap(max)
   }
 
   get size(): number {
@@ -18,22 +19,12 @@ export class Placements {
   }
 
   get(key: string): Placement | undefined {
-    const placement = this.#byKey.get(key)
-    if (placement !== undefined) {
-      this.#byKey.delete(key)
-      this.#byKey.set(key, placement)
-    }
-    return placement
+    return this.#byKey.get(key)
   }
 
   set(key: string, placement: Placement): void {
-    this.#byKey.delete(key)
-    if (placement.length === 0) return
-    this.#byKey.set(key, placement)
-    for (const oldest of this.#byKey.keys()) {
-      if (this.#byKey.size <= this.#max) return
-      this.#byKey.delete(oldest)
-    }
+    if (placement.length === 0) this.drop(key)
+    else this.#byKey.set(key, placement)
   }
 
   drop(key: string): void {

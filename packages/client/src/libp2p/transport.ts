@@ -2,11 +2,11 @@ import {
   Cancellation,
   DbClusterError,
   isDbClusterError,
-  needsLeader,
   type Operation,
   type OperationName,
 } from '@dbcluster/protocol/client'
 import { type Deadline, pause, startDeadline } from '../deadline.js'
+import { databaseKey, hintsAtLeader } from '../leader-hint.js'
 import { ATTEMPTS_MAX, Attempts, backoffMs, isWorthWaiting } from '../retry.js'
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '../transport.js'
 import { checkTexts } from './check-texts.js'
@@ -111,7 +111,7 @@ export class NodeTransport implements Transport {
     options: TransportCallOptions,
     { deadline, attempts }: { readonly deadline: Deadline; readonly attempts: Attempts },
   ): Promise<TransportAnswer<O>> {
-    const key = placementKey(operation, options.credential)
+    const key = databaseKey(operation, options.credential)
     const failed = new Set<string>()
     let sent = 0
     const send = async (peerId: string, onSilent?: () => void): Promise<TransportAnswer<O>> => {
@@ -132,7 +132,8 @@ export class NodeTransport implements Transport {
         const answer = await (mayHedge(operation)
           ? hedgedRead(peerId, { send, choose, isSilent: this.#isSilent })
           : send(peerId))
-        this.#learn(operation, key, { servedBy: answer.meta.servedBy, credential: options.credential })
+        const leader = hintsAtLeader(operation, answer.meta, peerId) ? answer.meta.servedBy : undefined
+        this.#learn(operation, key, { leader, credential: options.credential })
         return { result: answer.result, meta: { ...answer.meta, attempts: (answer.meta.attempts ?? 1) + sent - 1 } }
       } catch (error) {
         // A node that did not answer in time may stand still: the next call asks another one.
@@ -161,11 +162,11 @@ export class NodeTransport implements Transport {
   #learn(
     operation: Operation,
     key: string | undefined,
-    { servedBy, credential }: { readonly servedBy: string; readonly credential: string | undefined },
+    { leader, credential }: { readonly leader: string | undefined; readonly credential: string | undefined },
   ): void {
     if (key === undefined || !('database' in operation)) return
     if (operation.op === 'delete') return this.#placements.drop(key)
-    if (needsLeader(operation)) this.#placements.ledBy(key, servedBy)
+    if (leader !== undefined) this.#placements.ledBy(key, leader)
     if (this.#placements.get(key) === undefined) this.#locator.locate(key, operation.database, credential)
   }
 
@@ -235,7 +236,3 @@ export class NodeTransport implements Transport {
     )
   }
 }
-
-/** The credential decides which app a database name belongs to, so the key has both. */
-const placementKey = (operation: Operation, credential = ''): string | undefined =>
-  'database' in operation ? `${credential}\n${operation.database}` : undefined

@@ -47,10 +47,10 @@ afterEach(async () => {
   for (const server of servers.splice(0)) await (await server).close()
 })
 
-export const make = (answer?: Answer, init: GatewayInit = {}): Made => {
+export const make = (answer?: Answer, init: GatewayInit = {}, own: { peerId?: string } = {}): Made => {
   const transport = new RecordingTransport(answer)
   const { lines, logger } = createMemoryLogger()
-  const app = createGateway(init)({ transport, logger })
+  const app = createGateway(init)({ transport, logger, ...own })
   let serving: Promise<GatewayServer> | undefined
   const request = async (url: string, requestInit?: RequestInit): Promise<Response> => {
     if (serving === undefined) {

@@ -76,6 +76,18 @@ const followRows = (db: Database): ((writers: readonly SteadyWriter[]) => Promis
   }
 }
 
+/** Writes two rows in three requests. */
+const writePair = async (client: LibsqlClient, name: string): Promise<void> => {
+  const transaction = await client.transaction('write')
+  try {
+    await transaction.execute({ sql: INSERT, args: [name] })
+    await transaction.execute({ sql: INSERT, args: [`twin of ${name}`] })
+    await transaction.commit()
+  } finally {
+    transaction.close()
+  }
+}
+
 describe('with several URLs', () => {
   const run = (url: string, ...args: readonly string[]) =>
     runCommand(
@@ -83,26 +95,59 @@ describe('with several URLs', () => {
       args,
     )
 
-  test('the SDK outlives its first node, applies each write once, and returns to that node', async () => {
+  test("the SDK sends a database's statements to the node of its leader", async () => {
+    const leaderUrl = nodeAt(cluster, await leaderOf(cluster, 0, 'shop')).url
+    const forwarded: boolean[] = []
+    const recording: typeof fetch = async (url, init) => {
+      const response = await fetch(url, init)
+      const [node, servedBy] = ['x-node', 'x-served-by'].map((name) => response.headers.get(name))
+      if (servedBy !== null) forwarded.push(servedBy !== node)
+      return response
+    }
+    const url = [...urls.filter((one) => one !== leaderUrl), leaderUrl]
+    const client = createClient({ url, apiKey: cluster.key, fetch: recording })
+    cleanUps.push(() => client.close())
+    const db = await client.database('shop', { open: false })
+    await eventually('a write is not forwarded', () => db.execute('DELETE FROM rows').then(() => !forwarded.at(-1)))
+    await db.query('SELECT 1', [], { consistency: 'strong' })
+    await db.transaction((transaction) => transaction.execute('DELETE FROM rows'))
+    expect(forwarded.join()).toMatch(/^(true,)+false(,false){3,}$/)
+    // The client has moved, and not the leader.
+    expect(nodeAt(cluster, await leaderOf(cluster, 0, 'shop')).url).toBe(leaderUrl)
+  })
+
+  test('the SDK outlives its first node and the leader, applies each write once, and returns to the first', async () => {
     const db = await databaseAt(urls)
     const check = followRows(db)
     const keyed = new SteadyWriter('keyed', (name) => db.execute(INSERT, [name], { idempotencyKey: true }))
     const writers = [keyed, new SteadyWriter('plain', (name) => db.execute(INSERT, [name]))]
     const isAtFirst = async (): Promise<boolean> =>
       (await db.query('SELECT 1', [], { consistency: 'none' })).meta.servedBy === nodeAt(cluster, 0).peerId
-    await loseNodes(writers, () => eventually('the client uses the first node', isAtFirst).then(() => 0))
+    // The live query is at the first node, and the writes go to the leader's.
+    const first = [0]
+    await loseNodes(writers, async () => {
+      await eventually('the client uses the first node', isAtFirst)
+      return first.pop() ?? leaderOf(cluster, 0, 'shop')
+    })
     await check(writers)
     expect(keyed.errors).not.toContainEqual(expect.objectContaining({ code: 'OUTCOME_UNKNOWN' }))
   }, 300_000)
 
-  test('a transaction and an export go on at another URL', async () => {
+  test('a transaction, also of libSQL, and an export go on at another URL', async () => {
     let turn = 0
     const inTurn: typeof fetch = (url, init) => fetch(`${urls[turn++ % 3]}${new URL(String(url)).pathname}`, init)
     const db = await createClient({ url: 'http://any', apiKey: cluster.key, fetch: inTurn }).database('shop')
     await db.transaction(async (transaction) => {
       for (const name of ['a', 'b', 'c']) await transaction.execute(INSERT, [name])
     })
-    expect(await new Response(await db.export({ format: 'csv', table: 'rows' })).text()).toMatch(/a.*b.*c/s)
+    const resend = async (request: Request): Promise<Response> =>
+      inTurn(request.url, { method: request.method, headers: [...request.headers], body: await request.text() })
+    const libsql = createLibsqlClient({ url: 'http://any/db/shop/', authToken: cluster.key, fetch: resend })
+    cleanUps.push(() => libsql.close())
+    await writePair(libsql, 'd')
+    expect(await new Response(await db.export({ format: 'csv', table: 'rows' })).text()).toMatch(
+      /a.*b.*c.*d.*twin of d/s,
+    )
   })
 
   test('the command takes them from --url and from DBCLUSTER_URL, unless it gets a data directory', async () => {
@@ -165,18 +210,6 @@ withHaproxy('behind HAProxy (skipped without it: .ci/install-programs installs i
     return haproxy
   }
 
-  /** Writes two rows in three requests, which the balancer gives to different nodes. */
-  const writePair = async (client: LibsqlClient, name: string): Promise<void> => {
-    const transaction = await client.transaction('write')
-    try {
-      await transaction.execute({ sql: INSERT, args: [name] })
-      await transaction.execute({ sql: INSERT, args: [`twin of ${name}`] })
-      await transaction.commit()
-    } finally {
-      transaction.close()
-    }
-  }
-
   test('libSQL clients and a live query outlive the leader, and each transaction is whole or absent', async () => {
     const { address, log } = await start('haproxy', urls)
     const check = followRows(await databaseAt(`https://${address}`))
@@ -188,13 +221,37 @@ withHaproxy('behind HAProxy (skipped without it: .ci/install-programs installs i
       writers.push(new SteadyWriter(`${scheme} pair`, (name) => writePair(client, name)))
       writers.push(new SteadyWriter(`${scheme} row`, (name) => client.execute({ sql: INSERT, args: [name] })))
     }
-    await loseNodes(writers, () => leaderOf(cluster, 0, 'shop'))
+    // The first loss hits the node that the balancer has chosen, and the second hits the leader's.
+    const chosen = (await fetch(`https://${address}/db/shop/v2`)).headers.get('x-node')
+    const first = [cluster.nodes.findIndex(({ peerId }) => peerId === chosen)]
+    await loseNodes(writers, async () => first.pop() ?? leaderOf(cluster, 0, 'shop'))
     const names = await check(writers)
     const twins = names.filter((name) => name.startsWith('twin')).map((name) => name.slice('twin of '.length))
     expect(twins).toEqual(names.filter((name) => /^\w+ pair/.test(name)))
-    for (const node of [1, 2, 3])
-      expect(log()).toMatch(new RegExp(`nodes/node${node} .*POST \\S*/db/shop/v\\d/pipeline`))
+    const used = new Set(log().match(/nodes\/node\d(?= .*POST \S*\/db\/shop\/v\d\/pipeline)/g))
+    expect(used.size).toBeGreaterThan(1)
   }, 300_000)
+
+  test('it chooses the node by the database in the path or the host, and spreads other requests', async () => {
+    const { address } = await start('choice', urls)
+    const nodeFor = async (path: string, host = address): Promise<unknown> => {
+      const options = { path, headers: { host }, agent: false, checkServerIdentity: () => undefined }
+      const [response] = await once(get(`https://${address}`, options), 'response')
+      return response.resume().headers['x-node']
+    }
+    const [named, unnamed] = [new Set(), new Set()]
+    for (let at = 0; at < 20; at++) {
+      const node = await nodeFor(`/db/shop${at}/v2`)
+      expect([await nodeFor(`/db/shop${at}/v3`), await nodeFor('/v2', `Shop${at}.db.example.com`)]).toEqual([
+        node,
+        node,
+      ])
+      named.add(node)
+      unnamed.add(await nodeFor('/v2'))
+    }
+    expect(named.size).toBe(3)
+    expect(unnamed.size).toBeGreaterThan(1)
+  })
 
   test('its log has the address and the request id of an audited request, and it hides the metrics', async () => {
     const { address, log } = await start('audit', urls)
