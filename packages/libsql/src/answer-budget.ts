@@ -22,7 +22,7 @@ export type Hold = (bytes: number) => () => void
 export class AnswerBudget {
   readonly #hold: Hold | undefined
   #bytes = 0
-  readonly #reads = new PQueue({ concurrency: READING_MAX })
+  #reads: PQueue | undefined
 
   constructor(hold?: Hold) {
     this.#hold = hold
@@ -40,6 +40,7 @@ export class AnswerBudget {
 
   /** Runs a read when few others are running. */
   throttle<T>(read: () => Promise<T>): Promise<T> {
+    this.#reads ??= new PQueue({ concurrency: READING_MAX })
     return this.#reads.add(read)
   }
 
@@ -57,6 +58,13 @@ export class AnswerBudget {
       this.#bytes -= bytes
       free?.()
     }
+  }
+}
+
+/** The budget of one HTTP request. Its statements run one after the other, so its reads need no queue. */
+export class RequestBudget extends AnswerBudget {
+  override throttle<T>(read: () => Promise<T>): Promise<T> {
+    return read()
   }
 }
 

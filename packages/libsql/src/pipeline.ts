@@ -1,6 +1,6 @@
 import { type Checker, createChecker, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { Static } from '@sinclair/typebox'
-import { AnswerBudget } from './answer-budget.js'
+import { type AnswerBudget, RequestBudget } from './answer-budget.js'
 import { writeBaton } from './baton.js'
 import { checkBatch, checkRequest } from './check-request.js'
 import { cursorEntries } from './cursor.js'
@@ -80,7 +80,7 @@ const shownAt = (body: unknown, path: string): string => {
  */
 export const answerPipeline = async (stream: SqlStream, requests: readonly WireRequest[]): Promise<unknown> => {
   const results: unknown[] = []
-  const budget = new AnswerBudget()
+  const budget = new RequestBudget()
   for (const request of requests) results.push(await answerRequest(stream, request, budget))
   // Clients take a response without a baton for the end of the stream, so an open one has a baton even with nothing to keep.
   const baton = requests.at(-1)?.type === 'close' ? null : writeBaton(await stream.suspend())

@@ -26,6 +26,10 @@ export class Router {
     this.#turn = (this.#turn + 1) % 1_000_000
     const placement = key === undefined ? undefined : this.#placements.get(key)
     const known = 'transfer' in operation ? [nodeOfTransfer(operation.transfer)] : (placement ?? [])
+    const leader = needsLeader(operation) ? known[0] : undefined
+    // Most requests end here, without sorting all nodes.
+    if (leader !== undefined && connected.includes(leader) && !failed.has(leader) && !this.#isSilent(leader))
+      return leader
     const replicas = known.filter((peer) => connected.includes(peer))
     const others = connected.filter((peer) => !known.includes(peer))
     // A live query stays at one node, which shares its runs.
