@@ -1,11 +1,5 @@
-import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
-
-/** Labels of a completed request. Their values are bounded: they never contain database names or credentials. */
-export interface RequestLabels {
-  readonly route: string
-  readonly method: string
-  readonly status: number
-}
+import { collectDefaultMetrics, Gauge, type Metric, Registry } from 'prom-client'
+import { RequestCounts, type RequestLabels, type Sample } from './request-counts.js'
 
 /** The metrics of a gateway. */
 export interface GatewayMetrics {
@@ -15,8 +9,6 @@ export interface GatewayMetrics {
 }
 
 const METHODS: readonly string[] = ['GET', 'POST', 'DELETE', 'HEAD', 'OPTIONS']
-/** The buckets range from the latency that a gateway may add to the time limit of a transaction. */
-const BUCKETS_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60]
 
 /** Sampling interval for event loop lag. The default of prom-client wakes an idle process 100 times per second. */
 const EVENT_LOOP_INTERVAL_MS = 100
@@ -32,18 +24,20 @@ export const addProcessMetrics = (register: Registry = new Registry(), prefix = 
 
 /** @param registry where they are kept, @default a new one */
 export const createMetrics = (registry: Registry = new Registry()): GatewayMetrics => {
-  const requests = new Counter({
+  const counts = new RequestCounts()
+  registerCounted(registry, counts, {
+    type: 'counter',
     name: 'dbcluster_gateway_requests_total',
     help: 'HTTP requests answered, by route template, method and status',
     labelNames: ['route', 'method', 'status'],
-    registers: [registry],
+    samples: () => counts.totals(),
   })
-  const duration = new Histogram({
+  registerCounted(registry, counts, {
+    type: 'histogram',
     name: 'dbcluster_gateway_request_duration_seconds',
     help: 'Time from the request to its answer',
     labelNames: ['route', 'method'],
-    buckets: BUCKETS_SECONDS,
-    registers: [registry],
+    samples: (name) => counts.durations(name),
   })
   let inFlight = 0
   new Gauge({
@@ -63,10 +57,28 @@ export const createMetrics = (registry: Registry = new Registry()): GatewayMetri
         const method = METHODS.includes(requestMethod) ? requestMethod : 'other'
         const durationMs = performance.now() - startedAt
         inFlight -= 1
-        duration.observe({ route, method }, durationMs / 1_000)
-        requests.inc({ route, method, status: String(status) })
+        counts.add({ route, method, status }, durationMs / 1_000)
         return durationMs
       }
     },
   }
+}
+
+/** A metric whose samples come from {@link RequestCounts}. */
+interface CountedMetric {
+  readonly type: 'counter' | 'histogram'
+  readonly name: string
+  readonly help: string
+  readonly labelNames: readonly string[]
+  samples(name: string): Sample[]
+}
+
+/** A registry needs only `get` and `reset` of a metric, although its type lists the classes of prom-client. */
+const registerCounted = (registry: Registry, counts: RequestCounts, metric: CountedMetric): void => {
+  const get = async (): Promise<unknown> => {
+    // A registry for OpenMetrics changes the name of a counter.
+    const { name, help, type, samples } = metric
+    return { name, help, type, values: samples(name), aggregator: 'sum' }
+  }
+  registry.registerMetric(Object.assign(metric, { get, reset: () => counts.clear() }) as unknown as Metric)
 }
