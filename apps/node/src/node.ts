@@ -205,6 +205,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     remains,
     gates,
     leaseMemory,
+    countTraffic: metrics.traffic,
     backups,
     keepsHistory,
     logs: binary.shipsLog === false ? undefined : replicas.logs,
@@ -242,6 +243,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
       },
       {
         query,
+        remote: query.remote.reader,
         ledger: monitor.ledger,
         peerId: network.peerId,
         logger,

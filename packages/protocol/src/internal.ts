@@ -1,7 +1,14 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
-export { OLDEST_LEVEL, QUARANTINE_LEVEL, UPGRADE_ADVICE } from './levels.js'
+export { OLDEST_LEVEL, QUARANTINE_LEVEL, REMOTE_READ_LEVEL, UPGRADE_ADVICE } from './levels.js'
 export { type FieldForm, type FieldTable, levelFor, OPERATION_FIELDS } from './operations/field-traits.js'
+export {
+  REMOTE_READ_PROTOCOL,
+  REMOTE_READS_MAX,
+  type RemoteOutcome,
+  type RemoteRead,
+  RemoteReadsSchema,
+} from './remote-reads.js'
 export { type Heir, type NamedSetting, SETTING_ROWS, SETTINGS, type Setting } from './settings.js'
 export { effectOf, SETTING_KINDS, writtenSetting } from './settings-forms.js'
 export { SETTINGS_FIELDS } from './settings-schema.js'

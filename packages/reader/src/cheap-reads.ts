@@ -36,13 +36,16 @@ const BY_INDEX = /^SEARCH .* USING (?:COVERING )?INDEX (.+) \(([^()]+)\)$/
  * requests.
  */
 export const cheapnessOf = (sql: string, query: RunQuery): Cheapness | undefined => {
-  if (sql.length > SQL_MAX_CHARS) return undefined
-  const table = SHAPE.exec(sql)?.[1]
+  const table = simpleTableOf(sql)
   if (table === undefined || !hasStoredColumnsOnly(unquoted(table), query)) return undefined
   const [step, ...others] = query(`EXPLAIN QUERY PLAN ${sql}`).map((row) => String(row[3]))
   const isLookup = step !== undefined && others.length === 0 && (BY_ROWID.test(step) || isByWholeIndex(step, query))
   return isLookup ? { kind: 'lookup' } : { kind: 'pass', table: unquoted(table) }
 }
+
+/** The table of a statement that has the shape of a cheap read. */
+export const simpleTableOf = (sql: string): string | undefined =>
+  sql.length > SQL_MAX_CHARS ? undefined : SHAPE.exec(sql)?.[1]
 
 /** Limits of a small table. The file's size counts too, because one row may be large. */
 const SMALL_ROWS = 2_000

@@ -1,4 +1,5 @@
 import type { JsonRows } from '@dbcluster/protocol'
+import { simpleTableOf } from './cheap-reads.js'
 import { openTrial, type Trial } from './deprecated-copy.js'
 import { Lookups } from './lookups.js'
 import { ReaderPool, type ReaderPoolInit } from './process/reader-pool.js'
@@ -32,6 +33,11 @@ export class FileReader {
   constructor(init: ReaderPoolInit) {
     this.#pool = new ReaderPool(init)
     this.views = new PrivateViews(init)
+  }
+
+  /** False if the text alone shows that {@link readCheap} will not run a statement. @internal */
+  static mayBeCheap(sql: string): boolean {
+    return simpleTableOf(sql) !== undefined
   }
 
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved`; the reason of the caller's signal when it is aborted */

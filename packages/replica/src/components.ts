@@ -53,12 +53,17 @@ export interface DatabaseComponents {
   /** The directory for imported and exported files, and for the pages of private views. */
   readonly transfersDirectory: string
   /** Reads the files of replicas. */
-  readonly reader: Pick<FileReader, 'read' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'> & {
+  readonly reader: Pick<
+    FileReader,
+    'read' | 'readCheap' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'
+  > & {
     /** Runs several reads in one call. Returns undefined if the reader cannot run them. The caller must then ask rqlited. */
     readTogether(job: ReadsJob, caller: Caller, times?: number[]): Promise<readonly ReadOutcome[] | undefined>
     /** Provides private views of databases. If undefined, writes get no trial run, and open transactions run in rqlited. */
     readonly views: FileReader['views'] | undefined
   }
+  /** Counts messages to other nodes by their kind, and the requests of clients that another node has answered. */
+  readonly countTraffic: (kind: 'forward' | 'lease' | 'heartbeat' | 'forwardedRequest', count: number) => void
   createLeases(databases: Pick<StandingLeasesComponents, 'endReads' | 'versionToGrant'>): StandingLeases
   /** The gates that count the requests to each local replica, and make requests wait while the replica sleeps. */
   readonly gates: QueryGates

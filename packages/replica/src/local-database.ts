@@ -176,6 +176,18 @@ export class LocalDatabase {
     return epochs === undefined ? lent : { epochs, ...lent }
   }
 
+  /** Gives a serving process a remote lease. It has no file and needs no promises, because the leader's node checks its own lease for each read. */
+  lendRemote(holder: LeaseHolder): ReadLease {
+    this.#processes.add(holder)
+    return {
+      role: 'leader',
+      file: { path: this.path, run: '' },
+      term: 0,
+      untilMs: monotonicMs() + LEASE_MS,
+      epochs: [],
+    }
+  }
+
   /** Revokes the serving processes' leases. @returns a promise that resolves once no process uses a lease, or undefined if no wait is needed */
   revoke(): Promise<unknown> | undefined {
     this.#revocations += 1

@@ -10,25 +10,28 @@ import {
   leasedRead,
 } from '@dbcluster/query'
 import { type LeaseSource, type Leases, LeaseTable } from './leases.js'
+import { RemoteFiles, type RequestRemote } from './remote-files.js'
 
 /** What a serving process answers reads with. */
-export type LeasedReadsComponents = LeasedReadComponents & LeaseSource
+export type LeasedReadsComponents = LeasedReadComponents & LeaseSource & { readonly requestRemote: RequestRemote }
 
 type Answer<O extends OperationName> = TransportAnswer<O> | undefined
 
 /**
  * Answers reads from the files of this node's replicas, without a request to the node for each. The node grants leases for
- * that. Everything else goes to the node.
+ * that. Under a remote lease, cheap reads run on the leader's file instead. Everything else goes to the node.
  */
 export class LeasedReads {
   readonly #components: LeasedReadsComponents
   readonly #table: LeaseTable
+  readonly #remote: RemoteFiles
   readonly #inProgress = new InProgress()
   readonly #scheduler = new FairScheduler(() => performance.now())
 
   constructor(components: LeasedReadsComponents) {
     this.#components = components
     this.#table = new LeaseTable(components)
+    this.#remote = new RemoteFiles(components.requestRemote)
   }
 
   /** The rows of a query that takes microseconds, if this process holds a lease. It needs no timer and no signal. */
@@ -41,7 +44,8 @@ export class LeasedReads {
     if (operation.op !== 'query' || level === undefined || needsBarrier(level)) return undefined
     const leases = this.#table.of(credential, operation.database)
     const lease = leases.current()
-    return lease && this.#read(leases, { operation, lease, startedMs: performance.now() })
+    if (lease === undefined || lease.remote !== undefined) return undefined
+    return this.#read(leases, { operation, lease, startedMs: performance.now() })
   }
 
   /**
@@ -63,7 +67,7 @@ export class LeasedReads {
     signal?.addEventListener('abort', deadline.cancel, { once: true })
     try {
       const lease = await deadline.wait(needsBarrier(level) ? leases.proven() : leases.next())
-      if (lease === undefined) return undefined
+      if (lease === undefined || (level !== 'weak' && lease.remote !== undefined)) return undefined
       const { concurrency = [] } = lease
       this.#inProgress.check(concurrency)
       this.#inProgress.add(concurrency, 1)
@@ -86,7 +90,12 @@ export class LeasedReads {
     const released = { aborted: this.#table.isRevoked(read.lease) }
     let isLeftToNode = false
     try {
-      const answer = await leasedRead(this.#components, { released, ...read })
+      const { planner, usage } = this.#components
+      const remote = read.time && this.#remote.readerOf(leases, read.lease, read.time.deadline)
+      const answer = await leasedRead(remote ? { reader: remote, planner, usage } : this.#components, {
+        released,
+        ...read,
+      })
       isLeftToNode = answer === undefined
       return answer as Answer<O>
     } finally {

@@ -41,6 +41,7 @@ export const serve = (stream: Duplex, end: () => void): void => {
       // Only the node knows the versions of SQLite in the network. It gets the statements that are refused here.
       planner: refusingSqliteFaults(createSqlPlanner(init.sql), () => undefined),
       requestLease: (request) => node.request('grant', request).catch(() => undefined),
+      requestRemote: (request) => node.request('readRemote', request).catch(() => undefined),
       requestRenewal: (report) => node.request('renew', report).catch(() => undefined),
     })
     const transport = new NodeTransport(node, reads)

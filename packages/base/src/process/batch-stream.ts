@@ -30,7 +30,7 @@ export class BatchStream<Out, In> {
 
   /** The batch arrives as a whole. @throws when it holds a value that V8 cannot clone, such as a function */
   send(batch: readonly Out[]): void {
-    if (batch.length <= JSON_MESSAGES_MAX && fitsJson(batch, 0)) this.#sendJson(JSON.stringify(batch))
+    if (batch.length <= JSON_MESSAGES_MAX && fitsJson(batch)) this.#sendJson(JSON.stringify(batch))
     else this.sendCloned(batch)
   }
 
@@ -74,7 +74,7 @@ const decode = (frame: Buffer, end: number): unknown =>
     : deserialize(frame.subarray(LENGTH_BYTES, end))
 
 /** Whether JSON carries the value exactly and quickly. */
-const fitsJson = (value: unknown, depth: number): boolean => {
+export const fitsJson = (value: unknown, depth = 0): boolean => {
   if (typeof value === 'string') return value.length <= JSON_STRING_MAX_CHARS
   if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0)
   if (typeof value === 'boolean' || value === null) return true

@@ -7,6 +7,7 @@ import { type NodeGauges, registerGauges } from './register-gauges.js'
 const WAKE_SECONDS = [0.1, 0.2, 0.3, 0.5, 0.75, 1, 1.5, 2, 3, 5, 8, 15, 30]
 const REPLACE_SECONDS = [0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300]
 const REQUEST_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60]
+const MESSAGE_KINDS = ['forward', 'lease', 'heartbeat'] as const
 const RQLITED_KINDS = ['write', 'read', 'poll', 'other'] as const
 
 /** What a node counts. */
@@ -15,6 +16,8 @@ export interface NodeMetrics extends LogCounters {
   clientRequests(code: string, count: number): void
   /** @internal */
   rqlitedRequest(kind: (typeof RQLITED_KINDS)[number]): void
+  /** @internal */
+  traffic(kind: (typeof MESSAGE_KINDS)[number] | 'forwardedRequest', count: number): void
   watch(gauges: NodeGauges): void
 }
 
@@ -43,6 +46,18 @@ export const createNodeMetrics = (logTap: LogTap, nowMs: () => number = Date.now
     registers,
   })
   for (const kind of RQLITED_KINDS) rqlitedRequests.inc({ kind }, 0)
+  const messages = new Counter({
+    name: 'dbcluster_peer_messages_total',
+    help: 'Messages that this node sent to other nodes for reads and writes, by kind',
+    labelNames: ['kind'],
+    registers,
+  })
+  for (const kind of MESSAGE_KINDS) messages.inc({ kind }, 0)
+  const forwarded = new Counter({
+    name: 'dbcluster_requests_forwarded_total',
+    help: 'Requests with SQL that clients sent to this node, and for which another node returned the result',
+    registers,
+  })
   const queries = new Counter({
     name: 'dbcluster_node_database_requests_total',
     help: 'Operations that this node answered, by database',
@@ -88,6 +103,7 @@ export const createNodeMetrics = (logTap: LogTap, nowMs: () => number = Date.now
     },
     clientRequests: (code, count) => clientRequests.inc({ code }, count),
     rqlitedRequest: (kind) => rqlitedRequests.inc({ kind }),
+    traffic: (kind, count) => (kind === 'forwardedRequest' ? forwarded.inc(count) : messages.inc({ kind }, count)),
     slept: () => sleeps.inc(),
     woke: (ms) => wakes.observe(ms / 1_000),
     started: () => starts.inc(),

@@ -35,23 +35,34 @@ const REMEMBERED_LEADERS_MAX = 10_000
 /** Reads that leave nothing behind on a node, so that another node may take over. */
 const STATELESS: ReadonlySet<string> = new Set(['query', 'schema', 'batch', 'transaction'])
 
+type Components = Pick<DatabaseComponents, 'coordinator' | 'network' | 'gates' | 'countTraffic'>
 type Served = Omit<Routed, 'attempts'>
 
 const changesNothing = ({ readOnly, operation }: Route): boolean => readOnly || !mayChange(operation)
 
 /** Brings a request to a replica that may serve it: the one here, or the leader. Only the node that the client reached retries. */
 export class Router implements Routing {
-  readonly #components: Pick<DatabaseComponents, 'coordinator' | 'network' | 'gates'>
+  readonly #components: Components
   readonly #databases: LocalDatabases
   readonly #leaders = new LruMap<string>(REMEMBERED_LEADERS_MAX)
 
-  constructor(components: Pick<DatabaseComponents, 'coordinator' | 'network' | 'gates'>, databases: LocalDatabases) {
+  constructor(components: Components, databases: LocalDatabases) {
     this.#components = components
     this.#databases = databases
   }
 
   rememberedLeader(name: string): string | undefined {
     return this.#leaders.get(name)
+  }
+
+  /** The other node that leads an awake database, if that is known here without a poll, and the node responds. */
+  remoteLeader(record: DatabaseRecord): string | undefined {
+    const { gates, network } = this.#components
+    const replica = this.#databases.running(record.name)
+    const leader = replica ? nodeOf(record, replica.lastView?.raft.leaderId) : this.#rememberedHolder(record)
+    if (leader === undefined || gates.isClosed(record.name) || !this.#reaches(leader)) return undefined
+    const isHeard = network.health(leader).silent !== true && replica?.hosted.leadership?.mayForwardTo(leader) !== false
+    return isHeard ? leader : undefined
   }
 
   async route(first: Route): Promise<Routed> {
@@ -97,7 +108,7 @@ export class Router implements Routing {
   }
 
   async #whileAwake(route: Route, attempt: number): Promise<Served> {
-    const { network, gates } = this.#components
+    const { network, gates, countTraffic } = this.#components
     const { record, operation, context, readOnly } = route
     let target = await this.#target(route, attempt)
     if (target === network.peerId) return this.#runHere(route)
@@ -119,7 +130,9 @@ export class Router implements Routing {
     // Forward the current step instead of the original operation, because the commit of an open transaction is split into two requests.
     const sent = operation.op === 'interact' ? operation : context.request.operation
     const options = { operation: sent, readOnly: changesNothing(route), leadership, endsAtSilence }
+    countTraffic('forward', 1)
     const { result, meta } = await forward(network, target, context, options)
+    if (context.hops === 0) countTraffic('forwardedRequest', 1)
     if (needsLeader(operation)) this.#leaders.set(record.name, meta.servedBy)
     if (meta.servedBy !== target) follower?.forget()
     return { result, servedBy: meta.servedBy, wokeMs: meta.wokeMs ?? 0 }

@@ -25,15 +25,23 @@ interface GivenCoordinator
   > {}
 
 interface GivenReader
-  extends WithOptional<NodeComponents['reader'], 'readTogether' | 'applicationId' | 'hiddenRows' | 'views'> {}
+  extends WithOptional<
+    Omit<NodeComponents['reader'], 'readCheap'>,
+    'readTogether' | 'applicationId' | 'hiddenRows' | 'views'
+  > {}
 
 /** Everything that the query path works with. README.md says what a node lacks without each optional component. */
 export interface QueryComponents
-  extends WithOptional<Omit<NodeComponents, 'coordinator' | 'reader' | 'createLeases'>, Added | 'backups'> {
+  extends WithOptional<
+    Omit<NodeComponents, 'coordinator' | 'reader' | 'createLeases' | 'countTraffic'>,
+    Added | 'backups'
+  > {
   readonly coordinator: GivenCoordinator
   readonly reader: GivenReader
   /** From `openLeaseMemory`. Give it to all nodes of a network, or to none. */
   readonly leaseMemory?: LeaseMemory
+  /** @internal */
+  readonly countTraffic?: NodeComponents['countTraffic']
 }
 
 /** Supplies defaults for the components that applications written for earlier releases omit. All other code can rely on complete components. */
@@ -45,7 +53,8 @@ export const withDefaults = (given: QueryComponents): NodeComponents => ({
   reservationsFile: undefined,
   sqliteVersion: undefined,
   ...given,
-  createLeases: nodeLeases(given.network, given.leaseMemory),
+  createLeases: nodeLeases(given.network, given.leaseMemory, given.countTraffic ?? ignore),
+  countTraffic: given.countTraffic ?? ignore,
   keepsHistory: given.keepsHistory ?? false,
   maxSizeBytes: given.maxSizeBytes ?? 0,
   inviter: given.inviter ?? { invite: refuse('makes no invitations') },
@@ -58,6 +67,7 @@ export const withDefaults = (given: QueryComponents): NodeComponents => ({
     records: () => [],
   }),
   reader: completed<NodeComponents['reader']>(given.reader, {
+    readCheap: async () => undefined,
     readTogether: async () => undefined,
     applicationId: refuse('cannot read the version of the data'),
     hiddenRows: () => [],

@@ -3,6 +3,7 @@ import { Deadline, monotonicMs } from '@dbcluster/base'
 import { settingsOf } from '@dbcluster/metadata'
 import type { UsageAccount } from '@dbcluster/monitor/usage'
 import { internalName, type RateState, recordOfKey } from '@dbcluster/protocol'
+import { REMOTE_READ_LEVEL, type RemoteRead } from '@dbcluster/protocol/internal'
 import { callerOf, LEASE_MS, type LeaseHolder, type QueryLimits, type ReadLease } from '@dbcluster/replica'
 import type { Admission } from './admission.js'
 import type { QueryNode } from './components.js'
@@ -20,8 +21,10 @@ export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs
   readonly limits: QueryLimits
   /** When the node began to grant the lease, by `monotonicMs`. Any later release or revocation of the file ends the lease. */
   readonly sinceMs: number
-  /** The peer id of this node. */
+  /** The peer id of the node whose file is read. */
   readonly servedBy: string
+  /** Present in a remote lease: the process must send its reads to the node `servedBy`, and must not open `file`. @internal */
+  readonly remote?: Omit<RemoteRead, 'statement'>
   /** What the credential has left of its rate. */
   readonly rate?: RateState
   /** The concurrency limits for reads that take longer than microseconds. Each process counts only its own reads. @default none */
@@ -54,6 +57,8 @@ export interface LeaseRequest {
   readonly requests: number
   /** Whether a read through Raft must come first, as the consistencies `strong` and `linearizable` promise. */
   readonly proven: boolean
+  /** Whether the process can use a remote lease. @internal */
+  readonly takesRemote?: boolean
 }
 
 /** What a serving process has done under its standing leases. */
@@ -88,7 +93,7 @@ export class ProcessLeases {
 
   /** @returns undefined if the process has to send each request to the node */
   async grant(request: LeaseRequest, holder: LeaseHolder | undefined): Promise<GrantedLease | undefined> {
-    const { authenticator, coordinator, network, limits, reserved } = this.#node
+    const { authenticator, coordinator, databases, network, limits, reserved, router } = this.#node
     const { credential, requests, proven } = request
     const sinceMs = monotonicMs()
     const principal = await authenticator.authenticate(credential)
@@ -101,10 +106,16 @@ export class ProcessLeases {
     if (record === undefined || reserved.has(name)) return undefined
     // Requests that were served count even if no lease follows.
     const rate = this.#admission.charge(caller, name, requests)
-    const lease = rate === 'spent' ? undefined : await this.#lend(name, proven, holder)
+    if (rate === 'spent') return undefined
+    const local = await this.#lend(name, proven, holder)
     // The record may have changed during the wait.
     const present = coordinator.database(name)
-    if (lease === undefined || present?.decree.clusterId !== record.decree.clusterId) return undefined
+    const { clusterId } = record.decree
+    if (present?.decree.clusterId !== clusterId) return undefined
+    const mayBeRemote = request.takesRemote === true && !proven && coordinator.level >= REMOTE_READ_LEVEL
+    const leader = local === undefined && mayBeRemote ? router.remoteLeader(present) : undefined
+    const lease = leader === undefined ? local : holder && databases.get(name).lendRemote(holder)
+    if (lease === undefined) return undefined
     const { file, term, epochs, role, untilMs } = lease
     return {
       // The file of a follower or sleeping replica cannot change under a standing lease, because any write recalls the lease first.
@@ -116,9 +127,10 @@ export class ProcessLeases {
       concurrency: this.#admission.concurrencyOf(caller, name),
       account: accountOf(principal, database, record),
       revokedAs: this.#revokedAs(principal.subject),
-      servedBy: network.peerId,
+      servedBy: leader ?? network.peerId,
       integerArguments: settingsOf(present).integerArguments,
       foreignKeys: record.decree.foreignKeys,
+      ...(leader !== undefined && { remote: { name, clusterId } }),
       ...(typeof rate === 'object' && { rate }),
       ...(epochs && { standing: { epochs, untilMs: trustedUntilMs, name, caller } }),
     }

@@ -26,7 +26,9 @@ import type { GrantedLease } from './grant-lease.js'
 
 /** What a serving process needs to answer reads. */
 export interface LeasedReadComponents {
-  readonly reader: Pick<FileReader, 'read' | 'readCheap'> & Partial<Pick<FileReader, 'readTogether'>>
+  readonly reader: Pick<ReadContext['reader'], 'read'> &
+    Pick<FileReader, 'readCheap'> &
+    Partial<Pick<FileReader, 'readTogether'>>
   readonly planner: SqlPlanner
   /** Counts the reads that are answered here. The node counts all others. */
   readonly usage?: NodeComponents['usage'] | undefined

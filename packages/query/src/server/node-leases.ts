@@ -11,7 +11,11 @@ import {
 
 /** Gives the leases of a node its clock and its network. */
 export const nodeLeases =
-  (network: QueryNetwork, memory: LeaseMemory | undefined): DatabaseComponents['createLeases'] =>
+  (
+    network: QueryNetwork,
+    memory: LeaseMemory | undefined,
+    countTraffic: DatabaseComponents['countTraffic'],
+  ): DatabaseComponents['createLeases'] =>
   (databases) => {
     const { periodMs = 1_000, startsAtMs = 0 } = memory ?? {}
     const Leases = memory === undefined ? UnconnectedLeases : StandingLeases
@@ -30,6 +34,7 @@ export const nodeLeases =
         send: (peerId, packet) => {
           if (!isStored) memory?.storeConfirmed([])
           isStored = true
+          countTraffic(packet.messages.some((message) => 'name' in message) ? 'lease' : 'heartbeat', 1)
           network.notify?.(peerId, STANDING_LEASE_PROTOCOL, encodeMessage(packet))
         },
       },

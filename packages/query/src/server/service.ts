@@ -45,6 +45,7 @@ import { createLeaseService, type LeaseService } from './lease-service.js'
 import { withDatabase } from './only-database.js'
 import { dialectOfNetwork, plannerOfNetwork } from './planner-of-network.js'
 import { queryPlan } from './query-plan.js'
+import { RemoteReads } from './remote-reads.js'
 
 /** A message from a peer, and the signal that cancels it. */
 export interface IncomingRequest {
@@ -67,6 +68,8 @@ type Served = { -readonly [K in keyof Call]: Call[K] }
 export class QueryService {
   readonly leases: LeaseService
   readonly live: LiveQueries
+  /** @internal */
+  readonly remote: RemoteReads
   readonly #node: QueryNode
   readonly #processes: ProcessLeases
   readonly #admission: Admission
@@ -98,6 +101,7 @@ export class QueryService {
     }
     this.#admission = new Admission(components.admission, () => performance.now())
     this.#processes = new ProcessLeases(this.#node, this.#admission)
+    this.remote = new RemoteReads(this.#node, this.#admission)
     this.leases = createLeaseService(this.#node, this.#processes)
   }
 

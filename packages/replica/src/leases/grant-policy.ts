@@ -2,8 +2,8 @@ import { monotonicMs } from '@dbcluster/base'
 
 /** The minimum delay between a write and the next lease for a follower. Followers need 50 to 100 ms to learn that the write is committed. */
 export const QUIET_MS = 100
-/** After a write, followers get leases only after this many reads or this much time, because recalling leases slows the next write. */
-export const PAYS_AFTER = { reads: 24, ms: 1_000 } as const
+/** How many reads, or how much time, must follow a write before followers get leases. The next write needs a round trip to recall those leases. */
+export const PAYS_AFTER = { reads: 100, ms: 1_000 } as const
 
 /** Decides when the leader's node grants leases to followers. */
 export class GrantPolicy {
@@ -13,6 +13,11 @@ export class GrantPolicy {
   #failedWrites = 0
   /** How many of the failed writes can no longer take effect late. A successful read through Raft proves this for all writes before it. */
   #settledWrites = 0
+
+  /** Whether the last write is so long ago that a lease is worth its recall. */
+  get isQuiet(): boolean {
+    return monotonicMs() - this.#lastWriteMs >= (this.#reads < PAYS_AFTER.reads ? PAYS_AFTER.ms : QUIET_MS)
+  }
 
   onRead(): void {
     this.#reads += 1
@@ -27,8 +32,7 @@ export class GrantPolicy {
 
   /** Whether a follower may get a lease now. After a failed write, returns false until `readBarrier` (a read through Raft) has succeeded. */
   grants(readBarrier: () => Promise<void>): boolean {
-    const quietMs = monotonicMs() - this.#lastWriteMs
-    if (quietMs < (this.#reads < PAYS_AFTER.reads ? PAYS_AFTER.ms : QUIET_MS)) return false
+    if (!this.isQuiet) return false
     const failedWrites = this.#failedWrites
     if (this.#settledWrites === failedWrites) return true
     const settle = (): void => {

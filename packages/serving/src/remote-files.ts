@@ -1,0 +1,55 @@
+import { type Deadline, LruMap, monotonicMs } from '@dbcluster/base'
+import type { JsonRows } from '@dbcluster/protocol'
+import type { RemoteOutcome, RemoteRead } from '@dbcluster/protocol/internal'
+import type { GrantedLease, LeasedReadComponents } from '@dbcluster/query'
+import { FileReader, type ReadJob } from '@dbcluster/reader'
+import type { Leases } from './leases.js'
+
+/** How many statements are remembered that a leader has found unfit, and for how long. A new index can make a statement cheap. */
+const UNFIT = { count: 2_000, forMs: 10_000 } as const
+
+/** Sends a read to the node of its leader. Never rejects. */
+export type RequestRemote = (request: RemoteRequest) => Promise<RemoteOutcome | undefined>
+
+export interface RemoteRequest {
+  readonly peerId: string
+  readonly read: RemoteRead
+}
+
+/** Runs cheap reads on the files of leaders on other nodes. */
+export class RemoteFiles {
+  readonly #request: RequestRemote
+  readonly #unfitUntilMs = new LruMap<number>(UNFIT.count)
+
+  constructor(request: RequestRemote) {
+    this.#request = request
+  }
+
+  /** A reader for the file behind a remote lease. It returns undefined for each read that the node has to forward. */
+  readerOf(
+    leases: Leases,
+    { remote, servedBy }: GrantedLease,
+    deadline: Deadline,
+  ): LeasedReadComponents['reader'] | undefined {
+    if (remote === undefined) return undefined
+    const readCheap = async ({ statement, schema }: ReadJob, times?: number[]): Promise<JsonRows | undefined> => {
+      if (schema !== undefined || statement.describesOnly === true || !FileReader.mayBeCheap(statement.sql))
+        return undefined
+      const key = `${remote.name}\n${statement.sql}`
+      if (monotonicMs() < (this.#unfitUntilMs.peek(key) ?? 0)) return undefined
+      // The lease must learn of a silent leader even if the caller has stopped waiting.
+      const response = this.#request({ peerId: servedBy, read: { statement, ...remote } }).then(
+        (outcome = 'unavailable') => {
+          leases.onRemote(outcome)
+          return outcome
+        },
+      )
+      const outcome = await deadline.wait(response)
+      if (outcome === 'unfit') this.#unfitUntilMs.set(key, monotonicMs() + UNFIT.forMs)
+      if (typeof outcome === 'string') return undefined
+      times?.push(outcome.ownMs)
+      return outcome.rows
+    }
+    return { readCheap, read: (job, _, times) => readCheap(job, times) }
+  }
+}
