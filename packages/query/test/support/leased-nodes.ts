@@ -1,4 +1,5 @@
 import { DbClusterError, decodeMessage, type LeasePacket, type Operation } from '@dbcluster/protocol'
+import { REMOTE_READ_PROTOCOL } from '@dbcluster/protocol/internal'
 import type { HostedReplica } from '@dbcluster/rqlite'
 import { jest } from '@jest/globals'
 import { CREDENTIAL, createWorld, recordOf } from './world.js'
@@ -61,23 +62,28 @@ export const leasedNodes = ({ isConnected = true } = {}) => {
       },
     }
     const replica = { client, file: `/${peerId}`, clusterId: 'c'.repeat(32), incarnation: '1', pid: 1 }
+    const read = async () => ({ columns: ['a'], count: 1, rows: `[[${files[peerId]}]]` })
+    const reader = {
+      schemaVersion: () => 1,
+      applicationId: () => files[peerId],
+      copy: async () => undefined,
+      read,
+      readCheap: read,
+    }
     const world = createWorld({
       peerId,
       records: [record],
       replicas: { [NAME]: replica as unknown as HostedReplica },
-      reader: {
-        schemaVersion: () => 1,
-        applicationId: () => files[peerId],
-        copy: async () => undefined,
-        read: async () => ({ columns: ['a'], count: 1, rows: `[[${files[peerId]}]]` }),
-      },
+      reader,
       leases: isConnected ? 'withVoters' : 'unconnected',
     })
     Object.assign(world.components.network, {
       connectedPeers: () =>
         NODES.filter((other) => other !== peerId && ![other, peerId].includes(faults.gone as PeerId)),
-      request: (to: PeerId, _protocol: string, payload: Uint8Array) =>
-        nodes[to].service.handleForward({ from: peerId, payload, signal: new AbortController().signal }),
+      request: (to: PeerId, protocol: string, payload: Uint8Array) =>
+        protocol === REMOTE_READ_PROTOCOL
+          ? nodes[to].service.remote.handle(payload)
+          : nodes[to].service.handleForward({ from: peerId, payload, signal: new AbortController().signal }),
       notify: (to: PeerId, _protocol: string, payload: Uint8Array) => {
         counts.packets += 1
         for (const { type } of (decodeMessage(payload) as LeasePacket).messages)

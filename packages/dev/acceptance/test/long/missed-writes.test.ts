@@ -14,6 +14,7 @@ import {
 } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
+import { describePeerMessages } from '../suites/peer-messages.js'
 import { describeRqlitedRequests } from '../suites/rqlited-requests.js'
 import { allActive } from '../support/asleep.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
@@ -37,6 +38,7 @@ afterAll(async () => {
 
 // First, while nothing has failed: the routine proof of a replica needs no request.
 describeRqlitedRequests(() => cluster, metricsPorts)
+describePeerMessages(() => cluster, metricsPorts)
 
 const small = (n: number) => ({ sql: `INSERT INTO rows(n) VALUES (${n})` })
 /** Its pages do not fit under {@link limit}, but its entry of the log and the other writes do. */
