@@ -1,6 +1,6 @@
 import { monotonicMs } from '@dbcluster/base'
 import { DbClusterError, type Operation } from '@dbcluster/protocol'
-import { IN_USE, LEASE_MS, PAYS_AFTER, QUIET_MS } from '@dbcluster/replica'
+import { IN_USE, LASTING_MS, LEASE_MS, PAYS_AFTER, QUIET_MS } from '@dbcluster/replica'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { elapse, LEASE_REQUEST, leasedNodes, NAME, PERIOD_MS, READ, VOTERS } from './support/leased-nodes.js'
 
@@ -115,6 +115,21 @@ describe('a follower', () => {
     const { readOften, faults } = leasedNodes()
     faults.isReady = false
     expect(await readOften()).toBe('leader 1')
+  })
+
+  test.each([
+    [0, 'leader 2'],
+    [LASTING_MS, 'follower 2'],
+  ])('whose last lease has lasted %i ms reads from the %s after a short pause', async (lastedMs, expected) => {
+    const { readOften, write, files } = leasedNodes()
+    await readOften()
+    await elapse(lastedMs)
+    await write()
+    files.follower = 2
+    await elapse(PAYS_AFTER.ms)
+    expect(await readOften()).toBe(expected)
+    await elapse(LASTING_MS)
+    expect(await readOften()).toBe('follower 2')
   })
 
   test('gets a lease soon after a write only if many reads have followed it', async () => {

@@ -4,11 +4,16 @@ import { monotonicMs } from '@dbcluster/base'
 export const QUIET_MS = 100
 /** How many reads, or how much time, must follow a write before followers get leases. The next write needs a round trip to recall those leases. */
 export const PAYS_AFTER = { reads: 100, ms: 1_000 } as const
+/** A lease that a write recalls sooner than this has not paid. The next lease then needs a pause of this length, or the many reads. */
+export const LASTING_MS = 5_000
 
 /** Decides when the leader's node grants leases to followers. */
 export class GrantPolicy {
   #lastWriteMs = Number.NEGATIVE_INFINITY
   #reads = 0
+  #pauseMs: number = PAYS_AFTER.ms
+  /** When the first lease after the last write was granted. */
+  #grantedAtMs: number | undefined
   /** The number of writes that returned an error. rqlited may still apply such a write later. */
   #failedWrites = 0
   /** How many of the failed writes can no longer take effect late. A successful read through Raft proves this for all writes before it. */
@@ -16,7 +21,7 @@ export class GrantPolicy {
 
   /** Whether the last write is so long ago that a lease is worth its recall. */
   get isQuiet(): boolean {
-    return monotonicMs() - this.#lastWriteMs >= (this.#reads < PAYS_AFTER.reads ? PAYS_AFTER.ms : QUIET_MS)
+    return monotonicMs() - this.#lastWriteMs >= (this.#reads < PAYS_AFTER.reads ? this.#pauseMs : QUIET_MS)
   }
 
   onRead(): void {
@@ -27,6 +32,9 @@ export class GrantPolicy {
   onWritten(isSettled: boolean): void {
     this.#lastWriteMs = monotonicMs()
     this.#reads = 0
+    if (this.#grantedAtMs !== undefined)
+      this.#pauseMs = this.#lastWriteMs - this.#grantedAtMs < LASTING_MS ? LASTING_MS : PAYS_AFTER.ms
+    this.#grantedAtMs = undefined
     if (!isSettled) this.#failedWrites += 1
   }
 
@@ -34,7 +42,10 @@ export class GrantPolicy {
   grants(readBarrier: () => Promise<void>): boolean {
     if (!this.isQuiet) return false
     const failedWrites = this.#failedWrites
-    if (this.#settledWrites === failedWrites) return true
+    if (this.#settledWrites === failedWrites) {
+      this.#grantedAtMs ??= monotonicMs()
+      return true
+    }
     const settle = (): void => {
       this.#settledWrites = Math.max(this.#settledWrites, failedWrites)
       this.onWritten(true)
