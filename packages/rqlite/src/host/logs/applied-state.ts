@@ -16,7 +16,6 @@ export interface AppliedState {
 
 /**
  * Finds how far a replica has applied its log. The log file alone cannot show this, because it may contain entries that are never committed.
- * The previous result (`last`) is reused if it is recent and the log has not grown.
  * @returns undefined when rqlited does not answer
  */
 export const appliedStateOf = async (
@@ -27,7 +26,7 @@ export const appliedStateOf = async (
   const [launch, askedAtMs] = [process.state.launches, performance.now()]
   const rests = watched?.restingView !== undefined && watched.restingView.isLeader === last?.isLeader
   const isRecent = last?.launch === launch && (rests || askedAtMs - last.askedAtMs < STATUS_AGE_MAX_MS)
-  // Asking rqlited is slow, so reuse a recent result if the log has no entries beyond it.
+  // Reuse a recent result if the log has no entries beyond it.
   if (isRecent && (await LiveRaftLog.read(spec.directory, (log) => log.indexAt(-1))) === last.appliedIndex) return last
   const view = await routineViewOf(hosted)
   if (view === undefined) return undefined

@@ -31,7 +31,7 @@ export const DEFAULT_SNAPSHOT_POLICY: Required<SnapshotPolicy> = {
   heldBytes: 1024 * 1024 * 1024,
 }
 
-/** The longest backoff after failed snapshots, counted in intervals of `lookMs`. Backing off gives the cause, such as a long read, time to end. */
+/** The maximum number of periodic checks to skip after a failed snapshot. Waiting gives an obstacle, such as a long read, time to end. */
 const MOST_LOOKS_SKIPPED = 32
 
 /** Open private views can postpone a snapshot at most `looks` times, and only while the WAL is smaller than `walTimes * walBytes`. */
@@ -92,7 +92,8 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
 
 const isDue = async (init: SnapshotKeeperInit): Promise<boolean> => {
   const { directory, walBytes, entries, logBytes, heldBytes, heldAfter } = init
-  // A leftover marker file means that the last snapshot may be unfinished. Take a new snapshot, whose success proves that the old one has ended.
+  // A leftover marker file means that rqlited may still be working on the previous snapshot.
+  // Request a new snapshot, whose success proves that the previous one has ended.
   if (isMarked(directory)) return true
   if ((await bytesOf(replicaFiles(directory).wal)) >= walBytes) return true
   // The budget takes a dozen reads, and a small file cannot exceed it.
