@@ -8,6 +8,9 @@ export const REMOTE_READ_PROTOCOL = '/dbcluster/read/1'
 /** The most reads in one request. */
 export const REMOTE_READS_MAX = 32
 
+/** The limit for the arguments of a read, and for its rows. A larger read would delay the others in its message. */
+export const REMOTE_READ_MAX_BYTES = 32 * 1024
+
 /** A `weak` read for the file of a leader. The sender has checked the credential and the SQL, and has bound the arguments. */
 export interface RemoteRead {
   /** The database's internal name. */
@@ -19,7 +22,7 @@ export interface RemoteRead {
 
 /**
  * The rows of a remote read, or why the sender must forward the whole request instead.
- * - `unfit`: the statement fails, or may take longer than microseconds.
+ * - `unfit`: the statement fails, returns too much, or may take longer than microseconds.
  * - `unavailable`: the node cannot read this database at once, for example because it does not lead it.
  */
 export type RemoteOutcome =

@@ -36,6 +36,17 @@ describe('a remote lease', () => {
     expect([local?.servedBy, local?.remote]).toEqual(['follower', undefined])
   })
 
+  test('ends when its node hears of a deletion before the leader does', async () => {
+    const { grant, follower, record, revoke } = await afterWrite()
+    await grant()
+    await follower.service.releaseFile('/follower')
+    expect((await grant())?.remote).toBeDefined()
+    revoke.mockClear()
+    follower.records.set(NAME, { ...record, deleted: true })
+    follower.service.leases.onRecordChanged(record)
+    expect(revoke.mock.calls).toEqual([['/follower']])
+  })
+
   test('is not for strong reads, for programs that would read the local file, or beside older nodes', async () => {
     const { grant, follower } = await afterWrite()
     expect([await grant({ proven: true }), await grant({ takesRemote: undefined })]).toEqual([undefined, undefined])

@@ -72,10 +72,12 @@ export class LeasedReads {
       this.#inProgress.check(concurrency)
       this.#inProgress.add(concurrency, 1)
       const read = { operation, lease, startedMs, time: { deadline, timeoutMs } }
-      return await this.#scheduler
-        .take(credential ?? '', deadline)
-        .then((done) => this.#read<O>(leases, read).finally(done))
-        .finally(() => this.#inProgress.add(concurrency, -1))
+      // A remote read waits for the network. In a slot of the scheduler, it would delay the local reads of other tenants.
+      const answered =
+        lease.remote === undefined
+          ? this.#scheduler.take(credential ?? '', deadline).then((done) => this.#read<O>(leases, read).finally(done))
+          : this.#read<O>(leases, read)
+      return await answered.finally(() => this.#inProgress.add(concurrency, -1))
     } finally {
       deadline.end()
     }

@@ -104,6 +104,7 @@ export class Leases implements Reporter {
   /** Whether a read has a lease, or should wait for one. If not, it goes to the node, and counts as a reason for the next lease. */
   isAvailable(): boolean {
     const nowMs = monotonicMs()
+    if (this.#lease?.remote !== undefined) this.#reads.record(nowMs)
     if (this.current(nowMs) !== undefined || this.#stateAt(nowMs) === 'unknown') return true
     if (this.#replacement !== undefined && this.#retryAtMs === undefined) return true
     this.#reads.record(nowMs)

@@ -11,6 +11,8 @@ import { withBytes } from '@dbcluster/query'
 import type { LeasedReads } from './leased-reads.js'
 import type { NodeChannel } from './messages.js'
 
+const LONG_WAIT_MS = 500
+
 /** Connects the HTTP API to this process's node. A read is answered in this process when that holds a lease. */
 export class NodeTransport implements Transport {
   readonly #node: NodeChannel
@@ -38,7 +40,10 @@ export class NodeTransport implements Transport {
     operation: OperationOf<O>,
     options: TransportCallOptions,
   ): Promise<TransportAnswer<O>> {
-    const answer = (await this.#reads.answer(operation, options)) ?? (await this.#sendToNode(operation, options))
+    const startedMs = performance.now()
+    const answer =
+      (await this.#reads.answer(operation, options)) ??
+      (await this.#sendToNode(operation, withTimeLeft(options, startedMs)))
     if (operation.op !== 'readPart') return answer
     return { ...answer, result: (await withBytes(answer.result)) as typeof answer.result }
   }
@@ -54,6 +59,12 @@ export class NodeTransport implements Transport {
     if (!response.ok) throw fromErrorBody(response.error)
     return response as TransportAnswer<O> & typeof response
   }
+}
+
+/** Deducts a long wait for a lease or for a remote read. After a short wait, errors should still name the caller's own time limit. */
+const withTimeLeft = (options: TransportCallOptions, startedMs: number): TransportCallOptions => {
+  const waitedMs = Math.floor(performance.now() - startedMs)
+  return waitedMs < LONG_WAIT_MS ? options : { ...options, timeoutMs: Math.max(1, options.timeoutMs - waitedMs) }
 }
 
 /** This process outlives a killed node for a moment. */

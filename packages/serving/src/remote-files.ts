@@ -1,8 +1,8 @@
 import { type Deadline, LruMap, monotonicMs } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
-import type { RemoteOutcome, RemoteRead } from '@dbcluster/protocol/internal'
+import { REMOTE_READ_MAX_BYTES, type RemoteOutcome, type RemoteRead } from '@dbcluster/protocol/internal'
 import type { GrantedLease, LeasedReadComponents } from '@dbcluster/query'
-import { FileReader, type ReadJob } from '@dbcluster/reader'
+import { FileReader, type ReadJob, type ReadStatement } from '@dbcluster/reader'
 import type { Leases } from './leases.js'
 
 /** How many statements are remembered that a leader has found unfit, and for how long. A new index can make a statement cheap. */
@@ -33,8 +33,7 @@ export class RemoteFiles {
   ): LeasedReadComponents['reader'] | undefined {
     if (remote === undefined) return undefined
     const readCheap = async ({ statement, schema }: ReadJob, times?: number[]): Promise<JsonRows | undefined> => {
-      if (schema !== undefined || statement.describesOnly === true || !FileReader.mayBeCheap(statement.sql))
-        return undefined
+      if (schema !== undefined || !mayBeRemote(statement)) return undefined
       const key = `${remote.name}\n${statement.sql}`
       if (monotonicMs() < (this.#unfitUntilMs.peek(key) ?? 0)) return undefined
       // The lease must learn of a silent leader even if the caller has stopped waiting.
@@ -52,4 +51,11 @@ export class RemoteFiles {
     }
     return { readCheap, read: (job, _, times) => readCheap(job, times) }
   }
+}
+
+const mayBeRemote = ({ sql, params, named = {}, describesOnly }: ReadStatement): boolean => {
+  let bytes = 0
+  for (const value of [...params, ...Object.values(named)])
+    if (typeof value === 'string' || value instanceof Uint8Array) bytes += value.length
+  return bytes <= REMOTE_READ_MAX_BYTES && describesOnly !== true && FileReader.mayBeCheap(sql)
 }

@@ -296,7 +296,8 @@ describe('reads under a remote lease', () => {
     expect(counted.map(({ statements }) => statements[0]?.ownMs)).toEqual([3, 3])
   })
 
-  it('go to the node if they may be slow, or may be old', async () => {
+  it('go to the node if they are large, may be slow, or may be old', async () => {
+    expect(await rows(BY_KEY, 'key', { statement: { sql: BY_KEY, args: ['x'.repeat(40_000)] } })).toBeUndefined()
     expect(await rows('SELECT * FROM users a, users b WHERE a.id = ?')).toBeUndefined()
     expect(await rows(BY_KEY, 'key', { consistency: 'none' })).toBeUndefined()
     expect(requestRemote).not.toHaveBeenCalled()
@@ -306,6 +307,15 @@ describe('reads under a remote lease', () => {
     requestRemote.mockResolvedValue(outcome)
     expect([await rows(), await rows()]).toEqual([undefined, undefined])
     expect(requestRemote).toHaveBeenCalledTimes(1)
+  })
+
+  it('do not wait for each other when several credentials read', async () => {
+    await rows()
+    await rows(BY_KEY, 'other')
+    requestRemote.mockClear().mockImplementation(() => new Promise(() => undefined))
+    for (let count = 0; count < 40; count += 1) void rows()
+    await new Promise(setImmediate)
+    expect(requestRemote).toHaveBeenCalledTimes(40)
   })
 
   it('keep their time limit when the leader is silent', async () => {

@@ -1,5 +1,10 @@
 import { createChecker } from '@dbcluster/protocol'
-import { type RemoteOutcome, type RemoteRead, RemoteReadsSchema } from '@dbcluster/protocol/internal'
+import {
+  REMOTE_READ_MAX_BYTES,
+  type RemoteOutcome,
+  type RemoteRead,
+  RemoteReadsSchema,
+} from '@dbcluster/protocol/internal'
 import { decodeList, encodeList } from '../remote/codec.js'
 import { RemoteReader } from '../remote/remote-reader.js'
 import type { Admission } from './admission.js'
@@ -36,7 +41,10 @@ export class RemoteReads {
     const leave = gates.enterAsleep(name, 'query')
     try {
       const times: number[] = []
-      const resultLimits = { rowsMax: limits.resultRowsMax, bytesMax: limits.resultBytesMax }
+      const resultLimits = {
+        rowsMax: limits.resultRowsMax,
+        bytesMax: Math.min(limits.resultBytesMax, REMOTE_READ_MAX_BYTES),
+      }
       const rows = await reader.readCheap({ file: replica.file, statement, limits: resultLimits }, times)
       return rows === undefined ? 'unfit' : { rows, ownMs: times[0] ?? 0, isQuiet: policy.isQuiet }
     } catch {

@@ -133,7 +133,7 @@ export class GroupCommit {
     deadline.end()
   }
 
-  /** A transaction also pays for a lone write: its proof needs no notes, and SQLite commits once instead of three times. */
+  /** A transaction also pays for a lone insert: its proof needs no notes, and SQLite commits once instead of three times. */
   #triesTransaction(group: readonly Queued[]): boolean {
     return group.length > 1 || (this.#successes >= SUCCESSES_AFTER_FAILURE && group.every(isPlain) && this.#proves())
   }
@@ -195,12 +195,9 @@ export class GroupCommit {
 
 const hasKey = ({ planned }: Queued): boolean => planned.key !== undefined
 
-/** Whether a write has no key, and probably changes few rows. A transaction would keep a copy of each page that a large one changes. */
+/** Whether a write only inserts the rows that it lists, and has no key. A transaction would copy each page that a large write changes. */
 const isPlain = ({ planned: { key, plan } }: Queued): boolean =>
-  key === undefined &&
-  plan.kind === 'write' &&
-  !/\bselect\b/i.test(plan.sql) &&
-  (plan.isInsert || /\bwhere\b/i.test(plan.sql))
+  key === undefined && plan.kind === 'write' && plan.isInsert && !/\bselect\b/i.test(plan.sql)
 
 /** Splits a group so that its writes fail independently. Each write with an idempotency key gets its own transaction. The rest share one request. */
 const apart = (group: readonly Queued[]): readonly (readonly Queued[])[] =>
