@@ -104,8 +104,13 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const sqliteOptions = await sqliteOptionsOf(binary.path)
   const keepsHistory = config.backup?.history !== undefined && binary.shipsLog !== false
   const elections = openElections(
-    { peerId: identity.peerId, periodMs, quiet: config.rqlite.quiet !== false && binary.obeysNode !== false },
-    { network, logger, later: () => ({ coordinator, gates }) },
+    {
+      peerId: identity.peerId,
+      periodMs,
+      quiet: config.rqlite.quiet !== false && binary.obeysNode !== false,
+      followLoadAfterMs: config.database.followLoadAfterMs,
+    },
+    { network, logger, later: () => ({ coordinator, gates, query }) },
   )
   onStop(() => elections.close())
   const replicas = createReplicaHost({ dataDir, binary, timing: config.rqlite.timing, holdsLogs: keepsHistory })({

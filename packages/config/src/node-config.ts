@@ -77,6 +77,8 @@ export interface NodeConfig {
     readonly replacementsAtOnce: number
     readonly balance: boolean
     readonly balanceIntervalMs: number
+    /** @internal */
+    readonly followLoadAfterMs?: number
     readonly quarantineRetentionMs: number
   }
   readonly discovery: {
@@ -188,6 +190,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
       replacementsAtOnce: database.replacements_at_once,
       balance: database.balance,
       balanceIntervalMs: toMilliseconds(database.balance_interval),
+      followLoadAfterMs: toMilliseconds(database.follow_load_after),
       quarantineRetentionMs: toMilliseconds(database.quarantine_retention),
     },
     discovery: {

@@ -41,6 +41,7 @@ const SHARED = [
     'replacement_grace',
     'balance',
     'balance_interval',
+    'follow_load_after',
     'quarantine_retention',
   ]),
   ...keysOf('discovery', ['discovery_interval', 'health_check_interval', 'anti_entropy_interval']),

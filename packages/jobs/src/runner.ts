@@ -120,6 +120,13 @@ export class JobRunner {
     return [...this.#jobs.values()].map(({ info }) => info)
   }
 
+  /** Whether a running job reads or makes the database with this internal name. */
+  worksOn(name: string): boolean {
+    const isOnIt = ({ app, database, source = database }: JobInfo): boolean =>
+      name === `${app}_${database}` || name === `${app}_${source}`
+    return [...this.#jobs.values()].some(({ isActive, info }) => isActive && isOnIt(info))
+  }
+
   /** Cancels the jobs of an erased database, up to and including `generation`. Deletes their records too, because messages in them may quote rows. */
   async erase({
     app,

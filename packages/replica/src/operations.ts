@@ -24,6 +24,8 @@ export interface DataRequest extends Pick<CheckedOperation, 'statements' | 'read
   readonly operation: DataOperation
   readonly principal: Principal
   readonly deadline: Deadline
+  /** The sender of the request, and how many times it has been forwarded. */
+  readonly context: { readonly from: string; readonly hops: number }
 }
 
 /** Runs the SQL operations of clients on the replicas of this node. */
@@ -56,6 +58,7 @@ export class Operations {
     const { operation, readOnly, principal } = request
     const limitBytes = readOnly ? 0 : sizeLimitOf(this.#components, request.record)
     const unlimited = this.#execution(request)
+    countForLeader(unlimited, request)
     const execution = limitBytes === 0 ? unlimited : await withSizeLimit(unlimited, request.record, limitBytes)
     if (operation.op === 'interact') return this.transactions.answer(execution, operation, principal)
     if (!readOnly || !isReadOperation(operation)) return write(execution, request)
@@ -110,6 +113,14 @@ export class Operations {
       takeSlot: () => this.#scheduler.take(callerOf(principal), deadline),
     }
   }
+}
+
+/** Lets the leader follow its load. Other reads do not count: followers and serving processes answer most of them, unseen by this node. */
+const countForLeader = ({ database }: Execution, { operation, readOnly, context }: DataRequest): void => {
+  const consistency = readOnly && isReadOperation(operation) ? consistencyOf(operation) : 'strong'
+  // After two hops, the sender is not the node that the client has reached.
+  if (consistency === 'weak' || consistency === 'none' || context.hops > 1) return
+  database.running?.hosted.leadership?.countRequest(context.hops === 0 ? undefined : context.from)
 }
 
 const write = async (execution: Execution, { operation, statements }: DataRequest): Promise<object> => {

@@ -116,6 +116,11 @@ const DatabaseSection = section('The databases that this node creates and hosts.
     description:
       "The balancer's pause between two moves from this node. It begins when all nodes have been well for ten times as long.",
   }),
+  follow_load_after: duration(0, {
+    default: '30s',
+    description:
+      "A leader on this node moves to another node that has received most of its database's writes for at least this long. 0 = never.",
+  }),
   quarantine_retention: duration(0, {
     default: '168h',
     description: 'How long data_dir/quarantine keeps the directories of deleted and replaced replicas. 0 = forever.',

@@ -16,6 +16,8 @@ export interface LogCounters {
   replacementEnded(ms: number): void
   replacementFailed(): void
   orphaned(): void
+  /** @internal */
+  leaderMoved(reason: string): void
 }
 
 type Count = (metrics: LogCounters, fields: LogFields) => void
@@ -45,6 +47,7 @@ const COUNTS: Readonly<Record<string, Count>> = {
   'A replacement was cancelled': (metrics) => metrics.replacementFailed(),
   'A failed node is not replaced': (metrics) => metrics.replacementFailed(),
   'Orphaned data is set aside': (metrics) => metrics.orphaned(),
+  'A leader has moved': (metrics, fields) => metrics.leaderMoved(text(fields.reason)),
 }
 
 /** Counts what is logged. */

@@ -86,6 +86,12 @@ export const createNodeMetrics = (logTap: LogTap, nowMs: () => number = Date.now
     buckets: REPLACE_SECONDS,
     registers,
   })
+  const leaderMoves = new Counter({
+    name: 'dbcluster_node_leader_moves_total',
+    help: 'Leaders that this node handed to another node, by reason',
+    labelNames: ['reason'],
+    registers,
+  })
   const sleeps = counter('dbcluster_node_hibernations_total', 'Replicas on this node that fell asleep')
   const starts = counter('dbcluster_node_replica_starts_total', 'Starts of replicas on this node')
   const begun = counter('dbcluster_node_replacements_begun_total', 'Replacements of replicas that this node directed')
@@ -111,6 +117,7 @@ export const createNodeMetrics = (logTap: LogTap, nowMs: () => number = Date.now
     replacementEnded: (ms) => replacements.observe(ms / 1_000),
     replacementFailed: () => failed.inc(),
     orphaned: () => orphans.inc(),
+    leaderMoved: (reason) => leaderMoves.inc({ reason }),
     watch: (gauges) => registerGauges(registry, gauges, labels),
   }
   countLog(logTap, metrics)

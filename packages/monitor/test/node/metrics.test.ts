@@ -54,6 +54,7 @@ describe('metrics of a node', () => {
     logger.info('A replica joined', { duration_ms: 1_500 })
     logger.warn('A failed node is not replaced', {})
     logger.info('Orphaned data is set aside', {})
+    logger.info('A leader has moved', { reason: 'load' })
     logger.info('constructor', {})
 
     const response = await fetch(`${await served(metrics.registry, { metrics: async () => 'of_http 1\n' })}/metrics`)
@@ -78,6 +79,7 @@ describe('metrics of a node', () => {
         'dbcluster_node_replacement_duration_seconds_sum 1.5',
         'dbcluster_node_replacements_failed_total 1',
         'dbcluster_node_orphans_total 1',
+        'dbcluster_node_leader_moves_total{reason="load"} 1',
         'dbcluster_node_databases 7',
         'dbcluster_node_databases_unavailable 1',
         'dbcluster_node_replicas_missing 4',

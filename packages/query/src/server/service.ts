@@ -194,8 +194,8 @@ export class QueryService {
     return this.#node.jobs.load(this.#node.coordinator)
   }
 
-  /** The jobs of this node, for its `Eraser`. */
-  get jobs(): Pick<JobRunner, 'erase'> {
+  /** The jobs of this node, for its `Eraser` and its elections. */
+  get jobs(): Pick<JobRunner, 'erase' | 'worksOn'> {
     return this.#node.jobs
   }
 

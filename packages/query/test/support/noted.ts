@@ -72,7 +72,8 @@ export const notedDatabase = (replica: HostedReplica, init: NotedInit) => {
     async run(operation: DataOperation, { subject = 'key:k1' } = {}): Promise<unknown> {
       const deadline = new Deadline(60_000)
       const principal = { app: 'app', scope: 'admin', subject } as const
-      const request = { record, operation, principal, deadline, ...checkStatements(components, operation) }
+      const context = { from: 'client', hops: 0 }
+      const request = { record, operation, principal, deadline, context, ...checkStatements(components, operation) }
       return operations
         .run(request)
         .catch(({ code }: { readonly code: string }) => code)

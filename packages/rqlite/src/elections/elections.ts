@@ -6,6 +6,7 @@ import {
   RaftPacketSchema,
   type RaftReport,
 } from '@dbcluster/protocol'
+import { Handovers, type Member } from './handovers.js'
 import { isSameReport, PeerReports } from './peer-reports.js'
 import { ReplicaActions, type Task } from './replica-actions.js'
 import { timesOf } from './situation.js'
@@ -18,6 +19,8 @@ export interface ElectionsInit {
   readonly periodMs: number
   /** Whether replicas get long Raft timeouts, and idle leaders are paused. */
   readonly quiet: boolean
+  /** @internal How long another node must get most of a leader's requests before the leader moves there. @default 0, which means never */
+  readonly followLoadAfterMs?: number | undefined
 }
 
 /** What {@link Elections} need of their node. */
@@ -34,13 +37,13 @@ export interface ElectionsComponents {
   isDraining(peerId: string): boolean
   /** Whether a database has operations in progress here, such as an open transaction. */
   hasOperations(name: string): boolean
+  /** @internal Whether a job of this node works on a database. Its leader then stays. @default always false */
+  hasJob?(name: string): boolean
   /** Holds new operations on a database during the work. Rejects if some stay in progress. */
   whenQuiet(name: string, work: () => Promise<void>): Promise<void>
 }
 
-interface Entry {
-  readonly replica: WatchedReplica
-  readonly actions: ReplicaActions
+interface Entry extends Member {
   sent?: { readonly report: RaftReport; readonly to: readonly string[] }
   decidedAtMs: number
 }
@@ -60,12 +63,6 @@ const AT_ONCE: Readonly<Record<Task, number>> = {
   reelect: 4,
   settle: 8,
 }
-/** A node hands leaders to another one while it has this many more, and this many times as many. */
-const UNEVEN = { difference: 4, factor: 1.5 } as const
-/** A node that has failed to take a leader over is the last choice for this long. Each attempt holds requests. */
-const AVOID_PERIODS = 120
-/** A node that stops hands its leaders over one by one, until none has moved for this long. The rest go with their replicas. */
-const LEAVE_LIMIT_MS = 10_000
 
 /** Starts the elections of all replicas on a node, and pauses idle leaders. SPEC.md has the rules. */
 export class Elections {
@@ -73,18 +70,17 @@ export class Elections {
   readonly #isEnabled: () => boolean
   readonly #node: WatchedComponents & { readonly logger: Logger }
   readonly #peers: PeerReports
+  readonly #handovers: Handovers
   readonly #packets = createChecker(RaftPacketSchema)
   /** By cluster id and recovery. */
   readonly #entries = new Map<string, Entry>()
   readonly #changed = new Set<string>()
   readonly #running = new Map<Task, number>()
-  readonly #avoidedUntilMs = new Map<string, number>()
   #ticker: NodeJS.Timeout | undefined
   #soon: NodeJS.Timeout | undefined
-  #spreadAtMs = 0
   #isLeaving = false
 
-  constructor({ peerId, periodMs, quiet }: ElectionsInit, components: ElectionsComponents) {
+  constructor({ peerId, periodMs, quiet, followLoadAfterMs = 0 }: ElectionsInit, components: ElectionsComponents) {
     const { logger, nodeOf, hasOperations } = components
     const times = timesOf(periodMs)
     const nowMs = clockWithoutStalls((2 * times.silenceMs) / TICKS_PER_SILENCE)
@@ -93,6 +89,14 @@ export class Elections {
     this.#isEnabled = () => components.isEnabled?.() ?? true
     this.#node = { peerId, times, quiet, logger, nodeOf, hasOperations, nowMs, onChanged }
     this.#peers = new PeerReports(times)
+    this.#handovers = new Handovers(followLoadAfterMs, {
+      ...this.#node,
+      members: () => this.#entries.values(),
+      leadsOf: (other) => this.#peers.leadsOf(other),
+      isDraining: (other) => components.isDraining(other),
+      hasJob: (name) => components.hasJob?.(name) ?? false,
+      whenQuiet: (name, work) => components.whenQuiet(name, work),
+    })
   }
 
   /** Whether a replica that starts now gets long Raft timeouts. */
@@ -130,24 +134,14 @@ export class Elections {
   /** Hands the role of a leader to the node with the fewest leaders. The caller holds its operations. Never rejects. */
   async handOver({ init }: WatchedReplica): Promise<void> {
     const entry = this.#entries.get(init.key)
-    const heir = entry && this.#heirOf(entry)
-    if (heir !== undefined && !(await entry?.actions.handOver(heir)))
-      this.#avoidedUntilMs.set(heir, this.#node.nowMs() + AVOID_PERIODS * this.#node.times.periodMs)
+    if (entry !== undefined) await this.#handovers.beforeStop(entry)
   }
 
   /** Hands all leaders to other nodes, before an orderly stop. Each database waits only for its own turn. */
   async leave(): Promise<void> {
     this.#isLeaving = true
     this.#decideSoon(this.#entries.keys())
-    const { nowMs } = this.#node
-    const waits = ({ replica }: Entry): number => Number(this.#components.hasOperations(replica.init.name))
-    const queue = this.#leaders().sort((a, b) => waits(a) - waits(b))
-    let movedAtMs = nowMs()
-    // A busy database may find no quiet moment in its first turn.
-    for (const entry of [...queue, ...queue]) {
-      if (nowMs() - movedAtMs >= LEAVE_LIMIT_MS) return
-      if (this.#heirOf(entry) !== undefined && (await this.#handOverWhenQuiet(entry))) movedAtMs = nowMs()
-    }
+    await this.#handovers.leave()
   }
 
   /** Ends the heartbeats. Call it after the replicas have stopped. */
@@ -161,7 +155,7 @@ export class Elections {
     for (const [key, { replica, decidedAtMs }] of this.#entries)
       if (!replica.rests || nowMs - decidedAtMs >= RESTING_TICK_MS) this.#changed.add(key)
     this.#decideAll()
-    if (nowMs >= this.#spreadAtMs && !this.#isLeaving) void this.#spread()
+    if (!this.#isLeaving) this.#handovers.tick()
   }
 
   #decideSoon(keys: Iterable<string>): void {
@@ -185,7 +179,7 @@ export class Elections {
       this.#report(entry)
       this.#start(entry, entry.actions.next(action))
     }
-    for (const [peerId, packet] of this.#peers.packets(this.#leaders().length, nowMs))
+    for (const [peerId, packet] of this.#peers.packets(this.#handovers.leaders().length, nowMs))
       if (connected.includes(peerId)) this.#components.send(peerId, encodeMessage(packet))
   }
 
@@ -213,38 +207,6 @@ export class Elections {
       this.#running.set(task, count() - 1)
       this.#decideSoon([init.key])
     })
-  }
-
-  /** Hands one leader to a node that has far fewer, as after that node's restart. */
-  async #spread(): Promise<void> {
-    this.#spreadAtMs = Number.POSITIVE_INFINITY
-    const leaders = this.#leaders()
-    const fewAt = Math.min(leaders.length - UNEVEN.difference, leaders.length / UNEVEN.factor)
-    const hasFew = (peerId: string | undefined): boolean => peerId !== undefined && this.#loadOf(peerId) <= fewAt
-    const movable = leaders.filter((entry) => hasFew(this.#heirOf(entry)))
-    const entry = movable[Math.floor(Math.random() * movable.length)]
-    const hasMoved = entry !== undefined && (await this.#handOverWhenQuiet(entry))
-    this.#spreadAtMs = this.#node.nowMs() + (hasMoved ? 1 : 10) * this.#node.times.periodMs
-  }
-
-  /** @returns whether the replica no longer leads */
-  async #handOverWhenQuiet({ replica }: Entry): Promise<boolean> {
-    await this.#components.whenQuiet(replica.init.name, () => this.handOver(replica)).catch(() => undefined)
-    return replica.view?.isLeader === false
-  }
-
-  #leaders(): Entry[] {
-    return [...this.#entries.values()].filter(({ replica }) => replica.report.role === 'leader' && !replica.isRetired)
-  }
-
-  #heirOf({ actions }: Entry): string | undefined {
-    return actions.heirs().toSorted((a, b) => this.#loadOf(a) - this.#loadOf(b))[0]
-  }
-
-  #loadOf(peerId: string): number {
-    const isAvoided =
-      this.#node.nowMs() < (this.#avoidedUntilMs.get(peerId) ?? 0) || this.#components.isDraining(peerId)
-    return isAvoided ? Number.MAX_SAFE_INTEGER : this.#peers.leadsOf(peerId)
   }
 }
 

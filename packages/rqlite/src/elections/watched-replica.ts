@@ -5,6 +5,7 @@ import type { RaftView } from '../internals/raft-view.js'
 import type { ReplicaProcessState } from '../process/replica-process.js'
 import { Following, hearsLeader } from './following.js'
 import { Leading, pauseAfterMs } from './leading.js'
+import { LoadHistory } from './load-history.js'
 import type { RaftPort } from './raft-port.js'
 import { RequestGuard } from './request-guard.js'
 import { type Action, type Decision, type Other, QUIET_TIMEOUT_MS, type Times } from './situation.js'
@@ -50,6 +51,8 @@ export interface Leadership {
   readonly lostLeader: string | undefined
   /** Calls back once if this node falls silent and another one leads. @returns a function that cancels the call */
   onReplaced(peerId: string, call: () => void): () => void
+  /** @internal Counts a request that only the leader can serve. @param enteredAt the node that the client has reached, if not this one */
+  countRequest(enteredAt?: string): void
 }
 
 const NEVER = Number.NEGATIVE_INFINITY
@@ -58,6 +61,7 @@ const NEVER = Number.NEGATIVE_INFINITY
 export class WatchedReplica implements Leadership {
   readonly init: WatchedInit
   readonly guard: RequestGuard
+  readonly load: LoadHistory
   /** The client for everybody else. It resumes a paused process. */
   readonly client: RqliteClient
   report: RaftReport = { role: 'down', term: 0 }
@@ -82,6 +86,7 @@ export class WatchedReplica implements Leadership {
   constructor(init: WatchedInit, node: WatchedComponents) {
     this.init = init
     this.#node = node
+    this.load = new LoadHistory(node.peerId)
     const onDoubt = (): void => {
       this.#isDoubted = this.role instanceof Leading
       node.onChanged(this)
@@ -128,6 +133,11 @@ export class WatchedReplica implements Leadership {
     const forward = { peerId, call }
     this.#forwards.add(forward)
     return () => void this.#forwards.delete(forward)
+  }
+
+  countRequest(enteredAt = this.#node.peerId): void {
+    // A node without a replica has to forward its requests wherever the leader is.
+    if (this.voters.includes(enteredAt)) this.load.count(enteredAt)
   }
 
   /** The replica is about to stop, and takes part in no further election. */

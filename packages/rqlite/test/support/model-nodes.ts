@@ -18,11 +18,13 @@ export interface Member {
 export class ModelNetwork {
   readonly nodes: ModelNode[] = []
   readonly databases: Member[][]
+  readonly followLoadAfterMs: number
   isEnabled = true
   isLost = (_from: ModelNode, _to: ModelNode) => false
   sentBytes = 0
 
-  constructor(nodes = 3, databases = 1) {
+  constructor(nodes = 3, databases = 1, followLoadAfterMs = 30_000) {
+    this.followLoadAfterMs = followLoadAfterMs
     for (let at = 0; at < nodes; at += 1) this.nodes.push(new ModelNode(`n${at}`, this))
     this.databases = Array.from({ length: databases }, () => {
       const all: ModelReplica[] = []
@@ -54,6 +56,8 @@ export class ModelNode {
   /** Its connections stay open, but no packet passes. */
   isSilent = false
   hasOperations = false
+  hasJob = false
+  isDraining = false
   quietAfterMs = 0
   readonly peerId: string
   readonly #network: ModelNetwork
@@ -74,7 +78,7 @@ export class ModelNode {
     const { signal } = this.#end
     this.isUp = true
     this.elections = new Elections(
-      { peerId, periodMs: PERIOD_MS, quiet: true },
+      { peerId, periodMs: PERIOD_MS, quiet: true, followLoadAfterMs: network.followLoadAfterMs },
       {
         logger: silentLogger,
         nodeOf: (raftId) => raftId,
@@ -86,7 +90,8 @@ export class ModelNode {
           if (!this.isSilent && !other.isSilent && !network.isLost(this, other))
             setTimeout(() => other.elections.receive({ from: peerId, payload }), 3)
         },
-        isDraining: () => false,
+        isDraining: (other) => network.nodes.some((node) => node.peerId === other && node.isDraining),
+        hasJob: () => this.hasJob,
         hasOperations: () => this.hasOperations,
         whenQuiet: async (_name, work) => {
           if (this.quietAfterMs > 0) await new Promise((resolve) => setTimeout(resolve, this.quietAfterMs))

@@ -17,7 +17,11 @@ const LIMIT = { limitMs: 120_000 }
 let cluster: TestCluster
 beforeAll(async () => {
   const sets = [`database.balance_interval=${INTERVAL_MS}ms`, 'http.listen=127.0.0.1:0', 'http.processes=1']
-  cluster = await startTestCluster({ nodes: 4, gateway: false, sets: [...sets, 'log.level=info'] })
+  cluster = await startTestCluster({
+    nodes: 4,
+    gateway: false,
+    sets: [...sets, 'log.level=info', 'database.follow_load_after=1500ms'],
+  })
 }, 180_000)
 afterAll(() => cluster?.stop())
 
@@ -106,4 +110,21 @@ test('`db move` moves a replica of a sleeping database, and says why it refuses'
   expect([code, stdout]).toEqual([0, expect.stringMatching(/^Moving a replica .*\n(.*\n)*The replica has moved\n$/)])
   expect(stdout).not.toContain('does not answer')
   expect(await placedOn(cluster, 2, 'asleep0')).toEqual([...staying, to].sort())
+}, 200_000)
+
+test('a leader moves to the node that gets its writes, and each write counts once', async () => {
+  await cluster.ask(0, { op: 'execute', database: 'busy1', statement: { sql: 'CREATE TABLE hot (n)' } })
+  const leader = await leaderOf(cluster, 0, 'busy1')
+  const [follower = 0] = (await placedOn(cluster, 0, 'busy1')).filter((index) => index !== leader)
+  const client = createClient({ url: nodeAt(cluster, follower).url, apiKey: cluster.key })
+  const database = await client.database('busy1')
+  let written = 0
+  while (!/A leader has moved.*busy1.* reason=load/.test(nodeAt(cluster, leader).output)) {
+    const writes = Array.from({ length: 24 }, () => database.execute('INSERT INTO hot VALUES (1)'))
+    await Promise.all([...writes, pause(200)])
+    written += writes.length
+  }
+  expect(await leaderOf(cluster, follower, 'busy1')).toBe(follower)
+  expect((await database.query('SELECT count(*) AS n FROM hot')).rows).toEqual([{ n: written }])
+  await client.close()
 }, 200_000)

@@ -52,6 +52,8 @@ export class TestNode {
     this.#process = new AppProcess({
       app: 'node',
       args: ['--config', configFile, ...sets.flatMap((set) => ['--set', set])],
+      // Many tests and benchmarks send their requests to a follower on purpose. `sets` can override this.
+      newArgs: ['--set', 'database.follow_load_after=0'],
       launcher,
       logFile: join(directory, `node-${index}.log`),
       directory,

@@ -21,6 +21,8 @@ export interface AppProcessInit {
   /** @default the app as it is built in this repository */
   readonly program?: string | undefined
   readonly args: readonly string[]
+  /** Come before `args`, unless the program is an earlier release, which would refuse them. @default none */
+  readonly newArgs?: readonly string[]
   /** A command that becomes the program after it, for example to enter a network namespace. @default none */
   readonly launcher?: readonly string[]
   /** Its output is added to this file. */
@@ -78,7 +80,8 @@ export class AppProcess {
     this.#program = program
     const log = openSync(this.#init.logFile, 'a')
     try {
-      const words = [process.execPath, ...NODE_OPTIONS, program ?? appProgram(this.#init.app), ...this.#init.args]
+      const given = [...(this.#isEarlierRelease ? [] : (this.#init.newArgs ?? [])), ...this.#init.args]
+      const words = [process.execPath, ...NODE_OPTIONS, program ?? appProgram(this.#init.app), ...given]
       const [command = process.execPath, ...args] = [...(this.#init.launcher ?? []), ...words]
       const child = spawn(command, args, {
         cwd: this.#init.directory,
@@ -97,8 +100,7 @@ export class AppProcess {
 
   /** Publishes that this run serves HTTP at a URL. */
   announce(url: string): void {
-    const isEarlierRelease = this.#program !== undefined && this.#program !== appProgram(this.#init.app)
-    channel(SERVER_STARTS).publish({ url, isEarlierRelease } satisfies ServerStart)
+    channel(SERVER_STARTS).publish({ url, isEarlierRelease: this.#isEarlierRelease } satisfies ServerStart)
   }
 
   /** Sends a signal, and does not wait. */
@@ -122,6 +124,10 @@ export class AppProcess {
     if (this.running) return
     const { code, signal } = this.exit ?? { code: null, signal: null }
     throw new Error(`the ${this.#init.app} ended with ${signal ?? code}:\n${this.lastLines}`)
+  }
+
+  get #isEarlierRelease(): boolean {
+    return this.#program !== undefined && this.#program !== appProgram(this.#init.app)
   }
 }
 

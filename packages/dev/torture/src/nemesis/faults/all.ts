@@ -9,6 +9,7 @@ import { stealPort } from './ports.js'
 import { recoverDatabase } from './recovery.js'
 import { replaceAsleep, replaceAwake } from './replace.js'
 import { rollBackMachine } from './rollback.js'
+import { shiftLoad } from './shift-load.js'
 import { lull, sleepUnderLoad } from './sleep.js'
 
 /** The faults of a run that chooses none. One round has each once, in an order of its own. */
@@ -32,6 +33,7 @@ export const FAULTS: readonly Fault[] = [
   stealPort,
   sleepUnderLoad,
   lull,
+  shiftLoad,
   replaceAwake,
   replaceAsleep,
   moveNode,
