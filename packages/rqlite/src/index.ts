@@ -32,7 +32,7 @@ export type {
 } from './client/types.js'
 export { mustInline, type RecoveryPeer } from './deprecated.js'
 export { Elections, type ElectionsComponents, type ElectionsInit } from './elections/elections.js'
-export type { Leadership } from './elections/watched-replica.js'
+export type { Leadership } from './elections/leadership.js'
 export type {
   ImageRequest,
   LogOrigin,

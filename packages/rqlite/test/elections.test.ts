@@ -182,6 +182,31 @@ test('of the paused leaders on a silent node, those with a waiting request are r
   expect(network.leader(3).node.peerId).not.toBe(leader.node.peerId)
 })
 
+test('a seeker leaves an election to the one ahead, while that one waits for its turn', async () => {
+  const { network, leader, followers } = await settled(3, 27)
+  for (const { raft } of network.databases.flat()) raft.standMs = 700
+  const stoodAt = () => followers.map(({ node }) => node.members.filter(({ raft }) => raft.elections > 0).length)
+  expect(stoodAt()).toEqual([9, 9])
+  leader.node.members.map(crash)
+  await pass(2.8)
+  expect(stoodAt()).toEqual([18, 9])
+})
+
+test('requests need no poll while they wait for an election, nor right after it', async () => {
+  const { leader, followers } = await settled()
+  const [{ watched, raft }] = followers
+  const leaders = [watched.knownView]
+  raft.standMs = 1_000
+  leader.raft.isUp = false
+  leader.node.kill()
+  watched.mayForwardTo(leader.node.peerId)
+  watched.onReplaced(leader.node.peerId, () => leaders.push(watched.knownView))
+  await pass(0.8)
+  leaders.push(watched.knownView)
+  await pass(1.5)
+  expect([...leaders, watched.knownView].map((view) => view?.isLeader)).toEqual([undefined, false, true, undefined])
+})
+
 test('an heir whose Raft port is cut declines, and the next handover goes to the other follower', async () => {
   const { network, leader, followers } = await settled()
   followers[0].raft.isCut = true

@@ -170,18 +170,18 @@ export class RunningReplica {
     return view
   }
 
-  /** Requests the Raft status. The request ignores the caller's deadline, because concurrent callers share the same request. */
+  /** Requests the Raft status, unless the elections know it. The request ignores the caller's deadline, because concurrent callers share the same request. */
   #poll(): Promise<View> {
-    this.#polling ??= this.#requestView().finally(() => {
+    this.#polling ??= this.#requestView(this.hosted.leadership?.knownView).finally(() => {
       this.#polling = undefined
     })
     return this.#polling
   }
 
-  async #requestView(): Promise<View> {
+  async #requestView(known?: RaftView): Promise<View> {
     try {
       const requestedAtMs = monotonicMs()
-      const raft = await this.client.status({ timeoutMs: POLL_LIMIT_MS })
+      const raft = known ?? (await this.client.status({ timeoutMs: POLL_LIMIT_MS }))
       this.#view = { raft, requestedAtMs }
       this.renewFile()
       return this.#view

@@ -9,6 +9,9 @@ import {
   type Situation,
 } from './situation.js'
 
+/** The longest extra wait for a seeker whose node is busy with other elections. Those may fail again and again. */
+const QUEUE_PERIODS_MAX = 8
+
 /** The decisions of a replica that does not lead, during one term. It has no clock and no I/O. */
 export class Following {
   /** When the term began, or the replica last trusted a leader. */
@@ -106,8 +109,11 @@ export class Following {
     const ahead = seekers.filter(
       (other) => (compareLogs(other.report, report) || rank - voters.indexOf(other.peerId)) > 0,
     )
-    if (nowMs - this.#couldWinSinceMs < ahead.length * times.periodMs) return { report }
-    return { report, action: pollAfter(at, times.periodMs) ?? 'stand' }
+    // A seeker ahead may only wait for its turn on its node. If both stood, they would split the votes.
+    const queuedAtMs = Math.max(this.#couldWinSinceMs, ...ahead.map(({ stoodAtMs }) => stoodAtMs))
+    const sinceMs = Math.min(queuedAtMs, this.#couldWinSinceMs + QUEUE_PERIODS_MAX * times.periodMs)
+    if (nowMs - sinceMs < ahead.length * times.periodMs) return { report }
+    return { report, action: pollAfter(at, times.silenceMs) ?? 'stand' }
   }
 }
 

@@ -8,6 +8,7 @@ const GONE_AFTER_SILENCES = 3
 interface Peer {
   contact: Contact
   heardAtMs: number
+  stoodAtMs: number
   leads: number
   /** Its reports by database, and their version. */
   theirs: ReadonlyMap<string, RaftReport>
@@ -33,9 +34,9 @@ export class PeerReports {
   /** What the other nodes have last reported on a database. */
   on(key: string): readonly Other[] {
     const others: Other[] = []
-    for (const [peerId, { theirs, contact }] of this.#peers) {
+    for (const [peerId, { theirs, contact, stoodAtMs }] of this.#peers) {
       const report = theirs.get(key)
-      if (report !== undefined) others.push({ peerId, contact, report })
+      if (report !== undefined) others.push({ peerId, contact, stoodAtMs, report })
     }
     return others
   }
@@ -67,6 +68,7 @@ export class PeerReports {
     if (peer.ours.size === 0 && version === peer.theirVersion) peer.sentAtMs = Number.NEGATIVE_INFINITY
     const before = peer.theirs
     Object.assign(peer, { theirs: new Map(Object.entries(reports)), theirVersion: version })
+    if (Object.values(reports).some(({ role }) => role === 'candidate')) peer.stoodAtMs = nowMs
     const changed = [...peer.theirs]
       .filter(([key, report]) => !isSameReport(report, before.get(key)))
       .map(([key]) => key)
@@ -102,7 +104,7 @@ export class PeerReports {
   #peer(peerId: string): Peer {
     const never = Number.NEGATIVE_INFINITY
     const peer = this.#peers.get(peerId) ?? {
-      ...{ contact: 'gone', heardAtMs: never, leads: 0, theirs: new Map(), theirVersion: '' },
+      ...{ contact: 'gone', heardAtMs: never, stoodAtMs: never, leads: 0, theirs: new Map(), theirVersion: '' },
       ...{ ours: new Map(), ourVersion: this.#nextVersion(), confirmed: '', sentAtMs: never },
     }
     this.#peers.set(peerId, peer)

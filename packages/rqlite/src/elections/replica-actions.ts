@@ -130,7 +130,10 @@ export class ReplicaActions {
     replica.isCandidate = true
     this.#node.onChanged(replica)
     try {
+      const beganAtMs = this.#node.nowMs()
       await init.port.stand(fromTerm)
+      // The votes need a connection too, so they take about as long. Earlier polls would only slow a busy machine further.
+      await pause(Math.min(this.#node.nowMs() - beganAtMs, WAIT_STEPS.maxMs))
       await this.#until(() => this.#poll().then((view) => view.term > term && view.leaderId !== undefined))
     } finally {
       replica.isCandidate = false
@@ -175,12 +178,14 @@ export class ReplicaActions {
   async #until(holds: () => boolean | Promise<boolean>, limitMs = this.#node.times.silenceMs): Promise<boolean> {
     const untilMs = this.#node.nowMs() + limitMs
     for (let step = 0; this.#node.nowMs() < untilMs; step += 1) {
-      await new Promise((resolve) => setTimeout(resolve, backoffMs(step, WAIT_STEPS)))
+      await pause(backoffMs(step, WAIT_STEPS))
       if (await holds()) return true
     }
     return false
   }
 }
+
+const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
 /** Whether a replica runs, but has not found its leader yet. */
 const isAway = ({ report }: Other): boolean => report.role !== 'down' && !report.mayLead

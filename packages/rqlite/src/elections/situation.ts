@@ -25,6 +25,8 @@ export type Contact = 'heard' | 'silent' | 'gone'
 export interface Other {
   readonly peerId: string
   readonly contact: Contact
+  /** When that node last reported a candidate for any database. @internal */
+  readonly stoodAtMs: number
   readonly report: RaftReport
 }
 

@@ -4,6 +4,7 @@ import type { CallOptions } from '../client/types.js'
 import type { RaftView } from '../internals/raft-view.js'
 import type { ReplicaProcessState } from '../process/replica-process.js'
 import { Following, hearsLeader } from './following.js'
+import type { Leadership } from './leadership.js'
 import { Leading, pauseAfterMs } from './leading.js'
 import { LoadHistory } from './load-history.js'
 import type { RaftPort } from './raft-port.js'
@@ -37,25 +38,9 @@ export interface WatchedComponents {
   onChanged(replica: WatchedReplica): void
 }
 
-/** What the query path knows of a replica's leader without a request. */
-export interface Leadership {
-  /** The highest term that rqlited has reported; 0 before its first status. */
-  readonly term: number
-  /** Whether the process has applied all that was committed when it started. */
-  readonly isReady: boolean
-  /** Resumes a paused leader ahead of a write. It then runs while the database has operations in progress. */
-  resume(): void
-  /** Whether a request may be forwarded to this node. If the node is silent and leads, the call hastens an election. */
-  mayForwardTo(peerId: string): boolean
-  /** The node that has led, if it has fallen silent and no other one leads yet. */
-  readonly lostLeader: string | undefined
-  /** Calls back once if this node falls silent and another one leads. @returns a function that cancels the call */
-  onReplaced(peerId: string, call: () => void): () => void
-  /** @internal Counts a request that only the leader can serve. @param enteredAt the node that the client has reached, if not this one */
-  countRequest(enteredAt?: string): void
-}
-
 const NEVER = Number.NEGATIVE_INFINITY
+/** The requests that have waited for an election go on within this time. */
+const JUST_POLLED_MS = 100
 
 /** What a node knows about one running replica. It feeds that to the replica's role, and pauses or resumes the process. */
 export class WatchedReplica implements Leadership {
@@ -114,6 +99,14 @@ export class WatchedReplica implements Leadership {
   /** The last status, while the replica rests. A follower hears of the next write up to a heartbeat late. */
   get restingView(): RaftView | undefined {
     return this.rests && this.view !== undefined ? { ...this.view, rests: true } : undefined
+  }
+
+  get knownView(): RaftView | undefined {
+    const { view, report } = this
+    const ageMs = this.#node.nowMs() - this.#viewAtMs
+    const isElecting = this.lostLeader !== undefined && (report.role === 'seeker' || report.role === 'candidate')
+    const isNew = ageMs < JUST_POLLED_MS && view?.leaderId !== undefined && this.#hasLeader() && !this.#isDoubted
+    return view && (isElecting ? ageMs < this.#node.times.silenceMs : isNew) ? this.#withoutLostLeader(view) : undefined
   }
 
   resume(): void {
@@ -213,8 +206,11 @@ export class WatchedReplica implements Leadership {
   }
 
   async #status(options?: CallOptions): Promise<RaftView> {
-    const view = (this.isPaused ? this.restingView : undefined) ?? (await this.poll(options))
-    // With long timeouts, rqlited goes on naming a leader that is gone.
+    return this.#withoutLostLeader((this.isPaused ? this.restingView : undefined) ?? (await this.poll(options)))
+  }
+
+  /** With long timeouts, rqlited goes on naming a leader that is gone. */
+  #withoutLostLeader(view: RaftView): RaftView {
     const isGone = this.report.role === 'seeker' && !view.isLeader && !hearsLeader({ view, times: this.#node.times })
     return isGone ? { ...view, leaderId: undefined, leaderAddress: undefined } : view
   }

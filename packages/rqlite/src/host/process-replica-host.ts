@@ -142,7 +142,8 @@ export class ProcessReplicaHost implements ReplicaHost {
   async view(name: string, mayLag = false): Promise<RaftView | undefined> {
     const hosted = this.#hosted.get(name)
     if (hosted === undefined) return undefined
-    const view = await (mayLag ? (hosted.watched?.restingView ?? routineViewOf(hosted)) : viewOf(hosted.process.client))
+    const known = hosted.watched?.restingView ?? hosted.watched?.knownView
+    const view = await (mayLag ? (known ?? routineViewOf(hosted)) : viewOf(hosted.process.client))
     keepVoters(hosted, view, subjectOf(hosted), this.#snapshots, this.#tasks)
     return view
   }

@@ -25,6 +25,8 @@ export class ModelReplica {
   /** The leader of this term sends it nothing, as during Raft's back-off. */
   ignoredInTerm = 0
   heartbeatMs = QUIET_TIMEOUT_MS
+  /** How long it takes to begin an election. */
+  standMs = STEP_MS
   polls = 0
   elections = 0
   readonly id: string
@@ -76,7 +78,7 @@ export class ModelReplica {
   readonly port: RaftPort = {
     stepDown: async (term) => this.runs && term > this.term && this.#follow(term),
     stand: async (fromTerm = 0) => {
-      await sleep(STEP_MS)
+      await sleep(this.standMs)
       await this.port.stepDown(fromTerm)
       if (!this.runs || this.role === 'candidate') return
       this.elections += 1
