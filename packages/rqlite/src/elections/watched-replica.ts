@@ -46,6 +46,7 @@ const JUST_POLLED_MS = 100
 export class WatchedReplica implements Leadership {
   readonly init: WatchedInit
   readonly guard: RequestGuard
+  /** @internal */
   readonly load: LoadHistory
   /** The client for everybody else. It resumes a paused process. */
   readonly client: RqliteClient
@@ -101,6 +102,7 @@ export class WatchedReplica implements Leadership {
     return this.rests && this.view !== undefined ? { ...this.view, rests: true } : undefined
   }
 
+  /** @internal */
   get knownView(): RaftView | undefined {
     const { view, report } = this
     const ageMs = this.#node.nowMs() - this.#viewAtMs
@@ -128,6 +130,7 @@ export class WatchedReplica implements Leadership {
     return () => void this.#forwards.delete(forward)
   }
 
+  /** @internal */
   countRequest(enteredAt = this.#node.peerId): void {
     // A node without a replica has to forward its requests wherever the leader is.
     if (this.voters.includes(enteredAt)) this.load.count(enteredAt)
