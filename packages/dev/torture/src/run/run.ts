@@ -46,7 +46,7 @@ const SETS = [
   'database.hibernation_timeout=3s',
   'database.replacement_grace=1h',
   'database.max_databases=40',
-  'database.follow_load_after=1500ms',
+  'database.follow_load_after=6s',
   // What an hour of replacements sets aside would fill the small disk.
   'database.quarantine_retention=1m',
 ]

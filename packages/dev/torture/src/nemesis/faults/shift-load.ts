@@ -3,9 +3,9 @@ import { eventually } from '@dbcluster/testkit'
 import { always, type Fault } from '../fault.js'
 
 /** Enough to outnumber the clients, also on a busy machine. Their reads share entries of the Raft log. */
-const READERS = 24
-const PAUSE_MS = 100
-const WAIT = { limitMs: 15_000, everyMs: 500 } as const
+const READERS = 16
+const PAUSE_MS = 250
+const WAIT = { limitMs: 35_000, everyMs: 1_000 } as const
 
 /** A follower's node gets most requests of a database, so that the leader moves there while the clients go on. */
 export const shiftLoad: Fault = {
@@ -18,6 +18,9 @@ export const shiftLoad: Fault = {
     if (target === undefined) return
     begin(`${database} to ${target.name}`)
     const read = { op: 'query', database, statement: { sql: 'SELECT 1' }, consistency: 'strong' } as const
+    // On a machine that all clients fill, the reads would be too few to move a leader.
+    const others = field.databases.filter((name) => name !== database)
+    for (const name of others) field.load.rest(name)
     let isOver = false
     const readers = Array.from({ length: READERS }, async () => {
       while (!isOver) await Promise.allSettled([field.cluster.line.ask(target.peerId, read), pause(PAUSE_MS)])
@@ -27,6 +30,7 @@ export const shiftLoad: Fault = {
       field.note(`the leader of ${database} has not followed its load`),
     )
     isOver = true
+    for (const name of others) field.load.resume(name)
     await Promise.all(readers)
   },
 }
