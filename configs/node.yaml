@@ -52,7 +52,7 @@ database:
   # Whether the balancer moves replicas from and to this node, and its pause between two moves.
   # balance: true
   # balance_interval: 3s
-  # A leader moves to the node that has received most of its database's writes for at least this long. 0 = never.
+  # A leader moves to the node that has received most of its database's requests for at least this long. 0 = never.
   # follow_load_after: 30s
   # How long data_dir/quarantine keeps the directories of deleted and replaced replicas. 0 = forever.
   # quarantine_retention: 168h

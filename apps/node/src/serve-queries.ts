@@ -18,7 +18,7 @@ export const serveQueries = (network: Network, coordinator: Coordinator, query: 
   serveMembers(network, coordinator)
   const fromMembers = { allow: (peerId: string) => coordinator.trusts(peerId) }
   network.handle(FORWARD_PROTOCOL, (incoming) => query.handleForward(incoming), fromMembers)
-  network.handle(REMOTE_READ_PROTOCOL, ({ payload }) => query.remote.handle(payload), fromMembers)
+  network.handle(REMOTE_READ_PROTOCOL, ({ from, payload }) => query.remote.handle(from, payload), fromMembers)
   network.handleMessages(STANDING_LEASE_PROTOCOL, (incoming) => query.leases.receive(incoming), fromMembers)
   const requestsMax = LIMITS.waitingRequests
   network.handle(WATCH_PROTOCOL, (incoming) => query.handleClient(incoming), { audience: 'everyone', requestsMax })

@@ -63,6 +63,20 @@ describe('a remote read', () => {
     expect(await readAt()).toMatchObject({ isQuiet: true })
   })
 
+  test("counts for the load of its node, as the reads of the leader's own processes do", async () => {
+    const { readAt, leader } = await afterWrite()
+    const countRequest = jest.fn()
+    Object.assign(leader.components.replicas.get(NAME) ?? {}, { leadership: { countRequest } })
+    await readAt()
+    leader.service.leases.renew({ sinceMs: 0, reads: [[NAME, 'app/test', 7]] })
+    await leader.service.grant({ ...LEASE_REQUEST, proven: true, requests: 9 })
+    expect(countRequest.mock.calls).toEqual([
+      ['follower', 1],
+      [undefined, 7],
+      [undefined, 9],
+    ])
+  })
+
   test('is refused by a follower', async () => {
     expect(await (await afterWrite()).readAt('third')).toBe('unavailable')
   })

@@ -55,10 +55,11 @@ export class Operations {
 
   /** Runs an operation on an awake replica. @throws DbClusterError if SQLite or rqlited reports an error */
   async run(request: DataRequest): Promise<unknown> {
-    const { operation, readOnly, principal } = request
+    const { operation, readOnly, principal, context } = request
     const limitBytes = readOnly ? 0 : sizeLimitOf(this.#components, request.record)
     const unlimited = this.#execution(request)
-    countForLeader(unlimited, request)
+    // After two hops, the sender is not the node that the client has reached.
+    if (context.hops < 2) unlimited.database.running?.countLoad(1, context.hops === 0 ? undefined : context.from)
     const execution = limitBytes === 0 ? unlimited : await withSizeLimit(unlimited, request.record, limitBytes)
     if (operation.op === 'interact') return this.transactions.answer(execution, operation, principal)
     if (!readOnly || !isReadOperation(operation)) return write(execution, request)
@@ -113,14 +114,6 @@ export class Operations {
       takeSlot: () => this.#scheduler.take(callerOf(principal), deadline),
     }
   }
-}
-
-/** Lets the leader follow its load. Other reads do not count: followers and serving processes answer most of them, unseen by this node. */
-const countForLeader = ({ database }: Execution, { operation, readOnly, context }: DataRequest): void => {
-  const consistency = readOnly && isReadOperation(operation) ? consistencyOf(operation) : 'strong'
-  // After two hops, the sender is not the node that the client has reached.
-  if (consistency === 'weak' || consistency === 'none' || context.hops > 1) return
-  database.running?.hosted.leadership?.countRequest(context.hops === 0 ? undefined : context.from)
 }
 
 const write = async (execution: Execution, { operation, statements }: DataRequest): Promise<object> => {

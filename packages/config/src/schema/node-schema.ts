@@ -119,7 +119,7 @@ const DatabaseSection = section('The databases that this node creates and hosts.
   follow_load_after: duration(0, {
     default: '30s',
     description:
-      "A leader on this node moves to another node that has received most of its database's writes for at least this long. 0 = never.",
+      "A leader on this node moves to another node that has received most of its database's requests for at least this long. 0 = never.",
   }),
   quarantine_retention: duration(0, {
     default: '168h',

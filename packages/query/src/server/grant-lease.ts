@@ -105,7 +105,7 @@ export class ProcessLeases {
     const record = coordinator.database(name)
     if (record === undefined || reserved.has(name)) return undefined
     // Requests that were served count even if no lease follows.
-    const rate = this.#admission.charge(caller, name, requests)
+    const rate = this.#count(caller, name, requests)
     if (rate === 'spent') return undefined
     const local = await this.#lend(name, proven, holder)
     // The record may have changed during the wait.
@@ -142,7 +142,7 @@ export class ProcessLeases {
     const atMs = monotonicMs()
     const rates = reads.map(([name, caller, count]) => {
       gates.enterAsleep(name, 'query')()
-      return this.#admission.charge(caller, name, count)
+      return this.#count(caller, name, count)
     })
     const revoked = this.#revoked.filter((key) => key.atMs >= sinceMs).map(({ subject }) => subject)
     return { atMs, untilMs: atMs + LEASE_MS, supports: databases.leases.supports(), revoked, rates }
@@ -153,6 +153,11 @@ export class ProcessLeases {
     if (atMs - (this.#revoked[0]?.atMs ?? atMs) > STANDS_MS)
       this.#revoked = this.#revoked.filter((key) => atMs - key.atMs <= STANDS_MS)
     this.#revoked.push({ subject: `key:${id}`, atMs })
+  }
+
+  #count(caller: string, name: string, requests: number): ReturnType<Admission['charge']> {
+    this.#node.databases.running(name)?.countLoad(requests)
+    return this.#admission.charge(caller, name, requests)
   }
 
   /** The subject whose revocation ends a lease. For a key, and for a token signed with that key, it names the key's record. */

@@ -24,13 +24,13 @@ export class RemoteReads {
   }
 
   /** Answers a request on `REMOTE_READ_PROTOCOL`. Accept it from members only. @throws DbClusterError `INVALID_REQUEST` */
-  async handle(payload: Uint8Array): Promise<Uint8Array> {
+  async handle(from: string, payload: Uint8Array): Promise<Uint8Array> {
     const reads = this.#checker.check(decodeList(payload)) as readonly RemoteRead[]
-    return encodeList(await Promise.all(reads.map((read) => this.#answer(read))))
+    return encodeList(await Promise.all(reads.map((read) => this.#answer(from, read))))
   }
 
   /** Waits for no lease and no wake, because that would delay the reads of other databases in the same message. */
-  async #answer({ name, clusterId, statement }: RemoteRead): Promise<RemoteOutcome> {
+  async #answer(from: string, { name, clusterId, statement }: RemoteRead): Promise<RemoteOutcome> {
     const { databases, gates, limits, reader, reserved, coordinator } = this.#node
     const replica = coordinator.database(name)?.decree.clusterId === clusterId ? databases.running(name) : undefined
     if (replica === undefined || reserved.has(name) || gates.isClosed(name)) return 'unavailable'
@@ -38,6 +38,7 @@ export class RemoteReads {
     if (replica.follows || standing.basis('leader') === undefined) return 'unavailable'
     if (!this.#admission.admitsRemote(name)) return 'unavailable'
     policy.onRead()
+    replica.countLoad(1, from)
     const leave = gates.enterAsleep(name, 'query')
     try {
       const times: number[] = []

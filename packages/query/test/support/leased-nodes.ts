@@ -82,7 +82,7 @@ export const leasedNodes = ({ isConnected = true } = {}) => {
         NODES.filter((other) => other !== peerId && ![other, peerId].includes(faults.gone as PeerId)),
       request: (to: PeerId, protocol: string, payload: Uint8Array) =>
         protocol === REMOTE_READ_PROTOCOL
-          ? nodes[to].service.remote.handle(payload)
+          ? nodes[to].service.remote.handle(peerId, payload)
           : nodes[to].service.handleForward({ from: peerId, payload, signal: new AbortController().signal }),
       notify: (to: PeerId, _protocol: string, payload: Uint8Array) => {
         counts.packets += 1

@@ -74,6 +74,11 @@ export class RunningReplica {
     return deadline.wait(this.#recentView()).catch(() => undefined)
   }
 
+  /** Counts served requests, so that a leader can follow its load. @param enteredAt the node that the clients have reached, if not this one */
+  countLoad(requests: number, enteredAt?: string): void {
+    if (!this.follows) this.hosted.leadership?.countRequest(enteredAt, requests)
+  }
+
   /** Drops the cached Raft status. Call it when the status may be wrong. */
   forget(): void {
     this.#view = undefined

@@ -16,6 +16,6 @@ export interface Leadership {
   onReplaced(peerId: string, call: () => void): () => void
   /** @internal The last status, if a poll would hardly name another leader: it has just arrived, or an election is still to come. */
   readonly knownView?: RaftView | undefined
-  /** @internal Counts a request that only the leader can serve. @param enteredAt the node that the client has reached, if not this one */
-  countRequest(enteredAt?: string): void
+  /** @internal Counts requests that the leader has served. @param enteredAt the node that the client has reached, if not this one */
+  countRequest(enteredAt?: string, count?: number): void
 }

@@ -38,8 +38,8 @@ export class LoadHistory {
     return (this.#last.get(peerId) ?? 0) - (this.#last.get(this.#home) ?? 0)
   }
 
-  count(enteredAt: string): void {
-    this.#open.set(enteredAt, (this.#open.get(enteredAt) ?? 0) + 1)
+  count(enteredAt: string, requests = 1): void {
+    this.#open.set(enteredAt, (this.#open.get(enteredAt) ?? 0) + requests)
   }
 
   /** Ends a window in which this node has led. A window with few requests is evidence for nothing. */

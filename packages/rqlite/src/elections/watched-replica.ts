@@ -131,9 +131,9 @@ export class WatchedReplica implements Leadership {
   }
 
   /** @internal */
-  countRequest(enteredAt = this.#node.peerId): void {
+  countRequest(enteredAt = this.#node.peerId, count = 1): void {
     // A node without a replica has to forward its requests wherever the leader is.
-    if (this.voters.includes(enteredAt)) this.load.count(enteredAt)
+    if (this.voters.includes(enteredAt)) this.load.count(enteredAt, count)
   }
 
   /** The replica is about to stop, and takes part in no further election. */

@@ -113,7 +113,7 @@ const expectEverywhere = async (database: string, rows: readonly number[]): Prom
   for (const at of NODES) seen.add(String(await answered(() => exported(at, database))))
   await eventually('each replica is rebuilt', async () => {
     for (const at of NODES) {
-      for (let count = 0; count < 10; count += 1) seen.add(String(await rowsByHttp(cluster, at, database, 'weak')))
+      for (let count = 0; count < 60; count += 1) seen.add(String(await rowsByHttp(cluster, at, database, 'weak')))
       seen.add(String(await rowsAt(cluster, at, database, 'strong')))
       // It may be behind, but it has no later row without the earlier ones.
       const stale = await rowsAt(cluster, at, database, 'none')
