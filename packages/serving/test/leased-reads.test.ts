@@ -180,7 +180,13 @@ describe('reads at once', () => {
 it('sends occasional reads to the node, and requests a lease when they come often', async () => {
   jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] })
   const requestLease = jest.fn(async () => grant())
-  reads = new LeasedReads({ reader, planner: createSqlPlanner(), requestLease, requestRenewal: async () => undefined })
+  reads = new LeasedReads({
+    reader,
+    requestRemote,
+    planner: createSqlPlanner(),
+    requestLease,
+    requestRenewal: async () => undefined,
+  })
   for (let read = 0; read < 5; read += 1) {
     jest.advanceTimersByTime(61_000)
     expect(await rows()).toBeUndefined()
@@ -290,7 +296,11 @@ describe('reads under a remote lease', () => {
 
   it("come from the leader's file, never from the local file, and count here", async () => {
     expect([await rows(), await rowsNow(), await rows()]).toEqual([[['Bob']], undefined, [['Bob']]])
-    const batch = { op: 'batch', database: 'users', statements: [query().statement, query().statement] } as const
+    const batch: OperationOf<'batch'> = {
+      op: 'batch',
+      database: 'users',
+      statements: [query().statement, query().statement],
+    }
     expect(await reads.answer(batch, { credential: 'key', requestId: 'r', timeoutMs: 5_000 })).toBeUndefined()
     expect(requestRemote.mock.calls[0]).toMatchObject([{ peerId: 'leader', read: { statement: { params: [1] } } }])
     expect(counted.map(({ statements }) => statements[0]?.ownMs)).toEqual([3, 3])

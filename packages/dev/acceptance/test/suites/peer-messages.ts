@@ -33,11 +33,11 @@ export const describePeerMessages = (of: () => TestCluster, metricsPorts: readon
     /** Writes ten times at the leader's node, and reads each value 16 times. @returns what the counters have gained */
     const round = async (readsAt: 'leader' | 'follower') => {
       const leader = await leaderOf(of(), 0, DATABASE)
-      const client = createClient({ url: nodeAt(of(), leader).url, apiKey: of().key })
+      const db = await createClient({ url: nodeAt(of(), leader).url, apiKey: of().key }).database(DATABASE)
       const reader = readsAt === 'leader' ? leader : (leader + 1) % 3
       const before = await scrape()
       for (let count = 0; count < 10; count += 1) {
-        await client.database(DATABASE).exec('UPDATE rows SET n = ?', [++value])
+        await db.exec('UPDATE rows SET n = ?', [++value])
         const seen = await Promise.all(Array.from({ length: 16 }, () => rowsByHttp(of(), reader, DATABASE, 'weak')))
         staleReads += seen.filter(([n]) => n !== value).length
       }
