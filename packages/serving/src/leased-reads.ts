@@ -92,12 +92,8 @@ export class LeasedReads {
     const released = { aborted: this.#table.isRevoked(read.lease) }
     let isLeftToNode = false
     try {
-      const { planner, usage } = this.#components
       const remote = read.time && this.#remote.readerOf(leases, read.lease, read.time.deadline)
-      const answer = await leasedRead(remote ? { reader: remote, planner, usage } : this.#components, {
-        released,
-        ...read,
-      })
+      const answer = await leasedRead(this.#components, { released, remote, ...read })
       isLeftToNode = answer === undefined
       return answer as Answer<O>
     } finally {

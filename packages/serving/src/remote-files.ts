@@ -1,7 +1,7 @@
 import { type Deadline, LruMap, monotonicMs } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { REMOTE_READ_MAX_BYTES, type RemoteOutcome, type RemoteRead } from '@dbcluster/protocol/internal'
-import type { GrantedLease, LeasedReadComponents } from '@dbcluster/query'
+import type { GrantedLease, LeasedRead } from '@dbcluster/query'
 import { FileReader, type ReadJob, type ReadStatement } from '@dbcluster/reader'
 import type { Leases } from './leases.js'
 
@@ -26,13 +26,9 @@ export class RemoteFiles {
   }
 
   /** A reader for the file behind a remote lease. It returns undefined for each read that the node has to forward. */
-  readerOf(
-    leases: Leases,
-    { remote, servedBy }: GrantedLease,
-    deadline: Deadline,
-  ): LeasedReadComponents['reader'] | undefined {
+  readerOf(leases: Leases, { remote, servedBy }: GrantedLease, deadline: Deadline): LeasedRead['remote'] {
     if (remote === undefined) return undefined
-    const readCheap = async ({ statement, schema }: ReadJob, times?: number[]): Promise<JsonRows | undefined> => {
+    const read = async ({ statement, schema }: ReadJob, _: unknown, times: number[]): Promise<JsonRows | undefined> => {
       if (schema !== undefined || !mayBeRemote(statement)) return undefined
       const key = `${remote.name}\n${statement.sql}`
       if (monotonicMs() < (this.#unfitUntilMs.peek(key) ?? 0)) return undefined
@@ -46,10 +42,10 @@ export class RemoteFiles {
       const outcome = await deadline.wait(response)
       if (outcome === 'unfit') this.#unfitUntilMs.set(key, monotonicMs() + UNFIT.forMs)
       if (typeof outcome === 'string') return undefined
-      times?.push(outcome.ownMs)
+      times.push(outcome.ownMs)
       return outcome.rows
     }
-    return { readCheap, read: (job, _, times) => readCheap(job, times) }
+    return { read }
   }
 }
 

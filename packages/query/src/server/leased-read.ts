@@ -26,9 +26,7 @@ import type { GrantedLease } from './grant-lease.js'
 
 /** What a serving process needs to answer reads. */
 export interface LeasedReadComponents {
-  readonly reader: Pick<ReadContext['reader'], 'read'> &
-    Pick<FileReader, 'readCheap'> &
-    Partial<Pick<FileReader, 'readTogether'>>
+  readonly reader: Pick<FileReader, 'read' | 'readCheap'> & Partial<Pick<FileReader, 'readTogether'>>
   readonly planner: SqlPlanner
   /** Counts the reads that are answered here. The node counts all others. */
   readonly usage?: NodeComponents['usage'] | undefined
@@ -42,6 +40,8 @@ export interface LeasedRead extends Pick<HeldLease, 'released'> {
   readonly startedMs: number
   /** The request's time limit. If absent, the process answers only a single read that takes microseconds. */
   readonly time?: { readonly deadline: Deadline; readonly timeoutMs: number }
+  /** Reads the leader's file. A remote lease needs it, and `time`. @internal */
+  readonly remote?: ReadContext['reader'] | undefined
 }
 
 /** A quick filter for obvious writes, so that they are not planned both here and in the node. The planner makes the final decision. */
@@ -67,7 +67,7 @@ const NEVER_ABORTED: Caller = { signal: new AbortController().signal }
  */
 export const leasedRead = async (
   components: LeasedReadComponents,
-  { operation: given, lease, released, startedMs, time }: LeasedRead,
+  { operation: given, lease, released, startedMs, time, remote }: LeasedRead,
 ): Promise<{ readonly result: unknown; readonly meta: ResultMeta } | undefined> => {
   if (leasedLevel(given) === undefined) return undefined
   const operation = lease.integerArguments ? withIntegerArguments(given as ReadOperation) : (given as ReadOperation)
@@ -79,7 +79,7 @@ export const leasedRead = async (
   const context: ReadContext =
     time === undefined
       ? { reader: { read: (job, _, times) => reader.readCheap(job, times) }, limits, deadline: NEVER_ABORTED }
-      : { reader, limits, deadline: time.deadline }
+      : { reader: remote ?? reader, limits, deadline: time.deadline }
   const meter = usage && account && new Meter(usage, account, { operation, timeoutMs: time?.timeoutMs, startedMs })
   const withObjects = operation.op === 'query' && operation.json === 'arraysAndObjects'
   try {

@@ -37,7 +37,7 @@ export const describePeerMessages = (of: () => TestCluster, metricsPorts: readon
       const reader = readsAt === 'leader' ? leader : (leader + 1) % 3
       const before = await scrape()
       for (let count = 0; count < 10; count += 1) {
-        await db.exec('UPDATE rows SET n = ?', [++value])
+        await db.execute('UPDATE rows SET n = ?', [++value])
         const seen = await Promise.all(Array.from({ length: 16 }, () => rowsByHttp(of(), reader, DATABASE, 'weak')))
         staleReads += seen.filter(([n]) => n !== value).length
       }
