@@ -37,11 +37,9 @@ describe('a remote lease', () => {
   })
 
   test('ends when its node hears of a deletion before the leader does', async () => {
-    const { grant, follower, record, revoke } = await afterWrite()
-    await grant()
-    await follower.service.releaseFile('/follower')
+    const { grant, follower, record, revoke, faults } = await afterWrite()
+    faults.isReady = false // so the node requests no lease of its own
     expect((await grant())?.remote).toBeDefined()
-    revoke.mockClear()
     follower.records.set(NAME, { ...record, deleted: true })
     follower.service.leases.onRecordChanged(record)
     expect(revoke.mock.calls).toEqual([['/follower']])
@@ -105,7 +103,7 @@ describe('a remote read', () => {
   })
 
   test.each([1.5, -0, 2n ** 62n, Number.POSITIVE_INFINITY, '\uFEFFa\0', Uint8Array.of(0x5b)])(
-    'keeps the argument %p',
+    'keeps argument %#',
     (value) => {
       expect(decodeList(encodeList([{ params: [value] }]))).toEqual([{ params: [value] }])
     },
