@@ -36,7 +36,6 @@ import {
   randomHex,
   systemClock,
 } from '@dbcluster/runtime'
-import { ServingProcesses } from '@dbcluster/serving'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
 import { describeSelf } from './describe-self.js'
@@ -47,11 +46,11 @@ import { openAuthenticator } from './open-authenticator.js'
 import { openBackups } from './open-backups.js'
 import { openElections } from './open-elections.js'
 import { openNetwork } from './open-network.js'
+import { openServing } from './open-serving.js'
 import { portSource } from './port-source.js'
 import { replicaSecrets } from './replica-secrets.js'
 import { serveQueries } from './serve-queries.js'
 import { VERSION } from './version.js'
-import { whyCutOff } from './why-cut-off.js'
 
 /** Most requests end within this time. The node hands its leaders over without waiting for the others. */
 const HTTP_HEAD_START_MS = 1_000
@@ -192,7 +191,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     },
     {
       explain: (principal, database, sql) => query.queryPlan(principal, database, sql),
-      flushServing: () => serving?.flushUsage(),
+      flushServing: () => serving?.flushUsage?.(),
     },
   )
   const query: QueryService = new QueryService({
@@ -233,28 +232,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   // After the coordinator has stopped, which ends what it still makes from a file.
   onStop(() => query.close())
   serveQueries(network, coordinator, query)
-  const { http, log, sql } = config
-  const serving =
-    http &&
-    new ServingProcesses(
-      {
-        program: programs.serve,
-        processes: http.processes,
-        api: { ...http, version: VERSION },
-        sql: { sqlMaxBytes: sql.statementMaxBytes, parametersMax: sql.parametersMax },
-        reader: readers,
-        debug: log.level === 'debug',
-        slowQueryMs: log.slowQueryMs,
-      },
-      {
-        query,
-        remote: query.remote.reader,
-        ledger: monitor.ledger,
-        peerId: network.peerId,
-        logger,
-        whyCutOff: () => whyCutOff(coordinator, network),
-      },
-    )
+  const serving = openServing(init, readers, { query, reader, monitor, coordinator, network, logger })
   // The first node has no bootstrap peers. If it has given its store up, it waits for the others to connect.
   await coordinator.start({ founder: mayFound && others.length === 0 && !(await hasStoreAside(metadataOf(dataDir))) })
   onStop(() => coordinator.stop())

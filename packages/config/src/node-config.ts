@@ -252,10 +252,14 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
 /** Beyond these the node's main process is the limit. */
 const PROCESSES_MAX = 4
 
+/** With up to two processors, the messages between processes cost more than a second processor gives, unless nearly all requests are reads. */
+const defaultProcesses = (processors = availableParallelism()): number =>
+  processors <= 2 ? 1 : Math.min(processors, PROCESSES_MAX)
+
 const toNodeHttp = (http: NodeFile['http'], directory: string): NodeConfig['http'] => {
   const listen = http.listen === undefined ? undefined : parseHostPort(http.listen)
   if (listen === undefined) return undefined
-  const processes = http.processes === 0 ? Math.min(availableParallelism(), PROCESSES_MAX) : http.processes
+  const processes = http.processes === 0 ? defaultProcesses() : http.processes
   return { listen, processes, ...toHttpConfig(http, directory) }
 }
 

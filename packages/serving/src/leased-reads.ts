@@ -9,11 +9,16 @@ import {
   leasedLevel,
   leasedRead,
 } from '@dbcluster/query'
+import { createSqlPlanner, refusingSqliteFaults, type SqlPlanner } from '@dbcluster/sql'
 import { type LeaseSource, type Leases, LeaseTable } from './leases.js'
 import { RemoteFiles, type RequestRemote } from './remote-files.js'
 
 /** What a serving process answers reads with. */
 export type LeasedReadsComponents = LeasedReadComponents & LeaseSource & { readonly requestRemote: RequestRemote }
+
+/** Only the node knows the versions of SQLite in the network. It gets the statements that this planner refuses. */
+export const plannerOfLeasedReads = (limits: Parameters<typeof createSqlPlanner>[0]): SqlPlanner =>
+  refusingSqliteFaults(createSqlPlanner(limits), () => undefined)
 
 type Answer<O extends OperationName> = TransportAnswer<O> | undefined
 

@@ -1,6 +1,7 @@
 import type { OperationOf, Transport, TransportAnswer, TransportCallOptions, TransportStatus } from '@dbcluster/client'
 import {
   type ClientRequest,
+  type ClientResponse,
   DbClusterError,
   fromErrorBody,
   mayChange,
@@ -9,17 +10,22 @@ import {
 } from '@dbcluster/protocol'
 import { withBytes } from '@dbcluster/query'
 import type { LeasedReads } from './leased-reads.js'
-import type { NodeChannel } from './messages.js'
 
 const LONG_WAIT_MS = 500
 
+/** Lets the node run a client's request. @returns undefined if the request was cancelled, or the node has ended */
+export type RequestAnswer = (
+  request: ClientRequest,
+  signal: TransportCallOptions['signal'],
+) => Promise<ClientResponse | undefined>
+
 /** Connects the HTTP API to this process's node. A read is answered in this process when that holds a lease. */
 export class NodeTransport implements Transport {
-  readonly #node: NodeChannel
+  readonly #requestAnswer: RequestAnswer
   readonly #reads: LeasedReads
 
-  constructor(node: NodeChannel, reads: LeasedReads) {
-    this.#node = node
+  constructor(requestAnswer: RequestAnswer, reads: LeasedReads) {
+    this.#requestAnswer = requestAnswer
     this.#reads = reads
   }
 
@@ -53,7 +59,7 @@ export class NodeTransport implements Transport {
     { signal, ...options }: TransportCallOptions,
   ): Promise<TransportAnswer<O>> {
     const request = { operation, ...options } as ClientRequest
-    const response = await this.#node.request('answer', request, signal)
+    const response = await this.#requestAnswer(request, signal)
     if (response === undefined)
       throw signal?.aborted ? new DbClusterError('CANCELLED', 'the caller cancelled the request') : nodeEnded(operation)
     if (!response.ok) throw fromErrorBody(response.error)

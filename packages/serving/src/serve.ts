@@ -4,8 +4,7 @@ import { type GatewayServer, serveApi } from '@dbcluster/gateway'
 import { UsageCounter } from '@dbcluster/monitor/usage'
 import type { Logger } from '@dbcluster/protocol'
 import { FileReader } from '@dbcluster/reader'
-import { createSqlPlanner, refusingSqliteFaults } from '@dbcluster/sql'
-import { LeasedReads } from './leased-reads.js'
+import { LeasedReads, plannerOfLeasedReads } from './leased-reads.js'
 import type { LogLevel, NodeChannel, NodeMethods, ServingMethods } from './messages.js'
 import { ServingRegistry } from './metrics.js'
 import { NodeTransport } from './node-transport.js'
@@ -38,13 +37,12 @@ export const serve = (stream: Duplex, end: () => void): void => {
     reads = new LeasedReads({
       reader,
       usage,
-      // Only the node knows the versions of SQLite in the network. It gets the statements that are refused here.
-      planner: refusingSqliteFaults(createSqlPlanner(init.sql), () => undefined),
+      planner: plannerOfLeasedReads(init.sql),
       requestLease: (request) => node.request('grant', request).catch(() => undefined),
       requestRemote: (request) => node.request('readRemote', request).catch(() => undefined),
       requestRenewal: (report) => node.request('renew', report).catch(() => undefined),
     })
-    const transport = new NodeTransport(node, reads)
+    const transport = new NodeTransport((request, signal) => node.request('answer', request, signal), reads)
     serving = serveApi({ ...init.api, tls: init.certificate }, { transport, logger, registry, whyCutOff, peerId })
     return (await serving).url
   }

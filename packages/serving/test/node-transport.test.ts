@@ -16,7 +16,10 @@ const transportTo = (onRequest: (endNode: () => void) => void): NodeTransport =>
         onRequest(() => onEnd()),
     {},
   )
-  return new NodeTransport(node as unknown as NodeChannel, withoutLease)
+  return new NodeTransport(
+    (request, signal) => (node as unknown as NodeChannel).request('answer', request, signal),
+    withoutLease,
+  )
 }
 
 it.each([
