@@ -504,6 +504,9 @@ importers:
       '@dbcluster/backup':
         specifier: workspace:*
         version: link:../../packages/backup
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../../packages/base
       '@dbcluster/config':
         specifier: workspace:*
         version: link:../../packages/config

@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
+import { MachineLoad } from '@dbcluster/base'
 import { admissionWait, type Coordinator, createCoordinator, followRoster } from '@dbcluster/coordinator'
 import { createCopies } from '@dbcluster/copies'
 import { addProcessMetrics } from '@dbcluster/gateway'
@@ -54,6 +55,8 @@ import { VERSION } from './version.js'
 
 /** Most requests end within this time. The node hands its leaders over without waiting for the others. */
 const HTTP_HEAD_START_MS = 1_000
+/** How often requests make the node read the counters of all processors. */
+const LOAD_PERIOD_MS = 1_000
 
 /** How one part of a node ends. */
 export type Cleanup = () => unknown
@@ -194,6 +197,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
       flushServing: () => serving?.flushUsage?.(),
     },
   )
+  const load = new MachineLoad(LOAD_PERIOD_MS)
   const query: QueryService = new QueryService({
     coordinator,
     network,
@@ -210,6 +214,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     gates,
     leaseMemory,
     countTraffic: metrics.traffic,
+    isMachineBusy: () => load.state === 'busy',
     backups,
     keepsHistory,
     logs: binary.shipsLog === false ? undefined : replicas.logs,

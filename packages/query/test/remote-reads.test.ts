@@ -2,7 +2,7 @@ import { REMOTE_READS_MAX, type RemoteRead } from '@dbcluster/protocol/internal'
 import { PAYS_AFTER } from '@dbcluster/replica'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { decodeList, encodeList } from '../src/remote/codec.js'
-import { GATHER_MS, RemoteReader } from '../src/remote/remote-reader.js'
+import { GATHER_MS, RemoteReader, WHILE_BUSY } from '../src/remote/remote-reader.js'
 import { elapse, LEASE_REQUEST, leasedNodes, NAME, PERIOD_MS } from './support/leased-nodes.js'
 
 beforeEach(() => void jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] }))
@@ -111,14 +111,14 @@ describe('a remote read', () => {
 })
 
 describe('the reads for one node', () => {
-  const setUp = () => {
+  const setUp = (isMachineBusy = () => false) => {
     const messages: { size: number; answer: () => void; fail: (error: Error) => void }[] = []
     const request = (_peerId: string, _protocol: string, payload: Uint8Array) =>
       new Promise((resolve, fail) => {
         const names = (decodeList(payload) as RemoteRead[]).map(({ name }) => name)
         messages.push({ size: names.length, answer: () => resolve(encodeList(names)), fail })
       })
-    const reader = new RemoteReader({ network: { request } as never, countTraffic: () => undefined })
+    const reader = new RemoteReader({ network: { request } as never, countTraffic: () => undefined, isMachineBusy })
     const send = (...names: string[]) => Promise.all(names.map((name) => reader.read('leader', { ...READ, name })))
     return { messages, send, sizes: (ms = 0) => elapse(ms).then(() => messages.map(({ size }) => size)) }
   }
@@ -134,6 +134,20 @@ describe('the reads for one node', () => {
     expect(await sizes()).toEqual([1, 2])
     messages[1]?.answer()
     expect(await Promise.all(outcomes)).toEqual([['unavailable'], ['b'], ['c']])
+  })
+
+  test('wait longer on a busy machine, unless they come one after the other', async () => {
+    const { messages, send, sizes } = setUp(() => true)
+    void send('a')
+    expect(await sizes()).toEqual([1])
+    void send('b')
+    expect(await sizes(GATHER_MS)).toEqual([1])
+    messages[0]?.answer()
+    await elapse()
+    void send('c')
+    expect(await sizes(WHILE_BUSY.returnMs)).toEqual([1, 2])
+    void send('d')
+    expect(await sizes(WHILE_BUSY.gatherMs)).toEqual([1, 2, 1])
   })
 
   test('do not wait for a late response, and keep the limit of a message', async () => {

@@ -64,6 +64,8 @@ export interface DatabaseComponents {
   }
   /** Counts messages to other nodes by their kind, and the requests of clients that another node has answered. */
   readonly countTraffic: (kind: 'forward' | 'lease' | 'heartbeat' | 'forwardedRequest', count: number) => void
+  /** Whether the processors have no spare time. Requests then wait a moment for others, to share a message or a Raft entry. */
+  readonly isMachineBusy: () => boolean
   createLeases(databases: Pick<StandingLeasesComponents, 'endReads' | 'versionToGrant'>): StandingLeases
   /** The gates that count the requests to each local replica, and make requests wait while the replica sleeps. */
   readonly gates: QueryGates

@@ -17,6 +17,7 @@ import { SchemaCache } from './lookups/schema-cache.js'
 import { checkWritable } from './restrictions.js'
 import { type Seal, sealOf } from './rewrite/seal.js'
 import { WriteLock } from './write-lock.js'
+import type { CommitQueue } from './writes/commit-queue.js'
 import { GroupCommit } from './writes/group-commit.js'
 
 /** How a request with writes is sent. */
@@ -26,6 +27,13 @@ export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'ret
   readonly writes?: SentWrites | undefined
   /** Given rqlited's results, returns true if the request left all data unchanged. @default true only after a rollback */
   readonly changesNothing?: (results: readonly RqliteResult[]) => boolean
+}
+
+/** What all databases of a node share. */
+interface Shared {
+  readonly notebook: Notebook
+  readonly leases: StandingLeases
+  readonly commits: CommitQueue
 }
 
 /**
@@ -41,10 +49,7 @@ export class LocalDatabase {
   /** An open transaction holds this lock to keep other writers out. */
   readonly writeLock = new WriteLock()
   /** Combines single-statement writes from several callers into one {@link commit}. */
-  readonly group = new GroupCommit(
-    (statements, options) => this.commit(statements, options),
-    () => this.proves,
-  )
+  readonly group: GroupCommit
   readonly changes = new Changes()
   readonly schema = new SchemaCache()
   readonly size = new SizeWatch()
@@ -63,16 +68,17 @@ export class LocalDatabase {
   #release = new AbortController()
   #revocations = 0
 
-  constructor(
-    components: DatabaseComponents,
-    name: string,
-    { notebook, leases }: { readonly notebook: Notebook; readonly leases: StandingLeases },
-  ) {
+  constructor(components: DatabaseComponents, name: string, { notebook, leases, commits }: Shared) {
     this.name = name
     this.path = components.replicas.file(name)
     this.#components = components
     this.#notebook = notebook
     this.leases = new ReplicaLeases(components, name, leases)
+    this.group = new GroupCommit(
+      (statements, options) => this.commit(statements, options),
+      commits,
+      () => this.proves,
+    )
     this.#processes = new LeaseHolders(this.path)
   }
 

@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os'
 import { monotonicMs } from '@dbcluster/base'
 import { settingsOf } from '@dbcluster/metadata'
 import type { DatabaseRecord, HistoryRecord, LogEntry } from '@dbcluster/protocol'
@@ -7,6 +8,7 @@ import type { RunningReplica } from './leases/running-replica.js'
 import type { StandingLeases } from './leases/standing-leases.js'
 import { LocalDatabase } from './local-database.js'
 import { holdersOf, lineageKeyOf } from './placement.js'
+import { CommitQueue } from './writes/commit-queue.js'
 
 /** How long an unused {@link LocalDatabase} stays in memory if its replica is not running. This is longer than any request can last. */
 const UNUSED_MS = 10 * 60_000
@@ -24,10 +26,13 @@ export class LocalDatabases {
   readonly #components: DatabaseComponents
   readonly #entries = new Map<string, Entry>()
   readonly #notebook = new Notebook()
+  readonly #commits: CommitQueue
   #sweptAtMs = monotonicMs()
 
   constructor(components: DatabaseComponents) {
     this.#components = components
+    // For each commit that it leads, a machine also works on commits of other leaders.
+    this.#commits = new CommitQueue(Math.ceil(availableParallelism() / 2), components.isMachineBusy)
     this.leases = components.createLeases({
       endReads: (name) => this.#entries.get(name)?.database.revoke(),
       versionToGrant: (name) => {
@@ -43,7 +48,8 @@ export class LocalDatabases {
     if (nowMs - this.#sweptAtMs > UNUSED_MS) this.#sweep(nowMs)
     let entry = this.#entries.get(name)
     if (entry === undefined) {
-      const database = new LocalDatabase(this.#components, name, { notebook: this.#notebook, leases: this.leases })
+      const shared = { notebook: this.#notebook, leases: this.leases, commits: this.#commits }
+      const database = new LocalDatabase(this.#components, name, shared)
       entry = { database, usedAtMs: nowMs, record: this.#components.coordinator.database(name) }
       this.#entries.set(name, entry)
     }

@@ -4,6 +4,7 @@ import type { RqliteResult } from '@dbcluster/rqlite'
 import { planStatement } from '@dbcluster/sql'
 import { describe, expect, test } from '@jest/globals'
 import type { PlannedStatement } from '../src/entries/write-units.js'
+import { CommitQueue } from '../src/writes/commit-queue.js'
 import { type Commit, GroupCommit } from '../src/writes/group-commit.js'
 
 const result = (over: Partial<RqliteResult> = {}): RqliteResult => ({
@@ -24,7 +25,7 @@ const update = (id: number): PlannedStatement => {
 }
 
 /** An rqlited that answers when the test says so. The result of a statement that fails says why, and ends a transaction. */
-const heldGroup = () => {
+const heldGroup = (commits = new CommitQueue(1, () => false)) => {
   const requests: { sqls: readonly string[]; options: Parameters<Commit>[1]; answer: (error?: Error) => void }[] = []
   const commit: Commit = (statements, options) =>
     new Promise<readonly RqliteResult[]>((resolve, reject) => {
@@ -44,7 +45,7 @@ const heldGroup = () => {
   const sent = async (count: number): Promise<void> => {
     while (requests.length < count) await new Promise((resolve) => setTimeout(resolve, 1))
   }
-  return { group: new GroupCommit(commit), requests, sent }
+  return { group: new GroupCommit(commit, commits), requests, sent }
 }
 
 describe('writes of one database', () => {
@@ -87,6 +88,28 @@ describe('writes of one database', () => {
     await sent(2)
     expect(requests[1]?.sqls).toEqual(['UPDATE t SET a = 2', 'UPDATE t SET a = 3'])
     requests[1]?.answer()
+    deadline.end()
+  })
+
+  test('queue behind other databases only if they overlap, and take along the writes that arrive meanwhile', async () => {
+    const queued: (() => void)[] = []
+    const run = (commit: () => unknown) => new Promise<void>((start) => queued.push(start)).then(commit)
+    const { group, requests, sent } = heldGroup({ run } as never)
+    const deadline = new Deadline(60_000)
+    const write = (id: number): Promise<unknown> => group.write(update(id), deadline, 'test')
+    const alone = write(1)
+    await sent(1)
+    requests[0]?.answer()
+    await alone
+    await new Promise(setImmediate)
+    const together = [write(2), write(3)]
+    while (queued.length === 0) await new Promise(setImmediate)
+    together.push(write(4))
+    queued[0]?.()
+    await sent(2)
+    requests[1]?.answer()
+    await Promise.all(together)
+    expect(requests.map(({ sqls }) => sqls.length)).toEqual([1, 3])
     deadline.end()
   })
 

@@ -4,7 +4,7 @@ import type { Uint8ArrayList } from 'uint8arraylist'
 import { BOUNDS } from '../bounds.js'
 
 /** A connection as yamux has it; its bound is a public field of the class, and absent from the interface. */
-type Bounded = MessageStream & { maxWriteBufferLength?: number }
+type Bounded = MessageStream & Encrypted & { maxWriteBufferLength?: number }
 
 const HEADER_BYTES = 12
 const LENGTH_AT = 8
@@ -45,6 +45,17 @@ const savingUpdates = (muxer: StreamMuxer): StreamMuxer => {
   return muxer
 }
 
+/** A connection as Noise has it. The decoder is private in its types. */
+interface Encrypted {
+  readonly decoder?: { lengthDecoder: (data: Uint8ArrayList) => number }
+}
+
+/** After each packet, Noise throws and catches an error because no further length follows. Its stack trace costs more than the decryption. */
+const savingErrors = ({ decoder }: Encrypted): void => {
+  // The decoder also waits for more data if the bytes of a length are missing.
+  if (decoder !== undefined) decoder.lengthDecoder = (data) => (data.byteLength < 2 ? 0 : data.getUint16(0))
+}
+
 /**
  * yamux with bounds that it lacks: it would gather a frame of up to 4 GiB before it looks at the window, and answer
  * pings of a peer that never reads what it is sent.
@@ -66,6 +77,7 @@ export const boundedMuxer = () => (): StreamMuxerFactory => {
     protocol: inner.protocol,
     createStreamMuxer: (connection: Bounded) => {
       connection.maxWriteBufferLength = connectionWriteBytes
+      savingErrors(connection)
       const muxer = inner.createStreamMuxer(connection)
       // Private in yamux' types; a test notices if it changes. What is left here after each chunk is a frame that isn't
       // complete, header first. Only a frame with data can be longer than its header.

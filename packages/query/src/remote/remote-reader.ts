@@ -9,10 +9,15 @@ import { decodeList, encodeList } from './codec.js'
 
 /** The longest time that a read waits for the response to the previous message. Between distant nodes, a round trip takes much longer. */
 export const GATHER_MS = 10
+/**
+ * On a busy machine, a response is late because it waits for a processor, and a further message would only add work.
+ * The next message also waits a moment after the response, for the callers that were just answered.
+ */
+export const WHILE_BUSY = { gatherMs: 50, returnMs: 4 } as const
 /** After this time, the reads of a message go to the router, which knows how to wait for another leader. */
 const RESPONSE_LIMIT_MS = 1_000
 
-type Components = Pick<DatabaseComponents, 'network' | 'countTraffic'>
+type Components = Pick<DatabaseComponents, 'network' | 'countTraffic' | 'isMachineBusy'>
 
 interface Waiting {
   readonly read: RemoteRead
@@ -46,8 +51,13 @@ export class RemoteReader {
     return new Promise((resolve) => {
       if (queue.waiting.push({ read, resolve }) > 1) return
       if (queue.unanswered === 0) void Promise.resolve().then(() => this.#flush(queue))
-      else queue.timer = setTimeout(() => this.#flush(queue), GATHER_MS)
+      else this.#flushAfter(queue, this.#components.isMachineBusy() ? WHILE_BUSY.gatherMs : GATHER_MS)
     })
+  }
+
+  #flushAfter(queue: Queue, delayMs: number): void {
+    clearTimeout(queue.timer)
+    queue.timer = setTimeout(() => this.#flush(queue), delayMs)
   }
 
   #flush(queue: Queue): void {
@@ -60,7 +70,8 @@ export class RemoteReader {
     const outcomes = await this.#request(queue.peerId, batch).catch(() => [])
     queue.unanswered -= 1
     for (const [at, { resolve }] of batch.entries()) resolve(outcomes[at] ?? 'unavailable')
-    this.#flush(queue)
+    if (queue.waiting.length > 0 && this.#components.isMachineBusy()) this.#flushAfter(queue, WHILE_BUSY.returnMs)
+    else this.#flush(queue)
   }
 
   async #request(peerId: string, batch: readonly Waiting[]): Promise<readonly RemoteOutcome[]> {

@@ -33,7 +33,7 @@ interface GivenReader
 /** Everything that the query path works with. README.md says what a node lacks without each optional component. */
 export interface QueryComponents
   extends WithOptional<
-    Omit<NodeComponents, 'coordinator' | 'reader' | 'createLeases' | 'countTraffic'>,
+    Omit<NodeComponents, 'coordinator' | 'reader' | 'createLeases' | 'countTraffic' | 'isMachineBusy'>,
     Added | 'backups'
   > {
   readonly coordinator: GivenCoordinator
@@ -42,6 +42,8 @@ export interface QueryComponents
   readonly leaseMemory?: LeaseMemory
   /** @internal */
   readonly countTraffic?: NodeComponents['countTraffic']
+  /** @internal */
+  readonly isMachineBusy?: NodeComponents['isMachineBusy']
 }
 
 /** Supplies defaults for the components that applications written for earlier releases omit. All other code can rely on complete components. */
@@ -55,6 +57,7 @@ export const withDefaults = (given: QueryComponents): NodeComponents => ({
   ...given,
   createLeases: nodeLeases(given.network, given.leaseMemory, given.countTraffic ?? ignore),
   countTraffic: given.countTraffic ?? ignore,
+  isMachineBusy: given.isMachineBusy ?? (() => false),
   keepsHistory: given.keepsHistory ?? false,
   maxSizeBytes: given.maxSizeBytes ?? 0,
   inviter: given.inviter ?? { invite: refuse('makes no invitations') },

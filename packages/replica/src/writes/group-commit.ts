@@ -6,6 +6,7 @@ import { limitGroup } from '../entries/size-limit.js'
 import { type PlannedStatement, type WriteUnits, writeUnits } from '../entries/write-units.js'
 import { writeFailure } from '../failures.js'
 import type { StatementOutcome } from '../results.js'
+import type { CommitQueue } from './commit-queue.js'
 
 /** The most statements in one group. */
 const GROUP_MAX_STATEMENTS = 128
@@ -18,6 +19,9 @@ const QUEUE_MAX_STATEMENTS = 4_096
 const RETURN_LIMIT_MS = 10
 /** Caps a backoff: each consecutive useless wait for more writes doubles the number of commits that skip the wait, up to 2^6. */
 const USELESS_WAITS_MAX = 6
+
+/** A database counts as having several writers for this long after two of its writes have overlapped. */
+const OVERLAP_MS = 1_000
 
 /** A lone write that fails in a transaction is sent twice. So after a failure, this many writes must succeed before the next such attempt. */
 const SUCCESSES_AFTER_FAILURE = 16
@@ -46,9 +50,12 @@ interface Queued {
  */
 export class GroupCommit {
   readonly #commit: Commit
+  readonly #commits: CommitQueue
   readonly #proves: () => boolean
   #queue: Queued[] = []
   #isSending = false
+  /** When a write last arrived while another one was in progress. */
+  #overlappedAtMs = Number.NEGATIVE_INFINITY
   /** Set while the next commit waits for more writes. `length` is the queue length to wait for, and `end()` stops waiting. */
   #awaited: { readonly length: number; readonly end: () => void } | undefined
   /** How many times in a row waiting for more writes was useless, meaning that fewer than half of the expected writes arrived. */
@@ -59,8 +66,9 @@ export class GroupCommit {
   #successes = Number.POSITIVE_INFINITY
 
   /** Creates an empty queue. If `proves()` returns true, each log entry updates the checksum with which replicas detect a missed write. */
-  constructor(commit: Commit, proves = (): boolean => false) {
+  constructor(commit: Commit, commits: CommitQueue, proves = (): boolean => false) {
     this.#commit = commit
+    this.#commits = commits
     this.#proves = proves
   }
 
@@ -85,7 +93,8 @@ export class GroupCommit {
       )
       this.#queue.push(queued)
       if (this.#awaited?.length === this.#queue.length) this.#awaited.end()
-      if (!this.#isSending) void this.#sendAll()
+      if (this.#isSending) this.#overlappedAtMs = performance.now()
+      else void this.#sendAll()
     })
   }
 
@@ -93,14 +102,21 @@ export class GroupCommit {
     this.#isSending = true
     // Wait for one turn of the event loop, so that all writes that arrive in this turn join the first group.
     await new Promise(setImmediate)
-    for (let group = this.#take(); group.length > 0; group = this.#take()) {
-      const sentAtMs = performance.now()
-      await this.#send(group)
-      if (this.#queue.length > 0) await this.#awaitReturn(group.length, performance.now() - sentAtMs)
+    while (this.#queue.length > 0) {
+      // The group of a single writer cannot grow, so it does not wait for other databases.
+      const mayGrow = performance.now() - this.#overlappedAtMs < OVERLAP_MS
+      const { size, tookMs } = await (mayGrow ? this.#commits.run(() => this.#sendNext()) : this.#sendNext())
+      if (this.#queue.length > 0 && size > 0) await this.#awaitReturn(size, tookMs)
     }
     this.#isSending = false
     this.#uselessWaits = 0
     this.#waitsToSkip = 0
+  }
+
+  async #sendNext(): Promise<{ readonly size: number; readonly tookMs: number }> {
+    const [group, sentAtMs] = [this.#take(), performance.now()]
+    if (group.length > 0) await this.#send(group)
+    return { size: group.length, tookMs: performance.now() - sentAtMs }
   }
 
   /** Takes the next group from the queue, up to the size limits. Skips writes that have timed out or were cancelled. */

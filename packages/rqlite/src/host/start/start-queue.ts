@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
-import { createSpareTime } from './spare-time.js'
+import { MachineLoad } from '@dbcluster/base'
 
 /** The floor for the default limit on concurrent starts. Even on one processor, one replica can compute while another waits for the disk. */
 const LEAST_AT_ONCE = 2
@@ -48,7 +48,8 @@ export class StartQueue {
   constructor({ limit, nowMs, hasTime }: StartQueueInit = {}) {
     this.#limit = limit ?? Math.max(LEAST_AT_ONCE, availableParallelism())
     this.#nowMs = nowMs ?? (() => performance.now())
-    this.#hasTime = hasTime ?? createSpareTime()
+    const load = new MachineLoad()
+    this.#hasTime = hasTime ?? (() => load.state === 'spare')
   }
 
   /** Waits for a free slot. Returns an idempotent function that frees the slot, or undefined if `signal` aborted the wait. */
