@@ -1,3 +1,4 @@
+import { descriptorsMax } from '@dbcluster/base'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Monitor } from '@dbcluster/monitor/node'
 import type { Network } from '@dbcluster/network'
@@ -21,7 +22,7 @@ interface Components {
 /** Only other processes have usage counts to deliver. */
 type Serving = Omit<ServingProcesses, 'flushUsage'> & Partial<Pick<ServingProcesses, 'flushUsage'>>
 
-/** The server of the node's HTTP API, if it has one. With `http.processes: 1`, that one process is the node itself. */
+/** The server of the node's HTTP API, if it has one. With `http.processes: 1`, that one process is usually the node itself. */
 export const openServing = (
   { config: { http, log, sql }, programs }: NodeInit,
   readers: ReaderPoolInit,
@@ -35,11 +36,14 @@ export const openServing = (
   const node = {
     query,
     logger,
-    remote: query.remote.reader,
+    remote: query.remote,
     peerId: network.peerId,
     whyCutOff: () => whyCutOff(coordinator, network),
   }
-  if (http.processes === 1) return new ServingInNode(init, { ...node, reader, usage: monitor.counter })
+  // Idle connections must not take the descriptors that the node needs for its replicas and peers.
+  const hasDescriptors = 2 * http.maxConnections <= (descriptorsMax() ?? Number.POSITIVE_INFINITY)
+  if (http.processes === 1 && hasDescriptors)
+    return new ServingInNode(init, { ...node, reader, usage: monitor.counter })
   const processes = { program: programs.serve, processes: http.processes, reader: readers }
   const logging = { debug: log.level === 'debug', slowQueryMs: log.slowQueryMs }
   return new ServingProcesses({ ...init, ...processes, ...logging }, { ...node, ledger: monitor.ledger })

@@ -41,5 +41,6 @@ export class MachineLoad {
 const processorTimes = (): ProcessorTimes => {
   const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0)
   const times = cpus().map((cpu) => cpu.times)
-  return { idle: sum(times.map(({ idle }) => idle)), all: sum(times.flatMap((one) => Object.values(one))) }
+  // Work of low priority, such as a copy job, gives way to all other work.
+  return { idle: sum(times.map(({ idle, nice }) => idle + nice)), all: sum(times.flatMap((one) => Object.values(one))) }
 }

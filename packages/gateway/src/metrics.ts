@@ -14,7 +14,7 @@ const METHODS: readonly string[] = ['GET', 'POST', 'DELETE', 'HEAD', 'OPTIONS']
 const EVENT_LOOP_INTERVAL_MS = 100
 
 /**
- * Adds the metrics of this process: memory, CPU and event loop. Call it once per process.
+ * Adds the metrics of this process: memory, CPU and event loop. Call it once per process and prefix.
  * @param prefix is put before the metric names of prom-client
  */
 export const addProcessMetrics = (register: Registry = new Registry(), prefix = ''): Registry => {

@@ -32,8 +32,8 @@ export type RemoteOutcome =
       readonly rows: JsonRows
       /** How long SQLite took. */
       readonly ownMs: number
-      /** Whether writes are so rare now that a follower should request a lease on its own file. */
-      readonly isQuiet: boolean
+      /** Set if the serving process's own node has answered. `isQuiet` says that writes have paused, so the process should read the file itself. */
+      readonly follower?: { readonly peerId: string; readonly isQuiet: boolean } | undefined
     }
 
 const CLOSED = { additionalProperties: false }

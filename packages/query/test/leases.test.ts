@@ -1,6 +1,6 @@
 import { monotonicMs } from '@dbcluster/base'
 import { DbClusterError, type Operation } from '@dbcluster/protocol'
-import { IN_USE, LASTING_MS, LEASE_MS, PAYS_AFTER, QUIET_MS } from '@dbcluster/replica'
+import { IN_USE, LEASE_MS } from '@dbcluster/replica'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { elapse, LEASE_REQUEST, leasedNodes, NAME, PERIOD_MS, READ, VOTERS } from './support/leased-nodes.js'
 
@@ -105,7 +105,7 @@ describe('a follower', () => {
   test('forwards reads until its file has the version of the leader', async () => {
     const { read, readOften, write, files } = leasedNodes()
     await write()
-    await elapse(PAYS_AFTER.ms)
+    await elapse(1_000)
     expect(await readOften()).toBe('leader 2')
     files.follower = 2
     expect(await read()).toBe('follower 2')
@@ -116,32 +116,6 @@ describe('a follower', () => {
     faults.isReady = false
     expect(await readOften()).toBe('leader 1')
   })
-
-  test.each([
-    [0, 'leader 2'],
-    [LASTING_MS, 'follower 2'],
-  ])('whose last lease has lasted %i ms reads from the %s after a short pause', async (lastedMs, expected) => {
-    const { readOften, write, files } = leasedNodes()
-    await readOften()
-    await elapse(lastedMs)
-    await write()
-    files.follower = 2
-    await elapse(PAYS_AFTER.ms)
-    expect(await readOften()).toBe(expected)
-    await elapse(LASTING_MS)
-    expect(await readOften()).toBe('follower 2')
-  })
-
-  test('gets a lease soon after a write only if many reads have followed it', async () => {
-    const { read, readOften, write, files } = leasedNodes()
-    await write()
-    files.follower = 2
-    await elapse(QUIET_MS)
-    expect(await readOften()).toBe('leader 2')
-    for (let count = 0; count < PAYS_AFTER.reads; count += 1) await read()
-    await elapse(QUIET_MS)
-    expect(await readOften()).toBe('follower 2')
-  })
 })
 
 describe('a write', () => {
@@ -149,7 +123,7 @@ describe('a write', () => {
     const { read, readOften, write, events } = leasedNodes()
     await readOften()
     expect(await write()).toEqual({ outcome: 'acknowledged' })
-    expect(events.slice(-3)).toEqual(['recall to follower', 'return to leader', 'execute'])
+    expect(events.slice(-4)).toEqual(['recall to follower', 'return to leader', 'request to leader', 'execute'])
     expect(await read()).toBe('leader 2')
   })
 
@@ -184,7 +158,7 @@ describe('a write', () => {
     const { readOften, write, faults } = leasedNodes()
     faults.execute = () => deferred().promise
     await write()
-    await elapse(2 * PAYS_AFTER.ms)
+    await elapse(2 * 1_000)
     expect(await readOften()).toBe('leader 1')
   })
 
@@ -192,9 +166,9 @@ describe('a write', () => {
     const { readOften, write, faults, events } = leasedNodes()
     faults.execute = () => Promise.reject(new DbClusterError('OUTCOME_UNKNOWN', 'the connection was lost'))
     await write()
-    await elapse(PAYS_AFTER.ms)
+    await elapse(1_000)
     expect([await readOften(), events.slice(-3)]).toEqual(['leader 1', ['execute', 'request to leader', 'barrier']])
-    await elapse(PAYS_AFTER.ms)
+    await elapse(1_000)
     expect(await readOften()).toBe('follower 1')
   })
 

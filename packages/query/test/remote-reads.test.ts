@@ -1,5 +1,5 @@
 import { REMOTE_READS_MAX, type RemoteRead } from '@dbcluster/protocol/internal'
-import { PAYS_AFTER } from '@dbcluster/replica'
+import { QUIET_MS } from '@dbcluster/replica'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { decodeList, encodeList } from '../src/remote/codec.js'
 import { GATHER_MS, RemoteReader, WHILE_BUSY } from '../src/remote/remote-reader.js'
@@ -19,7 +19,7 @@ const afterWrite = async () => {
   return {
     ...nodes,
     revoke,
-    readAt: (peerId = 'leader') => nodes.follower.service.remote.reader.read(peerId, READ),
+    readAt: (peerId = 'leader') => nodes.follower.service.remote.read(peerId, READ),
     grant: (more = {}) => nodes.follower.service.grant({ ...LEASE_REQUEST, takesRemote: true, ...more }, { revoke }),
   }
 }
@@ -30,7 +30,7 @@ describe('a remote lease', () => {
     const { grant, files, readOften } = await afterWrite()
     expect(await grant()).toMatchObject({ servedBy: 'leader', remote: { name: NAME, clusterId: READ.clusterId } })
     files.follower = 2
-    await elapse(PAYS_AFTER.ms)
+    await elapse(4 * QUIET_MS)
     await readOften()
     const local = await grant()
     expect([local?.servedBy, local?.remote]).toEqual(['follower', undefined])
@@ -54,11 +54,8 @@ describe('a remote lease', () => {
 })
 
 describe('a remote read', () => {
-  test('sees the last write, and reports when writes have paused', async () => {
-    const { readAt } = await afterWrite()
-    expect(await readAt()).toMatchObject({ rows: { rows: '[[2]]' }, isQuiet: false })
-    await elapse(PAYS_AFTER.ms)
-    expect(await readAt()).toMatchObject({ isQuiet: true })
+  test('sees the last write', async () => {
+    expect(await (await afterWrite()).readAt()).toMatchObject({ rows: { rows: '[[2]]' } })
   })
 
   test("counts for the load of its node, as the reads of the leader's own processes do", async () => {
@@ -98,7 +95,7 @@ describe('a remote read', () => {
 
   test('is refused if the credential was checked for an earlier database of that name', async () => {
     const { follower } = await afterWrite()
-    const outcome = await follower.service.remote.reader.read('leader', { ...READ, clusterId: 'd'.repeat(32) })
+    const outcome = await follower.service.remote.read('leader', { ...READ, clusterId: 'd'.repeat(32) })
     expect(outcome).toBe('unavailable')
   })
 

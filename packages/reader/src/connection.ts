@@ -36,6 +36,7 @@ export class Connection {
   readonly #prepared = new LruMap<Prepared>(PREPARED_MAX)
   /** Whether tables were small a moment ago. */
   readonly #small = new Map<string, { readonly isSmall: boolean; readonly untilMs: number }>()
+  #applicationId: StatementSyncInstance | undefined
   #schemaVersion: unknown
   /** Whether the transaction of {@link begin} has found that version. It cannot see another one. */
   #isSchemaChecked = false
@@ -94,7 +95,8 @@ export class Connection {
 
   /** The number that `PRAGMA application_id` stores in the file's header. */
   applicationId(): number {
-    return Number(this.#row('PRAGMA application_id')[0])
+    this.#applicationId ??= this.#database.prepare('PRAGMA application_id')
+    return Number((this.#applicationId.get() as unknown as readonly unknown[])[0])
   }
 
   /** Reads see the database as it is at the first of them, until {@link end}. */

@@ -1,15 +1,9 @@
-import { readFileSync } from 'node:fs'
+import { descriptorsMax } from '@dbcluster/base'
 
 /** A connection takes three descriptors, and sockets need the rest. */
 const DESCRIPTORS_PER_FILE = 8
 const FILES = { fewest: 200, most: 1_500 } as const
 
 /** How many databases this process may keep open, by its limit of file descriptors. Only Linux reports that limit. */
-export const openFilesMax = (): number => {
-  try {
-    const limit = Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1] ?? 0)
-    return Math.max(FILES.fewest, Math.min(FILES.most, Math.floor(limit / DESCRIPTORS_PER_FILE)))
-  } catch {
-    return FILES.fewest
-  }
-}
+export const openFilesMax = (): number =>
+  Math.max(FILES.fewest, Math.min(FILES.most, Math.floor((descriptorsMax() ?? 0) / DESCRIPTORS_PER_FILE)))

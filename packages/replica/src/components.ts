@@ -66,7 +66,9 @@ export interface DatabaseComponents {
   readonly countTraffic: (kind: 'forward' | 'lease' | 'heartbeat' | 'forwardedRequest', count: number) => void
   /** Whether the processors have no spare time. Requests then wait a moment for others, to share a message or a Raft entry. */
   readonly isMachineBusy: () => boolean
-  createLeases(databases: Pick<StandingLeasesComponents, 'endReads' | 'versionToGrant'>): StandingLeases
+  createLeases(
+    databases: Pick<StandingLeasesComponents, 'endReads' | 'versionToGrant' | 'onGrantRecalled'>,
+  ): StandingLeases
   /** The gates that count the requests to each local replica, and make requests wait while the replica sleeps. */
   readonly gates: QueryGates
   readonly planner: SqlPlanner

@@ -62,6 +62,8 @@ export class LocalDatabase {
   readonly #components: DatabaseComponents
   readonly #notebook: Notebook
   readonly #processes: LeaseHolders
+  /** The processes with remote leases. These outlast the node's own lease. */
+  readonly #remoteProcesses: LeaseHolders
   /** The tasks of other processes that use the file while the database sleeps. {@link release} waits for them. */
   readonly #tasks = new Set<Promise<unknown>>()
   #running: RunningReplica | undefined
@@ -80,6 +82,7 @@ export class LocalDatabase {
       () => this.proves,
     )
     this.#processes = new LeaseHolders(this.path)
+    this.#remoteProcesses = new LeaseHolders(this.path)
   }
 
   /** The replica, if its rqlited runs. */
@@ -182,9 +185,9 @@ export class LocalDatabase {
     return epochs === undefined ? lent : { epochs, ...lent }
   }
 
-  /** Gives a serving process a remote lease. It has no file and needs no promises, because the leader's node checks its own lease for each read. */
+  /** Gives a serving process a remote lease. It has no file and needs no promises, because a node checks its own lease for each read. */
   lendRemote(holder: LeaseHolder): ReadLease {
-    this.#processes.add(holder)
+    this.#remoteProcesses.add(holder)
     return {
       role: 'leader',
       file: { path: this.path, run: '' },
@@ -194,7 +197,13 @@ export class LocalDatabase {
     }
   }
 
-  /** Revokes the serving processes' leases. @returns a promise that resolves once no process uses a lease, or undefined if no wait is needed */
+  /** Revokes all leases of the serving processes, also the remote ones. */
+  revokeAll(): void {
+    void this.#remoteProcesses.revoke()
+    void this.revoke()
+  }
+
+  /** Revokes the serving processes' leases on the file. @returns a promise that resolves once no process uses a lease, or undefined if no wait is needed */
   revoke(): Promise<unknown> | undefined {
     this.#revocations += 1
     this.changes.announce()

@@ -35,6 +35,7 @@ export class LocalDatabases {
     this.#commits = new CommitQueue(Math.ceil(availableParallelism() / 2), components.isMachineBusy)
     this.leases = components.createLeases({
       endReads: (name) => this.#entries.get(name)?.database.revoke(),
+      onGrantRecalled: (name, terms) => this.get(name).leases.onGrantRecalled(terms),
       versionToGrant: (name) => {
         const running = components.gates.isClosed(name) ? undefined : this.running(name)
         return running && this.get(name).leases.versionToGrant(running)
@@ -80,7 +81,7 @@ export class LocalDatabases {
     // The state machine knows no remote leases, so they are revoked here.
     const isReplaced = lineageKeyOf(record) !== lineageKeyOf(entry.record)
     if (isReplaced || settingsOf(record).integerArguments !== settingsOf(entry.record).integerArguments)
-      void entry.database.revoke()
+      entry.database.revokeAll()
     entry.record = record
     entry.database.changes.announce()
   }

@@ -91,7 +91,7 @@ describe('writes of one database', () => {
     deadline.end()
   })
 
-  test('queue behind other databases only if they overlap, and take along the writes that arrive meanwhile', async () => {
+  test('queue behind other databases only if they overlap and are few, and take along the writes that arrive meanwhile', async () => {
     const queued: (() => void)[] = []
     const run = (commit: () => unknown) => new Promise<void>((start) => queued.push(start)).then(commit)
     const { group, requests, sent } = heldGroup({ run } as never)
@@ -109,7 +109,11 @@ describe('writes of one database', () => {
     await sent(2)
     requests[1]?.answer()
     await Promise.all(together)
-    expect(requests.map(({ sqls }) => sqls.length)).toEqual([1, 3])
+    await new Promise(setImmediate)
+    for (let count = 0; count < 16; count += 1) void write(5)
+    await sent(3)
+    requests[2]?.answer()
+    expect(requests.map(({ sqls }) => sqls.length)).toEqual([1, 3, 16])
     deadline.end()
   })
 

@@ -13,7 +13,7 @@ const RENEW_MS = 40
 const RETRY = { firstMs: 50, maxMs: 1_000 } as const
 /** The same for `strong` reads. Only the leader's node grants those, and leaders change seldom. */
 const PROVEN_RETRY_MS = 500
-/** How long a process keeps a remote lease after the leader has last reported frequent writes. It then requests a lease on the local file. */
+/** How long a process keeps a remote lease after its last read that met frequent writes. It then requests a lease on the local file. */
 const REMOTE_FOR_MS = 1_000
 
 /** A lease pays after this many reads within this time. Fewer reads are cheaper to send to the node. */
@@ -131,13 +131,13 @@ export class Leases implements Reporter {
     if (this.#lease?.standing !== undefined) this.#table.renewals.report(this)
   }
 
-  /** Takes the leader's response to a read under a remote lease. */
+  /** Takes the response to a read under a remote lease. */
   onRemote(outcome: RemoteOutcome): void {
     if (outcome === 'unfit' || this.#lease?.remote === undefined) return
     if (outcome === 'unavailable') {
       this.#lease = undefined
       this.#setRefused(true)
-    } else if (outcome.isQuiet) this.#localAtMs = 0
+    } else if (outcome.follower?.isQuiet) this.#localAtMs = 0
     else {
       this.#localAtMs = monotonicMs() + REMOTE_FOR_MS
       this.#setRefused(false)

@@ -43,9 +43,11 @@ export class RemoteFiles {
       if (outcome === 'unfit') this.#unfitUntilMs.set(key, monotonicMs() + UNFIT.forMs)
       if (typeof outcome === 'string') return undefined
       times.push(outcome.ownMs)
+      reader.servedBy = outcome.follower?.peerId ?? servedBy
       return outcome.rows
     }
-    return { read }
+    const reader = { read, servedBy }
+    return reader
   }
 }
 

@@ -5,6 +5,7 @@ import { LeasedReads, plannerOfLeasedReads } from './leased-reads.js'
 import type { ServingInit } from './messages.js'
 import { ServingRegistry, SummedMetrics } from './metrics.js'
 import { NodeTransport, type RequestAnswer } from './node-transport.js'
+import type { RequestRenewal } from './renewals.js'
 import type { ServingProcessesComponents } from './serving-processes.js'
 
 /** Collaborators of {@link ServingInNode}. The reader and the usage counter are the node's own. */
@@ -29,6 +30,7 @@ export class ServingInNode {
   constructor({ api, sql }: Pick<ServingInit, 'api' | 'sql'>, components: ServingInNodeComponents) {
     const { query, remote, reader, usage } = components
     const holder: LeaseHolder = { revoke: (path) => this.release(path) }
+    const renew: RequestRenewal = async (report) => query.leases.renew(report)
     this.#api = api
     this.#components = components
     this.#reads = new LeasedReads({
@@ -37,7 +39,7 @@ export class ServingInNode {
       planner: plannerOfLeasedReads(sql),
       requestLease: (request) => query.grant({ takesRemote: true, ...request }, holder),
       requestRemote: ({ peerId, read }) => remote.read(peerId, read),
-      requestRenewal: async (report) => query.leases.renew(report),
+      requestRenewal: (report) => renew(report).catch(() => undefined),
     })
   }
 

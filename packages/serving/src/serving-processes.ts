@@ -26,7 +26,7 @@ export interface ServingProcessesInit extends ServingInit {
 export interface ServingProcessesComponents {
   readonly query: Pick<QueryService, 'answer' | 'grant'> & Partial<Pick<QueryService, 'leases'>>
   /** Sends remote reads. Without it, the processes get no remote leases. @internal */
-  readonly remote?: Pick<QueryService['remote']['reader'], 'read'>
+  readonly remote?: Pick<QueryService['remote'], 'read'>
   /** Gets the counts of the reads that the processes answer by themselves. */
   readonly ledger?: Pick<UsageLedger, 'add'>
   /** Why this node reaches no majority of its network, or undefined if it does. @default it does */

@@ -287,7 +287,7 @@ it('refuses slow reads beyond the limit of concurrency, until one has ended', as
 })
 
 describe('reads under a remote lease', () => {
-  const BOB = { rows: { columns: ['name'], count: 1, rows: '[["Bob"]]' }, ownMs: 3, isQuiet: false }
+  const BOB = { rows: { columns: ['name'], count: 1, rows: '[["Bob"]]' }, ownMs: 3 }
   beforeEach(() => {
     jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] })
     grant = () => ({ ...grantFor(60_000), servedBy: 'leader', remote: { name: 'app_users', clusterId: 'c' } })
@@ -336,7 +336,7 @@ describe('reads under a remote lease', () => {
   it('request no other lease while writes go on, and return to the local file when they pause', async () => {
     for (let count = 0; count < 10; count += 1) await rows().then(() => jest.advanceTimersByTime(500))
     expect(asked).toHaveLength(1)
-    requestRemote.mockResolvedValue({ ...BOB, isQuiet: true })
+    requestRemote.mockResolvedValue({ ...BOB, follower: { peerId: 'follower', isQuiet: true } })
     grant = () => grantFor(60_000)
     for (let count = 0; count < 5; count += 1) await rows().then(() => new Promise(setImmediate))
     expect(await rowsNow()).toEqual(ALICE)

@@ -49,7 +49,8 @@ export const HttpSection = section('The HTTP API, served by this node itself. It
   }),
   processes: integer(0, 64, {
     default: 0,
-    description: 'Processes that serve HTTP. 0 = one per processor, at most 4.',
+    description:
+      'Processes that serve HTTP. With 1, the node process serves it. 0 = 1 with up to two processors, otherwise one per processor, at most 4.',
   }),
   ...httpFields,
 })

@@ -107,18 +107,19 @@ export class ProcessLeases {
     // Requests that were served count even if no lease follows.
     const rate = this.#count(caller, name, requests)
     if (rate === 'spent') return undefined
-    const local = await this.#lend(name, proven, holder)
+    const mayBeRemote = request.takesRemote === true && !proven && coordinator.level >= REMOTE_READ_LEVEL
+    const isWrittenTo = databases.running(name)?.follows === true && databases.get(name).leases.following.isWrittenTo
+    const local = mayBeRemote && isWrittenTo ? undefined : await this.#lend(name, proven, holder)
     // The record may have changed during the wait.
     const present = coordinator.database(name)
     const { clusterId } = record.decree
     if (present?.decree.clusterId !== clusterId) return undefined
-    const mayBeRemote = request.takesRemote === true && !proven && coordinator.level >= REMOTE_READ_LEVEL
     const leader = local === undefined && mayBeRemote ? router.remoteLeader(present) : undefined
     const lease = leader === undefined ? local : holder && databases.get(name).lendRemote(holder)
     if (lease === undefined) return undefined
     const { file, term, epochs, role, untilMs } = lease
     return {
-      // The file of a follower or sleeping replica cannot change under a standing lease, because any write recalls the lease first.
+      // The file of a follower or sleeping replica cannot change under a standing lease, because any write revokes it first.
       file: epochs !== undefined && role !== 'leader' ? { ...file, isFixed: true } : file,
       limits,
       term,
@@ -156,7 +157,10 @@ export class ProcessLeases {
   }
 
   #count(caller: string, name: string, requests: number): ReturnType<Admission['charge']> {
-    this.#node.databases.running(name)?.countLoad(requests)
+    const { databases } = this.#node
+    const replica = databases.running(name)
+    replica?.countLoad(requests)
+    if (replica?.follows) databases.get(name).leases.following.onReads(requests)
     return this.#admission.charge(caller, name, requests)
   }
 

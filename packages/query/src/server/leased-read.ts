@@ -40,8 +40,8 @@ export interface LeasedRead extends Pick<HeldLease, 'released'> {
   readonly startedMs: number
   /** The request's time limit. If absent, the process answers only a single read that takes microseconds. */
   readonly time?: { readonly deadline: Deadline; readonly timeoutMs: number }
-  /** Reads the leader's file. A remote lease needs it, and `time`. @internal */
-  readonly remote?: ReadContext['reader'] | undefined
+  /** Reads through the node, and then names the node that has answered. A remote lease needs it, and `time`. @internal */
+  readonly remote?: (ReadContext['reader'] & { readonly servedBy?: string | undefined }) | undefined
 }
 
 /** A quick filter for obvious writes, so that they are not planned both here and in the node. The planner makes the final decision. */
@@ -71,7 +71,7 @@ export const leasedRead = async (
 ): Promise<{ readonly result: unknown; readonly meta: ResultMeta } | undefined> => {
   if (leasedLevel(given) === undefined) return undefined
   const operation = lease.integerArguments ? withIntegerArguments(given as ReadOperation) : (given as ReadOperation)
-  const { limits, file, account, servedBy, rate } = lease
+  const { limits, file, account, rate } = lease
   const { reader, usage } = components
   const planner = lease.foreignKeys === false ? plannerWithoutForeignKeys(components.planner) : components.planner
   const statements = readsOf({ planner, limits }, operation)
@@ -88,6 +88,7 @@ export const leasedRead = async (
     if (result === undefined) return undefined
     meter?.answered(statements, result)
     const consistency = (operation.op === 'query' && operation.consistency) || 'weak'
+    const servedBy = remote?.servedBy ?? lease.servedBy
     const durationMs = performance.now() - startedMs
     return { result, meta: { servedBy, durationMs, attempts: 1, consistency, ...(rate && { rate }) } }
   } catch (thrown) {

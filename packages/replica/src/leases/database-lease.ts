@@ -1,6 +1,6 @@
 import { backoffMs, Mutex } from '@dbcluster/base/portable'
 import type { Held } from './core/holder.js'
-import { areSameVoters, type Basis, writerOf } from './core/types.js'
+import { areSameVoters, type Basis, type Terms, writerOf } from './core/types.js'
 import { noLease, type StandingLeases } from './standing-leases.js'
 
 /**
@@ -12,6 +12,8 @@ const CLAIM_PERIODS = 3
 const FENCE_LIMIT_MS = 10_000
 /** How long a follower pauses before it requests a lease again. The pause grows with each unsuccessful request. */
 const FOLLOWER_PAUSES = { firstMs: 50, maxMs: 1_000 } as const
+/** How long a follower waits for its file to reach the version of a lease. */
+const CATCH_UP_MS = 250
 
 /** The role in which a replica holds its lease. The role decides how the node verifies that its file has every acknowledged write. */
 export type Role = 'leader' | 'follower' | 'asleep'
@@ -46,6 +48,8 @@ export class DatabaseLease {
   #claim: Promise<void> | undefined
   /** The id and role of the last verified lease. To verify a lease, the node checks that its file has every acknowledged write. */
   #checked: { readonly id: string; readonly role: Role } | undefined
+  /** The id of the last lease whose version the follower's file lacked. */
+  #awaitedId: string | undefined
   #writes = 0
   #refusals = 0
   #requestAtMs = Number.NEGATIVE_INFINITY
@@ -97,13 +101,24 @@ export class DatabaseLease {
       return
     }
     const nowMs = this.#leases.nowMs()
+    if (held?.version !== undefined && held.id !== this.#awaitedId) {
+      this.#awaitedId = held.id
+      this.#requestAtMs = nowMs + CATCH_UP_MS
+    }
     if (this.#mutexUsers > 0 || nowMs < this.#requestAtMs) return
     this.#requestAtMs = nowMs + backoffMs(this.#refusals, FOLLOWER_PAUSES)
     this.#refusals += 1
-    // If `held` exists, its data version differs from the file's. Request a new lease instead of waiting for the file to catch up:
+    // If `held` exists, its data version differs from the file's. Request a new lease instead of waiting longer:
     // after a write with an unknown outcome, the file may be ahead of the lease, and would never match.
     if (held !== undefined) this.end()
     this.#leases.dispatch({ type: 'wanted', name: this.#name, terms: { grantor, ...termsOf(members, grantor) } })
+  }
+
+  /** Requests a follower's next lease after a recall. The leader's node keeps the request for a period, and grants it after its write. */
+  followAgain(terms: Terms): void {
+    if (this.#mutexUsers > 0) return
+    this.#requestAtMs = this.#leases.nowMs() + this.#leases.config.periodMs
+    this.#leases.dispatch({ type: 'wanted', name: this.#name, terms })
   }
 
   /**

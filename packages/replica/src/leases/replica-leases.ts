@@ -4,8 +4,10 @@ import type { RaftView } from '@dbcluster/rqlite'
 import type { DatabaseComponents } from '../components.js'
 import { notLeader } from '../failures.js'
 import { holdersOf, lineageKeyOf, nodeOf, nodesOfVoters } from '../placement.js'
+import type { Terms } from './core/types.js'
 import { DatabaseLease, type Leader, type Members } from './database-lease.js'
 import { FileVersions } from './file-versions.js'
+import { FollowPolicy } from './follow-policy.js'
 import { GrantPolicy } from './grant-policy.js'
 import type { ReadLease } from './read-lease.js'
 import type { RunningReplica } from './running-replica.js'
@@ -21,6 +23,7 @@ type Components = Pick<DatabaseComponents, 'coordinator' | 'reader' | 'replicas'
 export class ReplicaLeases {
   readonly standing: DatabaseLease
   readonly policy = new GrantPolicy()
+  readonly following = new FollowPolicy()
   readonly #components: Components
   readonly #name: string
   readonly #versions: FileVersions
@@ -42,8 +45,10 @@ export class ReplicaLeases {
    * @throws DbClusterError `NOT_LEADER`, `DATABASE_UNAVAILABLE`, `TIMEOUT`, `CANCELLED`
    */
   async awake(replica: RunningReplica, deadline: Deadline): Promise<ReadLease | undefined> {
-    if (replica.follows) return this.#asFollower(replica)
-    this.policy.onRead()
+    if (replica.follows) {
+      this.following.onReads(1)
+      return this.asFollower(replica)
+    }
     let basis = this.standing.basis('leader')
     if (basis === undefined) {
       try {
@@ -57,6 +62,21 @@ export class ReplicaLeases {
     }
     if (basis !== undefined) return { role: 'leader', file: replica.file, term: this.#term, ...basis }
     return replica.provenLease(deadline)
+  }
+
+  /** Returns a follower's lease if its file has every write. Otherwise it requests one for later reads, if that pays. */
+  asFollower(replica: RunningReplica): ReadLease | undefined {
+    let basis = this.standing.basis('follower')
+    if (basis === undefined && this.#isInUse() && this.following.wantsLease) {
+      this.#follow(replica)
+      basis = this.standing.basis('follower')
+    }
+    return basis && { role: 'follower', file: replica.file, term: replica.lastView?.raft.term ?? 0, ...basis }
+  }
+
+  onGrantRecalled(terms: Terms): void {
+    this.following.onRecalled()
+    if (this.following.wantsLease) this.standing.followAgain(terms)
   }
 
   /**
@@ -150,15 +170,6 @@ export class ReplicaLeases {
 
   #membersOf({ voters }: { readonly voters: readonly { readonly id: string }[] }): Members {
     return { lineage: lineageKeyOf(this.#components.coordinator.database(this.#name)), voters: nodesOfVoters(voters) }
-  }
-
-  #asFollower(replica: RunningReplica): ReadLease | undefined {
-    let basis = this.standing.basis('follower')
-    if (basis === undefined && this.#isInUse()) {
-      this.#follow(replica)
-      basis = this.standing.basis('follower')
-    }
-    return basis && { role: 'follower', file: replica.file, term: replica.lastView?.raft.term ?? 0, ...basis }
   }
 
   #follow(replica: RunningReplica): void {

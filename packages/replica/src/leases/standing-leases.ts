@@ -1,7 +1,15 @@
 import { DbClusterError, LEASE_PACKET_MESSAGES, type LeasePacket } from '@dbcluster/protocol'
 import { type Held, isSame } from './core/holder.js'
 import { LeaseCore, type LeaseEvent } from './core/lease-core.js'
-import { type Basis, type Effect, type LeaseConfig, type Message, majorityOf, type Terms } from './core/types.js'
+import {
+  type Basis,
+  type Effect,
+  type LeaseConfig,
+  type Message,
+  type MessageOf,
+  majorityOf,
+  type Terms,
+} from './core/types.js'
 
 /** How long heartbeats continue after the last use of any lease. Once they stop, all leases are suspended until heartbeats resume. */
 const IDLE_MS = 10_000
@@ -25,7 +33,11 @@ export interface StandingLeasesComponents {
   endReads(name: string): Promise<unknown> | undefined
   /** Returns the data version that a follower's file must have before the follower can use a lease. Undefined if no lease may be granted now. */
   versionToGrant(name: string): number | undefined
+  /** The writer's node has recalled the lease of the local follower. A request that is made during this call travels with the return. */
+  onGrantRecalled(name: string, terms: Terms): void
 }
+
+type GrantRequest = Extract<Effect, { readonly type: 'readVersion' }>
 
 /** Drives the state machine {@link LeaseCore}: performs its effects, and lets callers wait for a lease. */
 export class StandingLeases {
@@ -35,6 +47,8 @@ export class StandingLeases {
   readonly #outbox = new Map<string, Message[]>()
   /** The callbacks of pending `#waitFor` calls. Running them all after each event is cheap: there is at most one per database and one per write. */
   readonly #waiters = new Set<() => void>()
+  /** The last request of each follower for each database, while it cannot be granted. */
+  readonly #deferred = new Map<string, GrantRequest & { readonly untilMs: number }>()
   #usedAtMs = Number.NEGATIVE_INFINITY
   #isTicking = false
 
@@ -110,6 +124,7 @@ export class StandingLeases {
   }
 
   receive(peerId: string, { run, messages }: LeasePacket): void {
+    for (const message of messages) if (message.type === 'return') this.#dropDeferred(peerId, message)
     this.dispatch({ type: 'received', from: { peerId, run }, messages })
   }
 
@@ -128,12 +143,36 @@ export class StandingLeases {
         const ending = this.#components.endReads(effect.lease.name)
         return ending === undefined ? report() : void ending.then(report)
       }
-      case 'readVersion': {
-        const { from, request } = effect
-        const version = this.#components.versionToGrant(request.name)
-        return version === undefined ? undefined : this.dispatch({ type: 'versionRead', from, request, version })
-      }
+      case 'grantRecalled':
+        // If the recall was for another writer, a new request would take that writer's promise away.
+        if (this.#core.giver.backsOther(effect.name, effect.terms.writer, this.nowMs())) return
+        return this.#components.onGrantRecalled(effect.name, effect.terms)
+      case 'readVersion':
+        return this.#grantOrDefer(effect)
     }
+  }
+
+  #grantOrDefer(effect: GrantRequest): void {
+    const { from, request } = effect
+    const [key, version] = [keyOf(from.peerId, request.name), this.#components.versionToGrant(request.name)]
+    if (version !== undefined) {
+      this.#deferred.delete(key)
+      this.dispatch({ type: 'versionRead', from, request, version })
+    } else if (this.#deferred.get(key)?.request !== request)
+      this.#deferred.set(key, { untilMs: this.#use() + this.config.periodMs, ...effect })
+  }
+
+  /** A grant to a node that has stopped would delay the next write for a period. */
+  #dropDeferred(peerId: string, { name, id }: MessageOf<'return'>): void {
+    const key = keyOf(peerId, name)
+    if (this.#deferred.get(key)?.request.id === id) this.#deferred.delete(key)
+  }
+
+  /** Each request passes all checks again, as if it had arrived only now. */
+  #retryDeferred(): void {
+    for (const [key, { from, request, untilMs }] of this.#deferred)
+      if (this.nowMs() < untilMs) this.dispatch({ type: 'received', from, messages: [request] })
+      else this.#deferred.delete(key)
   }
 
   /** Queues a message until the next microtask, so that messages to the same node can be sent in one packet. */
@@ -176,10 +215,13 @@ export class StandingLeases {
 
   #tick(): void {
     this.dispatch({ type: 'ticked' })
+    this.#retryDeferred()
     this.#isTicking = this.nowMs() - this.#usedAtMs < IDLE_MS
     if (this.#isTicking) this.#components.callAfter(this.config.periodMs / TICKS_PER_PERIOD, () => this.#tick())
   }
 }
+
+const keyOf = (peerId: string, name: string): string => `${peerId} ${name}`
 
 /** The error for a node that could not get lease promises from a majority of the voters. */
 export const noLease = (name: string): DbClusterError =>

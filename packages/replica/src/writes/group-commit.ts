@@ -22,6 +22,8 @@ const USELESS_WAITS_MAX = 6
 
 /** A database counts as having several writers for this long after two of its writes have overlapped. */
 const OVERLAP_MS = 1_000
+/** Below both sizes, the Raft entry of a group costs more than its statements. */
+const SMALL_GROUP = { statements: 16, chars: 64 * 1024 } as const
 
 /** A lone write that fails in a transaction is sent twice. So after a failure, this many writes must succeed before the next such attempt. */
 const SUCCESSES_AFTER_FAILURE = 16
@@ -103,14 +105,21 @@ export class GroupCommit {
     // Wait for one turn of the event loop, so that all writes that arrive in this turn join the first group.
     await new Promise(setImmediate)
     while (this.#queue.length > 0) {
-      // The group of a single writer cannot grow, so it does not wait for other databases.
-      const mayGrow = performance.now() - this.#overlappedAtMs < OVERLAP_MS
-      const { size, tookMs } = await (mayGrow ? this.#commits.run(() => this.#sendNext()) : this.#sendNext())
+      const { size, tookMs } = await (this.#gainsByWaiting()
+        ? this.#commits.run(() => this.#sendNext())
+        : this.#sendNext())
       if (this.#queue.length > 0 && size > 0) await this.#awaitReturn(size, tookMs)
     }
     this.#isSending = false
     this.#uselessWaits = 0
     this.#waitsToSkip = 0
+  }
+
+  /** The group of a single writer cannot grow, and a large group saves little by growing. Neither waits for other databases. */
+  #gainsByWaiting(): boolean {
+    if (performance.now() - this.#overlappedAtMs >= OVERLAP_MS || this.#queue.length >= SMALL_GROUP.statements)
+      return false
+    return this.#queue.reduce((chars, { planned }) => chars + charsOf(planned), 0) < SMALL_GROUP.chars
   }
 
   async #sendNext(): Promise<{ readonly size: number; readonly tookMs: number }> {

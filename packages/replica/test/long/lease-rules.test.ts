@@ -8,7 +8,7 @@ const SEEDS_MAX = 3_000
 // biome-ignore format: a table
 const RULES: readonly (readonly [rule: string, firstSeed: number, code: string, replacement: string])[] = [
   ['L1 a lease needs a majority', 1, 'count >= majorityOf(voters)', 'count >= 2'],
-  ['L2 a promise waits for those to other writers', 1, 'isWanted && this.#mayBeInUse(', 'false && this.#mayBeInUse('],
+  ['L2 a promise waits for those to other writers', 1, 'isWanted && this.backsOther(', 'false && this.backsOther('],
   ['L3 support counts from the heartbeat', 1, 'sentAtMs + CLOCK_SHARE', 'sentAtMs + 100 + CLOCK_SHARE'],
   ['L3 the holder allows for drift', 3, 'CLOCK_SHARE = 0.98', 'CLOCK_SHARE = 1'],
   ['L4 no support follows an unconfirmed recall', 1, 'const [oldest] = support.recalls.values()', 'const oldest = undefined'],

@@ -86,7 +86,10 @@ export const checkFileDescriptors = (config: NodeConfig | undefined): Finding =>
     return { status: 'skipped', message: 'the limit or the need is not known' }
   const { node, database, http } = config
   const ofNode = node.maxConnections + FILES_PER_DATABASE * awakeMaxOf(database)
-  const needed = FILES_BESIDE + Math.max(ofNode, http?.maxConnections ?? 0)
+  const ofHttp = http?.maxConnections ?? 0
+  // The node serves HTTP in its own process only if the connections take at most half of the limit.
+  const isShared = http?.processes === 1 && (limit === 'unlimited' || 2 * ofHttp <= limit)
+  const needed = FILES_BESIDE + (isShared ? ofNode + ofHttp : Math.max(ofNode, ofHttp))
   const message = `a process may open ${limit} files, and a busy node needs up to ${needed}`
   if (limit === 'unlimited' || limit >= needed) return { status: 'ok', message }
   return {

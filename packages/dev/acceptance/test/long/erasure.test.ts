@@ -19,7 +19,7 @@ let admin: Client
 
 beforeAll(async () => {
   cluster = await startTestCluster({
-    sets: [`backup.directory=${store}`, 'backup.history_interval=200ms', 'http.listen=127.0.0.1:0', 'http.processes=1'],
+    sets: [`backup.directory=${store}`, 'backup.history_interval=200ms', 'http.listen=127.0.0.1:0', 'http.processes=2'],
     keys: { configured: { app: 'demo', scope: 'write', databases: ['gone', 'stays'] } },
   })
   admin = cluster.httpClient()

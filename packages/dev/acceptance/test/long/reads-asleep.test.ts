@@ -17,7 +17,7 @@ let cluster: TestCluster
 beforeAll(async () => {
   cluster = await startTestCluster({
     gateway: false,
-    sets: ['database.hibernation_timeout=0', 'http.listen=127.0.0.1:0', 'http.processes=1'],
+    sets: ['database.hibernation_timeout=0', 'http.listen=127.0.0.1:0', 'http.processes=2'],
   })
 })
 afterAll(() => cluster?.stop())

@@ -7,7 +7,7 @@ import { describeValuesModel } from '../suites/values-model.js'
 let cluster: TestCluster
 beforeAll(async () => {
   cluster = await startTestCluster({
-    sets: ['http.listen=127.0.0.1:0', 'http.processes=1'],
+    sets: ['http.listen=127.0.0.1:0', 'http.processes=2'],
   })
 })
 afterAll(() => cluster?.stop())

@@ -16,7 +16,7 @@ const database = 'library'
 let cluster: TestCluster
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ sets: ['http.listen=127.0.0.1:0', 'http.processes=1'] })
+  cluster = await startTestCluster({ sets: ['http.listen=127.0.0.1:0', 'http.processes=2'] })
   await makeLibrary(cluster, database)
 })
 afterAll(async () => {

@@ -10,8 +10,6 @@ const READ_EVERY_MS = 30
 const BURST = 4
 /** No lease is granted so soon after a write. */
 const QUIET_MS = 160
-/** Nor before so many reads. */
-const PAYING_READS = 100
 /** A round goes on without a lease after this time. */
 const LEASE_WAIT_MS = 2_000
 /** So that writes also meet leases that a serving process has renewed. */
@@ -148,8 +146,7 @@ export class CounterRounds {
 
   /** Reads until the follower's node serves by itself, and then for `holdMs`. @returns whether it served the last read */
   async #holdLease(way: ReadWay, holdMs: number): Promise<boolean> {
-    const paying = Array.from({ length: PAYING_READS }, () => this.read('query', this.follower, 'before the lease'))
-    await Promise.all([pause(QUIET_MS), ...paying])
+    await pause(QUIET_MS)
     const limitMs = performance.now() + LEASE_WAIT_MS
     let sinceMs: number | undefined
     while (performance.now() < limitMs) {

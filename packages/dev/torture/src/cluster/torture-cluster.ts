@@ -149,7 +149,9 @@ const build = async (
     const launcher = [...host.launcher, ...(disks?.launcher ?? [])]
     const startLimitMs = START_LIMIT_MS
     const listen = `${host.dnsName}:${control.start + 1}`
-    const sets = [...init.sets, `http.listen=${listen}`, `backup.directory=${backupDirectory}`]
+    // Every second node serves HTTP in its own process.
+    const serving = [`http.listen=${listen}`, `http.processes=${1 + (index % 2)}`]
+    const sets = [...init.sets, ...serving, `backup.directory=${backupDirectory}`]
     const node = new TestNode({ index, directory, dataDir, configFile, sets, launcher, startLimitMs })
     await node.start()
     const member = new Member({ node, host, isSmall, disks, url: `http://${listen}`, port: control.start, configFile })

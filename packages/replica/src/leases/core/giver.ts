@@ -92,12 +92,17 @@ export class Giver {
     return this.#mayBeInUse(name, nowMs, isGrant)
   }
 
+  /** Whether a promise for a writer other than `writer` may be in use, or waits to be sent. */
+  backsOther(name: string, writer: string, nowMs: number): boolean {
+    return this.#mayBeInUse(name, nowMs, (other) => other.writer !== writer)
+  }
+
   /** Sends the queued lease promises. Each names the only permitted writer, and waits while a promise with a different writer may be in use. */
   sendDue(nowMs: number): void {
     for (const given of this.#unsent) {
       const { name, id, writer, version, support } = given
       const isWanted = this.#given.get(name)?.get(id) === given && !support.recalls.has(id)
-      if (isWanted && this.#mayBeInUse(name, nowMs, (other) => other.writer !== writer)) continue
+      if (isWanted && this.backsOther(name, writer, nowMs)) continue
       this.#unsent.delete(given)
       const message = {
         type: 'promise',

@@ -115,8 +115,11 @@ export class Holder {
   }
 
   onRecall(from: string, { name, id }: MessageOf<'recall'>): void {
-    if (this.#leases.get(name)?.id === id) this.end(name)
-    else this.#emit({ type: 'endReads', lease: { name, id, givers: [from] } })
+    const lease = this.#leases.get(name)
+    if (lease?.id !== id) return this.#emit({ type: 'endReads', lease: { name, id, givers: [from] } })
+    const { writer, voters, grantor } = lease
+    this.end(name)
+    if (from === grantor) this.#emit({ type: 'grantRecalled', name, terms: { writer, voters, grantor } })
   }
 
   /** Ends a lease permanently. Lease promises that arrive for it later are ignored. */
@@ -155,7 +158,9 @@ export class Holder {
     const { name, id, writer, voters, grantor } = lease
     // A voter that has already promised needs only the regular heartbeats. Sending an extra heartbeat for each lease would swamp a slow node.
     if (lease.promises.has(voter)) return this.sendHeartbeats(nowMs)
-    if (voter !== this.#config.peerId) this.#sendHeartbeat(voter, nowMs)
+    const isSupported = (this.#supports.get(voter)?.untilMs ?? NEVER) > nowMs + this.#config.periodMs / 2
+    // A follower requests a grant after each write, and a heartbeat would cost a further packet.
+    if (voter !== this.#config.peerId && !(voter === grantor && isSupported)) this.#sendHeartbeat(voter, nowMs)
     lease.asked.add(voter)
     const message = { type: 'request', name, id, writer, ...(voter === grantor && { voters: [...voters] }) } as const
     this.#emit({ type: 'send', to: voter, message })

@@ -43,7 +43,7 @@ export class LeaseCore {
     return this.#holder
   }
 
-  get giver(): Pick<Giver, 'hasGrants' | 'hasUnsent'> {
+  get giver(): Pick<Giver, 'hasGrants' | 'hasUnsent' | 'backsOther'> {
     return this.#giver
   }
 

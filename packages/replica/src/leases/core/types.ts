@@ -47,6 +47,8 @@ export type Effect =
   | { readonly type: 'send'; readonly to: string; readonly message: Message }
   /** Revoke the leases of this node's serving processes, then report `readsEnded`. */
   | { readonly type: 'endReads'; readonly lease: Ended }
+  /** The writer's node has recalled the lease of this follower, usually for a write. The follower may want the next lease. */
+  | { readonly type: 'grantRecalled'; readonly name: string; readonly terms: Terms }
   /** A follower has requested a lease. To grant it, read the data version and send a `versionRead` event at once. To refuse, do nothing. */
   | { readonly type: 'readVersion'; readonly from: Sender; readonly request: MessageOf<'request'> }
 

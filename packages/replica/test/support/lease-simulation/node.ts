@@ -63,6 +63,7 @@ export class SimulatedNode {
         reaches: () => true,
         send: (to, packet) => truth.send(peerId, to, packet),
         endReads: () => this.#endReads(),
+        onGrantRecalled: (_, terms) => this.lease.followAgain(terms),
         versionToGrant: () => (this.lease.mayGrant ? disk.file : undefined),
       },
     )

@@ -23,6 +23,19 @@ export const TRAPS = {
       await world.run(4)
     }
   },
+  'a follower that reads between writes': async (seed) => {
+    const world = await reading(new World(seed, seed % 2 === 0 ? 3 : 5), 'ab')
+    for (let count = 0; count < 3; count += 1) {
+      world.delaysMs.push(20)
+      world.writeAt('a')
+      await world.run(PERIOD_MS / 4)
+      world.on('b', (node) => node.read())
+      await world.run(100)
+      world.node('b').disk.file = world.committed
+      world.on('b', (node) => node.read())
+      if (!world.node('b').mayRead) throw new Error('stall: the follower has no lease after a write')
+    }
+  },
   'two of five nodes that support each other': async (seed) => {
     const world = await reading(new World(seed, 5), 'ab')
     world.partition(['a', 'b'])
