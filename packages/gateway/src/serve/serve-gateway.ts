@@ -120,11 +120,8 @@ const listen = (server: Server, host: string, port: number): Promise<void> =>
           cause,
         }),
       )
-    server.once('error', onError)
-    server.listen(port, host, () => {
-      server.removeListener('error', onError)
-      resolve()
-    })
+    // The listener stays. A later error means that one connection could not be accepted, which must not end the process.
+    server.on('error', onError).listen(port, host, resolve)
   })
 
 const close = (server: Server, connections: Connections, graceMs: number): Promise<void> =>

@@ -22,6 +22,8 @@ const CLAIM =
 
 /** The rows for {@link rowsOf}. It fails in a database that has no proof yet. */
 export const PROOF_QUERY = 'SELECT origin, number, open, sum, value, total FROM _dbcluster_proof'
+/** Gives one row for {@link sumOf}. */
+export const SUM_QUERY = 'SELECT coalesce(sum(total), 0) FROM _dbcluster_proof'
 
 /** What an entry says about itself and the entries before it. */
 export interface Claim {

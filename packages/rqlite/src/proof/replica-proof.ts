@@ -3,10 +3,10 @@ import type { SqlValue } from '@dbcluster/protocol'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import { LiveRaftLog } from '../internals/live-raft-log.js'
 import type { RaftView } from '../internals/raft-view.js'
-import { PROOF_QUERY, rowsOf } from './proof-table.js'
+import { PROOF_QUERY, rowsOf, SUM_QUERY, sumOf } from './proof-table.js'
 import { Prover, type ProverComponents } from './prover.js'
 import { PROOF_LIMIT_MS, type Proved, readVerdict } from './read-verdict.js'
-import { isPastState, judge, type Verdict } from './verdict.js'
+import { isPastState, type Verdict } from './verdict.js'
 
 /** How long a follower waits for the claim that covers a failed write. A leader sends it before it responds to that write. */
 const CLAIM_LIMIT_MS = 3_000
@@ -23,7 +23,7 @@ export interface Proof {
    */
   settle(view?: RaftView): Promise<void>
   /**
-   * Judges the file without its log.
+   * Judges the file without its log. Each property of the result reads the file.
    * @param read gives the rows of a query, and none if its table is missing
    * @returns `sum` is equal on two replicas only if each write did the same on both
    */
@@ -73,8 +73,16 @@ export class ReplicaProof implements Proof {
   }
 
   readonly ofFile: Proof['ofFile'] = (read) => {
-    const [{ origin }, rows] = [this.#components, rowsOf(read(PROOF_QUERY))]
-    return { sum: judge(origin, rows, []).sum, isPastState: isPastState(origin, rows) }
+    const { origin } = this.#components
+    // The lease after each write needs only the sum, which costs far less than all rows.
+    return {
+      get sum() {
+        return sumOf(read(SUM_QUERY).map(([sum]) => Number(sum)))
+      },
+      get isPastState() {
+        return isPastState(origin, rowsOf(read(PROOF_QUERY)))
+      },
+    }
   }
 
   /**
