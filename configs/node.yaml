@@ -131,7 +131,7 @@ discovery:
 # http:
 #   # host:port on which this node serves the HTTP API itself, as a gateway does. Default: off.
 #   listen: "0.0.0.0:8080"
-#   # Processes that serve it. 0 = one per processor, at most 4.
+#   # Processes that serve it. With 1, the node process does. 0 = 1 with up to two processors, otherwise one for each, at most 4.
 #   processes: 0
 
 # metrics:

@@ -24,7 +24,7 @@ type Answer<O extends OperationName> = TransportAnswer<O> | undefined
 
 /**
  * Answers reads from the files of this node's replicas, without a request to the node for each. The node grants leases for
- * that. Under a remote lease, cheap reads run on the leader's file instead. Everything else goes to the node.
+ * that. Under a remote lease, it only checks and binds cheap reads, and a node runs them. All other requests go to the node whole.
  */
 export class LeasedReads {
   readonly #components: LeasedReadsComponents

@@ -8,7 +8,7 @@ import type { Leases } from './leases.js'
 /** How many statements are remembered that a leader has found unfit, and for how long. A new index can make a statement cheap. */
 const UNFIT = { count: 2_000, forMs: 10_000 } as const
 
-/** Sends a read to the node of its leader. Never rejects. */
+/** Sends a read to the node, with the peer id of the leader's node. Never rejects. */
 export type RequestRemote = (request: RemoteRequest) => Promise<RemoteOutcome | undefined>
 
 export interface RemoteRequest {
@@ -16,7 +16,7 @@ export interface RemoteRequest {
   readonly read: RemoteRead
 }
 
-/** Runs cheap reads on the files of leaders on other nodes. */
+/** Passes cheap reads to the node, which runs them on its own file or on the leader's. */
 export class RemoteFiles {
   readonly #request: RequestRemote
   readonly #unfitUntilMs = new LruMap<number>(UNFIT.count)
