@@ -137,3 +137,11 @@ test('a stream closes its own cursors with it', async () => {
   expect(await send(request('fetch_cursor', { cursor_id: 1 }))).toMatchObject([{ type: 'response_error' }])
   expect(await send(request('fetch_cursor', { cursor_id: 2 }))).toMatchObject([{ response: { done: true } }])
 })
+
+test('many values are parsed only after a hello, and a flood of empty objects never', async () => {
+  const withMany = (value: unknown) => ({ ...hello('key'), more: Array(100_000).fill(value) })
+  expect(await (await connect()).send(withMany(123))).toEqual([])
+  const { send, closed } = await connect()
+  expect(await send(hello('key'), withMany(123))).toEqual([WELCOME, WELCOME])
+  expect([await send(withMany({})), await closed]).toEqual([[], 1002])
+})

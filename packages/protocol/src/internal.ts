@@ -2,6 +2,7 @@
 
 export { OLDEST_LEVEL, QUARANTINE_LEVEL, REMOTE_READ_LEVEL, UPGRADE_ADVICE } from './levels.js'
 export { type FieldForm, type FieldTable, levelFor, OPERATION_FIELDS } from './operations/field-traits.js'
+export { endOfString } from './parse-json.js'
 export {
   REMOTE_READ_MAX_BYTES,
   REMOTE_READ_PROTOCOL,

@@ -55,7 +55,7 @@ const hasLongInteger = (text: string): boolean => {
 }
 
 /** The position behind the quote that ends a string. */
-const endOfString = (text: string, start: number): number => {
+export const endOfString = (text: string, start: number): number => {
   for (let from = start; ; ) {
     const quote = text.indexOf('"', from)
     if (quote < 0) return text.length

@@ -1,13 +1,14 @@
 import { DbClusterError, mayChange, type OperationName, type ResultMeta } from '@dbcluster/protocol'
 import { type CallComponents, callNodes, timeLimitOf } from '../call-nodes.js'
 import { createBufferedGuard, type GuardComponents } from '../guards/guards.js'
-import { type BodyOptions, checkContentType, readBody, readChunks } from '../request/body.js'
+import { readJsonText } from '../read-json-text.js'
+import { checkContentType, readChunks } from '../request/body.js'
 import { readTimeoutMs } from '../request/headers.js'
 import { withIdempotencyKey } from '../request/idempotency-key.js'
 import { parseJson } from '../request/json.js'
 import { queryInput } from '../request/query-input.js'
 import type { HttpRequest, HttpResponse } from '../request/request.js'
-import type { GuardedRoute } from '../request/route.js'
+import type { Admission, GuardedRoute } from '../request/route.js'
 import { type Fields, type Format, writeBody } from '../response/body.js'
 import { rateHeaders } from '../response/rate-headers.js'
 import { metaFields } from '../response/results.js'
@@ -22,7 +23,7 @@ export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & 
     const { headers, requestId, onDisconnect } = request
     const timeoutMs = readTimeoutMs(headers, timeLimitOf(endpoint.op, components.config))
     const format = formatOf(headers)
-    const input = await readInput(endpoint, request, admission)
+    const input = await readInput(endpoint, request, admission, components)
     const operation = withIdempotencyKey(endpoint.operation(input, format), headers)
     const caller = { credential: admission.credential, requestId, timeoutMs, onDisconnect }
     const { result, meta } = await callNodes<OperationName>(components, operation, caller)
@@ -60,7 +61,12 @@ const serverTiming = ({ durationMs, wokeMs }: ResultMeta): string => {
 }
 
 /** Reads the unchecked input of an endpoint from the query string, the path or the body. */
-export const readInput = async (endpoint: Endpoint, request: HttpRequest, options: BodyOptions): Promise<unknown> => {
+export const readInput = async (
+  endpoint: Endpoint,
+  request: HttpRequest,
+  options: Admission,
+  components: CallComponents,
+): Promise<unknown> => {
   const { headers, search, pathValues } = request
   if (endpoint.source === 'query') return queryInput(search, endpoint.input, pathValues)
   const [stray] = search === '' ? [] : new URLSearchParams(search).keys()
@@ -72,5 +78,5 @@ export const readInput = async (endpoint: Endpoint, request: HttpRequest, option
   if (endpoint.takesFile) return { ...pathValues, bytes: Buffer.concat(await readChunks(request, options)) }
   if (endpoint.source === 'path') return pathValues
   checkContentType(headers)
-  return parseJson(await readBody(request, options))
+  return parseJson(await readJsonText(components, request, options))
 }

@@ -14,7 +14,7 @@ import { DbClusterError, type ErrorBody, fromErrorBody } from '@dbcluster/protoc
 import { createSqlPlanner } from '@dbcluster/sql'
 import type { CallComponents } from '../call-nodes.js'
 import { createBufferedGuard, type GuardComponents } from '../guards/guards.js'
-import { readBody } from '../request/body.js'
+import { readJsonText } from '../read-json-text.js'
 import { refusingKeyedWrites } from '../request/idempotency-key.js'
 import { parseJson } from '../request/json.js'
 import type { GuardedRoute, PublicRoute, Route } from '../request/route.js'
@@ -58,7 +58,7 @@ export const createLibsqlRoutes = (components: GuardComponents & CallComponents)
     guard: createBufferedGuard(components, false),
     handle: async (request, admission) => {
       const { headers, pathValues, requestId, onDisconnect } = request
-      const text = await readBody(request, admission)
+      const text = await readJsonText(components, request, admission)
       const database = pathValues.database ?? databaseOfHost(headers.get('host'), config)
       const caller = { credential: admission.credential, requestId, onDisconnect, database }
       const stream = { executor: new NodeExecutor(components, caller), planner: refusingKeyedWrites(planner, headers) }

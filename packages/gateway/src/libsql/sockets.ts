@@ -8,6 +8,7 @@ import { type WebSocket, WebSocketServer } from 'ws'
 import { type CallComponents, type Caller, callNodes } from '../call-nodes.js'
 import type { GuardComponents } from '../guards/guards.js'
 import type { Reservation } from '../guards/resource-limiter.js'
+import { checkDensity } from '../request/json-density.js'
 import type { OnDisconnect } from '../request/request.js'
 import { databaseOfHost } from './database-of-host.js'
 import { NodeExecutor } from './executor.js'
@@ -122,6 +123,7 @@ export class LibsqlSockets {
       counted = { credential, reservation }
       return reservation
     }
+    let hasGreeted = false
     let leaveSlot: (() => void) | undefined
     const session = new SocketSession(
       {
@@ -129,6 +131,7 @@ export class LibsqlSockets {
         executorFor: (credential = '') =>
           new NodeExecutor(this.#components, { credential, requestId, onDisconnect, database }),
         verify: async (credential = '') => {
+          hasGreeted = true
           countFor(credential)
           const holder = await this.#holderOf({ credential, requestId, onDisconnect })
           leaveSlot?.()
@@ -157,6 +160,9 @@ export class LibsqlSockets {
       try {
         // Until it has a credential, a socket shares its limits with no other.
         free = (counted?.reservation ?? countFor(bearer ?? requestId)).reserveResponse(text.length)
+        // A refused hello closes the socket, so only known clients get many values parsed.
+        if (checkDensity(text) && !hasGreeted)
+          throw new DbClusterError('UNAUTHENTICATED', 'a large message came before the hello')
         await session.receive(text)
       } catch (error) {
         // At once: the next message may be in the same packet, and must not run without this one.
