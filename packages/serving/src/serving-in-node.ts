@@ -9,7 +9,7 @@ import type { RequestRenewal } from './renewals.js'
 import type { ServingProcessesComponents } from './serving-processes.js'
 
 /** Collaborators of {@link ServingInNode}. The reader and the usage counter are the node's own. */
-export interface ServingInNodeComponents
+interface ServingInNodeComponents
   extends Required<Pick<ServingProcessesComponents, 'remote' | 'whyCutOff' | 'peerId' | 'logger'>>,
     Pick<LeasedReadComponents, 'reader' | 'usage'> {
   readonly query: Pick<QueryService, 'answer' | 'grant' | 'leases'>
