@@ -207,6 +207,19 @@ test('requests need no poll while they wait for an election, nor right after it'
   expect([...leaders, watched.knownView].map((view) => view?.isLeader)).toEqual([undefined, false, true, undefined])
 })
 
+test('the last status of a leader that has removed a voter does not count while the next poll is open', async () => {
+  const { watched, raft } = (await settled()).leader
+  Object.assign(raft.client, { remove: async () => undefined })
+  void watched.poll()
+  await pass(0.05)
+  expect([watched.knownView?.isLeader, watched.mayBeDeposed]).toEqual([true, false])
+  await watched.client.remove(raft.id)
+  void watched.poll()
+  expect([watched.knownView?.isLeader, watched.mayBeDeposed]).toEqual([undefined, true])
+  await pass(0.05)
+  expect(watched.mayBeDeposed).toBe(false)
+})
+
 test('an heir whose Raft port is cut declines, and the next handover goes to the other follower', async () => {
   const { network, leader, followers } = await settled()
   followers[0].raft.isCut = true

@@ -84,9 +84,10 @@ export class RunningReplica {
     this.#view = undefined
   }
 
-  /** Drops the cached Raft status if it is older than the last election. */
+  /** Drops the cached Raft status if it is older than the last election, or if the leader may have stepped down without one. */
   checkTerm(): void {
     if ((this.#view?.raft.term ?? 0) < (this.hosted.leadership?.term ?? 0)) this.forget()
+    if (this.#view?.raft.isLeader && this.hosted.leadership?.mayBeDeposed) this.forget()
   }
 
   /**

@@ -67,6 +67,7 @@ export class WatchedReplica implements Leadership {
   #polledAtMs = NEVER
   #resumedAtMs = NEVER
   #isDoubted = false
+  #doubtedAtMs = NEVER
   #openPolls = 0
 
   constructor(init: WatchedInit, node: WatchedComponents) {
@@ -75,6 +76,7 @@ export class WatchedReplica implements Leadership {
     this.load = new LoadHistory(node.peerId)
     const onDoubt = (): void => {
       this.#isDoubted = this.role instanceof Leading
+      if (this.#isDoubted) this.#doubtedAtMs = node.nowMs()
       node.onChanged(this)
     }
     // A leader that ran until the node's next tick would cost half a write more.
@@ -105,10 +107,16 @@ export class WatchedReplica implements Leadership {
   /** @internal */
   get knownView(): RaftView | undefined {
     const { view, report } = this
+    if (view?.isLeader && this.mayBeDeposed) return undefined
     const ageMs = this.#node.nowMs() - this.#viewAtMs
     const isElecting = this.lostLeader !== undefined && (report.role === 'seeker' || report.role === 'candidate')
     const isNew = ageMs < JUST_POLLED_MS && view?.leaderId !== undefined && this.#hasLeader() && !this.#isDoubted
     return view && (isElecting ? ageMs < this.#node.times.silenceMs : isNew) ? this.#withoutLostLeader(view) : undefined
+  }
+
+  /** @internal */
+  get mayBeDeposed(): boolean {
+    return this.view?.isLeader === false || this.#polledAtMs < this.#doubtedAtMs
   }
 
   resume(): void {
