@@ -115,10 +115,13 @@ describe('the balance', () => {
     expect([countsOf(paths), paths.slice(-2), returning(paths)]).toEqual([[12, 9, 9], ['ba', 'ca'], []])
   })
 
-  test.each([2, 3, 4, 5, 6, 7, 8, 20])('comes to rest with a load at one node, and %d leaders on each', (each) => {
-    const paths = play('abc'.repeat(each), 200, () => allAt('a'))
-    expect([returning(paths), paths]).toEqual([[], play('abc'.repeat(each), 4, () => allAt('a'))])
-  })
+  test.each([2, 3, 4, 5, 6, 7, 8, 20])(
+    'stops moving leaders with a load at one node, and %d leaders on each',
+    (each) => {
+      const paths = play('abc'.repeat(each), 200, () => allAt('a'))
+      expect([returning(paths), paths]).toEqual([[], play('abc'.repeat(each), 4, () => allAt('a'))])
+    },
+  )
 
   test('gives leaders away although their load is at home, and they do not return', () => {
     const paths = play('a'.repeat(18), 200, () => allAt('a'))
