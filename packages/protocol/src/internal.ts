@@ -1,6 +1,6 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
-export { OLDEST_LEVEL, QUARANTINE_LEVEL, REMOTE_READ_LEVEL, UPGRADE_ADVICE } from './levels.js'
+export { FILES_LEVEL, OLDEST_LEVEL, QUARANTINE_LEVEL, REMOTE_READ_LEVEL, UPGRADE_ADVICE } from './levels.js'
 export { type FieldForm, type FieldTable, levelFor, OPERATION_FIELDS } from './operations/field-traits.js'
 export { endOfString } from './parse-json.js'
 export {

@@ -9,7 +9,8 @@ import { RepairProgressSchema, ReplicaMoveSchema } from './placement-records.js'
 import { SettingsRecordSchema, SettingValuesSchema } from './settings-record.js'
 
 const closed = { additionalProperties: false } as const
-const Port = Type.Integer({ minimum: 1, maximum: 65_535 })
+/** From level 5, a replica that has never run may have 0 for both ports. */
+const Port = Type.Integer({ minimum: 0, maximum: 65_535 })
 const Hex128 = Type.String({ pattern: '^[0-9a-f]{32}$' })
 
 /** Ids of seeds: the names of files that databases begin from. */
@@ -41,8 +42,10 @@ export const DecreeSchema = Type.Object(
     replicationFactor: Type.Integer({ minimum: 1, maximum: LIMITS.replicationFactor }),
     foreignKeys: Type.Boolean(),
     rqliteMajor: Type.Integer({ minimum: 1 }),
-    /** The first bootstraps, the others join it. They may be only a majority of `replicationFactor`. */
+    /** The first has the seed. They may be only a majority of `replicationFactor`. */
     replicas: Type.Array(ReplicaAssignmentSchema, { minItems: 1, maxItems: LIMITS.replicationFactor }),
+    /** Level 5. Each node writes the files of its replica, which then sleeps. Absent: the first replica bootstraps, and the others join it. */
+    byFiles: Type.Optional(Type.Literal(true)),
     /** The SQLite file, on the node of the first replica, that the database begins from. Absent: it begins empty. */
     seed: Type.Optional(Type.String({ pattern: SEED_PATTERN })),
     /** The generation whose settings this one inherits, because it replaces a database. Absent: its own. */
@@ -120,8 +123,8 @@ export const ReplicaStateSchema = Type.Object(
     ]),
     /** With `starting`, of a new database: it waits for a place on its node. */
     waits: Type.Optional(Type.Literal(true)),
-    /** The awake period that this is about; absent: the first. */
-    run: Type.Optional(Type.Integer({ minimum: 1 })),
+    /** The awake period that this is about; absent: the first. 0 (level 5): it has never been awake. */
+    run: Type.Optional(Type.Integer({ minimum: 0 })),
     /** Where Raft's configuration has it, where placement and decree don't say so (yet). */
     address: Type.Optional(ReplicaAddressSchema),
     /**
@@ -209,7 +212,7 @@ export const DatabaseRecordSchema = Type.Object(
     kind: Type.Literal('database'),
     name: InternalNameSchema,
     decree: DecreeSchema,
-    /** Raft held all replicas of the decree as voters, and a majority of the roster confirmed it: queries may be served. */
+    /** All replicas of the decree existed as voters, and a majority of the roster confirmed it: queries may be served. */
     established: Type.Boolean(),
     /** The tombstone of `decree.generation`. */
     deleted: Type.Boolean(),

@@ -42,8 +42,9 @@ export interface CallerRequests {
   /**
    * Returns the database of this name, and creates it if it is missing.
    * Errors: `INSUFFICIENT_NODES`, `CREATION_FAILED`, `NOT_ADMITTED`, `OVERLOADED`.
+   * @param about.wake false leaves a new database asleep. By default, the answer waits until it is awake, or cannot wake in time
    */
-  ensure(about: Named): EnsuredDatabase
+  ensure(about: Named & { readonly wake?: boolean | undefined }): EnsuredDatabase
   /**
    * Creates the database from the SQLite file `<data_dir>/seeds/<seed>.sqlite` on this node. The caller deletes the file
    * afterwards. The answer comes when all replicas have the content of the file. An existing database of this name serves until
@@ -59,11 +60,17 @@ export interface CallerRequests {
    * @param about.foreignKeys default: the configuration of this node
    * @param about.settings the initial settings of the database
    * @param about.signUp is copied into the decree
+   * @param about.wake as for `ensure`
+   * @param about.isChecked rqlited is known to open the file, so no process checks it first
    */
   seed(
-    about: Named & { readonly seed: string; readonly bytes: number; readonly replacesUpTo?: number } & Partial<
-        Pick<Decree, 'foreignKeys' | 'settings' | 'ifEmpty' | 'signUp'>
-      >,
+    about: Named & {
+      readonly seed: string
+      readonly bytes: number
+      readonly replacesUpTo?: number
+      readonly wake?: boolean | undefined
+      readonly isChecked?: boolean | undefined
+    } & Partial<Pick<Decree, 'foreignKeys' | 'settings' | 'ifEmpty' | 'signUp'>>,
   ): EnsuredDatabase
   /**
    * Waits until a `seed` request with `ifEmpty` needs the existing database sealed. The caller then seals the database and

@@ -38,7 +38,13 @@ export type Accepted = Static<typeof AcceptedSchema>
 
 /** Phase 1 of the decree: the proposer asks for promises and for room. */
 export const CreateRequestSchema = Type.Object(
-  { type: Type.Literal('DATABASE_CREATE_REQUEST'), ...decreeKey, rqliteMajor: Type.Integer({ minimum: 1 }) },
+  {
+    type: Type.Literal('DATABASE_CREATE_REQUEST'),
+    ...decreeKey,
+    rqliteMajor: Type.Integer({ minimum: 1 }),
+    /** Level 5. The offer needs no ports. */
+    portless: Type.Optional(Type.Literal(true)),
+  },
   closed,
 )
 

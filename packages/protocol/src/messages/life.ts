@@ -6,11 +6,11 @@ import { DatabaseRecordSchema } from '../records.js'
 const closed = { additionalProperties: false } as const
 const Index = Type.Integer({ minimum: 0 })
 
-/** One awake period of one cluster. */
+/** One awake period of one cluster. Run 0 (level 5) is the sleep before the first. */
 const runKey = {
   name: InternalNameSchema,
   clusterId: Type.String({ pattern: '^[0-9a-f]{32}$' }),
-  run: Type.Integer({ minimum: 1 }),
+  run: Type.Integer({ minimum: 0 }),
 }
 /** How a replica stood when it was stopped by plan; on its disk until it may run again. */
 export const StopRecordSchema = Type.Object(
