@@ -52,6 +52,8 @@ export interface Options {
     readonly labels?: Readonly<Record<string, string>> | undefined
     /** Whose sign-up this is, such as the id of a user. The same name with another owner is a `CONFLICT`. The nodes store only a hash. At most 256 characters. */
     readonly owner?: string | undefined
+    /** Whether the new database is woken at once. With `false`, it sleeps until its first write, and can be read meanwhile. That is much cheaper. @default true */
+    readonly wake?: boolean | undefined
   }
   readonly list: {
     /** The beginning of the name. At most 256 characters. */
@@ -199,6 +201,8 @@ export interface Options {
   readonly import: {
     /** The file takes the place of the database of this name, once all its replicas have it. That takes the scope `admin`. @default false: a database that has tables is left as it is */
     readonly replace?: boolean | undefined
+    /** Whether the new database is woken at once. With `false`, it sleeps until its first write, and can be read meanwhile. That is much cheaper. @default true */
+    readonly wake?: boolean | undefined
     /** What a text file is. A SQLite file is known by its first bytes. @default found from the content */
     readonly format?: "sql" | "csv" | undefined
     /** Such as `utf-8`, `utf-16le`, `windows-1252` or `shift_jis`. At most 64 characters. @default a byte order mark, else UTF-8, else windows-1252 */
@@ -256,6 +260,8 @@ export interface Options {
     readonly replace?: boolean | undefined
     /** The id of the network that made the backup. Use it to restore from an earlier network that used the same backup store. @default this network if it has a non-empty backup of the database; otherwise any other network */
     readonly network?: string | undefined
+    /** Whether the new database is woken at once. With `false`, it sleeps until its first write, and can be read meanwhile. That is much cheaper. @default true */
+    readonly wake?: boolean | undefined
   }
   readonly history: {
     readonly since?: Date | string | undefined
@@ -283,6 +289,8 @@ export interface Options {
     readonly expiresAt?: Date | string | undefined
     /** Its labels from its first moment, beside `branch_of`. They take the scope `admin`. */
     readonly labels?: Readonly<Record<string, string>> | undefined
+    /** Whether the new database is woken at once. With `false`, it sleeps until its first write, and can be read meanwhile. That is much cheaper. @default true */
+    readonly wake?: boolean | undefined
   }
   readonly promote: {}
   readonly networkStatus: {}

@@ -89,10 +89,13 @@ export const withGeneration = ({ coordinator }: Pick<Components, 'coordinator'>,
   return generation > 1 ? { generation, ...subject } : subject
 }
 
-/** Hashes a request to recognise its retries. Omits fields that may differ in a retry: the recomputed expiry time and the optional file size. */
+/** The fields that may differ in a retry. */
+const VARYING_FIELDS: ReadonlySet<string> = new Set(['expiresAtMs', 'bytes', 'wake'])
+
+/** Hashes a request to recognise its retries. */
 const digestOf = (operation: JobOperation): string => {
   const counts = ([field, value]: [string, unknown]): boolean =>
-    field !== 'expiresAtMs' && field !== 'bytes' && value !== undefined && !(field === 'replace' && value === false)
+    !VARYING_FIELDS.has(field) && value !== undefined && !(field === 'replace' && value === false)
   const request = Object.fromEntries(Object.entries(operation).filter(counts))
   return createHash('sha256').update(canonicalText(request)).digest('hex').slice(0, 32)
 }

@@ -63,7 +63,7 @@ class SignUpRequest {
   readonly #install: Install
 
   constructor(node: Components, context: RequestContext, operation: CreateOperation & { readonly call: string }) {
-    const { database: target, from: source, owner, call } = operation
+    const { database: target, from: source, owner, call, wake } = operation
     this.#node = node
     this.#context = context
     this.#operation = operation
@@ -75,7 +75,7 @@ class SignUpRequest {
     const { expires_at: _, ...lasting } = settings
     const text = canonicalText([this.#name, source ?? null, owner ?? null, lasting])
     this.#mark = { digest: createHash('sha256').update(text).digest('hex').slice(0, 32), call }
-    const request = { kind: 'create', target, replace: false, settings, signUp: this.#mark } as const
+    const request = { kind: 'create', target, replace: false, settings, wake, signUp: this.#mark } as const
     this.#install = new Install(node, context, { ...request, ...(source !== undefined && { source }) })
   }
 

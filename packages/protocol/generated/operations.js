@@ -102,6 +102,7 @@ export const FIELDS = {
     key: {
       fields: { scope: { option: true }, name: { option: true }, expiresAtMs: { http: "expires_at", option: "expiresAt", guess: "expires expiresIn expiresInSeconds expiry expiration ttl", form: "time" } },
     },
+    wake: { option: true, form: "ifFalse", level: 5 },
   },
   list: {
     prefix: { option: true, level: 3 },
@@ -189,6 +190,7 @@ export const FIELDS = {
     repeated: { level: 4 },
     replace: { option: true },
     bytes: { form: "unsent" },
+    wake: { option: true, form: "ifFalse", level: 5 },
     format: { option: true, level: 3 },
     encoding: { option: true, guess: "charset", level: 3 },
     table: { option: true, form: "table", level: 3 },
@@ -223,6 +225,7 @@ export const FIELDS = {
     as: { option: true, guess: "target to into", form: "name" },
     replace: { option: true },
     network: { option: true },
+    wake: { option: true, form: "ifFalse", level: 5 },
   },
   restoreNetwork: {},
   reservations: {},
@@ -248,6 +251,7 @@ export const FIELDS = {
     as: { form: "name" },
     expiresAtMs: { http: "expires_at", option: "expiresAt", guess: "expires expiresIn expiresInSeconds expiry expiration ttl", form: "time" },
     labels: { option: true, form: "ifSet", level: 4 },
+    wake: { option: true, form: "ifFalse", level: 5 },
   },
   promote: { database: { form: "name" }, job: { level: 4 }, repeated: { level: 4 }, as: { form: "name" } },
   networkStatus: {},

@@ -105,6 +105,7 @@ export const SCHEMAS = {
       name: Type.Optional(Type.String({ minLength: 1, maxLength: 128, pattern: "^[^\\u0000-\\u001f\\u007f-\\u009f]*$" })),
       expiresAtMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 8640000000000000 })),
     }, { additionalProperties: false })),
+    wake: Type.Optional(Type.Boolean()),
   }, { additionalProperties: false }),
   list: Type.Object({
     op: Type.Literal("list"),
@@ -235,6 +236,7 @@ export const SCHEMAS = {
     digest: Type.Optional(Type.String({ pattern: "^[0-9a-f]{32}$" })),
     replace: Type.Optional(Type.Boolean()),
     bytes: Type.Optional(Type.Integer({ minimum: 0 })),
+    wake: Type.Optional(Type.Boolean()),
     format: Type.Optional(Type.Union([Type.Literal("sql"), Type.Literal("csv")])),
     encoding: Type.Optional(Type.String({ maxLength: 64 })),
     table: Type.Optional(Type.String({ maxLength: 1024, minLength: 1 })),
@@ -290,6 +292,7 @@ export const SCHEMAS = {
     as: Type.String({ maxLength: 256 }),
     replace: Type.Optional(Type.Boolean()),
     network: Type.Optional(Type.String({ pattern: "^[0-9a-f]{32}$" })),
+    wake: Type.Optional(Type.Boolean()),
   }, { additionalProperties: false }),
   restoreNetwork: Type.Object({ op: Type.Literal("restoreNetwork"), network: Type.Optional(Type.String({ pattern: "^[0-9a-f]{32}$" })) }, { additionalProperties: false }),
   reservations: Type.Object({
@@ -328,6 +331,7 @@ export const SCHEMAS = {
     as: Type.String({ maxLength: 256 }),
     expiresAtMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 8640000000000000 })),
     labels: Type.Optional(Type.Unsafe({ type: "object", additionalProperties: { type: "string" }, maxProperties: 1024 })),
+    wake: Type.Optional(Type.Boolean()),
   }, { additionalProperties: false }),
   promote: Type.Object({
     op: Type.Literal("promote"),

@@ -68,3 +68,7 @@ export const sizeOption =
       `Expected a size with a unit, such as 500KB, 20MB or 1GiB, below ${formatBytes(maxBytes)}.`,
     )
   }
+
+/** `--no-wake`, for the commands that make a database. */
+export const noWakeOption = (): Option =>
+  new Option('--no-wake', 'leave the new database asleep until its first write; it can be read meanwhile')

@@ -12,6 +12,8 @@ export type RebuildComponents = Pick<AdminComponents, 'backups' | 'copies' | 'lo
 export interface Rebuilt {
   readonly settings: SettingValues | undefined
   readonly foreignKeys: boolean | undefined
+  /** Whether the backup comes from an rqlited with the same SQLite as that of this node. */
+  readonly isChecked?: boolean
   /** Where the replay stopped. Absent if nothing was replayed. */
   readonly reached?: { readonly index: number; readonly nextAtMs: number | undefined }
   /** Warnings for the user. */
@@ -38,7 +40,9 @@ export const rebuild = async (
   const backups = backupsOf(node)
   const record = await backups.fetch(from, to, signal)
   const { settings, foreign_keys: foreignKeys, sqlite_version: written } = record
-  if (chain === undefined) return { settings, foreignKeys, notes: [] }
+  const own = node.sqliteVersion
+  const about = { settings, foreignKeys, isChecked: written !== undefined && written === own }
+  if (chain === undefined) return { ...about, notes: [] }
   if (node.logs === undefined)
     throw new DbClusterError('RQLITED_REFUSED', 'this node cannot replay a history', {
       hint: 'use another node, or give the exact time of a backup; `dbcluster doctor` names the check that its rqlited fails',
@@ -51,8 +55,7 @@ export const rebuild = async (
   const { entries: records, reached } = read()
   const entries = withVersions(records)
   await node.logs.replay({ file: to, foreignKeys, entries, signal, onProgress: (done) => onProgress(done / writes) })
-  const own = node.sqliteVersion
   const differs = reached().index > chain.afterIndex && written !== undefined && own !== undefined && written !== own
   const note = `the history was written with SQLite ${written} and replayed with ${own}: a statement that failed then may have succeeded`
-  return { settings, foreignKeys, reached: reached(), notes: differs ? [...notes, note] : notes }
+  return { ...about, reached: reached(), notes: differs ? [...notes, note] : notes }
 }

@@ -128,6 +128,8 @@ export class Install {
       ...(foreignKeys !== undefined && { foreignKeys }),
       ...(Object.keys(first).length > 0 && { settings: first }),
       ...(this.#request.signUp && { signUp: this.#request.signUp }),
+      ...(fetched.isChecked && { isChecked: true }),
+      ...(this.#request.wake === false && settings.hibernation_timeout !== 0 && { wake: false }),
     }
     signal.throwIfAborted()
     job.report(() => {

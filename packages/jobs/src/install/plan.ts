@@ -24,6 +24,8 @@ export interface InstallRequest {
   readonly source?: string
   /** Whether the install may replace a database that has tables. */
   readonly replace: boolean
+  /** Whether the new database is woken. @default true */
+  readonly wake?: boolean | undefined
   /** The time at which a new branch expires. */
   readonly expiresAtMs?: number | undefined
   /** The settings that the caller requests, for the kinds `branch` and `create`. They override inherited settings. */

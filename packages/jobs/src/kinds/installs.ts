@@ -17,8 +17,8 @@ export const importFile = async (
   context: RequestContext,
   { start, ...operation }: JobOrder<'import'>,
 ): Promise<TransferStatus> => {
-  const { database: target, replace = false } = operation
-  const install = new Install(node, context, { kind: 'import', target, replace })
+  const { database: target, replace = false, wake } = operation
+  const install = new Install(node, context, { kind: 'import', target, replace, wake })
   const source = await fromUpload(node, operation)
   await install.check()
   return install.start(source, start)
@@ -30,8 +30,15 @@ export const restore = (
   context: RequestContext,
   { start, ...operation }: JobOrder<'restore'>,
 ): Promise<TransferStatus> => {
-  const { database, as: target, replace = false, network } = operation
-  const request = { kind: 'restore', source: database, target, replace, isFromNetwork: network !== undefined } as const
+  const { database, as: target, replace = false, network, wake } = operation
+  const request = {
+    kind: 'restore',
+    source: database,
+    target,
+    replace,
+    wake,
+    isFromNetwork: network !== undefined,
+  } as const
   const install = new Install(node, context, request)
   return fromPast(node, context, operation, async (source, fromNetwork) => {
     await install.check()
@@ -45,7 +52,7 @@ export const branch = async (
   context: RequestContext,
   { start, ...operation }: JobOrder<'branch'>,
 ): Promise<TransferStatus> => {
-  const { database, as: target, expiresAtMs } = operation
+  const { database, as: target, expiresAtMs, wake } = operation
   const isPast = operation.atMs !== undefined || operation.before !== undefined
   // Require the same scope as for a restore, because a past state may contain rows that have been deleted since.
   if (isPast) authorize(context.principal, OPERATIONS.restore.scope, database)
@@ -55,7 +62,7 @@ export const branch = async (
       checkExpiry(expiresAtMs, node.nowMs(), new Date(expiresAtMs).toJSON() ?? String(expiresAtMs))
   }
   const settings = readFirstSettings(context, operation, node)
-  const request = { kind: 'branch', source: database, target, replace: false, expiresAtMs, settings } as const
+  const request = { kind: 'branch', source: database, target, replace: false, expiresAtMs, settings, wake } as const
   const install = new Install(node, context, request)
   await install.check()
   if (!isPast) return fromPresent(node, context, database, (source) => install.start(source, start))

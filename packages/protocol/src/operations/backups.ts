@@ -1,7 +1,7 @@
 import type { BackupInfo, BackupSummary } from '../backup-info.js'
 import type { ListRequest, Paged } from '../lists.js'
 import type { TransferStatus } from '../transfer.js'
-import type { AppName, Count, DatabaseName, OnDatabase, RandomId, ShortText } from './fields.js'
+import type { AppName, Count, DatabaseName, OnDatabase, RandomId, ShortText, Wake } from './fields.js'
 import type { Moment } from './history.js'
 import type { JobInput } from './jobs.js'
 
@@ -59,6 +59,7 @@ export interface BackupOperations {
         /** Whether the restore may replace a database that has tables. @default false */
         replace?: boolean
         network?: EarlierNetwork
+        wake?: Wake
       }
     output: TransferStatus
   }

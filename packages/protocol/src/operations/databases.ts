@@ -3,7 +3,7 @@ import type { ListRequest, Paged } from '../lists.js'
 import type { MoveStatus } from '../placement-status.js'
 import type { SettingsChange, SettingsResult } from '../settings-forms.js'
 import type { TransferStatus } from '../transfer.js'
-import type { DatabaseName, ExpiryMs, FirstLabels, OnDatabase, RandomId, ShortText } from './fields.js'
+import type { DatabaseName, ExpiryMs, FirstLabels, OnDatabase, RandomId, ShortText, Wake } from './fields.js'
 import type { JobInput } from './jobs.js'
 import type { KeyHash, KeyInfo, KeyName, Scope } from './keys.js'
 
@@ -34,6 +34,7 @@ export interface DatabaseOperations {
         call?: RandomId
         /** An API key that ends with the database. A repeat without `owner` gets none. @option none */
         key?: FirstKey
+        wake?: Wake
       }
     output: CreateResult
   }

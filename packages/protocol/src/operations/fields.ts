@@ -42,6 +42,12 @@ export type Flag = boolean
 /** Only look: the read creates no database, wakes none, keeps none awake, and does not count as usage. @level 3 */
 export type Peek = Flag
 
+/**
+ * Whether the new database is woken at once. With `false`, it sleeps until its first write, and can be read meanwhile. That is much cheaper.
+ * @default true @form ifFalse @level 5
+ */
+export type Wake = boolean
+
 /** @schema TimestampSchema @form time */
 export type TimeMs = number
 

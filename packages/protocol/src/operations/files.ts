@@ -1,5 +1,5 @@
 import type { TransferStatus } from '../transfer.js'
-import type { Count, Flag, TableName } from './fields.js'
+import type { Count, Flag, TableName, Wake } from './fields.js'
 import type { JobInput, OnJob } from './jobs.js'
 
 /** The operations on a database as a file. The file travels in parts, so each request is short and can be retried. */
@@ -44,6 +44,7 @@ export interface FileOperations {
       replace?: boolean
       /** The size of the file. A node refuses a file that is too large before it is sent. @option none @form unsent */
       bytes?: Count
+      wake?: Wake
     } & SentImportSettings
     output: TransferStatus
   }

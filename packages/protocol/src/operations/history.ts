@@ -10,6 +10,7 @@ import type {
   Position,
   ShortText,
   TimeMs,
+  Wake,
 } from './fields.js'
 import type { JobInput } from './jobs.js'
 
@@ -58,6 +59,7 @@ export interface HistoryOperations {
         expiresAtMs?: ExpiryMs
         /** Its labels from its first moment, beside `branch_of`. They take the scope `admin`. @level 4 */
         labels?: FirstLabels
+        wake?: Wake
       }
     output: TransferStatus
   }

@@ -48,7 +48,7 @@ type Failures = Record<'missing' | 'taken', string[]>
 
 /**
  * Restores the API keys and all databases of a lost network. The nodes first reserve the database names, so that applications cannot reuse them.
- * It is safe to run the command again: it skips the databases that are already restored.
+ * The databases sleep until their first writes. It is safe to run the command again: it skips the databases that are already restored.
  * @returns whether every database has been restored from its backup
  */
 export const restoreAll = async ({ ask }: OperatorLine, { network, at }: RestoreAllOptions): Promise<boolean> => {
@@ -175,8 +175,13 @@ const restoreOne = async (
 
 const runRestore = async (name: string, { ask, source, running, signal }: Run): Promise<TransferStatus> => {
   const { app, database } = splitInternalName(name)
+  const operation = { op: 'restore', database, as: database, ...source } as const
   const follow = (job?: string): Promise<TransferStatus> =>
-    runJob(stepsOver(ask, app), { op: 'restore', database, as: database, ...source }, { signal, job })
+    runJob(stepsOver(ask, app), { ...operation, wake: false }, { signal, job }).catch((error: unknown) => {
+      if (toDbClusterError(error).code !== 'UPGRADE_REQUIRED') throw error
+      // Nodes before 0.5.0 wake each database.
+      return runJob(stepsOver(ask, app), operation, { signal, job })
+    })
   const earlier = running.has(name) ? await follow(running.get(name)).catch(() => undefined) : undefined
   if (earlier !== undefined) return earlier
   for (let polls = 0; ; polls += 1) {

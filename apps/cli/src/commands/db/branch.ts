@@ -4,12 +4,13 @@ import { showJob } from '../../connection/follow-job.js'
 import type { AppOptions, ProcessInit } from '../../connection/key-connection.js'
 import { findTarget, type MomentOptions, momentOf, momentOptions } from '../../selection/moment.js'
 import { describeRestored } from '../../terminal/describe-restored.js'
-import { APP_KEY, databaseOptions, listOption } from '../../terminal/options.js'
+import { APP_KEY, databaseOptions, listOption, noWakeOption } from '../../terminal/options.js'
 import { timeOption } from '../../terminal/time-options.js'
 import { readPairs, withTexts } from './set.js'
 
 interface BranchOptions extends AppOptions, MomentOptions {
   readonly expires?: number
+  readonly wake: boolean
   readonly label?: readonly string[]
 }
 
@@ -31,8 +32,9 @@ export const addBranchCommand = (db: Command, init: ProcessInit): void => {
       ),
     )
     .option('--label <key=text>', 'a label of the branch; repeat it for several', listOption)
+    .addOption(noWakeOption())
     .addHelpText('after', HELP)
-    .action((name: string, branch: string, { expires, label, ...options }: BranchOptions) =>
+    .action((name: string, branch: string, { expires, label, wake, ...options }: BranchOptions) =>
       withBackups({ ...init, ...options, needs: APP_KEY }, async (line) => {
         const from = await line.findName(name)
         const operation = {
@@ -41,6 +43,7 @@ export const addBranchCommand = (db: Command, init: ProcessInit): void => {
           as: await findTarget(line, branch, from),
           ...momentOf(options),
           ...(expires !== undefined && { expiresAtMs: expires }),
+          ...(!wake && { wake }),
           ...(label && { labels: withTexts(readPairs(label.map((pair) => `labels.${pair}`)).labels) }),
         } as const
         const done = await showJob(operation, { ask: line.ask, app: from.app, name: branch })

@@ -2,13 +2,14 @@ import { DbClusterError, type Scope } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
 import type { JsonOptions, ProcessInit } from '../../connection/key-connection.js'
-import { databaseOptions } from '../../terminal/options.js'
+import { databaseOptions, noWakeOption } from '../../terminal/options.js'
 import { readPairs, withTexts } from './set.js'
 
 interface CreateOptions extends JsonOptions {
   readonly from?: string
   readonly owner?: string
   readonly keyScope?: Scope
+  readonly wake: boolean
 }
 
 const HELP = `
@@ -33,13 +34,14 @@ export const addCreateCommand = (db: Command, init: ProcessInit): void => {
         'admin',
       ]),
     )
+    .addOption(noWakeOption())
     .option('--json', 'as JSON')
     .addHelpText('after', HELP)
     .action(
       (
         given: string,
         pairs: readonly string[],
-        { from: template, owner, keyScope, json, ...options }: CreateOptions,
+        { from: template, owner, keyScope, wake, json, ...options }: CreateOptions,
       ) => {
         const { labels: named, ...settings } = readPairs(pairs)
         const labels = withTexts(named)
@@ -48,7 +50,8 @@ export const addCreateCommand = (db: Command, init: ProcessInit): void => {
           // If the new database's name was given with an app prefix (`myapp_` in `myapp_acme`), strip that prefix from the template's name too.
           const prefix = given.slice(0, -name.length)
           const from = template?.startsWith(prefix) ? template.slice(prefix.length) : template
-          const { database: _, ...result } = await client.databases.create(name, { from, owner, labels, settings, key })
+          const signUp = { from, owner, labels, settings, key, wake }
+          const { database: _, ...result } = await client.databases.create(name, signUp)
           const outcome = result.created ? `${name} is created` : `${name} was created before, and is left as it is`
           const text = result.key ? `${outcome}\nIts key, which is shown only now: ${result.key.key}` : outcome
           process.stdout.write(`${json ? JSON.stringify({ database: name, ...result }, undefined, 2) : text}\n`)

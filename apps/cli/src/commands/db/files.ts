@@ -17,7 +17,7 @@ import type { JsonOptions, ProcessInit } from '../../connection/key-connection.j
 import { openDatabase } from '../../shell/open-database.js'
 import { describeFormulas, FormulaFinder } from '../../terminal/formula-finder.js'
 import { describeOrphans, inFile, printNotes } from '../../terminal/import-report.js'
-import { databaseOptions, integerOption } from '../../terminal/options.js'
+import { databaseOptions, integerOption, noWakeOption } from '../../terminal/options.js'
 import { ProgressLine } from '../../terminal/progress-line.js'
 import { formatBytes, formatCount } from '../../terminal/units.js'
 import { untilInterrupted } from '../../terminal/until-interrupted.js'
@@ -41,6 +41,7 @@ interface ExportOptions extends JsonOptions {
 
 interface ImportOptions extends JsonOptions, ImportSettings {
   readonly replace?: true
+  readonly wake: boolean
 }
 
 /** `dbcluster db export` and `db import`. */
@@ -90,6 +91,7 @@ export const addFileCommands = (db: Command, init: ProcessInit): void => {
         ',',
       ]),
     )
+    .addOption(noWakeOption())
     .option('--json', 'print the result as JSON')
     .action((name: string, file: string, options: ImportOptions) => importFile(name, file, { ...init, ...options }))
 }
@@ -176,6 +178,7 @@ const importFile = (given: string, file: string, init: ProcessInit & ImportOptio
             ...(init.format !== 'sql' && settingsOfFileName(file)),
             ...importSettingsOf(init),
             replace: init.replace === true,
+            wake: init.wake,
             bytes: size,
             onProgress: (status) =>
               progress.showStatus(name, status.phase === 'receiving' ? { ...status, phase: 'sending' } : status),

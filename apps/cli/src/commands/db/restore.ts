@@ -7,12 +7,13 @@ import type { AppOptions, ProcessInit } from '../../connection/key-connection.js
 import { findTarget, type MomentOptions, momentOf, momentOptions } from '../../selection/moment.js'
 import { confirmName } from '../../terminal/ask-user.js'
 import { describeRestored, KEPT_IN_QUARANTINE } from '../../terminal/describe-restored.js'
-import { databaseOptions } from '../../terminal/options.js'
+import { databaseOptions, noWakeOption } from '../../terminal/options.js'
 
 interface RestoreOptions extends AppOptions, MomentOptions {
   readonly as?: string
   readonly network?: string | undefined
   readonly replace?: true
+  readonly wake: boolean
   readonly yes?: true
 }
 
@@ -24,6 +25,7 @@ export const addRestoreCommand = (db: Command, init: ProcessInit): void => {
     .option('--as <name>', 'name of the new database, such as users-before (default: the same name)')
     .option('--network <id>', 'from the backups of this earlier network; `backup restore-all` shows its id')
     .option('--replace', 'replace the database that has this name now; asks first')
+    .addOption(noWakeOption())
     .option('--yes', 'do not ask')
     .action((name: string, options: RestoreOptions) =>
       withBackups({ ...init, ...options }, (line) => restore(line, name, options)),
@@ -31,7 +33,7 @@ export const addRestoreCommand = (db: Command, init: ProcessInit): void => {
 }
 
 const restore = async (line: BackupLine, name: string, options: RestoreOptions): Promise<void> => {
-  const { as = name, network, replace = false } = options
+  const { as = name, network, replace = false, wake } = options
   const from = await line.findName(name)
   const target = await findTarget(line, as, from)
   let moment = momentOf(options)
@@ -48,6 +50,7 @@ const restore = async (line: BackupLine, name: string, options: RestoreOptions):
     as: target,
     replace,
     ...moment,
+    ...(!wake && { wake }),
     ...(network !== undefined && { network }),
   } as const
   const done = await showJob(operation, { ask: line.ask, app: from.app, name: as })

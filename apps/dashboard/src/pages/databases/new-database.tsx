@@ -4,7 +4,7 @@ import { useEffect, useState } from 'preact/hooks'
 import { type DatabaseRef, databaseHref } from '../../routes.js'
 import { useSession } from '../../session.js'
 import { FormDialog } from '../../ui/dialog.js'
-import { TextField } from '../../ui/fields.js'
+import { Checkbox, TextField } from '../../ui/fields.js'
 import { firstLabels, LabelsField } from '../../ui/labels-field.js'
 import { toast } from '../../ui/toasts.js'
 
@@ -68,14 +68,16 @@ export const CreateDialog = ({ onClose }: { readonly onClose: () => void }): JSX
   const [template, setTemplate] = useState('')
   const [labels, setLabels] = useState('')
   const [maxSize, setMaxSize] = useState('')
+  const [isAsleep, setAsleep] = useState(false)
   const create = async (): Promise<void> => {
     const ref = read()
     const settings = maxSize.trim() === '' ? undefined : { max_size: maxSize.trim() }
     const options = { from: template.trim() || undefined, labels: firstLabels(labels), settings }
     // A plain database needs no sign-up, so it can be created during an upgrade too.
-    const { created } = Object.values(options).some(Boolean)
-      ? await session.client(ref.app).databases.create(ref.database, options)
-      : await session.call<'open'>({ op: 'open', database: ref.database }, { app: ref.app })
+    const { created } =
+      isAsleep || Object.values(options).some(Boolean)
+        ? await session.client(ref.app).databases.create(ref.database, { ...options, wake: !isAsleep })
+        : await session.call<'open'>({ op: 'open', database: ref.database }, { app: ref.app })
     if (!created) throw new Error(`There is a database ${ref.database} already. Choose another name.`)
     toast(`${ref.database} is created`)
     location.assign(databaseHref(ref))
@@ -86,7 +88,7 @@ export const CreateDialog = ({ onClose }: { readonly onClose: () => void }): JSX
       verb="Create"
       work={create}
       onClose={onClose}
-      progress={<p role="status">Starting its replicas…</p>}
+      progress={<p role="status">Making its replicas…</p>}
     >
       {fields}
       <TextField
@@ -108,6 +110,7 @@ export const CreateDialog = ({ onClose }: { readonly onClose: () => void }): JSX
           <LabelsField value={labels} onChange={setLabels} />
         </>
       )}
+      <Checkbox label="Leave it asleep until its first write" value={isAsleep} onChange={setAsleep} />
     </FormDialog>
   )
 }

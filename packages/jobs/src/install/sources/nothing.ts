@@ -11,13 +11,13 @@ export const fromNothing: Source = async (to) => {
   const page = Buffer.alloc(PAGE_BYTES)
   page.write('SQLite format 3\0')
   page.writeUInt16BE(PAGE_BYTES, 16)
-  // Header bytes 18 to 23: the write and read versions (1, 1), the reserved bytes per page (0), and three constants that SQLite requires.
-  page.set([1, 1, 0, 64, 32, 32], 18)
+  // Header bytes 18 to 23: the write and read versions (2: WAL mode), the reserved bytes per page (0), and three constants that SQLite requires.
+  page.set([2, 2, 0, 64, 32, 32], 18)
   // The size in pages.
   page.writeUInt32BE(1, 28)
   // The schema table is a single leaf page with an empty content area.
   page.writeUInt8(0x0d, 100)
   page.writeUInt16BE(PAGE_BYTES, 105)
   await writeFile(to, page, { mode: 0o600 })
-  return { report: { bytes: PAGE_BYTES } }
+  return { report: { bytes: PAGE_BYTES }, isChecked: true }
 }

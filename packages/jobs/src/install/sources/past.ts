@@ -185,7 +185,7 @@ const fetchPast =
     const { signal, report } = work
     report({ phase: 'fetching', bytes: info.stored_bytes })
     const onProgress = (progress: number): void => report({ phase: 'loading', bytes: null, progress })
-    const { settings, foreignKeys, reached, notes } =
+    const { settings, foreignKeys, reached, notes, isChecked } =
       stored === undefined
         ? await fetchRemoved(node, { name, info, to }, work)
         : await rebuild(node, { from: stored, ...plan.replay }, { to, signal, onProgress })
@@ -203,7 +203,7 @@ const fetchPast =
       ...(await node.copies.countCopy(to, { signal })),
       ...(allNotes.length > 0 && { notes: allNotes }),
     }
-    return { report: found, settings, foreignKeys }
+    return { report: found, settings, foreignKeys, isChecked }
   }
 
 const fetchRemoved = async (

@@ -101,7 +101,7 @@ const copyPresent =
           time: new Date(node.nowMs()).toISOString(),
         }
         const settings = settingValuesOf(node.coordinator.database(name) ?? source)
-        return { report: { bytes: (await stat(to)).size, reached }, settings, foreignKeys }
+        return { report: { bytes: (await stat(to)).size, reached }, settings, foreignKeys, isChecked: true }
       }
       await rm(to, { force: true })
       await pause(PAUSE_MS, undefined, { signal })
