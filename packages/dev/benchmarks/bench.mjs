@@ -1,4 +1,4 @@
-/** Builds what the benchmarks run, then runs them: `pnpm bench create --runs 20`. */
+/** Builds what the benchmarks run, then runs them: `pnpm bench life --rows wake`. */
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 

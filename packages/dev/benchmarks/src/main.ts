@@ -1,7 +1,6 @@
 import { parseArgs } from 'node:util'
 import { benchBlob } from './bench-blob.js'
 import { benchBranch } from './bench-branch.js'
-import { benchCreate } from './bench-create.js'
 import { benchCrowd } from './bench-crowd.js'
 import { benchCustomers, CUSTOMERS_OPTIONS, CUSTOMERS_USAGE } from './bench-customers.js'
 import { benchFailover } from './bench-failover.js'
@@ -9,6 +8,7 @@ import { benchFlood } from './bench-flood.js'
 import { benchHistory } from './bench-history.js'
 import { benchLarge, LARGE_OPTIONS, LARGE_USAGE } from './bench-large.js'
 import { benchLibsql } from './bench-libsql.js'
+import { benchLife } from './bench-life.js'
 import { benchLive } from './bench-live.js'
 import { benchMany } from './bench-many.js'
 import { benchMigrate } from './bench-migrate.js'
@@ -23,8 +23,8 @@ import { benchTls } from './bench-tls.js'
 import { benchTransfers } from './bench-transfers.js'
 import { benchUsage } from './bench-usage.js'
 import { benchVectors } from './bench-vectors.js'
-import { benchWake } from './bench-wake.js'
 import { benchWakes } from './bench-wakes.js'
+import { LIFE_OPTIONS, LIFE_USAGE } from './life/options.js'
 import { describeMachine } from './machine.js'
 import { MANY_OPTIONS, MANY_USAGE } from './many/options.js'
 import { MIXED_OPTIONS, MIXED_USAGE } from './mixed/options.js'
@@ -35,7 +35,7 @@ import { TARGETS } from './throughput/targets.js'
 import { WORKLOADS } from './throughput/workloads.js'
 
 const BENCHMARKS = {
-  create: { run: benchCreate, runs: 20, what: 'from asking for a new database to its first acknowledged write' },
+  life: { run: benchLife, runs: 5, what: 'a sign-up, a first write, a wake and a repair, with the targets' },
   mixed: { run: benchMixed, runs: 3, what: 'reads and writes over many databases beside the limit, with the targets' },
   throughput: { run: benchThroughput, runs: 3, what: 'requests a second and processor time, with the goals for them' },
   many: { run: benchMany, runs: 3, what: 'many databases beside one, and beside bare clusters, with the targets' },
@@ -46,8 +46,7 @@ const BENCHMARKS = {
   libsql: { run: benchLibsql, runs: 300, what: 'the protocol of libSQL clients beside the HTTP API, and transactions' },
   live: { run: benchLive, runs: 50, what: '1,000 waiting streams, and the time to an event, with the targets' },
   vectors: { run: benchVectors, runs: 20, what: 'a search of 10,000 vectors beside the scan of libSQL' },
-  wake: { run: benchWake, runs: 50, what: 'from a query for a database that sleeps to its first row' },
-  wakes: { run: benchWakes, runs: 3, what: 'from twenty such queries at once to the row of each' },
+  wakes: { run: benchWakes, runs: 3, what: 'writes to twenty sleeping databases at once' },
   scale: { run: benchScale, runs: 5, what: 'what 10,000 sleeping replicas cost their node, with the targets for it' },
   crowd: {
     run: benchCrowd,
@@ -93,7 +92,9 @@ ${Object.entries(BENCHMARKS)
   .map(([name, { runs, what }]) => `  ${name.padEnd(12)}${what} (${runs} runs)`)
   .join('\n')}
 
-  --runs N      other than so many creations, requests, wake-ups, lost leaders or rounds (--rounds N is the same)
+  --runs N      other than so many requests, lost leaders or rounds (--rounds N is the same)
+
+${LIFE_USAGE}
 
 ${MIXED_USAGE}
 
@@ -154,6 +155,7 @@ const main = async (): Promise<void> => {
       help: { type: 'boolean', short: 'h' },
       ...THROUGHPUT_OPTIONS,
       ...SCALE_OPTIONS,
+      ...LIFE_OPTIONS,
       ...MIXED_OPTIONS,
       ...MANY_OPTIONS,
       ...SIZE_OPTIONS,

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 /** Linux counts in hundredths of a second, whatever its kernel's own tick. */
 const MS_PER_TICK = 10
 /** Fields of /proc/<pid>/stat after the command's name: user and system time, then the same of children that have exited. */
-const [USER, SYSTEM, CHILDREN_SYSTEM] = [11, 12, 14]
+const [USER, SYSTEM, CHILDREN_USER, CHILDREN_SYSTEM] = [11, 12, 13, 14]
 
 /** Processor time that a process has used so far, all threads, in milliseconds; 0 where there is no telling. */
 export const processorTimeMs = (pid: number): number => {
@@ -13,6 +13,12 @@ export const processorTimeMs = (pid: number): number => {
   } catch {
     return 0
   }
+}
+
+/** Processor time of the children of a process that have exited, in milliseconds. */
+export const exitedChildrenMs = (pid: number): number => {
+  const fields = statFields(pid)
+  return (Number(fields[CHILDREN_USER]) + Number(fields[CHILDREN_SYSTEM])) * MS_PER_TICK
 }
 
 /** @returns a function that gives the milliseconds that each group has used since this call. A process that has ended counts as 0. */
@@ -34,6 +40,15 @@ export const processTree = (pid: number): readonly number[] => {
     return [pid, ...(children === '' ? [] : children.split(' ').flatMap((child) => processTree(Number(child))))]
   } catch {
     return [pid]
+  }
+}
+
+/** Whether the command line of a process names this file. */
+export const runsProgram = (pid: number, file: string): boolean => {
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(`/${file}`)
+  } catch {
+    return false // it has ended
   }
 }
 

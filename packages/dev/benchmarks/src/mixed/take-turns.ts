@@ -6,6 +6,7 @@ import { median } from '../throughput/comparison.js'
 import type { Turn } from '../throughput/load.js'
 import { type LoadProcess, startLoadProcess } from '../throughput/load-process.js'
 import { countsSince } from './counts.js'
+import { whileProfiled } from './profiling.js'
 import { FIGURES, type FigureName } from './rows.js'
 import type { CountedTurn, Run } from './run.js'
 import type { Side } from './sides.js'
@@ -58,9 +59,6 @@ export const takeTurns = (
   })
 }
 
-/** The profiler of V8 first walks the heap, and stops its process for that. */
-const PROFILER_START_MS = 3_000
-
 const runTurn = async (
   sender: LoadProcess,
   side: Side,
@@ -70,11 +68,7 @@ const runTurn = async (
   const { node = [], serving = [] } = location.processes
   const profiled = isProfiled ? [...node, ...serving] : []
   const before = await side.counts?.()
-  for (const pid of profiled) process.kill(pid, 'SIGWINCH')
-  if (isProfiled) await pause(PROFILER_START_MS)
-  const sending = sender.run({ ...load, ...location }).finally(() => {
-    for (const pid of profiled) process.kill(pid, 'SIGURG')
-  })
+  const sending = whileProfiled(profiled, () => sender.run({ ...load, ...location }))
   const report = await within('a turn', sending, STALL_MS + load.seconds * 1_000)
   const after = await side.counts?.()
   return { ...report, ...(before && after && { counts: countsSince(before, after) }) }

@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs'
 import { findPortRanges, type TestCluster, type TestClusterInit } from '@dbcluster/testkit'
 import { Fleet, NODES } from '../many/fleet.js'
-import { processTree } from '../processor-time.js'
+import { processTree, runsProgram } from '../processor-time.js'
 import { type Counts, parseCounts } from './counts.js'
+import { profilerOption } from './profiling.js'
 
 /** A fleet whose nodes serve their metrics, and can profile a turn. */
 export interface WatchedFleet extends AsyncDisposable {
@@ -24,8 +24,7 @@ export const createWatchedFleet = async ({
   ...cluster
 }: WatchedFleetInit): Promise<WatchedFleet> => {
   const addresses = (await findPortRanges(NODES, 1)).map(({ start }) => `127.0.0.1:${start}`)
-  const profiler = profile && new URL(`profiler.js?${new URLSearchParams({ directory: profile })}`, import.meta.url)
-  const nodeOptions = profiler ? `--import="${profiler}"` : ''
+  const nodeOptions = profilerOption(profile)
   const launcher = (index: number): readonly string[] =>
     index < NODES ? ['sh', '-c', `exec "$0" ${nodeOptions} "$@" --set metrics.listen=${addresses[index]}`] : []
   const scrape = async (address: string): Promise<string> =>
@@ -45,14 +44,6 @@ export const processesByKind = (
   const node = ours.nodes.map(({ pid }) => pid)
   const rqlited = ours.rqliteds().map(({ pid }) => pid)
   const below = node.flatMap((pid) => processTree(pid).slice(1)).filter((pid) => !rqlited.includes(pid))
-  const serving = below.filter(isServing)
+  const serving = below.filter((pid) => runsProgram(pid, 'serve.js'))
   return { node, serving, children: below.filter((pid) => !serving.includes(pid)), rqlited }
-}
-
-const isServing = (pid: number): boolean => {
-  try {
-    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('/serve.js')
-  } catch {
-    return false // it has ended
-  }
 }

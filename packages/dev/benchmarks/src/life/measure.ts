@@ -1,0 +1,79 @@
+import { eventually } from '@dbcluster/testkit'
+import { progress } from '../many/progress.js'
+import { Samples } from '../samples.js'
+import type { BareCycle } from './bare-cycle.js'
+import { type DiskUsage, Network } from './network.js'
+import { checkRows, createSleepers, type Operation } from './operations.js'
+import type { LifeConfig } from './options.js'
+import { type Turn, totalMs } from './turn.js'
+
+/** Far more than the repair of one database should take. */
+const REPAIR_LIMIT_MS = 15_000
+
+/** A turn of the nodes, and the turn of bare rqlited next to it. */
+export type Round = Readonly<Record<'ours' | 'bare', Turn>>
+
+/** The result of one row. */
+export interface Measurement {
+  readonly rounds: readonly Round[]
+  /** Of a replica afterwards. */
+  readonly disk: DiskUsage
+  /** Replicas that slept without a stop record after a turn. */
+  readonly unrecorded: number
+}
+
+/** Starts three nodes, warms them up with one turn, and lets them take turns with bare rqlited. */
+export const measureOperation = async (
+  operation: Operation,
+  bare: BareCycle,
+  { count, profile, ...config }: LifeConfig,
+): Promise<Measurement> => {
+  // The default. Test clusters check more often, which costs idle time.
+  await using network = await Network.start({ nodes: 3, sets: ['discovery.health_check_interval=10s'], profile })
+  const namesOf = (turn: number): string[] => Array.from({ length: count }, (_, at) => operation.nameOf(turn, at))
+  const runTurn = async (turn: number, answers: Samples): Promise<void> => {
+    for (const database of namesOf(turn)) await operation.run(network, database, answers)
+  }
+  await operation.prepare?.(network, namesOf(0))
+  await runTurn(0, new Samples())
+  await network.settle()
+  const rounds: Round[] = []
+  let unrecorded = 0
+  for (let turn = 1; turn <= config.rounds; turn += 1) {
+    const round = { bare: await bare.turn(), ours: await network.measure(count, (answers) => runTurn(turn, answers)) }
+    progress(`  round ${turn}: ${totalMs(round.ours).toFixed(0)} ms, bare ${totalMs(round.bare).toFixed(0)} ms`)
+    rounds.push(round)
+    for (const database of namesOf(turn)) unrecorded += network.unrecorded(database)
+  }
+  const disk = network.diskUsage(operation.nameOf(config.rounds, 0))
+  await checkRows(network, namesOf(config.rounds), operation.rowsAfter(config.rounds))
+  return { rounds, disk, unrecorded }
+}
+
+/** Three nodes hold sleeping databases, and one node is lost. A fourth takes its replicas, all in one turn. */
+export const measureRepair = async (bare: BareCycle, { count, rounds, profile }: LifeConfig): Promise<Measurement> => {
+  await using network = await Network.start({ nodes: 4, sets: ['database.balance=false'], profile })
+  const { cluster } = network
+  const [, , lost, spare] = cluster.nodes
+  if (lost === undefined || spare === undefined) throw new Error('the cluster lacks nodes')
+  const names = Array.from({ length: count * rounds }, (_, at) => `sleeper-${at}`)
+  await spare.kill('SIGKILL')
+  await createSleepers(network, names)
+  await spare.start()
+  await cluster.settled()
+  await network.settle()
+  const isRepaired = async (): Promise<boolean> => {
+    const { nodes, repairs } = await cluster.ask(0, { op: 'networkStatus' })
+    const open = repairs === undefined ? 0 : repairs.waiting + repairs.running + repairs.stuck
+    return open === 0 && nodes.find(({ peer_id }) => peer_id === spare.peerId)?.databases === names.length
+  }
+  const before = await bare.turn()
+  await lost.kill('SIGKILL')
+  const wait = { limitMs: (names.length + 1) * REPAIR_LIMIT_MS, everyMs: 1_000 }
+  const ours = await network.measure(names.length, () => eventually('all databases are whole', isRepaired, wait))
+  const turns = [before, await bare.turn()]
+  const disk = network.diskUsage('sleeper-0')
+  const unrecorded = names.reduce((sum, database) => sum + network.unrecorded(database), 0)
+  await checkRows(network, names, 1)
+  return { rounds: turns.map((turn) => ({ ours, bare: turn })), disk, unrecorded }
+}

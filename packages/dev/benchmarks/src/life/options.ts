@@ -1,0 +1,44 @@
+import { resolve } from 'node:path'
+import { chosen, positiveInteger, refuseOthers } from '../throughput/options.js'
+
+const ROW_NAMES = ['signup', 'first', 'wake', 'repair'] as const
+const DEFAULT_COUNT = 10
+
+/** Options of the command line, as `parseArgs` takes them. */
+export const LIFE_OPTIONS = {
+  rows: { type: 'string' },
+  count: { type: 'string' },
+  profile: { type: 'string' },
+} as const
+
+/** Their section of `--help`. */
+export const LIFE_USAGE = `Of life, which exits with 1 when a measurement fails:
+  --rows ${ROW_NAMES.join(',')}
+  --count N         databases in each turn (${DEFAULT_COUNT})
+  --profile DIR     writes a CPU profile of each measured turn there, for each node`
+
+/** The options as they were given. */
+export type LifeValues = { readonly [K in keyof typeof LIFE_OPTIONS]?: string }
+
+/** An operation that can be measured by itself. */
+export type RowName = (typeof ROW_NAMES)[number]
+
+/** What is measured. {@link LIFE_USAGE} explains the fields. */
+export interface LifeConfig {
+  readonly rows: readonly RowName[]
+  readonly rounds: number
+  readonly count: number
+  readonly profile: string | undefined
+}
+
+/** @throws OptionError for a value that means nothing, and for an option of another benchmark */
+export const lifeConfig = (rounds: number, values: LifeValues): LifeConfig => {
+  refuseOthers('life', [...Object.keys(LIFE_OPTIONS), 'runs', 'rounds'], values)
+  return {
+    rows: chosen('rows', ROW_NAMES, values.rows),
+    rounds,
+    count: positiveInteger('count', values.count ?? DEFAULT_COUNT),
+    // pnpm runs the command in the directory of this package.
+    profile: values.profile ? resolve(process.env.INIT_CWD ?? '', values.profile) : undefined,
+  }
+}

@@ -1,0 +1,18 @@
+import type { Samples } from '../samples.js'
+
+/** Processor time in milliseconds. `children` are the spawners, readers, copy processes and the like. */
+export type ProcessorTime = Readonly<Record<'nodes' | 'children' | 'rqlited', number>>
+
+/** Several operations of one kind, one after the other. */
+export interface Turn {
+  /** For each operation, until its database sleeps again. */
+  readonly used: ProcessorTime
+  /** The times to the answer. A repair has none. */
+  readonly answers: Samples
+}
+
+/** Between a write and the stop of its database. Followers learn of the commit within 100 ms. */
+export const AWAKE_MS = 150
+
+/** The processor time of all processes for each operation. */
+export const totalMs = ({ used }: Turn): number => used.nodes + used.children + used.rqlited
