@@ -41,6 +41,7 @@ import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
 import { describeSelf } from './describe-self.js'
 import { afterDormancy, stopOrphans } from './dormancy.js'
+import { fileFetcher, serveFiles } from './exchange-files.js'
 import { metadataOf } from './forget-metadata.js'
 import type { NodeInit } from './node-init.js'
 import { openAuthenticator } from './open-authenticator.js'
@@ -126,6 +127,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
     betweenViews: (path, isRequired, take) => reader.views.checkpoint(path, isRequired, take),
     beforeVotersChange: (name, committed) => query.leases.beforeVotersChange(name, committed),
+    fetchFile: fileFetcher(network),
     pace: () => {
       const throttle = new Throttle(() => gates.quietMs())
       return { turn: () => throttle.wait() }
@@ -143,6 +145,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     maxDatabases: config.database.maxDatabases,
     maxAwake: config.database.maxAwake,
     portPairs,
+    createByFiles: true,
     rqliteMajor: binary.major,
     creationTimeoutMs: config.database.creationTimeoutMs,
     antiEntropyMs: config.discovery.antiEntropyIntervalMs,
@@ -236,6 +239,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   })
   // After the coordinator has stopped, which ends what it still makes from a file.
   onStop(() => query.close())
+  serveFiles(network, coordinator, replicas)
   serveQueries(network, coordinator, query)
   const serving = openServing(init, readers, { query, reader, monitor, coordinator, network, logger })
   // The first node has no bootstrap peers. If it has given its store up, it waits for the others to connect.

@@ -56,6 +56,8 @@ const DEFAULTS = {
 export type CoordinatorConfig = Readonly<typeof DEFAULTS> & {
   /** Major version of this node's rqlited; fixed in the record of a database at its creation. */
   readonly rqliteMajor: number
+  /** Whether the hosts of all nodes can write and fetch the files of replicas. @default false @internal */
+  readonly createByFiles?: boolean
 }
 
 /** What the embedding node sets. */

@@ -15,13 +15,13 @@ import type { HostedReplicaRequest, ReplicaNews } from '@dbcluster/rqlite'
 import type { CallerRequest, CallerResult } from './caller-requests.js'
 import type { HostAnswer, HostQuestion, PortOffer } from './host-questions.js'
 
-/** The stored state of a replica on this node. It is written before the replica's rqlited first starts. */
+/** The stored state of a replica on this node. It is written before the replica's first file. */
 export interface LocalReplica {
   readonly name: string
   readonly generation: number
   readonly clusterId: string
   readonly assignment: ReplicaAssignment
-  /** Whether rqlited has ever been started. If so, the replica only restarts from its existing state. */
+  /** Whether the replica may have files, from its node or from rqlited. If so, the replica only restarts from its existing state. */
   readonly spawned: boolean
   /** The number of the replica's current or last run (awake period). It only grows. */
   readonly run: number
@@ -32,6 +32,8 @@ export interface LocalReplica {
    * placement lists it.
    */
   readonly role?: 'warm' | 'joining'
+  /** Level 5. It has replaced a database, and its directory may still have the successor's name. */
+  readonly takesName?: true
   /** If set, the reason why the replica is lost. A lost replica is never started again. */
   readonly lost?: string
   /** The lineage of the replica's data: how often its cluster had been recovered. @default 0 */

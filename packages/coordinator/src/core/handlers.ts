@@ -16,6 +16,7 @@ import { onDialled, onLogShortened, onOffer } from './repair/replacing.js'
 import { onRaftSeen, onResize, onVoterRemoved } from './repair/watching.js'
 import { onClaim, onNoted } from './replica/address-claim.js'
 import { onHashed } from './replica/comparing.js'
+import { onRenamed, onWritten } from './replica/forming.js'
 import { lose, onFailed, onNotRemoved } from './replica/leaving.js'
 import { onCancel, onConfirm, onNeeded } from './replica/offering.js'
 import { onFound } from './replica/orphans.js'
@@ -140,6 +141,8 @@ const ANSWERS: { readonly [T in HostQuestion['type']]: AnswerHandler<T> } = {
     context.emit({ type: 'releasePorts', leaseKey: answer.question.leaseKey })
     replicas.update(answer.question, (pass) => onPortsFound(pass, answer))
   },
+  writeReplica: forReplica(onWritten),
+  renameReplica: forReplica(onRenamed),
   checkSnapshot: forReplica(onSnapshotChecked),
   removeReplica: ({ replicas }, { question, error }) => {
     if (error === undefined) replicas.onRemoved(question)
@@ -196,7 +199,7 @@ const inSteps =
 
 /** The handler of each request from a caller on this node. */
 const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
-  ensure: ({ creations }, askId, { name }) => creations.ensure(askId, name),
+  ensure: ({ creations }, askId, request) => creations.ensure(askId, request),
   seed: ({ creations }, askId, request) => creations.seed(askId, request),
   sealSeed: ({ creations, replicas }, askId, request) => {
     creations.sealSeed(askId, request)

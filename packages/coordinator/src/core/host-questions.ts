@@ -1,4 +1,4 @@
-import type { ContentHash, DbClusterError, ReplicaAssignment, StopRecord } from '@dbcluster/protocol'
+import type { ContentHash, DbClusterError, Decree, ReplicaAssignment, StopRecord } from '@dbcluster/protocol'
 import type { RaftPeer, RemovalReason, ReplicaDirectory } from '@dbcluster/rqlite'
 
 /** The view of a local rqlited: where its log ends, and which voters its configuration lists. */
@@ -44,6 +44,15 @@ export interface ReplicaRun {
   readonly run: number
 }
 
+/** A replica of a database that is being created. */
+interface NewReplica extends ReplicaRun {
+  readonly decree: Decree
+  readonly assignment: ReplicaAssignment
+  readonly voters: readonly RaftPeer[]
+  /** Whether rqlited is known to open the seed. */
+  readonly isChecked: boolean
+}
+
 /** Identifies an operator's request for a recovery, and the node that handles it. */
 interface Survey {
   readonly recoverId: string
@@ -59,6 +68,10 @@ export interface HostQuestions {
   leasePorts(about: PortWish & { readonly leaseKey: string }): PortOffer
   /** Leases ports for a replica that is about to start. */
   findPorts(about: ReplicaRun & PortWish & { readonly leaseKey: string }): PortOffer
+  /** Writes and syncs the files of a replica of a new database. */
+  writeReplica(about: NewReplica): StopRecord
+  /** Gives the directory of a successor the name of the database that it has replaced. */
+  renameReplica(about: ReplicaRun): void
   /** Whether the newest snapshot of a sleeping replica names its voters. */
   checkSnapshot(about: ReplicaRun): boolean
   /** Stops the process, then moves its directory into quarantine. Fails if disk space or permissions are missing. */

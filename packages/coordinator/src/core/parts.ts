@@ -2,6 +2,7 @@ import type { CoreContext } from './context.js'
 import { Creations } from './database/creation/creations.js'
 import { Deletions } from './database/creation/deletion.js'
 import { Endings } from './database/creation/endings.js'
+import { FirstWakes } from './database/creation/first-wakes.js'
 import { Expiries } from './database/expiries.js'
 import { Operating } from './database/operating.js'
 import { Settings } from './database/settings.js'
@@ -32,7 +33,8 @@ export const createParts = (context: CoreContext, memory: Memory) => {
     sync.onSynced()
   })
   const leases = new Leases(context)
-  const creations = new Creations(context, { health, leases })
+  const firstWakes = new FirstWakes(context)
+  const creations = new Creations(context, { health, leases, firstWakes })
   const deletions = new Deletions(context)
   const endings = new Endings(context, deletions)
   const operating = new Operating(context)
@@ -61,6 +63,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
     levels,
     membership,
     creations,
+    firstWakes,
     endings,
     deletions,
     replicas,

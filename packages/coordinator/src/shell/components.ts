@@ -57,6 +57,11 @@ export interface QueryGates {
 /** Runs the rqlited processes. `HostQuestions` in the core documents the requests and their answers. */
 export interface ReplicaHost {
   start(request: Omit<EffectOf<'startReplica'>, 'type'>, tell: (news: ReplicaNews) => void): void
+  /** Required with `createByFiles`. */
+  readonly newReplicas?: {
+    write(replica: EffectOf<'writeReplica'>): PromiseLike<StopRecord>
+    rename(replica: EffectOf<'renameReplica'>): PromiseLike<void>
+  }
   /** Removes the replica, and frees its ports. */
   remove(name: string, why: Omit<EffectOf<'removeReplica'>, 'type' | 'name'>): PromiseLike<void>
   view(name: string, mayLag?: boolean): PromiseLike<RaftSeen | undefined>

@@ -192,6 +192,8 @@ type Answers = {
 const answersOf = ({ gates, ports, replicas, hashContent }: Required<PerformerComponents>): Answers => ({
   leasePorts: ({ leaseKey, history }) => ports.lease(leaseKey, { history }),
   findPorts: ({ leaseKey, preferred, history }) => ports.lease(leaseKey, { preferred, history }),
+  writeReplica: (replica) => replicas.newReplicas?.write(replica),
+  renameReplica: (replica) => replicas.newReplicas?.rename(replica),
   checkSnapshot: ({ name }) => replicas.hasVotersInSnapshot?.(name),
   removeReplica: ({ type: _, name, ...why }) => replicas.remove(name, why),
   checkIdle: ({ name }) => gates.activity(name),

@@ -30,6 +30,8 @@ interface OpenAsk {
 export class Clients {
   /** While set, the applications retry failed requests. */
   patient = true
+  /** Whether the applications want their new empty databases awake. */
+  wakes = true
   readonly requests: ClientRequest[] = []
   readonly #world: World
   readonly #open = new Map<string, OpenAsk>()
@@ -87,18 +89,16 @@ export class Clients {
   }
 
   #eventFor({ kind, name, content }: ClientRequest, askId: string, { machine }: SimNode): CoordinatorEvent {
-    if (kind === 'ensure') return { type: 'asked', askId, request: { kind: 'ensure', name } }
+    if (kind === 'ensure') return { type: 'asked', askId, request: { kind: 'ensure', name, wake: this.wakes } }
     if (kind === 'delete') return { type: 'asked', askId, request: { kind: 'delete', name } }
     const seed = this.#world.random.hex(16)
     const writes = content?.() ?? []
     this.#world.seeds.set(seed, writes)
     machine.seeds.set(seed, writes)
     if (this.#world.random.chance(0.2)) this.#cancelSoon(askId, { kind: 'cancelSeed', name, seed })
-    return {
-      type: 'asked',
-      askId,
-      request: { kind: 'seed', name, seed, bytes: this.#world.random.integer(0, 100_000_000) },
-    }
+    const { random } = this.#world
+    const bytes = random.integer(0, random.pick([100_000, 100_000_000]))
+    return { type: 'asked', askId, request: { kind: 'seed', name, seed, bytes, wake: random.chance(0.5) } }
   }
 
   /** A user presses Ctrl-C at some moment of a creation from a file, and then tries again. */

@@ -84,6 +84,9 @@ export class Monitor implements Observer {
     switch (effect.type) {
       case 'send':
         return this.#sent(node, effect.message)
+      case 'writeReplica':
+        if (this.votes.isReserved(effect.clusterId)) return
+        return this.fail('I1 reserved first', `${node.peerId} writes ${effect.name}, which no majority accepted`)
       case 'log':
         return this.onLog(node, effect)
       case 'recordChanged':

@@ -9,11 +9,10 @@ import {
 import type { StoreWrite } from '@dbcluster/metadata'
 import type { Logger, NodeMessage } from '@dbcluster/protocol'
 import { Answer } from './answer.js'
-import type { RaftFabric } from './model/raft/raft-fabric.js'
 import type { Network } from './network.js'
-import type { Random } from './random.js'
 import type { Schedule } from './schedule.js'
 import type { SimGates } from './sim-gates.js'
+import { simNewReplicas, type WritingWorld } from './sim-new-replicas.js'
 import type { HostingNode } from './sim-replicas.js'
 import { simReplicas } from './sim-replicas.js'
 
@@ -37,11 +36,9 @@ interface PerformingNode extends HostingNode {
 }
 
 /** What effects use of the world around that node. */
-export interface Surroundings {
+export interface Surroundings extends WritingWorld {
   readonly schedule: Schedule
-  readonly random: Random
   readonly network: Network
-  readonly fabric: RaftFabric
 }
 
 /** One life of a node's process. */
@@ -110,7 +107,7 @@ const componentsOf = (node: PerformingNode, init: Surroundings, life: Life): Per
       keep: (name, offer) => void ports.reserve(name, offer),
     },
     gates,
-    replicas: simReplicas(node, init, after),
+    replicas: { ...simReplicas(node, init, after), newReplicas: simNewReplicas(machine, init, after) },
     hashContent: (name) =>
       new Answer((settle) => {
         const entries = machine.directory(name)?.log.entries() ?? []

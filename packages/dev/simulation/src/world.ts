@@ -58,7 +58,13 @@ export class World {
     this.network = new Network(this.schedule, this.random)
     this.monitor = new Monitor(this, init.isWellFormed ?? (() => true))
     const { ports = 20, hosts = init.nodes } = init
-    const config = resolveConfig({ rqliteMajor: 8, portPairs: ports, ...IMPATIENT, ...init.config })
+    const config = resolveConfig({
+      rqliteMajor: 8,
+      portPairs: ports,
+      createByFiles: true,
+      ...IMPATIENT,
+      ...init.config,
+    })
     this.fabric = new RaftFabric({
       schedule: this.schedule,
       random: this.random,
@@ -89,6 +95,7 @@ export class World {
         random: this.random,
         network: this.network,
         machine,
+        machineOf: (other) => this.nodes.find((one) => one.peerId === other)?.machine,
         fabric: this.fabric,
         observer: this.monitor,
         sabotage: this.sabotage,

@@ -88,7 +88,7 @@ export class ReplayProcess {
       ...{ database: 'a replay', directory, clusterId, raftId, httpPort, raftPort, raftHost: LOOPBACK },
       ...{ start: { kind: 'restart' }, timing: 'wan', foreignKeys, security },
     }
-    await completeFirstSnapshot(directory, [{ peerId: '', raftId, host: LOOPBACK, raftPort, httpPort }], 'nonvoter')
+    await completeFirstSnapshot(directory, [{ id: raftId, address: `${LOOPBACK}:${raftPort}` }], 'nonvoter')
     await recordMembership(spec)
     const context = { spec, binary, files: replicaFiles(directory), host: init.processes, logger }
     const replay = new ReplayProcess(init, spec, (await launch({ ...context, clock: createSystemClock() })).process)

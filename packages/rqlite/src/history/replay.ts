@@ -58,7 +58,7 @@ export const replay = async (
   setting: ReplaySetting,
 ): Promise<void> => {
   const { directory, freeBytesMin } = setting
-  const image = await beginFirstSnapshot(directory)
+  const image = beginFirstSnapshot(directory)
   const full = new AbortController()
   const checkDisk = async (moreBytes = 0): Promise<void> => {
     const free = await freeBytes(directory).catch(() => Number.POSITIVE_INFINITY)

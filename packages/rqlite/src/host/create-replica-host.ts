@@ -10,6 +10,7 @@ export const createReplicaHost =
       ...components,
       releaseFile: components.releaseFile ?? (async () => undefined),
       beforeVotersChange: components.beforeVotersChange ?? (async () => undefined),
+      fetchFile: components.fetchFile ?? (() => Promise.reject(new Error('this host reaches no other node'))),
       pace: components.pace ?? (() => ({ turn: async () => undefined })),
       processes: components.processes ?? createNodeProcessHost(),
     })

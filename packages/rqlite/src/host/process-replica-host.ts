@@ -17,6 +17,7 @@ import { type ReplicaDirectory, replicaDirectories } from './inspect.js'
 import { keepVoters } from './keep-voters.js'
 import { listenTo } from './listen-to.js'
 import { HostedLogs } from './logs/hosted-logs.js'
+import { createNewReplicas } from './new-replicas.js'
 import { proveVoters } from './prove-voters.js'
 import { Rebuilds } from './rebuilds.js'
 import { lastStateOf } from './removal/last-state.js'
@@ -26,6 +27,7 @@ import type {
   HostedReplica,
   HostedReplicaListener,
   HostedReplicaRequest,
+  NewReplicas,
   PlannedStop,
   RemovalReason,
   ReplicaHost,
@@ -65,6 +67,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   readonly #snapshots: Snapshots
   readonly seeds: Seeds
   readonly logs: HostedLogs
+  readonly newReplicas: NewReplicas
   readonly dial: ReplicaHost['dial'] = async (host, port, name) =>
     (await dial({ host, port }, name === undefined ? undefined : runningHere(this.#hosted, name).spec)) === 'up'
 
@@ -91,6 +94,8 @@ export class ProcessReplicaHost implements ReplicaHost {
     const parts = { hosted: this.#hosted, tasks: this.#tasks, snapshots: this.#snapshots, room: this.#room }
     this.#rebuilds = new Rebuilds({ ...init, ...components, ...parts, end: (name) => this.#end(name, true) })
     this.logs = new HostedLogs(init, { ...components, ...parts })
+    const names = { stop: this.#stop.bind(this), takeName: this.#takeName.bind(this) }
+    this.newReplicas = createNewReplicas(init, { ...components, ...parts, ...names, seeds: this.seeds })
   }
 
   start(request: HostedReplicaRequest, listener: HostedReplicaListener): void {

@@ -1,4 +1,5 @@
 import type { Decree, Logger, ReplicaAssignment, SettingValues, StopRecord } from '@dbcluster/protocol'
+import type { FileRequest } from '@dbcluster/protocol/internal'
 import type { ReplicaStart } from '../arguments/replica-spec.js'
 import type { ReplicaTiming, TimingProfile } from '../arguments/timing.js'
 import type { RqliteBinary } from '../binary/describe-rqlited.js'
@@ -11,8 +12,9 @@ import type { ProcessHost } from '../process/process-host.js'
 import type { Proof } from '../proof/replica-proof.js'
 import type { ReplicaSecurity } from '../security/replica-security.js'
 import type { ReplicaDirectory } from './inspect.js'
-import type { Seeds } from './seeds/seeds.js'
+import type { FetchFile, Seeds } from './seeds/seeds.js'
 import type { SeedPace } from './seeds/send-seed.js'
+import type { NewReplica } from './seeds/write-replica.js'
 import type { SnapshotPolicy } from './snapshots/snapshot-keeper.js'
 import type { BetweenViews } from './snapshots/snapshots.js'
 
@@ -65,6 +67,8 @@ export interface ReplicaHostComponents {
   readonly security: ReplicaSecurity
   /** How fast the file that a database begins from is brought to other nodes. @default as fast as they take it */
   readonly pace?: () => SeedPace
+  /** Reaches `serveFile` of another node. @internal */
+  readonly fetchFile?: FetchFile
   /** Where rqlited processes are started. @default children of this process */
   readonly processes?: ProcessHost
 }
@@ -157,6 +161,18 @@ export interface PlannedStop {
 /** A host that also gives access to the Raft logs of its replicas. */
 export interface ReplicaHostWithLogs extends ReplicaHost {
   readonly logs: ReplicaLogs
+  /** @internal */
+  readonly newReplicas: NewReplicas
+}
+
+/** Makes replicas by writing their files. */
+export interface NewReplicas {
+  /** Writes a sleeping replica. Its files are on disk when this resolves. */
+  write(replica: NewReplica): Promise<StopRecord>
+  /** Gives the directory of a successor the name of its database. It can be repeated. */
+  rename(replica: { readonly name: string; readonly clusterId: string }): Promise<void>
+  /** Answers the `fetchFile` of another host. */
+  serveFile(request: FileRequest): Promise<Uint8Array>
 }
 
 /** Runs the rqlited processes of one node, one for each database that has a replica here. */

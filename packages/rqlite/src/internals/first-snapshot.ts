@@ -1,11 +1,10 @@
-import { mkdir, stat, writeFile } from 'node:fs/promises'
+import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
-import type { ReplicaAssignment } from '@dbcluster/protocol'
 import { rqliteFiles } from './data-directory.js'
 import { raftLogFile } from './raft-log.js'
-import { hostAndPort } from './raft-peer.js'
-import { replicaFiles, writeJsonFile } from './replica-files.js'
+import type { RaftPeer } from './raft-peer.js'
+import { replicaFiles } from './replica-files.js'
 
 /** The log entry for which a first snapshot stands. */
 export const FIRST_SNAPSHOT = { term: 1, index: 1 } as const
@@ -14,11 +13,11 @@ export const FIRST_SNAPSHOT = { term: 1, index: 1 } as const
 export const FIRST_SNAPSHOT_ID = '1-1-0'
 
 /** Begins the first Raft state of a replica. @returns where its SQLite file belongs */
-export const beginFirstSnapshot = async (directory: string): Promise<string> => {
+export const beginFirstSnapshot = (directory: string): string => {
   const path = firstSnapshotFile(directory)
-  await mkdir(join(dirname(path), FIRST_SNAPSHOT_ID), { recursive: true, mode: 0o700 })
+  mkdirSync(join(dirname(path), FIRST_SNAPSHOT_ID), { recursive: true, mode: 0o700 })
   // rqlited turns the empty file into its log. Without a file, it would start as a new node.
-  await writeFile(raftLogFile(directory), '', { mode: 0o600 })
+  writeFileSync(raftLogFile(directory), '', { mode: 0o600 })
   return path
 }
 
@@ -28,22 +27,24 @@ const firstSnapshotFile = (directory: string): string =>
 /**
  * Completes the first Raft state of a replica around its SQLite file: a snapshot that names all members, and an empty log.
  * Replicas with the same snapshot are a cluster as soon as they start, and the leader has nothing to send them.
- * rqlited 8 and 9 read this format, and rqlited 10 converts it.
+ * rqlited 8 and 9 read this format, and rqlited 10 converts it. All of rqlited's directory is synced afterwards.
  */
 export const completeFirstSnapshot = async (
   directory: string,
-  members: readonly ReplicaAssignment[],
+  members: readonly RaftPeer[],
   suffrage: 'voter' | 'nonvoter' = 'voter',
 ): Promise<void> => {
   const path = firstSnapshotFile(directory)
-  await syncPath(path)
-  const Servers = members.map(({ raftId, host, raftPort }) => ({
+  const meta = join(dirname(path), FIRST_SNAPSHOT_ID, 'meta.json')
+  const Servers = members.map(({ id, address }) => ({
     Suffrage: suffrage === 'voter' ? 0 : 1,
-    ID: raftId,
-    Address: hostAndPort(host, raftPort),
+    ID: id,
+    Address: address,
   }))
-  await writeJsonFile(join(dirname(path), FIRST_SNAPSHOT_ID, 'meta.json'), {
+  const content = {
     ...{ Version: 1, ID: FIRST_SNAPSHOT_ID, Index: FIRST_SNAPSHOT.index, Term: FIRST_SNAPSHOT.term, Peers: null },
-    ...{ Configuration: { Servers }, ConfigurationIndex: 1, Size: (await stat(path)).size },
-  })
+    ...{ Configuration: { Servers }, ConfigurationIndex: 1, Size: statSync(path).size },
+  }
+  writeFileSync(meta, `${JSON.stringify(content)}\n`, { mode: 0o600 })
+  await Promise.all([path, meta, dirname(meta), dirname(path), replicaFiles(directory).data].map(syncPath))
 }

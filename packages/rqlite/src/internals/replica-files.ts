@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { chmod, mkdir, open, rename, rm, stat, truncate, unlink, writeFile } from 'node:fs/promises'
+import { chmod, copyFile, link, mkdir, open, rename, rm, stat, truncate, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { replaceDurably, syncPath } from '@dbcluster/base'
 import { absent } from './absent.js'
@@ -105,6 +105,9 @@ export const readJsonFile = async (path: string): Promise<unknown> => {
     return absent(error)
   }
 }
+
+/** Gives a file a second name, or copies it where the file system has no hard links. */
+export const linkOrCopy = (from: string, to: string): Promise<void> => link(from, to).catch(() => copyFile(from, to))
 
 /** The size of a file; 0 if it is missing. */
 export const bytesOf = async (path: string): Promise<number> => (await stat(path).catch(() => undefined))?.size ?? 0

@@ -74,7 +74,8 @@ export const keepSleepingFile = async (directory: string, lastIndex: number): Pr
   const { database, wal, stopped } = replicaFiles(directory)
   const file = await stat(database)
   const newest = file.size < KEEP_AT_WAKE_FROM_BYTES ? undefined : await storedSnapshot(directory)
-  if (newest === undefined || newest.index > lastIndex) return
+  // Before the first wake, the file is a second name of the snapshot, which rqlited changes in place.
+  if (newest === undefined || newest.index > lastIndex || file.nlink > 1) return
   const isUntouched = file.mtimeMs <= (await stat(stopped)).mtimeMs && (await bytesOf(wal)) === 0
   if (!isUntouched || file.size !== (await bytesOf(snapshotFile(directory, newest.id)))) return
   const hasLaterCommand = await LiveRaftLog.read(directory, async (log) => {

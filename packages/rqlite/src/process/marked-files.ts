@@ -3,7 +3,7 @@
  * refuses a newer form instead of taking the file for missing. At the first level there are no marks: release 0.1.0 would send the mark
  * of `stopped.json` to its peers, which refuse unknown fields.
  */
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { FIRST_LEVEL, LEVEL, versionTooOld } from '@dbcluster/protocol'
 import { replaceFile, writeJsonFile } from '../internals/replica-files.js'
@@ -31,6 +31,10 @@ export const writeMarkedFile = async (path: string, content: object): Promise<vo
 /** The same without a sync: after a loss of power, the old content may be back. */
 export const replaceMarkedFile = async (path: string, content: object): Promise<void> =>
   replaceFile(path, `${JSON.stringify(withMark(path, content))}\n`)
+
+/** Writes a file that does not exist yet, without a sync. */
+export const createMarkedFile = (path: string, content: object): void =>
+  writeFileSync(path, `${JSON.stringify(withMark(path, content))}\n`, { mode: 0o600 })
 
 const withMark = (path: string, content: object): object => {
   const level = readDataLevel(dirname(dirname(path)))

@@ -24,9 +24,21 @@ export const replicasKnown = (record: DatabaseRecord): readonly ReplicaAssignmen
   return [...reported, ...(record.placement?.replicas ?? []), ...record.decree.replicas]
 }
 
-/** `host:port`, with the brackets that an IPv6 address needs. */
-export const raftAddress = ({ host, raftPort }: RaftEndpoint): string =>
-  host.includes(':') ? `[${host}]:${raftPort}` : `${host}:${raftPort}`
+/** The ports of a replica that has never run. */
+export const NO_PORTS = { httpPort: 0, raftPort: 0 } as const
+
+export const hasPorts = ({ raftPort }: RaftEndpoint): boolean => raftPort !== NO_PORTS.raftPort
+
+/**
+ * `host:port`, with the brackets that an IPv6 address needs. Raft wants a different address for each voter, also for a replica without
+ * ports. That replica gets a loopback address from the random end of its id. No process can listen on port 0, so a dial fails at once.
+ */
+export const raftAddress = (replica: RaftEndpoint & Pick<ReplicaAssignment, 'raftId'>): string => {
+  const { raftId, host, raftPort } = replica
+  if (hasPorts(replica)) return host.includes(':') ? `[${host}]:${raftPort}` : `${host}:${raftPort}`
+  const random = Number.parseInt(raftId.slice(-6), 16)
+  return `127.${random >> 16}.${(random >> 8) & 255}.${random & 255}:${raftPort}`
+}
 
 export const isSameAddress = (a: RaftEndpoint, b: RaftEndpoint | undefined): boolean =>
   a.host === b?.host && a.raftPort === b.raftPort
@@ -46,7 +58,7 @@ export const usedAddresses = (record: DatabaseRecord): readonly UsedAddress[] =>
     const raftId = subjectOf(record, peerId)?.raftId ?? ''
     return [former, claim].flat().map((address) => ({ peerId, raftId, ...address }))
   })
-  return [...replicasKnown(record), ...others]
+  return [...replicasKnown(record), ...others].filter(hasPorts)
 }
 
 /**

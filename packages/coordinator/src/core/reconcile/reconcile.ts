@@ -4,6 +4,7 @@ import { pollRaft } from '../repair/watching.js'
 import { abandon } from '../replica/abandoning.js'
 import { compare, hashedMsAtStart } from '../replica/comparing.js'
 import { disownedBy } from '../replica/disowned.js'
+import { form, resumeForming } from '../replica/forming.js'
 import { clear, leave, leaveWhenDisowned } from '../replica/leaving.js'
 import { becomeMember, stopWaiting } from '../replica/newcomers.js'
 import { keepAwake, reportWait, seekPlace } from '../replica/place-seeking.js'
@@ -32,8 +33,12 @@ const begin: Rule = (pass) => {
   const isSurplus = replica.drainUntilMs === NEVER
   if ((!known.established || isSurplus) && !context.mayStart) return false
   const { name, asleep } = saved
-  resumePorts(pass)
   pass.emit({ type: 'closeGate', name })
+  if (saved.run === 0) {
+    resumeForming(pass)
+    return true
+  }
+  resumePorts(pass)
   if (asleep) pass.become({ phase: 'asleep', isOpen: false, hashedMs: hashedMsAtStart(pass.nowMs) })
   else if (isSurplus && known.established && saved.role === undefined) stopSurplus(pass)
   else bringUp(pass)
@@ -45,6 +50,7 @@ const RULES: readonly Rule[] = [
   clear,
   leaveWhenDisowned,
   begin,
+  form,
   becomeMember,
   stopWaiting,
   followAwake,

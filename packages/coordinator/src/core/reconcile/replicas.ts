@@ -23,6 +23,7 @@ export class Replicas extends Part implements LocalReplicas {
   /** An index of `#replicas` by phase. */
   readonly #phases: Readonly<Record<Replica['phase'], Map<string, Replica>>> = {
     found: new Map(),
+    forming: new Map(),
     up: new Map(),
     stopping: new Map(),
     asleep: new Map(),
@@ -94,7 +95,7 @@ export class Replicas extends Part implements LocalReplicas {
   /** Reconciles all replicas after a change that affects the whole node. Sleeping replicas are done in batches, to avoid delaying other events. */
   onChange(): void {
     for (const name of this.#phases.asleep.keys()) this.#stale.add(name)
-    for (const { saved } of this.inPhase('found', 'up', 'stopping', 'lost', 'removing')) this.onRecord(saved)
+    for (const { saved } of this.inPhase('found', 'forming', 'up', 'stopping', 'lost', 'removing')) this.onRecord(saved)
     if (this.#stale.size > 0) this.context.isDue(this.#sweepAtMs)
   }
 

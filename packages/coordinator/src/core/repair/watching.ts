@@ -9,7 +9,7 @@ import {
   type VoterStanding,
 } from '../database/placement/repair-plan.js'
 import type { HostAnswer, RaftSeen } from '../host-questions.js'
-import { replicasKnown } from '../network/addresses.js'
+import { hasPorts, NO_PORTS, replicasKnown } from '../network/addresses.js'
 import { confirmPlacement } from '../replica/address-claim.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { keyOf } from '../replica/replica.js'
@@ -197,7 +197,10 @@ const newPlacement = (
   const known = record === undefined ? [] : replicasKnown(record)
   const replicas = view.voters.flatMap(({ id }) => known.find(({ raftId }) => raftId === id) ?? []).sort(byId)
   if (record === undefined || replicas.length < view.voters.length) return undefined
-  const isSame = canonicalText(replicas) === canonicalText([...placed].sort(byId))
+  // A replica that was placed without ports reports them itself, so they need no new placement.
+  const portless = placed.filter((one) => !hasPorts(one)).map(({ raftId }) => raftId)
+  const compared = replicas.map((one) => (portless.includes(one.raftId) ? { ...one, ...NO_PORTS } : one))
+  const isSame = canonicalText(compared) === canonicalText([...placed].sort(byId))
   if (!isAhead && isSame && wanted === wantedReplicas(record)) return undefined
   const { recovery = 0 } = saved
   return { ...(recovery === 0 ? {} : { recovery }), epoch: view.lastLogIndex, replicationFactor: wanted, replicas }

@@ -3,13 +3,13 @@ import { failedReplica, hasGathered } from '../database/creation/generations.js'
 import type { ReconcileContext } from './reconcile-context.js'
 
 /**
- * Ends a creation whose cluster no proposer has established in time. The replica holds a place meanwhile, so wait the full
+ * Ends a creation whose cluster no proposer has established in time. The replica blocks its name meanwhile, so wait the full
  * `abandonMs` only while the cluster is still forming.
  */
 export const abandon = (pass: ReconcileContext): boolean => {
   const { replica, known, nowMs } = pass
   const { config, stagger } = pass.context
-  if (replica.phase !== 'up' && replica.phase !== 'lost') return false
+  if (replica.phase !== 'forming' && replica.phase !== 'up' && replica.phase !== 'lost') return false
   if (known?.established !== false || pass.hasSucceeded) return false
   const untilMs = nowMs + (needsProposer(pass, known) ? config.successorAfterMs : config.abandonMs) * (1 + stagger)
   const abandonAtMs = Math.min(replica.abandonAtMs, untilMs)

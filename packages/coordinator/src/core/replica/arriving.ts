@@ -1,11 +1,12 @@
 import { type DatabaseRecord, finalName, type ReplicaAssignment, successorName } from '@dbcluster/protocol'
+import { formingReplica } from './forming.js'
 import type { Hosting } from './reconcile-context.js'
 import { newReplica, type Replica, vacant } from './replica.js'
 import { report } from './report.js'
 
 /**
- * Handles the record of a name that has no replica here. If its decree places a replica here, this node starts it, but only with the ports
- * that it offered for it. So one offer starts one process at most, even after a restart or lost messages.
+ * Handles the record of a name that has no replica here. If its decree places a replica here, this node makes it, but only while its
+ * offer stands. So one offer gives one replica at most, even after a restart or lost messages.
  */
 export const adopt = (hosting: Pick<Hosting, 'context' | 'replicas' | 'leases'>, record: DatabaseRecord): void => {
   const { context, replicas, leases } = hosting
@@ -14,7 +15,7 @@ export const adopt = (hosting: Pick<Hosting, 'context' | 'replicas' | 'leases'>,
   if (replicas.get(finalName(name))?.takesName === true) return
   const successor = replicas.get({ name: successorName(name), clusterId })
   if (established && successor !== undefined && successor.phase !== 'removing') {
-    // The directory is renamed at the replica's next start, so rename the replica only if it can start at once.
+    // Rename the replica only if the host may rename its directory at once.
     if (context.mayStart) succeed(hosting, successor, name)
     return
   }
@@ -25,7 +26,8 @@ export const adopt = (hosting: Pick<Hosting, 'context' | 'replicas' | 'leases'>,
     context.log('error', 'The data of a replica is gone: the replica counts as lost', { database: name })
     return report(context, name, { clusterId, status: 'lost', assignment })
   }
-  if (leases.take(name, assignment)) return replicas.begin(newReplica(vacant(record, assignment)))
+  if (leases.take(name, assignment))
+    return replicas.begin(decree.byFiles ? formingReplica(record, assignment) : newReplica(vacant(record, assignment)))
   const error = 'the ports that this node offered are no longer held'
   report(context, name, { clusterId, status: 'failed', error, assignment })
 }
@@ -54,7 +56,7 @@ const succeed = (
   { saved, hasPlace }: Replica,
   name: string,
 ): void => {
-  const renamed = { ...saved, name }
+  const renamed = { ...saved, name, ...(saved.run === 0 && { takesName: true as const }) }
   replicas.forget(saved.name)
   context.persist(`replica/${name}`, renamed)
   context.persist(`replica/${saved.name}`, undefined)

@@ -49,7 +49,9 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   const run = replica.wish?.run ?? saved.run
   // In a new database (run 1), assume that replicas without a reported state are `starting`, because the creation starts all of them.
   const unreported =
-    record !== undefined && run === 1 ? { clusterId: saved.clusterId, status: 'starting' as const } : undefined
+    record !== undefined && !record.decree.byFiles && run === 1
+      ? { clusterId: saved.clusterId, status: 'starting' as const }
+      : undefined
   const peers = peersOf(pass).map(({ peerId }) => ({ peerId, state: pass.stateOf(peerId) ?? unreported }))
   const without = peers.filter(({ state }) => !hasPlace(state, run))
   const elsewhere = peers.length - without.length

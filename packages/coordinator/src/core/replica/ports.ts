@@ -2,7 +2,7 @@ import { backoffMs } from '@dbcluster/base/portable'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 import type { HostAnswer, PortOffer } from '../host-questions.js'
-import { isBarred, isSameAddress, usedPorts } from '../network/addresses.js'
+import { hasPorts, isBarred, isSameAddress, usedPorts } from '../network/addresses.js'
 import { isNoted, newClaim, sendClaim } from './address-claim.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { type AddressClaim, isRecovering, keyOf, runOf } from './replica.js'
@@ -15,8 +15,11 @@ import { wake } from './waking.js'
  * Changes of the port source go to the context at once, not after the pass: they need nothing on disk, and their order matters.
  */
 
-/** How long a waking replica waits for the addresses of the others: until it knows those of a majority, and for the rest. */
-const EXCHANGE_MS = { majority: 10_000, rest: 100 } as const
+/**
+ * How long a waking replica waits for the addresses of the others: until it knows those of a majority, and for the rest. In the first
+ * run, all addresses are new, so a late report always costs a second join.
+ */
+const EXCHANGE_MS = { majority: 10_000, rest: 100, restAtFirst: 1_000 } as const
 /** The pauses before a sleeping replica is woken so that it can release pinned ports. */
 const UNPIN_PAUSES_MS = { firstMs: 2_000, maxMs: 600_000 } as const
 /** Pause after a search for ports that failed. */
@@ -31,6 +34,7 @@ const sharesPorts = ({ config }: CoreContext): boolean => config.portPairs > 0
  */
 export const resumePorts = (pass: ReconcileContext): void => {
   const { saved, context } = pass
+  if (!hasPorts(saved.assignment)) return pass.become({ ports: 'released' })
   // A replica that was woken but had no place yet is still reported as `stopped`, and has no process.
   const hasStarted = !saved.asleep && pass.stateOf(context.self.peerId)?.status !== 'stopped'
   if (hasStarted || !sharesPorts(context)) return keep(pass, saved.assignment)
@@ -101,7 +105,8 @@ export const takeAddress = (pass: ReconcileContext, record: DatabaseRecord): boo
   const { raftId, host, httpPort, raftPort } = saved.assignment
   const history = usedPorts(context, record, { raftId, host: context.host })
   // On another host, its old port may belong to another replica.
-  const preferred = host === context.host || !history.barred.includes(raftPort) ? { httpPort, raftPort } : undefined
+  const isOwn = hasPorts(saved.assignment) && (host === context.host || !history.barred.includes(raftPort))
+  const preferred = isOwn ? { httpPort, raftPort } : undefined
   context.emit({ type: 'releasePorts', leaseKey: saved.name })
   const leaseKey = `${saved.name}/${context.freshId()}`
   context.emit({ type: 'findPorts', ...keyOf(replica), leaseKey, preferred, history })
@@ -155,7 +160,7 @@ const moveTo = (pass: ReconcileContext, { host, httpPort, raftPort }: PortOffer)
   const before = pass.saved.assignment
   const hasMoved = !isSameAddress(before, { host, raftPort })
   if (hasMoved || httpPort !== before.httpPort) pass.save({ assignment: { ...before, host, httpPort, raftPort } })
-  if (raftPort !== before.raftPort)
+  if (hasPorts(before) && raftPort !== before.raftPort)
     pass.log('info', 'A replica moves to other ports', { raft_port: raftPort, former_raft_port: before.raftPort })
   pass.become({ hasMoved: hasMoved || pass.replica.hasMoved, processSinceMs: pass.nowMs })
   pass.report({ status: 'starting' })
@@ -175,7 +180,8 @@ export const awaitsAddresses = (pass: ReconcileContext): boolean => {
   const coming = others.filter(({ peerId }) => context.isLive(peerId) && pass.stateOf(peerId)?.status !== 'lost')
   const known = coming.filter(({ peerId }) => hasReported(pass, peerId))
   if (known.length === coming.length || coming.length + 1 < pass.majority) return false
-  const limitMs = known.length + 1 >= pass.majority ? EXCHANGE_MS.rest : EXCHANGE_MS.majority
+  const restMs = pass.saved.run === 1 ? EXCHANGE_MS.restAtFirst : EXCHANGE_MS.rest
+  const limitMs = known.length + 1 >= pass.majority ? restMs : EXCHANGE_MS.majority
   return !pass.isDue(Math.max(replica.processSinceMs, replica.wakingSinceMs ?? 0) + limitMs)
 }
 
@@ -184,5 +190,7 @@ const keep = ({ context, saved }: ReconcileContext, { host, httpPort, raftPort }
 
 const rest = ({ context, saved }: ReconcileContext): void => {
   const { host, httpPort, raftPort } = saved.assignment
-  context.emit({ type: 'restPorts', name: saved.name, ports: { host, httpPort, raftPort } })
+  if (hasPorts(saved.assignment))
+    context.emit({ type: 'restPorts', name: saved.name, ports: { host, httpPort, raftPort } })
+  else context.emit({ type: 'releasePorts', leaseKey: saved.name })
 }

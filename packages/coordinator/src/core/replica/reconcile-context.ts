@@ -56,7 +56,7 @@ export interface Hosting {
   readonly health: Pick<Health, 'isDead' | 'misses'>
   readonly sync: Pick<Sync, 'synced'>
   readonly leases: Pick<Leases, 'all' | 'has' | 'begin' | 'take' | 'release'>
-  readonly creations: Pick<Creations, 'resolve' | 'lacksSeal'>
+  readonly creations: Pick<Creations, 'of' | 'resolve' | 'lacksSeal'>
 }
 
 /**

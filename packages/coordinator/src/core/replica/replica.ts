@@ -49,13 +49,14 @@ export interface Replica {
   readonly saved: LocalReplica
   /**
    * - `found`: it was on the disk when this node started, and nothing has been done with it yet
+   * - `forming`: its database is being created
    * - `up`: its rqlited runs, or is meant to
    * - `stopping`: its run is over
    * - `asleep`
    * - `lost`: its directory is of no use; its cluster replaces it
    * - `removing`
    */
-  readonly phase: 'found' | 'up' | 'stopping' | 'asleep' | 'lost' | 'removing'
+  readonly phase: 'found' | 'forming' | 'up' | 'stopping' | 'asleep' | 'lost' | 'removing'
   /** The state of its rqlited, as the host last reported it: `ready` once a read through Raft has worked. */
   readonly process: 'down' | 'starting' | 'ready'
   /** When `process` last changed. */
@@ -102,7 +103,7 @@ export interface Replica {
   readonly recovering?: number | undefined
   /**
    * Whether the replica has replaced a database, and its directory may still have the successor name. That name stays blocked
-   * until rqlited answers.
+   * until the directory is renamed.
    */
   readonly takesName: boolean
   /** Whether the replica's gate lets queries pass. */
@@ -178,7 +179,7 @@ export const newReplica = (saved: LocalReplica): Replica => ({
   ports: saved.role === 'warm' ? 'offered' : 'held',
   unpinWakes: 0,
   hasMoved: false,
-  takesName: false,
+  takesName: saved.takesName === true,
   isOpen: true,
   ...NEW_RUN,
   wakeAgainAtMs: 0,

@@ -1,6 +1,13 @@
 import { type DatabaseRecord, LIMITS, type ReplicaAssignment, type ReplicaState } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
-import { forgottenReplicas, isSameAddress, isWarm, type RaftEndpoint, subjectOf } from '../network/addresses.js'
+import {
+  forgottenReplicas,
+  hasPorts,
+  isSameAddress,
+  isWarm,
+  type RaftEndpoint,
+  subjectOf,
+} from '../network/addresses.js'
 
 /** What a node says about its replica. */
 type OwnState = Omit<ReplicaState, 'claim'> & {
@@ -45,7 +52,7 @@ const addressFields = (
   const last = subjectOf(record, assignment.peerId)
   if (before?.clusterId !== record.decree.clusterId || last === undefined) return claimed
   const forgotten = forgottenReplicas(context, record)
-  const former = [...(before.former ?? []), ...(isWarm(before) ? [] : [last])]
+  const former = [...(before.former ?? []), ...(isWarm(before) || !hasPorts(last) ? [] : [last])]
     .map((address) => ({ raftId: last.raftId, ...address }))
     .filter((one) => (one.raftId === assignment.raftId ? !isSameAddress(one, assignment) : !forgotten.has(one.raftId)))
     .map(({ raftId, host, raftPort }) => ({ host, raftPort, ...(raftId === assignment.raftId ? {} : { raftId }) }))

@@ -95,6 +95,6 @@ const answer = (pass: ReconcileContext, count: number, proof?: StopRecord): true
   return true
 }
 
-/** Whether the answer must wait: the replica is still stopping, or this node has not compared its metadata yet. */
+/** Whether the answer must wait: the replica is still forming or stopping, or this node has not compared its metadata yet. */
 const isUnsure = ({ replica: { phase }, hosting }: ReconcileContext): boolean =>
-  phase === 'stopping' || (phase === 'asleep' && !hosting.sync.synced)
+  phase === 'forming' || phase === 'stopping' || (phase === 'asleep' && !hosting.sync.synced)

@@ -40,12 +40,12 @@ export const start = (pass: ReconcileContext): boolean => {
   const { decree, established, placement } = known
   const bootstraps = decree.replicas[0]?.raftId === assignment.raftId
   const voters = standingsOf(pass.hosting, known)
-  // The replica with rank 0 stands for election, so rank only replicas that stay. A repair needs all replicas, so none delays its
-  // start then.
+  // The replica with rank 0 stands for election, so rank only replicas that stay. A repair needs all replicas, and the creator of a
+  // database waits for all. So none delays its start then.
   const staying = voters.filter(({ condition }) => condition === 'sound' || condition === 'away')
   const raftIds = (staying.length > 0 ? staying : voters).map(({ raftId }) => raftId)
   const rank = established && how.kind === 'restart' ? startRank(name, raftIds, assignment.raftId) : undefined
-  const maySpare = rank !== undefined && staying.length === voters.length
+  const maySpare = rank !== undefined && staying.length === voters.length && saved.run > 1
   if (maySpare && letsOthersFirst(pass, rank)) return false
   // Report the address without the claim, because Raft's configuration may list it from now on.
   if (saved.role === 'joining' && pass.stateOf(context.self.peerId)?.claim) pass.report({ status: 'starting' })

@@ -43,7 +43,7 @@ const givesPlaceUp = ({ replica }: ReconcileContext): boolean =>
 /** Requests that the replica wakes in this run. A sleeping replica first waits for a place. */
 const wishFor = (pass: ReconcileContext, run: number): void => {
   const { phase, wish } = pass.replica
-  if (phase !== 'asleep' && !givesPlaceUp(pass)) wakeFor(pass, run)
+  if (phase !== 'asleep' && phase !== 'forming' && !givesPlaceUp(pass)) wakeFor(pass, run)
   else if (run > pass.saved.run)
     pass.become({ wish: { run: Math.max(run, wish?.run ?? 0), untilMs: pass.nowMs + WISH_MS } })
 }
@@ -68,7 +68,7 @@ export const reopen = (pass: ReconcileContext): void => {
 export const onQueryHeld = (pass: ReconcileContext): void => {
   const { phase, closing, end, isOpen, saved } = pass.replica
   if (closing?.drains === true) return
-  if (phase === 'asleep' || phase === 'stopping' || end !== undefined) return wake(pass)
+  if (phase === 'forming' || phase === 'asleep' || phase === 'stopping' || end !== undefined) return wake(pass)
   const isClosed = phase === 'up' && saved.role !== 'warm' && !isOpen && closing === undefined
   if (!isClosed) reopen(pass)
 }

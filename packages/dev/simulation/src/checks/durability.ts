@@ -21,6 +21,7 @@ const missingFor = (node: SimNode, effect: CoordinatorEffect): string | undefine
     case 'send':
     case 'publish':
       return missingForMessage(node, effect.message)
+    case 'writeReplica':
     case 'startReplica': {
       const replica = node.store.get(`replica/${effect.name}`) as LocalReplica | undefined
       return replica?.spawned && replica.clusterId === effect.decree.clusterId ? undefined : `replica ${effect.name}`

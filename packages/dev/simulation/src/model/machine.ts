@@ -42,7 +42,7 @@ export class Machine {
   /** Starts a replica's rqlited, after ending what runs of it; a matching process that already runs is adopted. */
   start(request: StartReplica, listener: ReplicaListener): void {
     const { name, decree, assignment } = request
-    if (this.isUnderFormerName(request)) this.#takeName(name)
+    if (this.isUnderFormerName(request)) this.takeName(name)
     const running = this.#processes.get(name)
     if (running?.fits(request)) return running.adopt(listener)
     if (running !== undefined) this.#end(name, { stepDown: true })
@@ -86,7 +86,14 @@ export class Machine {
     return isFirstUnderName(request, this.#directories)
   }
 
-  #takeName(name: string): void {
+  /** A node writes the directory of a replica, without a process. */
+  put(name: string, directory: Directory): void {
+    this.remove(name, 'another replica takes its place', '')
+    this.#directories.set(name, directory)
+  }
+
+  /** The directory of a successor gets the name of its database. */
+  takeName(name: string): void {
     const former = successorName(name)
     const directory = this.#directories.get(former)
     this.#end(former, { stepDown: true })
@@ -135,7 +142,7 @@ export class Machine {
   remove(name: string, reason: string, clusterId?: string): boolean {
     const directories = this.#directories
     const isUnderFormerName = !directories.has(name) && directories.get(successorName(name))?.clusterId === clusterId
-    if (isUnderFormerName) this.#takeName(name)
+    if (isUnderFormerName) this.takeName(name)
     this.#end(name, { stepDown: true })
     const directory = directories.get(name)
     if (directory !== undefined) this.#setAside(name, directory, reason)

@@ -4,10 +4,12 @@ import type { ReplicaSpec } from '../../arguments/replica-spec.js'
 import type { RqliteBinary } from '../../binary/describe-rqlited.js'
 import { standForElection } from '../../elections/stand-for-election.js'
 import { fileRefusalIn } from '../../internals/error-texts.js'
-import { completeFirstSnapshot } from '../../internals/first-snapshot.js'
+import { beginFirstSnapshot, completeFirstSnapshot } from '../../internals/first-snapshot.js'
 import { raftLogFile } from '../../internals/raft-log.js'
-import { replicaFiles } from '../../internals/replica-files.js'
+import { hostAndPort } from '../../internals/raft-peer.js'
+import { linkOrCopy, replicaFiles } from '../../internals/replica-files.js'
 import { createReplicaProcess } from '../../process/create-replica-process.js'
+import { loopbackPorts } from '../../process/loopback-ports.js'
 import type { ProcessHost } from '../../process/process-host.js'
 
 /** What `openAlone` needs to start an rqlited. */
@@ -20,13 +22,20 @@ export interface LoneStart {
 
 /**
  * Checks that rqlited can open a database's initial SQLite file, by starting a temporary cluster with one voter.
- * Call this before sending the file to other replicas. A schema that is too new for rqlited's SQLite would keep every replica from starting.
+ * A schema that is too new for rqlited's SQLite would keep every replica from starting.
+ * @param of the replica in whose directory the process runs. So a removal of that replica also ends a process that a crash has left
  * @throws DbClusterError if rqlited rejects the file
  */
-export const openAlone = async (spec: ReplicaSpec, { binary, logger, processes, signal }: LoneStart): Promise<void> => {
-  const { directory, raftId, raftHost: host, raftPort, httpPort } = spec
+export const openAlone = async (
+  file: string,
+  of: ReplicaSpec,
+  { binary, logger, processes, signal }: LoneStart,
+): Promise<void> => {
+  const spec = { ...of, ...(await loopbackPorts()), raftHost: '127.0.0.1' }
+  const { directory, raftId, raftHost, raftPort } = spec
   const { data, member } = replicaFiles(directory)
-  await completeFirstSnapshot(directory, [{ peerId: '', raftId, host, raftPort, httpPort }])
+  await linkOrCopy(file, beginFirstSnapshot(directory))
+  await completeFirstSnapshot(directory, [{ id: raftId, address: hostAndPort(raftHost, raftPort) }])
   // Remove the Raft log, so that the start below is treated as the first start of a new cluster.
   await rm(raftLogFile(directory))
   const first: ReplicaSpec = { ...spec, start: { kind: 'bootstrap' } }

@@ -1,10 +1,13 @@
-import { copyFile, link, rm, stat } from 'node:fs/promises'
+import { closeSync, openSync, readFileSync, statSync, writeFileSync, writeSync } from 'node:fs'
+import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError, type Decree, type ReplicaAssignment } from '@dbcluster/protocol'
+import { FETCHED_SEED_MAX_BYTES, type FileRequest } from '@dbcluster/protocol/internal'
 import type { ReplicaSpec, ReplicaStart } from '../../arguments/replica-spec.js'
+import { emptyDatabase } from '../../history/empty-database.js'
 import { beginFirstSnapshot, completeFirstSnapshot } from '../../internals/first-snapshot.js'
 import { hostAndPort } from '../../internals/raft-peer.js'
-import { replicaFiles } from '../../internals/replica-files.js'
+import { linkOrCopy, replicaFiles } from '../../internals/replica-files.js'
 import { recordMembership } from '../../process/raft-state.js'
 import { isWrittenBy, type LoneStart, openAlone } from './open-alone.js'
 import { receiveSeed, type SeedPace, sendSeed } from './send-seed.js'
@@ -12,11 +15,21 @@ import { receiveSeed, type SeedPace, sendSeed } from './send-seed.js'
 /** The folder in the data directory for the initial files of new databases. Its name cannot collide with a database's folder. */
 const SEEDS = 'seeds'
 
+/** Requests a file from the host of another node. */
+export type FetchFile = (peerId: string, request: FileRequest, signal: AbortSignal) => Promise<Uint8Array>
+
 /** The options of {@link Seeds}. */
 export interface SeedsInit extends Omit<LoneStart, 'signal'> {
   readonly dataDir: string
   /** Creates the throttle for sending or receiving one file. */
   readonly pace: () => SeedPace
+  readonly fetchFile: FetchFile
+}
+
+interface Installation {
+  /** Gets the path of the complete file, and makes the replica durable. */
+  readonly keep: (file: string) => Promise<void>
+  readonly signal: AbortSignal
 }
 
 /** What the caller of {@link Seeds.prepareReplica} supplies. */
@@ -30,8 +43,8 @@ export interface SeedPreparation {
 }
 
 /**
- * Manages seeds, the SQLite files from which new databases are created. The first replica's node sends the seed to the other replicas.
- * The transfer is not left to rqlited, because rqlited would compress the whole file once for each replica.
+ * Manages seeds, the SQLite files from which new databases are created. The first replica's node has the seed.
+ * The other nodes fetch a small one. A large one is sent to their Raft ports. That is not left to rqlited, which would compress it for each replica.
  */
 export class Seeds {
   readonly #init: SeedsInit
@@ -55,9 +68,39 @@ export class Seeds {
     }
   }
 
+  /** The content of a small seed. */
+  read(seed: string): Buffer {
+    const file = this.#inWalMode(seed)
+    if (statSync(file).size <= FETCHED_SEED_MAX_BYTES) return readFileSync(file)
+    throw new DbClusterError('REQUEST_TOO_LARGE', `the seed ${seed} has more than ${FETCHED_SEED_MAX_BYTES} bytes`)
+  }
+
+  /** On the node with the seed, checks that rqlited can open it. @throws DbClusterError `RQLITED_REFUSED`, `INVALID_REQUEST` */
+  async check(spec: ReplicaSpec, { seed, replicas }: Decree, signal: AbortSignal): Promise<void> {
+    if (seed === undefined || replicas[0]?.raftId !== spec.raftId) return
+    await this.bytes(seed)
+    if (await isWrittenBy(this.#init.binary, this.#file(seed))) return
+    await openAlone(this.#inWalMode(seed), spec, { ...this.#init, signal })
+  }
+
+  /** Brings the first content of a database into a replica's first snapshot. */
+  async install(spec: ReplicaSpec, { seed, replicas }: Decree, { keep, signal }: Installation): Promise<void> {
+    const [first, ...others] = replicas
+    const file = beginFirstSnapshot(spec.directory)
+    const write = (content: Uint8Array): void => writeFileSync(file, content, { mode: 0o600 })
+    const isFirst = first?.raftId === spec.raftId
+    if (seed === undefined || first === undefined) write(emptyDatabase())
+    else if (spec.raftPort === 0)
+      write(isFirst ? this.read(seed) : await this.#init.fetchFile(first.peerId, { seed }, signal))
+    else if (isFirst) {
+      await linkOrCopy(this.#inWalMode(seed), file)
+      await this.#send(seed, others, spec, signal)
+    } else return receiveSeed(spec, { file, keep: () => keep(file), pace: this.#init.pace(), signal })
+    await keep(file)
+  }
+
   /**
-   * Installs the seed file before a replica's first start, if the database is created from a file.
-   * The replica is recorded as a member of its Raft cluster only after it has the whole file.
+   * For a decree without `byFiles`: installs the seed before a replica's first start.
    * @returns how to start rqlited; undefined if the start was aborted
    */
   async prepareReplica(spec: ReplicaSpec, decree: Decree, how: SeedPreparation): Promise<ReplicaStart | undefined> {
@@ -69,34 +112,21 @@ export class Seeds {
     onWait()
     await stopStrays()
     await rm(replicaFiles(directory).data, { recursive: true, force: true })
+    const voters = replicas.map(({ raftId: id, host, raftPort }) => ({ id, address: hostAndPort(host, raftPort) }))
     const keep = async (): Promise<void> => {
-      await completeFirstSnapshot(directory, replicas)
+      await completeFirstSnapshot(directory, voters)
       await recordMembership(spec)
     }
     try {
-      if (start.kind === 'join') {
-        const file = await beginFirstSnapshot(directory)
-        await receiveSeed(spec, { file, keep, pace: this.#init.pace(), signal })
-      } else {
-        await this.bytes(seed)
-        if (!(await isWrittenBy(this.#init.binary, this.#file(seed)))) {
-          await this.#install(seed, directory)
-          await openAlone(spec, { ...this.#init, signal })
-        }
-        await this.#install(seed, directory)
-        const others = replicas.filter((replica) => replica.raftId !== raftId)
-        await this.#send(seed, others, spec, signal)
-        await keep()
-      }
+      await this.check(spec, decree, signal)
+      await this.install(spec, decree, { keep, signal })
     } catch (error) {
       if (signal.aborted) return undefined
       await rm(replicaFiles(directory).data, { recursive: true, force: true })
       throw error
     }
-    if (start.kind === 'join') return { kind: 'restart' }
-    // Return the addresses of all voters. The first replica polls them, and starts an election as soon as a majority is up.
-    const voters = replicas.map(({ raftId: id, host, raftPort }) => ({ id, address: hostAndPort(host, raftPort) }))
-    return { kind: 'restart', voters }
+    // The first replica polls the voters, and starts an election as soon as a majority is up.
+    return start.kind === 'join' ? { kind: 'restart' } : { kind: 'restart', voters }
   }
 
   /** The fraction of a seed file that this node has sent to the other replicas, from 0 to 1. Undefined if the file is not being sent. */
@@ -105,10 +135,18 @@ export class Seeds {
     return shares && shares.reduce((sum, share) => sum + share, 0) / shares.length
   }
 
-  /** Installs the file as the replica's first snapshot: with a hard link if possible, or else as a copy. */
-  async #install(seed: string, directory: string): Promise<void> {
-    const [from, to] = [this.#file(seed), await beginFirstSnapshot(directory)]
-    await link(from, to).catch(() => copyFile(from, to))
+  /**
+   * Marks a seed as a database in WAL mode, which rqlited needs (https://sqlite.org/fileformat2.html#file_format_version_numbers).
+   * @returns its path
+   */
+  #inWalMode(seed: string): string {
+    const file = openSync(this.#file(seed), 'r+')
+    try {
+      writeSync(file, Uint8Array.of(2, 2), 0, 2, 18)
+    } finally {
+      closeSync(file)
+    }
+    return this.#file(seed)
   }
 
   async #send(

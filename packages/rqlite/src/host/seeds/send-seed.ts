@@ -141,17 +141,19 @@ export const sendSeed = async (spec: ReplicaSpec, seed: SentSeed): Promise<void>
   const { replica, signal } = seed
   const { size } = await stat(seed.file)
   const beganMs = performance.now()
+  let mayHaveIt = false
   for (let refusals = 0; refusals < REFUSALS; ) {
     const outcome = await offer(requestTo(spec, replica, size), size, seed)
     if (outcome === 'sent') return
-    refusals = outcome === 'refused' ? refusals + 1 : 0
+    mayHaveIt ||= outcome === 'unanswered'
+    refusals = outcome === 'refused' || (outcome === 'absent' && mayHaveIt) ? refusals + 1 : 0
     const waitMs = refusals > 0 ? TRY_AGAIN.longestMs : lookAgainMs(performance.now() - beganMs, TRY_AGAIN)
     await pause(waitMs, undefined, { signal })
   }
 }
 
 /**
- * The sender stops after this many refusals in a row. They mean that the replica has the file, and its rqlited now owns the upload port.
+ * The sender stops after this many refusals in a row. They mean that the replica has the file, and has closed its server.
  * One refusal is not enough, because it can also come from a replica whose start was cancelled.
  */
 const REFUSALS = 2
@@ -160,7 +162,7 @@ const offer = async (
   request: ClientRequest,
   size: number,
   { file, pace, onProgress, signal }: SentSeed,
-): Promise<'sent' | 'refused' | 'failed'> => {
+): Promise<'sent' | 'absent' | 'refused' | 'failed' | 'unanswered'> => {
   request.on('error', () => undefined) // the request may fail again after it was given up
   let [isConnected, isAwaited] = [false, false]
   request.once('socket', (socket) =>
@@ -186,7 +188,8 @@ const offer = async (
     return 'sent'
   } catch {
     signal.throwIfAborted()
-    return isConnected && !isAwaited ? 'refused' : 'failed'
+    if (isAwaited) return request.writableEnded ? 'unanswered' : 'failed'
+    return isConnected ? 'refused' : 'absent'
   } finally {
     request.destroy()
   }

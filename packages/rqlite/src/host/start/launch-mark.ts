@@ -2,6 +2,7 @@ import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { removeFile, replicaFiles } from '../../internals/replica-files.js'
 import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from '../../process/marked-files.js'
+import { readMember } from '../../process/raft-state.js'
 
 /** The folder that stores a second copy of each replica's launch counter. No database's folder can have this name. */
 const MARKS = 'marks'
@@ -67,9 +68,9 @@ export class LaunchMarks {
   }
 }
 
-/** Returns the ids of the replica that owns a directory. Returns undefined if no launch has been recorded there yet. */
+/** Returns the ids of the replica that owns a directory. Undefined if neither a launch nor a membership is recorded there. */
 export const launchedMember = async (directory: string): Promise<Member | undefined> =>
-  asMark(await readMarkedFile(replicaFiles(directory).launch))
+  asMark(await readMarkedFile(replicaFiles(directory).launch)) ?? readMember(directory)
 
 const asMark = (value: unknown): LaunchMark | undefined => {
   if (typeof value !== 'object' || value === null) return undefined

@@ -24,6 +24,8 @@ export const startOf = async (
   if (start.kind === 'join') return state === 'member' ? { kind: 'restart' } : start
   if (state === 'member') return start
   if (state === 'absent') return undefined
+  // This replica was a member from its first moment, so its directory is damaged.
+  if (decree.byFiles && decree.replicas.some(({ raftId }) => raftId === assignment.raftId)) return undefined
   const [first] = decree.replicas
   if (first === undefined || first.raftId === assignment.raftId) return { kind: 'bootstrap' }
   return { kind: 'join', addresses: membersOf(start, assignment.raftId, first) }

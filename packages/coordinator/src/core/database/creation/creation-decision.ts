@@ -42,7 +42,7 @@ export const decide = (context: CoreContext, creation: CreationState): Decision 
   const { onMajority, ...wanted } = aim
   const replicas = chooseReplicas(context, creation) ?? (onMajority && chooseMajority(context, creation))
   if (replicas === undefined) return 'tooFewNodes'
-  const { slot, ballot } = round
+  const { slot, ballot, byFiles } = round
   const { rqliteMajor } = context.config
   const fresh = { generation: slot.generation, ballot, clusterId: context.freshId(), ...wanted, rqliteMajor, replicas }
   const origin = inheritedOrigin(context.table.database(creation.name))
@@ -53,6 +53,7 @@ export const decide = (context: CoreContext, creation: CreationState): Decision 
     phase: 'reserving',
     decree: {
       ...fresh,
+      ...(byFiles && { byFiles }),
       ...(earlierSources && { earlierSources }),
       ...(origin && { origin }),
       ...(replaces && { replaces }),
@@ -90,7 +91,7 @@ export const chooseReplicas = (
 ): ReplicaAssignment[] | undefined => {
   const isOwn = ({ peerId }: ReplicaAssignment): boolean => peerId === context.self.peerId
   const chosen = spreadOver(context, creation, offeringNodes(context, creation), count)?.map(({ offer }) => offer)
-  // The first replica bootstraps the cluster. Prefer the local one, because this node is the first to learn the result of the vote.
+  // The local replica comes first, because its node has the seed.
   return chosen && [...chosen.filter(isOwn), ...chosen.filter((offer) => !isOwn(offer))]
 }
 

@@ -99,7 +99,7 @@ export const gaveUp = (context: CoreContext, creation: CreationState): DbCluster
   const failure = creation.failures.at(-1)
   const why = failure
     ? `${failure.error} (on ${context.labelOf(failure.peerId)})`
-    : `its replicas did not start within ${context.config.creationTimeoutMs} ms (phase ${creation.round.phase})`
+    : `its replicas were not ready within ${context.config.creationTimeoutMs} ms (phase ${creation.round.phase})`
   return new DbClusterError('CREATION_FAILED', `creating ${creation.name} failed: ${why}`, {
     hint: 'see the logs of the nodes that were chosen for the replicas, then send the request again',
   })

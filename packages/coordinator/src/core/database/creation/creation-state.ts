@@ -7,6 +7,8 @@ export interface Caller {
   /** Undefined for a caller on another node. That node learns the outcome from the record or from `DATABASE_CREATE_ABORT`. */
   readonly askId: string | undefined
   readonly untilMs: number
+  /** Whether the caller wants the new database awake. */
+  readonly wake: boolean
   /** The caller's options for a new database. A caller with a `seed` accepts only the database that is made from that file. */
   readonly wanted: Pick<Decree, 'replicationFactor' | 'foreignKeys' | 'seed' | 'settings' | 'signUp'> & {
     /** A majority of the replicas is enough while nodes are away. */

@@ -20,6 +20,7 @@ const LOADING_GRACE_MS = 10 * 60_000
 interface CreationComponents {
   readonly context: CoreContext
   readonly health: Pick<Health, 'isSomebodyExpected' | 'misses'>
+  answer(caller: Caller, result: CallerResult<'ensure'>): void
 }
 
 /**
@@ -58,12 +59,14 @@ export class Creation implements CreationState {
   #awaitsPlaces = false
   readonly #context: CoreContext
   readonly #health: CreationComponents['health']
+  readonly #reply: CreationComponents['answer']
 
   /** @param callers a caller with a file must be first. With no callers, the proposer only closes the generation */
-  constructor({ context, health }: CreationComponents, name: string, callers: Caller[]) {
+  constructor({ context, health, answer }: CreationComponents, name: string, callers: Caller[]) {
     const [first] = callers
     this.#context = context
     this.#health = health
+    this.#reply = answer
     this.name = name
     this.callers = callers
     this.wanted = first?.wanted
@@ -267,10 +270,7 @@ export class Creation implements CreationState {
   }
 
   #answer(isMeant: (caller: Caller) => boolean, result: CallerResult<'ensure'>): void {
-    for (const { askId, seeding } of this.callers.filter(isMeant)) {
-      if (askId !== undefined) this.#context.emit({ type: 'answer', askId, result })
-      seeding?.end()
-    }
+    for (const caller of this.callers.filter(isMeant)) this.#reply(caller, result)
     this.callers = this.callers.filter((caller) => !isMeant(caller))
   }
 
@@ -285,7 +285,7 @@ export class Creation implements CreationState {
   #ask(phase: 'promising' | 'reserving' | 'establishing', decree?: Decree): void {
     const { nowMs, config } = this.#context
     if (decree !== undefined) this.seeding?.onProposed(decree, phase === 'establishing')
-    this.round.ask(phase, decree)
+    this.round.ask(phase, decree, this.seeding?.request.bytes)
     this.#askedMs = nowMs
     this.#waitUntil(nowMs + config.collectMs * (1 + this.attempt))
   }

@@ -6,18 +6,25 @@ import type { Leases } from '../../network/consensus/leases.js'
 import type { Health } from '../../network/health.js'
 import { Creation } from './creation.js'
 import { beingSeeded } from './creation-errors.js'
+import { CreationQueue, type QueuedCreation } from './creation-queue.js'
 import type { Caller } from './creation-state.js'
+import type { FirstWakes } from './first-wakes.js'
 import { nextGeneration, otherSeeder } from './generations.js'
 import { Seeding } from './seeding.js'
 
-/** Databases that may be created through this node at once. */
+/** The limit of the creations in progress on this node, and of the requests of one app that wait for their turn. */
 const MAX_NAMES = 10_000
+/** Empty databases that this node's callers create at once. With more, all of them could miss their time limits together. */
+const AT_ONCE = 16
+/** A request that has waited longer for its turn is refused, because its client has probably given up. */
+const QUEUED_MAX_MS = 120_000
 /** The lowest expected speed at which replicas load a file: a tenth of the speed measured on two processors. */
 const SEED_BYTES_PER_MS = 2_000
 
 interface CreationsComponents {
   readonly health: Pick<Health, 'isSomebodyExpected' | 'misses'>
   readonly leases: Pick<Leases, 'all'>
+  readonly firstWakes: Pick<FirstWakes, 'add'>
 }
 
 /**
@@ -26,6 +33,9 @@ interface CreationsComponents {
  */
 export class Creations extends Part {
   readonly #running = new Map<string, Creation>()
+  readonly #queue = new CreationQueue()
+  /** The creations that have come from the queue, and are in progress. */
+  readonly #turns = new Set<Creation>()
   readonly #components: CreationsComponents
 
   constructor(context: CoreContext, components: CreationsComponents) {
@@ -33,15 +43,26 @@ export class Creations extends Part {
     this.#components = components
   }
 
-  /** Joins the creation of this name, or begins it. */
-  ensure(askId: string, name: string): void {
+  /** Returns the database of this name, joins its creation, or queues one. */
+  ensure(askId: string, { name, wake = true }: CallerRequest<'ensure'>): void {
+    const request = { askId, name, wake, sinceMs: this.context.nowMs }
+    if (this.#running.has(name) || this.context.usable(name) !== undefined) this.#ensureNow(request)
+    else if (this.#queue.lengthFor(name) < MAX_NAMES) this.#queue.add(request)
+    else this.#answer(askId, { ok: false, error: overloaded(`${MAX_NAMES} creations of this app wait already`) })
+  }
+
+  #ensureNow({ askId, name, wake, sinceMs }: QueuedCreation): void {
     const record = this.context.usable(name)
     if (record !== undefined) return this.#answer(askId, { ok: true, record, created: false })
-    const error = this.#refusal(name)
+    const isLate = this.context.nowMs - sinceMs > QUEUED_MAX_MS
+    const error = isLate
+      ? overloaded(`${name} has waited ${QUEUED_MAX_MS} ms for other creations`)
+      : this.#refusal(name)
     if (error !== undefined) return this.#answer(askId, { ok: false, error })
-    const caller = this.#callerOf(askId)
+    const caller = { ...this.#callerOf(askId), wake }
     const creation = this.#join(name, caller)
     if (creation === undefined) return
+    this.#turns.add(creation)
     const coordinator = this.#coordinator()
     const isOurs = coordinator === this.context.self.peerId
     if (!isOurs) this.context.send(coordinator, { type: 'DATABASE_CREATE_ASK', name, ...caller.wanted })
@@ -59,12 +80,12 @@ export class Creations extends Part {
 
   /** Makes the database from a SQLite file on this node. */
   seed(askId: string, request: CallerRequest<'seed'>): void {
-    const { name, seed, bytes, settings, signUp } = request
+    const { name, seed, bytes, settings, signUp, wake = true } = request
     const record = this.context.usable(name)
     if (record?.decree.seed === seed) return this.#answer(askId, { ok: true, record, created: false })
     const running = this.#running.get(name)
     const same = running?.callers.find(({ wanted }) => wanted.seed === seed)
-    if (same !== undefined) return void running?.callers.push({ ...same, askId })
+    if (same !== undefined) return void running?.callers.push({ ...same, askId, wake })
     const seeding = new Seeding(this.context, request)
     const isBusy = running?.seeding !== undefined || (otherSeeder(this.context, name) !== undefined && !seeding.hasTwin)
     const error = seeding.refusal ?? (isBusy ? beingSeeded(this.context, name) : this.#refusal(name))
@@ -79,7 +100,7 @@ export class Creations extends Part {
       ...(settings && { settings }),
       ...(signUp && { signUp }),
     }
-    const seeder = { askId, untilMs: untilMs + bytes / SEED_BYTES_PER_MS, wanted: seeded, seeding }
+    const seeder = { askId, wake, untilMs: untilMs + bytes / SEED_BYTES_PER_MS, wanted: seeded, seeding }
     this.#begin(name, [seeder, ...(running?.callers ?? [])]).propose()
   }
 
@@ -140,10 +161,19 @@ export class Creations extends Part {
       this.#running.delete(name)
       if (creation.callers.length > 0) this.#begin(name, creation.callers).propose()
     }
+    for (const creation of this.#turns) if (this.#running.get(creation.name) !== creation) this.#turns.delete(creation)
+    while (this.#turns.size < AT_ONCE) {
+      const next = this.#queue.take()
+      if (next === undefined) return
+      this.#ensureNow(next)
+      // The new creation sets its deadline in the next round of ticks.
+      this.context.isDue(0)
+    }
   }
 
   #begin(name: string, callers: Caller[]): Creation {
-    const creation = new Creation({ context: this.context, health: this.#components.health }, name, callers)
+    const answer = this.#onOutcome.bind(this)
+    const creation = new Creation({ context: this.context, health: this.#components.health, answer }, name, callers)
     this.#running.set(name, creation)
     return creation
   }
@@ -160,7 +190,7 @@ export class Creations extends Part {
   #callerOf(askId: string | undefined): Caller {
     const { replicationFactor, foreignKeys, creationTimeoutMs, createOnMajority: onMajority } = this.context.config
     const wanted = { replicationFactor, foreignKeys, ...(onMajority && { onMajority }) }
-    return { askId, untilMs: this.context.nowMs + creationTimeoutMs, wanted }
+    return { askId, wake: false, untilMs: this.context.nowMs + creationTimeoutMs, wanted }
   }
 
   /**
@@ -172,6 +202,15 @@ export class Creations extends Part {
     const replaced = this.context.usable(name)
     if (replaced === undefined) return replicationFactor
     return Math.min(wantedReplicas(replaced), Math.max(replicationFactor, this.context.liveMembers().length))
+  }
+
+  #onOutcome({ askId, wake, seeding }: Caller, result: CallerResult<'ensure'>): void {
+    const { nowMs, config } = this.context
+    const untilMs = nowMs + config.creationTimeoutMs + (seeding?.request.bytes ?? 0) / SEED_BYTES_PER_MS
+    if (askId === undefined) return
+    if (result.ok) this.#components.firstWakes.add({ askId, record: result.record, wake, untilMs })
+    else this.#answer(askId, result)
+    seeding?.end()
   }
 
   #answer(askId: string, result: CallerResult<'ensure'>): void {
@@ -187,8 +226,7 @@ export class Creations extends Part {
   #refusal(name: string): DbClusterError | undefined {
     if (!this.context.admitted) return this.context.notAdmitted(`create ${name}`)
     if (this.#running.size < MAX_NAMES || this.#running.has(name)) return undefined
-    const message = `${MAX_NAMES} databases are being created through this node already`
-    return new DbClusterError('OVERLOADED', message, { hint: 'try again in a moment' })
+    return overloaded(`${MAX_NAMES} databases are being created through this node already`)
   }
 
   /** Whether another live node is already creating this database. That node should finish first. */
@@ -200,3 +238,6 @@ export class Creations extends Part {
     return proposers.some((peerId) => peerId !== undefined && peerId !== self.peerId && connected.has(peerId))
   }
 }
+
+const overloaded = (message: string): DbClusterError =>
+  new DbClusterError('OVERLOADED', message, { hint: 'try again in a moment' })

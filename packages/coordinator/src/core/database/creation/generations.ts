@@ -27,11 +27,12 @@ export const nextGeneration = ({ table }: CoreContext, name: string): NextGenera
   return { ...target, generation: successor.decree.generation, record: successor }
 }
 
-/** Whether the bootstrapping replica of this decree has seen all voters. */
-export const hasGathered = (record: DatabaseRecord | undefined, decree: Decree): boolean =>
-  Object.values(record?.replicas ?? {}).some(
-    ({ value }) => value.clusterId === decree.clusterId && (value.voters ?? 0) >= decree.replicas.length,
-  )
+/** Whether all replicas of this decree exist: each has its files, or the replica that bootstraps has seen all voters. */
+export const hasGathered = (record: DatabaseRecord | undefined, decree: Decree): boolean => {
+  const states = decree.replicas.map(({ peerId }) => record?.replicas[peerId]?.value)
+  const own = states.map((state) => (state?.clusterId === decree.clusterId ? state : undefined))
+  return decree.byFiles ? own.every((state) => state?.status === 'stopped') : (own[0]?.voters ?? 0) >= own.length
+}
 
 /** A node of this decree that reports a failed replica, and the reason. */
 export const failedReplica = (

@@ -6,6 +6,7 @@ import {
   type NodeMessage,
   type NodeMessageOf,
 } from '@dbcluster/protocol'
+import { FETCHED_SEED_MAX_BYTES, FILES_LEVEL } from '@dbcluster/protocol/internal'
 import type { CoreContext } from '../../context.js'
 import { memoryOf } from '../../network/consensus/acceptor-memory.js'
 import { nextBallot, Tally } from '../../network/consensus/proposal.js'
@@ -19,6 +20,8 @@ type Question = 'promising' | 'reserving' | 'establishing'
 export class Round {
   readonly slot: NextGeneration
   readonly ballot: Ballot
+  /** Whether a cluster that this round proposes is created by files. */
+  readonly byFiles: boolean
   phase: 'waiting' | 'gathering' | Question = 'waiting'
   decree: Decree | undefined
   /** The answers to the question of this phase. */
@@ -36,6 +39,7 @@ export class Round {
   constructor(context: CoreContext, name: string, highest?: Ballot) {
     this.#context = context
     this.#name = name
+    this.byFiles = context.config.createByFiles === true && context.level >= FILES_LEVEL
     this.slot = nextGeneration(context, name)
     this.#epoch = context.roster?.epoch ?? 0
     const known = memoryOf(context.acceptors.get(name), this.slot.generation)
@@ -43,16 +47,20 @@ export class Round {
     this.highest = this.ballot
   }
 
-  /** Sends the request of a phase to all members. Without a decree, it requests promises and offers. With a decree, it requests votes. */
-  ask(phase: Question, decree?: Decree): void {
+  /**
+   * Sends the request of a phase to all members. Without a decree, it requests promises and offers. With a decree, it requests votes.
+   * @param seedBytes the size of the file that the database begins from
+   */
+  ask(phase: Question, decree?: Decree, seedBytes = 0): void {
     this.phase = phase
     this.decree = decree
     this.tally = new Tally()
     this.#askedAgain = new Set()
     const { rqliteMajor } = this.#context.config
+    const portless = this.byFiles && seedBytes <= FETCHED_SEED_MAX_BYTES
     this.#question =
       decree === undefined
-        ? { type: 'DATABASE_CREATE_REQUEST', ...this.#key, rqliteMajor }
+        ? { type: 'DATABASE_CREATE_REQUEST', ...this.#key, rqliteMajor, ...(portless && { portless }) }
         : { type: 'DATABASE_CREATE_CONFIRM', ...this.#key, decree, established: phase === 'establishing' }
     this.#context.sendToRoster(this.#question)
   }

@@ -1,7 +1,7 @@
 import type { DeclineReason, Decree, NodeMessageOf, ReplicaAssignment } from '@dbcluster/protocol'
 import { Part } from '../../context.js'
 import type { HostAnswer } from '../../host-questions.js'
-import { isBarred, usedPorts } from '../addresses.js'
+import { isBarred, NO_PORTS, usedPorts } from '../addresses.js'
 import type { Slot } from './acceptor.js'
 import { isVoid } from './proposal.js'
 
@@ -17,6 +17,8 @@ interface Offer {
   readonly name: string
   /** The generation that is being created. Absent if the replica joins an existing database. */
   readonly generation?: number
+  /** The replica begins asleep, so it needs room and no ports. */
+  readonly portless?: true | undefined
   /** Sends the outcome to the node that asked. */
   readonly answer: (room: OfferOutcome) => void
   readonly untilMs: number
@@ -34,12 +36,13 @@ export class Leases extends Part {
     return this.#offers.has(raftId)
   }
 
-  /** Starts a search for free ports. `onPorts` then answers the request. */
+  /** Makes an offer. If it needs ports, `onPorts` answers the request after the search. */
   begin(request: Omit<Offer, 'raftId' | 'untilMs'>): void {
     const { self, host, nowMs, config } = this.context
     // A Raft id is never used twice in a cluster, so a removed server differs from every later one.
     const raftId = `${self.peerId}.${self.incarnation}.${this.context.freshId()}`
     this.#offers.set(raftId, { ...request, raftId, untilMs: nowMs + config.offerMs })
+    if (request.portless) return request.answer({ offer: { peerId: self.peerId, raftId, host, ...NO_PORTS } })
     // A new generation may reuse any port, because it is another cluster with other certificates.
     const record = request.generation === undefined ? this.context.usable(request.name) : undefined
     const history = record && { history: usedPorts(this.context, record, { raftId, host }) }
@@ -59,9 +62,10 @@ export class Leases extends Part {
 
   /** Assigns the offered ports to the replica. @returns false if the offer has ended */
   take(name: string, { raftId, host, httpPort, raftPort }: ReplicaAssignment): boolean {
-    if (!this.#offers.has(raftId)) return false
+    const offer = this.#offers.get(raftId)
+    if (offer === undefined) return false
     this.release(raftId)
-    this.context.emit({ type: 'keepPorts', name, ports: { host, httpPort, raftPort } })
+    if (!offer.portless) this.context.emit({ type: 'keepPorts', name, ports: { host, httpPort, raftPort } })
     return true
   }
 

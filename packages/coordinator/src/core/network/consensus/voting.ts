@@ -59,7 +59,7 @@ export class Voting extends Part {
     }
     const declined = this.#components.declineReason(message)
     if (declined !== undefined) return answer({ declined })
-    leases.begin({ from, name: message.name, generation: message.generation, answer })
+    leases.begin({ from, name: message.name, generation: message.generation, portless: message.portless, answer })
   }
 
   onConfirm(from: string, message: NodeMessageOf<'DATABASE_CREATE_CONFIRM'>): void {

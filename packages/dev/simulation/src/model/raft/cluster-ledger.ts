@@ -1,5 +1,5 @@
-import type { Entry, Voter } from './entry.js'
-import type { RaftLog } from './raft-log.js'
+import type { Command, Entry, Voter } from './entry.js'
+import { RaftLog } from './raft-log.js'
 import type { RaftServer } from './raft-server.js'
 
 /** Told of what Raft must never do: it can only come from how it is used. */
@@ -20,6 +20,7 @@ export class ClusterRecord {
   readonly #committed: Entry[] = []
   readonly #leaders = new Map<number, string>()
   readonly #held = new Map<string, number>()
+  readonly #first = new RaftLog()
   #voters: readonly Voter[] = []
   #survivor: string | undefined
   /** Entries that it had from the history before. */
@@ -88,6 +89,22 @@ export class ClusterRecord {
         )
       if (entry.command.kind === 'config' && known === undefined) this.#changed(entry.command.voters)
     }
+  }
+
+  /**
+   * A node writes the first state of a replica. All replicas get the same entries, which count as committed.
+   * @returns the log of that replica
+   */
+  written(raftId: string, commands: readonly Command[]): RaftLog {
+    if (this.#held.has(raftId)) this.#onBroken('I6 written once', `${this.name}: ${raftId} gets its first state again`)
+    if (this.#first.lastIndex === 0) {
+      this.#first.term = 1
+      this.#committed.push(...commands.map((command) => this.#first.append(1, command)))
+      this.#voters = this.#first.voters
+    }
+    this.#held.set(raftId, commands.length)
+    this.peakVoters += 1
+    return this.#first.copy()
   }
 
   /** An operator let this member go on alone: what it has counts as committed, and nobody else belongs to it. */

@@ -1,0 +1,19 @@
+import type { Coordinator } from '@dbcluster/coordinator'
+import type { Network } from '@dbcluster/network'
+import { createChecker, decodeMessage, encodeMessage } from '@dbcluster/protocol'
+import { FILE_PROTOCOL, type FileRequest, FileRequestSchema } from '@dbcluster/protocol/internal'
+import type { ReplicaHostWithLogs } from '@dbcluster/rqlite'
+
+/** How a host fetches the file for a new replica from another node. */
+export const fileFetcher =
+  (network: Network) =>
+  (peerId: string, request: FileRequest, signal: AbortSignal): Promise<Uint8Array> =>
+    network.request(peerId, FILE_PROTOCOL, encodeMessage(request), { signal })
+
+/** Answers such requests of members. */
+export const serveFiles = (network: Network, coordinator: Coordinator, { newReplicas }: ReplicaHostWithLogs): void => {
+  const requests = createChecker(FileRequestSchema)
+  network.handle(FILE_PROTOCOL, async ({ payload }) => newReplicas.serveFile(requests.check(decodeMessage(payload))), {
+    allow: (peerId) => coordinator.trusts(peerId),
+  })
+}
