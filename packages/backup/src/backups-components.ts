@@ -7,6 +7,7 @@ import type { HistoryStatus } from './history/write/history-writer.js'
 import type { OwnNetwork } from './network/network-backups.js'
 import type { KeeperComponents, KeeperStatus } from './schedule/backup-keeper.js'
 import type { Subject } from './schedule/backup-plan.js'
+import type { StoredSleepers } from './schedule/stored-sleepers.js'
 import type { BackupStore } from './store/backup-store.js'
 import type { StoreStatus } from './store/known-store.js'
 
@@ -21,6 +22,8 @@ export interface BackupsInit {
   readonly keepMs: number
   /** Absent: the node stores only whole copies. */
   readonly history?: HistoryConfig | undefined
+  /** @internal Without it, the node looks each sleeping database up in the store after its start. */
+  readonly sleepers?: StoredSleepers
 }
 
 /** What is copied. */
@@ -63,6 +66,8 @@ export interface BackupsComponents {
   checkRoom(directory: string, bytes: number): Promise<void>
   /** What became of a generation of a database. */
   stateOf(database: string, generation: number): LifeState
+  /** @internal Without it, each cleaning visits all databases. */
+  isAsleep?(database: string): boolean
   /** The last generation of a name, also if it was deleted. @default the last generation with a backup */
   generationOf?(database: string): number | undefined
   /** Absent: the node stores only whole copies. */

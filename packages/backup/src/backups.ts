@@ -22,6 +22,7 @@ import { BackupKeeper } from './schedule/backup-keeper.js'
 import type { Subject } from './schedule/backup-plan.js'
 import { KnownStore } from './store/known-store.js'
 import { probeStore } from './store/probe-store.js'
+import { planRound, presenceIn, WHOLE_ROUND } from './tasks/cleaning-round.js'
 import { Copier, replicaMayLack } from './tasks/copier.js'
 import { type PurgeOptions, purgeDatabase } from './tasks/purge.js'
 import { runUpkeep } from './tasks/upkeep.js'
@@ -32,6 +33,7 @@ const KEEP_LAST_MS = 7 * 86_400_000
 /** The backups that a node makes, and those that it finds. */
 export class Backups {
   readonly #init: BackupsInit
+  readonly #retention: Record<'keepMs' | 'keepEndedMs', number>
   readonly #components: BackupsComponents
   readonly #keeper: BackupKeeper
   readonly #copier: Copier
@@ -51,12 +53,13 @@ export class Backups {
     // Each waiting call to the store listens to it.
     setMaxListeners(0, this.#ending.signal)
     this.#init = init
+    this.#retention = { keepMs: init.keepMs, keepEndedMs: Math.max(init.keepMs, KEEP_LAST_MS) }
     this.#components = components
     this.#knownStore = init.store instanceof KnownStore ? init.store : undefined
     this.networks = new NetworkBackups(init.store, { own: () => components.network(), nowMs: components.nowMs })
     const shared = { catalog: () => this.catalog(), nowMs: () => components.nowMs() }
     this.#copier = new Copier(
-      { ...init, keepEndedMs: this.#keepEndedMs() },
+      { ...init, ...this.#retention },
       { ...shared, copy: (...given) => components.copy(...given), history: () => this.#activeWriter() },
     )
     this.#firstImages = new FirstImages({
@@ -79,7 +82,8 @@ export class Backups {
     const backUp = (subject: Subject, signal: AbortSignal) =>
       subject.clusterId === this.catalog().network ? this.networks.backUp(signal) : this.#copier.backUp(subject, signal)
     const changes = () => (components.network() && components.followed?.changes()) ?? new Map()
-    this.#keeper = new BackupKeeper(init, { ...components, subjects: () => this.#subjects(), changes, backUp })
+    const subjects = () => this.#subjects()
+    this.#keeper = new BackupKeeper(init, { ...components, sleepers: init.sleepers, subjects, changes, backUp })
   }
 
   /** Whether this node stores the history: it is switched on, and the log of its rqlited can be read. */
@@ -134,7 +138,7 @@ export class Backups {
    * @returns its position; undefined if the quarantine lacks it, or its backups have expired
    */
   async shipEnded(database: string, generation: number, signal: AbortSignal): Promise<HistoryPosition | undefined> {
-    const oldestMs = this.#components.nowMs() - this.#keepEndedMs()
+    const oldestMs = this.#components.nowMs() - this.#retention.keepEndedMs
     const isWanted = (one: Subject): boolean =>
       one.database === database && one.generation === generation && (one.removedAtMs ?? 0) >= oldestMs
     const position = (await this.#activeWriter()?.shipQuarantined(isWanted, signal))?.position
@@ -171,8 +175,9 @@ export class Backups {
   async deleteExpired(signal: AbortSignal): Promise<void> {
     const { nowMs, stateOf } = this.#components
     const catalog = this.catalog()
-    await this.#recheck('awake', signal)
-    const cleaning = { nowMs: nowMs(), keepMs: this.#init.keepMs, keepEndedMs: this.#keepEndedMs(), stateOf, signal }
+    const round = await planRound(catalog, this.#components, signal)
+    await this.#recheck('awake', signal, round)
+    const cleaning = { ...round, ...this.#retention, nowMs: nowMs(), stateOf, signal }
     await cleanCatalog(catalog, cleaning).finally(() => this.#history.clean(cleaning))
     await eraseExpired(catalog, this.#components, signal)
   }
@@ -263,11 +268,11 @@ export class Backups {
     })
   }
 
-  async #recheck(which: 'all' | 'awake', signal: AbortSignal): Promise<void> {
+  async #recheck(which: 'all' | 'awake', signal: AbortSignal, round = WHOLE_ROUND): Promise<void> {
     // The index of the next pack would name those that have left the store.
     await this.#history.packer.close()
     this.#writer?.recheck(which)
-    const isListed = await this.catalog().presence(undefined, signal)
+    const isListed = await presenceIn(this.catalog(), round, signal)
     await this.#keeper.recheck(async (backup) => {
       const isPresent = await isListed(backup)
       if (!isPresent) this.#writer?.recheck(backup)
@@ -290,9 +295,5 @@ export class Backups {
 
   #activeWriter(): HistoryWriter | undefined {
     return this.#writer?.isActive === true ? this.#writer : undefined
-  }
-
-  #keepEndedMs(): number {
-    return Math.max(this.#init.keepMs, KEEP_LAST_MS)
   }
 }

@@ -21,8 +21,10 @@ import type { NetworkContent } from './network/network-record.js'
 import { openBackupStore, readBackupKeys, type StoreComponents, type StoreSettings } from './open-store.js'
 import type { Subject } from './schedule/backup-plan.js'
 import { type MetadataChange, MetadataFollower } from './schedule/metadata-follower.js'
-import { subjectsOf } from './schedule/subjects-of.js'
+import { StoredSleepers } from './schedule/stored-sleepers.js'
+import { beganEmpty, isAsleep, subjectsOf } from './schedule/subjects-of.js'
 import { KnownStore } from './store/known-store.js'
+import { recallStore } from './store/store-identity.js'
 
 /** A share can be unmounted at any moment. A bucket cannot, and each request to it has a price. */
 const BUCKET_TRUST_MS = 60_000
@@ -104,7 +106,7 @@ export const createNodeBackups = async (
 ): Promise<Backups> => {
   const { coordinator, copies, removedReplicas, checkRoom, peerId, logger } = components
   const ended = async (): Promise<readonly Subject[]> =>
-    (await removedReplicas.list()).map(({ name, ...replica }) => ({ ...replica, database: name, rest: 'ended' }))
+    (await removedReplicas.list()).map((replica) => subjectOfRemoved(replica, coordinator.record(replica.name)))
   const follower = coordinator.onChanged && new MetadataFollower(peerId, () => coordinator.databases(''))
   coordinator.onChanged?.((change) => follower?.onChange(change))
   const version = components.history && { sqlite_version: components.history.sqliteVersion }
@@ -120,6 +122,9 @@ export const createNodeBackups = async (
     onUsed: (id) => coordinator.announceStore?.(id),
     logger,
   })
+  const sleepers = new StoredSleepers(join(dataDir, 'backup-sleepers.json'), logger)
+  const isSameStore = (await recallStore(dataDir, known.place).catch(() => undefined)) !== undefined
+  await (isSameStore ? sleepers.load() : sleepers.clear())
   return new Backups(
     {
       store: coordinator.level === undefined ? encrypted : known,
@@ -127,6 +132,7 @@ export const createNodeBackups = async (
       keepMs,
       history,
       directory: join(dataDir, 'backups'),
+      sleepers,
     },
     {
       network: () => ownNetwork(coordinator, peerId, follower?.revision),
@@ -148,6 +154,7 @@ export const createNodeBackups = async (
       },
       history: history && historySourceOf(components, ended),
       generationOf: (database) => coordinator.record(database)?.decree.generation,
+      isAsleep: (database) => isAsleep(coordinator.record(database)),
       checkCopy: (file, signal) => copies.checkCopy(file, { signal }),
       checkRoom,
       stateOf: (database, generation) => {
@@ -161,6 +168,13 @@ export const createNodeBackups = async (
     },
   )
 }
+
+const subjectOfRemoved = ({ name, ...replica }: RemovedReplica, record: DatabaseRecord | undefined): Subject => ({
+  ...replica,
+  database: name,
+  rest: 'ended',
+  ...(record?.decree.clusterId === replica.clusterId && { beganEmpty: beganEmpty(record.decree) }),
+})
 
 const historySourceOf = (
   { coordinator, history, peerId }: NodeBackupsComponents,
@@ -245,5 +259,6 @@ const aboutOf = ({ name, decree, placement }: DatabaseRecord, settings: SettingV
   }
 }
 
-const asleep = ({ asleepSinceRun }: { readonly asleepSinceRun?: number }): Pick<AboutCopy, 'asleep_since_run'> =>
-  asleepSinceRun === undefined ? {} : { asleep_since_run: asleepSinceRun }
+/** Run 0 is left out, because earlier releases would take such a record for damaged. */
+const asleep = ({ asleepSinceRun = 0 }: { readonly asleepSinceRun?: number }): Pick<AboutCopy, 'asleep_since_run'> =>
+  asleepSinceRun === 0 ? {} : { asleep_since_run: asleepSinceRun }

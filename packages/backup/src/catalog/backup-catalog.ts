@@ -18,9 +18,11 @@ import { backupsInOrder } from './copy-order.js'
 import { Digest, digestOf } from './digest.js'
 import {
   type Backup,
+  type Databases,
   type EndMark,
   endKeyOf,
   type Listing,
+  listDatabases,
   type Note,
   noteKeyOf,
   positionTextOf,
@@ -127,21 +129,16 @@ export class BackupCatalog {
     return this.#marks.write(endKeyOf(mark), signal)
   }
 
-  /** Everything that the store has of one database, or of all, without marks that belong elsewhere. */
-  async listing(database: string | undefined, signal: AbortSignal): Promise<Listing> {
-    const listing = await this.#listed(database, signal)
+  /** Everything that the store has of these databases, without marks that belong elsewhere. */
+  async listing(database: Databases, signal: AbortSignal): Promise<Listing> {
+    const listing = await listDatabases(this, database, signal)
     const ends = await this.#marks.genuine(listing.ends, endKeyOf, signal)
     return { ...listing, ends, purges: await this.#marks.genuine(listing.purges, purgeKeyOf, signal) }
   }
 
-  async #listed(database: string | undefined, signal: AbortSignal): Promise<Listing> {
-    const folder = folderOf({ network: this.network, ...(database && { database }) })
-    return readListing(await this.store.list(folder, signal))
-  }
-
-  /** All complete backups, of one database or of all, by their times. */
-  async list(database: string | undefined, signal: AbortSignal): Promise<readonly Backup[]> {
-    return (await this.#listed(database, signal)).backups
+  /** All complete backups of these databases, by their times. */
+  async list(database: Databases, signal: AbortSignal): Promise<readonly Backup[]> {
+    return (await listDatabases(this, database, signal)).backups
   }
 
   /** The same of every network that uses the store: a rebuilt network begins with the backups of the old one. */
@@ -200,8 +197,8 @@ export class BackupCatalog {
     return (await this.presence(name.database, signal))(name)
   }
 
-  /** The same for many backups of one database, or of all, with one listing. */
-  async presence(database: string | undefined, signal: AbortSignal): Promise<(name: BackupName) => Promise<boolean>> {
+  /** The same for many backups of these databases, with one listing. */
+  async presence(database: Databases, signal: AbortSignal): Promise<(name: BackupName) => Promise<boolean>> {
     const listed = new Map((await this.list(database, signal)).map((backup) => [recordKeyOf(backup), backup]))
     return async (name) => {
       const backup = listed.get(recordKeyOf(name))
@@ -265,8 +262,8 @@ export class BackupCatalog {
   }
 
   /** Deletes the files and notes of backups that were begun before this time, and have no record. */
-  async removeHalves(beforeMs: number, signal: AbortSignal): Promise<void> {
-    for (const { key, name, note } of (await this.#listed(undefined, signal)).halves) {
+  async removeHalves(beforeMs: number, signal: AbortSignal, databases?: Databases): Promise<void> {
+    for (const { key, name, note } of (await listDatabases(this, databases, signal)).halves) {
       const beganAtMs = note?.beganAtMs ?? name.takenAtMs + (name.isFinal ? UNNOTED_FINAL_MS : 0)
       if (beganAtMs < beforeMs) await this.store.delete(key, signal)
     }

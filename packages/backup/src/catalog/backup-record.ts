@@ -18,7 +18,7 @@ export const BackupRecordSchema = Type.Object({
   cluster_id: Type.String(),
   /** RFC 3339. */
   taken_at: Type.String(),
-  /** The awake period after which the database slept when it was copied; absent: it was awake. */
+  /** The awake period after which the database slept when it was copied; absent: it was awake, or had never been. */
   asleep_since_run: Type.Optional(Type.Integer({ minimum: 1 })),
   replication_factor: Type.Integer({ minimum: 1 }),
   foreign_keys: Type.Boolean(),

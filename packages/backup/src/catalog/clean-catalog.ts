@@ -1,10 +1,11 @@
 import type { BackupCatalog } from './backup-catalog.js'
 import { backupsInOrder, groupsOf } from './copy-order.js'
-import { type Backup, type EndMark, endKeyOf } from './listing.js'
+import { type Backup, type Databases, type EndMark, endKeyOf } from './listing.js'
 import { expiredBackups, type LifeState, type Retention } from './retention.js'
 
 /** What a node cleans the store by. */
 export interface Cleaning extends Pick<Retention<Backup>, 'nowMs' | 'keepMs' | 'keepEndedMs'> {
+  readonly databases: Databases
   stateOf(database: string, generation: number): LifeState
   readonly signal: AbortSignal
 }
@@ -17,14 +18,14 @@ const WRITING_MAX_MS = 86_400_000
  * @throws DbClusterError `BACKUP_STORE_FAILED`: the first failure, after all other generations were cleaned
  */
 export const cleanCatalog = async (catalog: BackupCatalog, cleaning: Cleaning): Promise<void> => {
-  const { nowMs, signal } = cleaning
-  const { backups, ends } = await catalog.listing(undefined, signal)
+  const { databases, nowMs, signal } = cleaning
+  const { backups, ends } = await catalog.listing(databases, signal)
   const failures: unknown[] = []
   for (const entries of groupsOf([...backups, ...ends], ({ database, generation }) => `${database} ${generation}`)) {
     signal.throwIfAborted()
     await cleanGeneration(catalog, entries, cleaning).catch((error: unknown) => failures.push(error))
   }
-  await catalog.removeHalves(nowMs - WRITING_MAX_MS, signal)
+  await catalog.removeHalves(nowMs - WRITING_MAX_MS, signal, databases)
   if (failures.length > 0) throw failures[0]
 }
 

@@ -1,5 +1,6 @@
 import type { CopyPosition } from '@dbcluster/protocol'
-import type { StoredEntry } from '../store/backup-store.js'
+import type { BackupStore, StoredEntry } from '../store/backup-store.js'
+import { fetchAhead } from '../store/fetch-ahead.js'
 import { type BackupName, contentKeyOf, folderOf, parseContentKey, parseRecordKey, stemOf } from './backup-name.js'
 import { type PurgeMark, parsePurgeKey } from './purge-mark.js'
 import { formatStamp, parseStamp } from './stamp.js'
@@ -65,6 +66,21 @@ export const positionTextOf = ({ position, isImage }: Note): string | undefined 
 /** The key of the mark of a generation's end. */
 export const endKeyOf = (mark: EndMark): string =>
   `${folderOf(mark)}/${formatStamp(mark.endedAtMs)}-g${mark.generation}.ended`
+
+/** One database, several, or (undefined) all. */
+export type Databases = string | readonly string[] | undefined
+
+/** Lists the folders of a network's databases. @throws DbClusterError `BACKUP_STORE_FAILED` */
+export const listDatabases = async (
+  { store, network }: { readonly store: BackupStore; readonly network: string },
+  databases: Databases,
+  signal: AbortSignal,
+): Promise<Listing> => {
+  const folders = [databases].flat().map((database) => folderOf({ network, ...(database && { database }) }))
+  const entries: (readonly StoredEntry[])[] = []
+  for await (const listed of fetchAhead(folders, (folder) => store.list(folder, signal))) entries.push(listed)
+  return readListing(entries.flat())
+}
 
 /** Sorts the entries of a folder by their kind. Entries with other keys are not ours, and are left out. */
 export const readListing = (entries: readonly StoredEntry[]): Listing => {

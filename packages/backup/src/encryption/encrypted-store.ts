@@ -1,6 +1,13 @@
 import { monotonicMs } from '@dbcluster/base'
 import { DbClusterError, type StoreRequests } from '@dbcluster/protocol'
-import { type BackupStore, deleteAllIn, foldersIn, type KeptVersions, type StoredEntry } from '../store/backup-store.js'
+import {
+  type BackupStore,
+  deleteAllIn,
+  foldersIn,
+  type KeptVersions,
+  keysIn,
+  type StoredEntry,
+} from '../store/backup-store.js'
 import { writeJson } from '../store/small-entries.js'
 import { DecryptionError, decrypt, encrypt, peek } from './age.js'
 import type { BackupKey, BackupKeys } from './backup-keys.js'
@@ -72,6 +79,12 @@ export class EncryptedStore implements BackupStore {
   async list(folder: string, signal: AbortSignal): Promise<readonly StoredEntry[]> {
     await this.checkKeys(signal)
     return this.#store.list(folder, signal)
+  }
+
+  /** @internal */
+  async listKeys(folder: string, signal: AbortSignal): Promise<readonly string[]> {
+    await this.checkKeys(signal)
+    return keysIn(this.#store, folder, signal)
   }
 
   async folders(folder: string, signal: AbortSignal): Promise<readonly string[]> {

@@ -28,7 +28,7 @@ export interface NodeHistory {
   readonly reader: HistoryReader
   readonly writer: HistoryWriter | undefined
   /** See {@link cleanHistory}. */
-  clean(cleaning: Pick<HistoryCleaning, 'nowMs' | 'keepMs' | 'keepEndedMs' | 'stateOf' | 'signal'>): Promise<void>
+  clean(cleaning: Omit<HistoryCleaning, 'catalog' | 'segments' | 'merger' | 'historyKeepMs' | 'cleaned'>): Promise<void>
 }
 
 /** Connects those parts. */

@@ -1,12 +1,25 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import { BackupCatalog } from '../catalog/backup-catalog.js'
+import { folderOf } from '../catalog/backup-name.js'
 import { groupsOf } from '../catalog/copy-order.js'
 import type { Backup } from '../catalog/listing.js'
 import type { LastBackup, Subject } from '../schedule/backup-plan.js'
-import type { BackupStore } from '../store/backup-store.js'
+import { type BackupStore, foldersIn } from '../store/backup-store.js'
+import { runAhead } from '../store/fetch-ahead.js'
 import { unlessDamaged } from '../store/store-errors.js'
 import { NetworkCatalog, type SavedNetwork } from './network-catalog.js'
 import { digestOfContent, leastOf, type NetworkContent } from './network-record.js'
+
+/** The record lists all databases, so a large one is made less often: every 200 s for 100,000. */
+const PAUSE_PER_DATABASE_MS = 2
+
+/** The digest of the record, as it was last computed. */
+interface Digested {
+  readonly revision: number | undefined
+  readonly digest: string
+  readonly atMs: number
+  readonly pauseMs: number
+}
 
 /** The network as its node knows it. */
 export interface OwnNetwork {
@@ -28,7 +41,7 @@ export class NetworkBackups {
   readonly #store: BackupStore
   readonly #catalog: NetworkCatalog
   readonly #components: { own(): OwnNetwork | undefined; nowMs(): number }
-  #digested: { readonly revision: number | undefined; readonly digest: string } | undefined
+  #digested: Digested | undefined
 
   constructor(store: BackupStore, components: { own(): OwnNetwork | undefined; nowMs(): number }) {
     this.#store = store
@@ -41,9 +54,8 @@ export class NetworkBackups {
     const own = this.#components.own()
     if (own === undefined) return []
     const { id, content, rank, revision } = own
-    if (revision === undefined || this.#digested?.revision !== revision)
-      this.#digested = { revision, digest: digestOfContent(content()) }
-    return [{ database: NETWORK, generation: 1, clusterId: id, rest: this.#digested.digest, rank }]
+    const rest = this.#recentDigest(revision) ?? this.#digest(content(), revision)
+    return [{ database: NETWORK, generation: 1, clusterId: id, rest, rank }]
   }
 
   /** Makes sure that the store has the record as it is now. */
@@ -52,7 +64,7 @@ export class NetworkBackups {
     if (own === undefined) return undefined
     const { id } = own
     const content = own.content()
-    const rest = digestOfContent(content)
+    const rest = this.#digest(content, own.revision)
     const found = (await this.#catalog.list(id, signal)).at(-1)
     const stored = found && (await unlessDamaged(this.#catalog.read(found, signal)))
     if (found !== undefined && stored !== undefined && digestOfContent(stored) === rest)
@@ -86,6 +98,18 @@ export class NetworkBackups {
     return this.#merge(found, signal)
   }
 
+  #digest(content: NetworkContent, revision: number | undefined): string {
+    const pauseMs = PAUSE_PER_DATABASE_MS * content.databases.length
+    this.#digested = { revision, digest: digestOfContent(content), atMs: this.#components.nowMs(), pauseMs }
+    return this.#digested.digest
+  }
+
+  #recentDigest(present: number | undefined): string | undefined {
+    if (present === undefined || this.#digested === undefined) return undefined
+    const { revision, digest, atMs, pauseMs } = this.#digested
+    return revision === present || Math.abs(this.#components.nowMs() - atMs) < pauseMs ? digest : undefined
+  }
+
   /**
    * A node that was cut off from the others may have written the last record, and that record may be damaged. So all records count:
    * a key that any of them revokes is revoked, and a database that the last one lacks is kept unless the store shows its end.
@@ -104,26 +128,32 @@ export class NetworkBackups {
     )
     const named = new Map(all.flatMap((content) => content.databases).map((one) => [one.name, one]))
     const catalog = new BackupCatalog(this.#store, last.network)
-    const unended = await withoutEnd(catalog, signal)
+    const listed = new Set(newest.content.databases.map(({ name }) => name))
+    const unended = await withoutEnd(catalog, listed, signal)
     // A new database has its first backup before a record names it.
-    for (const [name, backup] of unended) {
-      if (named.has(name)) continue
+    await runAhead(unended, async ([name, backup]) => {
+      if (named.has(name)) return
       const { replication_factor = 3, foreign_keys = true } = (await unlessDamaged(catalog.read(backup, signal))) ?? {}
       named.set(name, { name, replication_factor, foreign_keys })
-    }
-    const existing = new Set([...unended.keys(), ...newest.content.databases.map(({ name }) => name)])
+    })
     const content = {
       nodes: newest.content.nodes,
-      databases: [...named.values()].filter(({ name }) => existing.has(name)),
+      databases: [...named.values()].filter(({ name }) => listed.has(name) || unended.has(name)),
       keys: keys.map(leastOf),
     }
     return { ...newest, content }
   }
 }
 
-/** The last backup of each database whose last generation in the store has no recorded end. */
-const withoutEnd = async (catalog: BackupCatalog, signal: AbortSignal): Promise<ReadonlyMap<string, Backup>> => {
-  const { backups, ends } = await catalog.listing(undefined, signal)
+/** The last backup of each database whose last generation in the store has no recorded end, apart from the `listed` databases. */
+const withoutEnd = async (
+  catalog: BackupCatalog,
+  listed: ReadonlySet<string>,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, Backup>> => {
+  const names = await foldersIn(catalog.store, folderOf({ network: catalog.network }), signal)
+  const others = names.filter((name) => !listed.has(name))
+  const { backups, ends } = await catalog.listing(others, signal)
   const ended = new Map<string, number>()
   for (const { database, generation } of [...ends, ...backups.filter(({ isFinal }) => isFinal)])
     ended.set(database, Math.max(generation, ended.get(database) ?? 0))

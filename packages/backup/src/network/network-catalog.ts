@@ -17,7 +17,9 @@ const FOLDER = 'networks'
 /** `networks/NETWORK/20261217T163837123Z-0123456789abcdef.json` */
 const KEY = /^networks\/([^/]+)\/([^/-]+)-([0-9a-f]{16})\.json$/
 /** Earlier records of a network that are kept: a restore takes from them what the last one lacks. */
-const RECORDS_MAX = 100
+const RECORDS = { min: 5, max: 100 } as const
+/** A restore reads all records, so together they list about this many databases at most. */
+const DATABASES_MAX = 500_000
 
 const nameOf = (network: string, takenAtMs: number): string => `${FOLDER}/${network}/${formatStamp(takenAtMs)}`
 
@@ -41,7 +43,8 @@ export class NetworkCatalog {
     const key = `${named.name}-${digestOfContent(named)}.json`
     await writeJson(this.#store, { key, value: { format: NETWORK_FORMAT, ...named } }, signal)
     const all = await this.list(network, signal)
-    for (const old of all.slice(0, -RECORDS_MAX)) await this.#store.delete(old.key, signal)
+    const kept = Math.min(Math.max(Math.ceil(DATABASES_MAX / content.databases.length), RECORDS.min), RECORDS.max)
+    for (const old of all.slice(0, -kept)) await this.#store.delete(old.key, signal)
   }
 
   /** The last record of each network that uses the store. */

@@ -8,9 +8,12 @@ import {
   type Remembered,
   type Subject,
 } from './backup-plan.js'
+import type { StoredSleepers } from './stored-sleepers.js'
 
 /** How often a node looks for databases that are due. */
 const LOOK_EVERY_MS = 10_000
+/** How often it saves which sleeping databases are stored, if that has changed. */
+const SAVE_EVERY_MS = 5 * 60_000
 
 /** What a keeper works with. */
 export interface KeeperComponents {
@@ -23,6 +26,7 @@ export interface KeeperComponents {
    * @returns what the store has; undefined when another node has to copy this database
    */
   backUp(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined>
+  readonly sleepers?: StoredSleepers | undefined
   readonly logger: Logger
   nowMs(): number
   /** From 0 to 1, for nodes that were started together. */
@@ -61,6 +65,8 @@ export class BackupKeeper {
   #timer: NodeJS.Timeout | undefined
   #working: Promise<void> = Promise.resolve()
   #failures = 0
+  /** When `#known` first changed after it was saved. */
+  #unsavedSinceMs: number | undefined
 
   constructor(config: PlanConfig, components: KeeperComponents) {
     this.#config = config
@@ -85,16 +91,17 @@ export class BackupKeeper {
     clearTimeout(this.#timer)
     this.#ending.abort(new Error('the node stops'))
     await this.#working
+    await this.#saveAfter(0)
   }
 
   status(): KeeperStatus {
-    const all = [...this.#pending.values()]
     const nowMs = this.#components.nowMs()
-    return {
-      failing: all.filter(({ failures }) => failures > 0).length,
-      failures: this.#failures,
-      lateMs: all.reduce((most, known) => Math.max(most, nowMs - backupDueMs(known.subject, known, this.#config)), 0),
+    let [failing, lateMs] = [0, 0]
+    for (const known of this.#pending.values()) {
+      if (known.failures > 0) failing += 1
+      lateMs = Math.max(lateMs, nowMs - backupDueMs(known.subject, known, this.#config))
     }
+    return { failing, failures: this.#failures, lateMs }
   }
 
   /** The databases whose last attempt failed, and why. */
@@ -138,6 +145,14 @@ export class BackupKeeper {
       if (this.#ending.signal.aborted) return
       await this.#try(known)
     }
+    await this.#saveAfter(SAVE_EVERY_MS)
+  }
+
+  async #saveAfter(delayMs: number): Promise<void> {
+    const { nowMs, sleepers } = this.#components
+    if (this.#unsavedSinceMs === undefined || Math.abs(nowMs() - this.#unsavedSinceMs) < delayMs) return
+    this.#unsavedSinceMs = undefined
+    await sleepers?.save(this.#known.values())
   }
 
   async #try(known: Known): Promise<void> {
@@ -168,8 +183,13 @@ export class BackupKeeper {
     for (const clusterId of new Set([...this.#polled.keys(), ...changes.keys(), ...before.keys()])) {
       const subject = this.#polled.get(clusterId) ?? this.#reported.get(clusterId)
       if (subject !== undefined) this.#remember(subject)
-      else for (const map of [this.#known, this.#pending]) map.delete(clusterId)
+      else this.#forget(clusterId)
     }
+  }
+
+  #forget(clusterId: string): void {
+    this.#pending.delete(clusterId)
+    if (this.#known.delete(clusterId)) this.#unsavedSinceMs ??= this.#components.nowMs()
   }
 
   /** A replica that fell asleep, woke or ended begins its new state now. */
@@ -177,7 +197,11 @@ export class BackupKeeper {
     const known = this.#known.get(subject.clusterId)
     const sinceMs = known?.subject.rest === subject.rest ? known?.sinceMs : undefined
     this.#set({
-      ...(known ?? { failures: 0, triedAtMs: Number.NEGATIVE_INFINITY }),
+      ...(known ?? {
+        failures: 0,
+        triedAtMs: Number.NEGATIVE_INFINITY,
+        last: this.#components.sleepers?.take(subject),
+      }),
       subject,
       sinceMs: sinceMs ?? this.#components.nowMs(),
     })
@@ -185,6 +209,8 @@ export class BackupKeeper {
 
   #set(known: Known): void {
     const { subject, failures } = known
+    const before = this.#known.get(subject.clusterId)
+    if (before !== undefined && before.last !== known.last) this.#unsavedSinceMs ??= this.#components.nowMs()
     this.#known.set(subject.clusterId, known)
     const isPending = failures > 0 || backupDueMs(subject, known, this.#config) < Number.POSITIVE_INFINITY
     if (isPending) this.#pending.set(subject.clusterId, known)

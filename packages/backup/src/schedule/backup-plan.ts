@@ -27,6 +27,8 @@ export interface Subject {
   readonly rank: number
   /** The database's own settings. Absent: it has none. */
   readonly settings?: SettingValues | undefined
+  /** @internal Its log begins after a snapshot of an empty file. */
+  readonly beganEmpty?: boolean | undefined
   /** Of a replica whose database has ended: when this node set it aside, and what it holds. */
   readonly removedAtMs?: number
   readonly position?: CopyPosition | undefined
@@ -59,6 +61,9 @@ export interface Remembered {
 export interface PlanConfig {
   readonly intervalMs: number
 }
+
+/** A start and a cleaning look up about this many unchanged sleeping databases in the store at most. */
+export const SLEEPERS_VISITED_MAX = 2_000
 
 /** A node of the next rank begins so much later: it looks first whether there is a backup by then. */
 const RANK_MS = 10 * 60_000

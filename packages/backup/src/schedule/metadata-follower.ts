@@ -1,5 +1,5 @@
 import { compareCanonical } from '@dbcluster/metadata'
-import type { DatabaseRecord, MetadataRecord } from '@dbcluster/protocol'
+import type { DatabaseRecord, MetadataRecord, NodeRecord } from '@dbcluster/protocol'
 import type { Subject } from './backup-plan.js'
 import { subjectsOf } from './subjects-of.js'
 
@@ -16,6 +16,8 @@ export class MetadataFollower {
   /** By name: the records that were taken last. Undefined before the first time. */
   #taken: Map<string, DatabaseRecord> | undefined
   readonly #changed = new Map<string, DatabaseRecord>()
+  /** By peer id: the name and the address. The other fields of a node change with each wake. */
+  readonly #nodes = new Map<string, string>()
   /** Grows with each change that the record of the network may show. Sleeps and wakes are none. */
   revision = 0
 
@@ -26,6 +28,7 @@ export class MetadataFollower {
   }
 
   onChange({ record }: MetadataChange): void {
+    if (record?.kind === 'node') return this.#onNodeChanged(record)
     if (record?.kind !== 'database' || this.#taken === undefined) {
       this.revision += 1
       return
@@ -52,6 +55,12 @@ export class MetadataFollower {
     const usable = records.filter(({ established, deleted }) => established && !deleted)
     for (const subject of subjectsOf(usable, this.#peerId)) changes.set(subject.clusterId, subject)
     return changes
+  }
+
+  #onNodeChanged({ peerId, info }: NodeRecord): void {
+    const shown = `${info.value.name} ${info.value.address}`
+    if (this.#nodes.get(peerId) !== shown) this.revision += 1
+    this.#nodes.set(peerId, shown)
   }
 }
 

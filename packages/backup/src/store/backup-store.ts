@@ -32,6 +32,8 @@ export interface BackupStore {
   get(key: string, signal: AbortSignal): AsyncIterable<Uint8Array>
   /** All entries below a folder, sorted by key; none where there is no such folder. */
   list(folder: string, signal: AbortSignal): Promise<readonly StoredEntry[]>
+  /** @internal The keys of the same entries, for a store in which each size costs a call. */
+  listKeys?(folder: string, signal: AbortSignal): Promise<readonly string[]>
   /** The names of the folders in a folder, in any order. Without this method, callers list all entries. */
   folders?(folder: string, signal: AbortSignal): Promise<readonly string[]>
   /** An entry that is not there is no error. */
@@ -44,11 +46,11 @@ export interface BackupStore {
 
 /** The names of the folders in a folder of any store. */
 export const foldersIn = async (store: BackupStore, folder: string, signal: AbortSignal): Promise<readonly string[]> =>
-  store.folders?.(folder, signal) ??
-  foldersOf(
-    (await store.list(folder, signal)).map(({ key }) => key),
-    `${folder}/`,
-  )
+  store.folders?.(folder, signal) ?? foldersOf(await keysIn(store, folder, signal), `${folder}/`)
+
+/** The sorted keys below a folder of any store. */
+export const keysIn = async (store: BackupStore, folder: string, signal: AbortSignal): Promise<readonly string[]> =>
+  store.listKeys?.(folder, signal) ?? (await store.list(folder, signal)).map(({ key }) => key)
 
 /** Deletes entries of any store, about in their order. */
 export const deleteAllIn = (store: BackupStore, keys: readonly string[], signal: AbortSignal): Promise<void> =>

@@ -13,7 +13,8 @@ const INCOMING = '.incoming'
 /** What a process that was killed left there goes after this time: no upload lasts so long. */
 const ABANDONED_MS = 86_400_000
 const MOVE_ATTEMPTS = 5
-const READ_BYTES = 1024 * 1024
+/** Most entries are small, and large buffers make V8 collect garbage often. */
+const READ_BYTES = { first: 16 * 1024, later: 1024 * 1024 } as const
 /** So much is written before it is made durable: a whole file at once takes longer than one call may. */
 const SYNC_EVERY_BYTES = 16 * 1024 * 1024
 
@@ -57,9 +58,10 @@ export class DirectoryStore implements BackupStore {
       })
     })
     try {
-      for (;;) {
-        const { bytesRead, buffer } = await call(() => file.read({ buffer: Buffer.allocUnsafe(READ_BYTES) }))
+      for (let size: number = READ_BYTES.first; ; ) {
+        const { bytesRead, buffer } = await call(() => file.read({ buffer: Buffer.allocUnsafe(size) }))
         if (bytesRead === 0) return
+        if (bytesRead === size) size = READ_BYTES.later
         yield buffer.subarray(0, bytesRead)
       }
     } finally {
@@ -68,22 +70,32 @@ export class DirectoryStore implements BackupStore {
   }
 
   async list(folder: string, signal: AbortSignal): Promise<readonly StoredEntry[]> {
-    const call = this.#caller(`list ${folder === '' ? 'its entries' : folder}`, signal)
-    await call(() => this.#checkPresent())
+    const call = this.#caller(`list ${folder || 'its entries'}`, signal)
     const entries: StoredEntry[] = []
+    for (const key of await this.listKeys(folder, signal)) {
+      // It may have been deleted since it was listed.
+      const found = await call(() => stat(join(this.place, key)).catch(noneIfMissing))
+      if ('size' in found) entries.push({ key, bytes: found.size })
+    }
+    return entries
+  }
+
+  /** @internal */
+  async listKeys(folder: string, signal: AbortSignal): Promise<readonly string[]> {
+    const call = this.#caller(`list ${folder || 'its entries'}`, signal)
+    await call(() => this.#checkPresent())
+    const keys: string[] = []
     const walk = async (below: string): Promise<void> => {
       const inFolder = await call(() => readdir(join(this.place, below), { withFileTypes: true }).catch(noneIfMissing))
       for (const entry of inFolder) {
         const key = below === '' ? entry.name : `${below}/${entry.name}`
         if (entry.name.startsWith('.')) continue
         if (entry.isDirectory()) await walk(key)
-        // It may have been deleted since it was listed.
-        const found = entry.isFile() ? await call(() => stat(join(this.place, key)).catch(noneIfMissing)) : []
-        if ('size' in found) entries.push({ key, bytes: found.size })
+        if (entry.isFile()) keys.push(key)
       }
     }
     await walk(folder)
-    return entries.sort((a, b) => (a.key < b.key ? -1 : 1))
+    return keys.sort()
   }
 
   async folders(folder: string, signal: AbortSignal): Promise<readonly string[]> {

@@ -1,7 +1,14 @@
 import { randomBytes } from 'node:crypto'
 import { Mutex, monotonicMs } from '@dbcluster/base'
 import { DbClusterError, LIMITS, type Logger, type StoreRequests } from '@dbcluster/protocol'
-import { type BackupStore, deleteAllIn, foldersIn, type KeptVersions, type StoredEntry } from './backup-store.js'
+import {
+  type BackupStore,
+  deleteAllIn,
+  foldersIn,
+  type KeptVersions,
+  keysIn,
+  type StoredEntry,
+} from './backup-store.js'
 import { hasHadStore, idsOf, markStore, recallStore, rememberStore, wrongStore } from './store-identity.js'
 
 /** What a node has last found at the location of its store. */
@@ -62,6 +69,11 @@ export class KnownStore implements BackupStore {
   async list(folder: string, signal: AbortSignal): Promise<readonly StoredEntry[]> {
     await this.#check('read', signal)
     return this.#store.list(folder, signal)
+  }
+
+  async listKeys(folder: string, signal: AbortSignal): Promise<readonly string[]> {
+    await this.#check('read', signal)
+    return keysIn(this.#store, folder, signal)
   }
 
   async folders(folder: string, signal: AbortSignal): Promise<readonly string[]> {

@@ -1,14 +1,16 @@
 import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { DbClusterError } from '@dbcluster/protocol'
+import { type CopyPosition, DbClusterError } from '@dbcluster/protocol'
 import type { BackupsComponents, WantedCopy } from '../backups-components.js'
 import type { BackupCatalog, SavedBackup } from '../catalog/backup-catalog.js'
+import type { AboutCopy } from '../catalog/backup-record.js'
 import type { Copy } from '../catalog/copy.js'
 import { inOrder, standingOf } from '../catalog/copy-order.js'
 import { isPurged, lastPurgeOf } from '../catalog/purge-mark.js'
+import { SEED_INDEX } from '../history/segment-name.js'
 import type { HistoryWriter } from '../history/write/history-writer.js'
-import { type LastBackup, restAfter, type Subject } from '../schedule/backup-plan.js'
+import { type LastBackup, type Rest, restAfter, type Subject } from '../schedule/backup-plan.js'
 
 /** The settings of a {@link Copier}. */
 export interface CopierConfig {
@@ -59,9 +61,9 @@ export class Copier {
     if (settled !== 'unreadable') return settled
     const copied = await this.copy({ database, endedCluster: rest === 'ended' ? clusterId : undefined }, { signal })
     if (copied?.about.cluster_id !== clusterId) return undefined
-    const { isFinal, about, takenAtMs, saved } = copied
+    const { isFinal, about, position, takenAtMs, saved } = copied
     return {
-      rest: isFinal ? 'ended' : restAfter(about.asleep_since_run, about.settings),
+      rest: isFinal ? 'ended' : restOf(about, position),
       currentAtMs: takenAtMs,
       backup: saved.backup,
     }
@@ -121,10 +123,11 @@ export class Copier {
     const isCurrent =
       rest === undefined
         ? ageMs >= 0 && ageMs < this.#config.intervalMs
-        : restAfter(record.asleep_since_run, record.settings) === rest
+        : restOf(record, backup.note?.position) === rest
     if (!isCurrent) return undefined
     const index = backup.note?.position?.index
-    if (rest !== undefined && index !== undefined) this.#components.history()?.release(subject, index)
+    if (rest !== undefined && index !== undefined && index > SEED_INDEX)
+      this.#components.history()?.release(subject, index)
     return { rest, currentAtMs: backup.takenAtMs, backup }
   }
 
@@ -146,6 +149,12 @@ export class Copier {
       if (backup !== undefined && (await catalog.isIntact(backup, signal))) return { ...last, backup }
     return undefined
   }
+}
+
+/** The sleep whose state a copy has. The file that a database begins from is its state before the first wake, which is run 0. */
+const restOf = ({ asleep_since_run, settings }: AboutCopy, position: CopyPosition | undefined): Rest | undefined => {
+  const isFirstFile = position?.recovery === 0 && position.index === SEED_INDEX
+  return restAfter(asleep_since_run ?? (isFirstFile ? 0 : undefined), settings)
 }
 
 /** The error for a replica that may lack the last writes. Another node must then make the copy. */

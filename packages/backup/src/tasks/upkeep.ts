@@ -3,7 +3,8 @@ import type { BackupsComponents } from '../backups-components.js'
 import type { KnownStore } from '../store/known-store.js'
 
 const POLL_EVERY_MS = 10_000
-const CLEAN_EVERY_MS = 6 * 3_600_000
+/** The time between two cleanings. */
+export const CLEAN_EVERY_MS = 6 * 3_600_000
 /** The first cleanup waits one to two times this long: past the node's busy start, but short enough for a node that restarts often. */
 const FIRST_CLEAN_MS = 60_000
 

@@ -46,6 +46,7 @@ class Play {
     }
     Object.assign(this.#store, { before: mayFail, after: mayFail })
     this.#net.useReports(random(3) > 0)
+    this.#net.createsByFiles = random(3) > 0
     const lostOf100 = this.#pick([0, 0, 30])
     this.#net.losesReport = () => random(100) < lostOf100
   }

@@ -1,6 +1,6 @@
 import { LruMap } from '@dbcluster/base/portable'
 import { isDbClusterError } from '@dbcluster/protocol'
-import type { BackupStore } from '../../store/backup-store.js'
+import { type BackupStore, keysIn } from '../../store/backup-store.js'
 import { Marks } from '../../store/marks.js'
 import { readBytes, writeBytes } from '../../store/small-entries.js'
 import { deflate } from '../segment.js'
@@ -31,8 +31,7 @@ export class PackStore {
 
   /** @param folderOf `noticesFolderOf` lists only the notices of purges */
   async list(network: string, signal: AbortSignal, folderOf = packsFolderOf): Promise<PackListing> {
-    const entries = await this.store.list(folderOf(network), signal)
-    const { series, purges } = readPackListing(entries.map(({ key }) => key))
+    const { series, purges } = readPackListing(await keysIn(this.store, folderOf(network), signal))
     return { series, purges: await this.#marks.genuine(purges, noticeKeyOf, signal) }
   }
 

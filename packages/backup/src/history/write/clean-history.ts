@@ -1,6 +1,6 @@
 import type { BackupCatalog } from '../../catalog/backup-catalog.js'
 import { comparePositions, groupsOf } from '../../catalog/copy-order.js'
-import type { Backup } from '../../catalog/listing.js'
+import type { Backup, Databases } from '../../catalog/listing.js'
 import { lastPurgeOf } from '../../catalog/purge-mark.js'
 import type { LifeState } from '../../catalog/retention.js'
 import type { HistoryStore } from '../history-store.js'
@@ -17,6 +17,9 @@ export interface HistoryCleaning {
   readonly catalog: BackupCatalog
   readonly segments: HistoryStore
   readonly merger: Merger
+  /** The databases whose backups are listed, and those that wait for a later cleaning. */
+  readonly databases: Databases
+  readonly skipped: ReadonlySet<string>
   readonly nowMs: number
   /** How far back every moment can be restored. */
   readonly historyKeepMs: number
@@ -36,7 +39,7 @@ export interface HistoryCleaning {
  */
 export const cleanHistory = async (cleaning: HistoryCleaning): Promise<void> => {
   const { catalog, segments, cleaned, signal } = cleaning
-  const { backups, purges } = await catalog.listing(undefined, signal)
+  const { backups, purges } = await catalog.listing(cleaning.databases, signal)
   await cleaning.merger.merge(signal, { marks: purges })
   const byDatabase = <T extends { readonly database: string }>(all: readonly T[]): ReadonlyMap<string, T[]> =>
     new Map(groupsOf(all, ({ database }) => database).map((group) => [group[0].database, group]))
@@ -59,7 +62,8 @@ export const cleanHistory = async (cleaning: HistoryCleaning): Promise<void> => 
   const slots = new Slots(DATABASES_AT_ONCE)
   const databases = new Set([...(await segments.databases(catalog.network, signal)), ...purgesOf.keys()])
   for (const database of cleaned.keys()) if (!databases.has(database)) cleaned.delete(database)
-  const results = await Promise.allSettled([...databases].map((name) => slots.run(() => clean(name), signal)))
+  const due = [...databases].filter((name) => !cleaning.skipped.has(name))
+  const results = await Promise.allSettled(due.map((name) => slots.run(() => clean(name), signal)))
   const failure = results.find((result) => result.status === 'rejected')
   if (failure !== undefined) throw failure.reason
 }

@@ -7,7 +7,11 @@ import type { Copy } from '../../catalog/copy.js'
 import { SEED_INDEX } from '../segment-name.js'
 import { Slots } from './slots.js'
 
-const STORED_AT_ONCE = 2
+/** A large file is bound by its compression, and a small file by the time of each request. */
+const STORED_AT_ONCE = { large: 2, small: 16 } as const
+const SMALL_BYTES = 1024 * 1024
+/** While so many files wait for the store, further databases are left to the schedule. */
+const WAITING_MAX = 1_000
 /** The caller waits so long for the store. A larger image follows in the background. */
 const WAIT_MS = 1_000
 /** The copy must leave room for the file and the snapshot of the new replica. */
@@ -37,11 +41,12 @@ export interface FirstImagesComponents
 
 /**
  * Stores the file that a database begins from as its first image. The leader's image would come seconds later, and the writes until then
- * could not be undone. That one remains the fallback, so no failure here fails the database.
+ * could not be undone. No failure here fails the database: the schedule stores the file of a replica instead.
  */
 export class FirstImages {
   readonly #components: FirstImagesComponents
-  readonly #slots = new Slots(STORED_AT_ONCE)
+  readonly #large = new Slots(STORED_AT_ONCE.large)
+  readonly #small = new Slots(STORED_AT_ONCE.small)
   readonly #storing = new Map<Promise<void>, string>()
 
   constructor(components: FirstImagesComponents) {
@@ -51,7 +56,7 @@ export class FirstImages {
   /** @returns what `make` returns or throws */
   async around<T>(seed: Seed, make: MakeDatabase<T>): Promise<T> {
     const file = join(this.#components.directory, `${seed.seed}.sqlite`)
-    const isCopied = await this.#copy(seed, file)
+    const isCopied = this.#storing.size < WAITING_MAX && (await this.#copy(seed, file))
     let stored: Promise<void> | undefined
     const made: Promise<T> = Promise.resolve().then(() =>
       make(() => {
@@ -94,7 +99,8 @@ export class FirstImages {
       if (about === undefined) return
       const position = { recovery: 0, index: SEED_INDEX }
       const copy = { file, about, takenAtMs, position, isImage: true, needsPosition: true }
-      await this.#slots.run(() => save(copy, signal), signal)
+      const slots = (await stat(file)).size > SMALL_BYTES ? this.#large : this.#small
+      await slots.run(() => save(copy, signal), signal)
     } finally {
       await rm(file, { force: true })
     }

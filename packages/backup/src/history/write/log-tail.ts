@@ -2,7 +2,7 @@ import type { HistoryRecord, HistoryReport } from '@dbcluster/protocol'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { OneAtATime } from '../../store/one-at-a-time.js'
 import { sizeOf } from '../segment.js'
-import { SEGMENT_MAX_BYTES } from '../segment-name.js'
+import { SEED_INDEX, SEGMENT_MAX_BYTES } from '../segment-name.js'
 import type { ReplicaRead } from './components.js'
 import { type Cursor, type KnownComponents, KnownHistory } from './known-history.js'
 import type { PutSegment, Shipper } from './shipper.js'
@@ -158,7 +158,7 @@ export class LogTail {
     signal: AbortSignal,
   ): Promise<ReplicaRead | undefined> {
     const { source, nowMs } = this.#components
-    const { database, clusterId, rest, position } = this.#subject
+    const { database, clusterId, rest, position, beganEmpty } = this.#subject
     const range = { afterIndex, maxBytes }
     const readEnded = async (): Promise<ReplicaRead | undefined> => {
       const read = position && (await source.removedReplicas.readLog(clusterId, range))
@@ -168,7 +168,9 @@ export class LogTail {
     const read = await (rest === 'ended' ? readEnded() : source.logs.read(database, { ...range, signal }))
     if (read?.clusterId !== clusterId) return undefined
     this.unreadableSinceMs = undefined
-    return read
+    // The snapshot of an empty file is like a first entry that writes nothing. A history from index 1 needs no image.
+    const isWhole = beganEmpty === true && read.recovery === 0 && read.firstIndex === SEED_INDEX + 1
+    return isWhole ? { ...read, firstIndex: SEED_INDEX } : read
   }
 
   /** If the log has lost entries that the store lacks, the next segment begins behind them. The hole between the names is the gap. */

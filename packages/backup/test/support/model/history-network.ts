@@ -39,6 +39,8 @@ export class HistoryNetwork {
   nowMs = Date.UTC(2027, 0, 1)
   /** Nodes that start without it store segments and no packs, as release 0.3.0 did. */
   hasReports = true
+  /** Whether new databases begin asleep, from a snapshot. */
+  createsByFiles = false
   sqliteVersion = '3.45.1'
   /** Runs before each read of a log, and before each copy. */
   before: (call: 'read' | 'copy', database: string) => unknown = () => undefined
@@ -69,6 +71,7 @@ export class HistoryNetwork {
     if (last !== undefined && last.endedAtMs === undefined) return last
     const created = new RaftDatabase(name, (last?.generation ?? 0) + 1)
     created.leader = Math.min(...this.nodes.keys())
+    if (this.createsByFiles) created.beginFrom(0)
     this.#last.set(name, created)
     return created
   }
@@ -139,6 +142,7 @@ export class HistoryNetwork {
         this.delete()
         this.database().seed = content
         for (const replica of this.database().replicas) replica.firstIndex = 2
+        if (this.createsByFiles) this.database().beginFrom(content)
         this.nowMs += 1
         onBegun()
         // rqlited goes on with this file.
@@ -197,14 +201,14 @@ export class HistoryNetwork {
 
   #componentsOf(id: number, holds: RunningNode['holds']): Partial<BackupsComponents> {
     const current = (): readonly Subject[] =>
-      this.#living().map(({ name: database, generation, clusterId, isAsleep, run, settings }) => {
+      this.#living().map(({ name: database, generation, clusterId, isAsleep, run, settings, beganEmpty }) => {
         const life = isAsleep ? { rest: restAfter(run, settings), rank: (id + 1) % 3 } : { rank: 0 }
-        return { database, generation, clusterId, settings, ...life }
+        return { database, generation, clusterId, settings, beganEmpty, ...life }
       })
     const ended = async (): Promise<readonly Subject[]> =>
       this.#ended.map((one) => ({
         ...{ database: one.name, generation: one.generation, clusterId: one.clusterId, rest: 'ended' },
-        ...{ rank: (id - one.leader + 3) % 3, removedAtMs: one.endedAtMs as number },
+        ...{ rank: (id - one.leader + 3) % 3, removedAtMs: one.endedAtMs as number, beganEmpty: one.beganEmpty },
         position: { recovery: one.recovery, index: one.replicaOn(id).applied },
       }))
     return {
@@ -278,7 +282,7 @@ export class HistoryNetwork {
     writeContent(file, database.contentAt(index))
     const about = {
       ...{ ...aboutOf(generation), database: name, cluster_id: clusterId, ...(settings && { settings }) },
-      ...(isAsleep && endedAtMs === undefined && { asleep_since_run: run }),
+      ...(isAsleep && run > 0 && endedAtMs === undefined && { asleep_since_run: run }),
       ...(isImage && { sqlite_version: this.sqliteVersion }),
     }
     return { about, position: { recovery, index }, endedAtMs, isImage }

@@ -18,6 +18,8 @@ export class RaftDatabase {
   settings: SettingValues | undefined
   /** What the file held that it began from. */
   seed = 0
+  /** Whether it began from a snapshot of an empty file. */
+  beganEmpty = false
   endedAtMs: number | undefined
   /** By node. */
   readonly replicas = [0, 1, 2].map(() => ({ firstIndex: 1, applied: 2 }))
@@ -27,6 +29,12 @@ export class RaftDatabase {
     this.name = name
     this.generation = generation
     this.clusterId = `${name.replaceAll('_', '')}x${generation}`
+  }
+
+  /** Makes it a database that was created by files: it sleeps in run 0, with a snapshot at index 1 and no log. */
+  beginFrom(seed: number): void {
+    Object.assign(this, { seed, beganEmpty: seed === 0, lastIndex: 1, run: 0, isAsleep: true })
+    for (const replica of this.replicas) Object.assign(replica, { firstIndex: 2, applied: 1 })
   }
 
   /** 0: it has never had a table. */

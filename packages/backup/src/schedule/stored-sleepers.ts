@@ -1,0 +1,70 @@
+import { readFile, rm } from 'node:fs/promises'
+import { replaceDurably } from '@dbcluster/base'
+import type { Logger } from '@dbcluster/protocol'
+import { type LastBackup, type Rest, SLEEPERS_VISITED_MAX, type Subject } from './backup-plan.js'
+
+/** A database and what the store has of it. */
+interface Entry {
+  readonly subject: Subject
+  readonly last?: LastBackup | undefined
+}
+
+/** `nextDueMs` is null for never. */
+type Row = readonly [rest: Rest, network: string, takenAtMs: number, id: string, nextDueMs: number | null]
+
+/**
+ * Remembers across a restart which sleeping databases the store has, so that a start sends no request for each of them.
+ * The file is only a cache: without it, or with few databases, the node asks the store.
+ */
+export class StoredSleepers {
+  readonly #file: string
+  readonly #logger: Logger
+  /** By cluster id. */
+  #rows = new Map<string, Row>()
+
+  constructor(file: string, logger: Logger) {
+    this.#file = file
+    this.#logger = logger
+  }
+
+  /** Reads the file. Call it only if the node has the same store as before its start. */
+  async load(): Promise<void> {
+    try {
+      this.#rows = new Map(JSON.parse(await readFile(this.#file, 'utf8')))
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') this.#warn(error)
+    }
+  }
+
+  /** The backup of a database that has not changed since the file was written. Each is returned once. */
+  take({ clusterId, database, generation, rest }: Subject): LastBackup | undefined {
+    const row = this.#rows.get(clusterId)
+    this.#rows.delete(clusterId)
+    if (rest === undefined || row?.[0] !== rest) return undefined
+    const [, network, takenAtMs, id, nextDueMs] = row
+    const backup = { network, database, generation, takenAtMs, id, isFinal: false }
+    return { rest, currentAtMs: takenAtMs, backup, ...(nextDueMs !== null && { nextDueMs }) }
+  }
+
+  /** Replaces the file. A failure is only logged. */
+  async save(entries: Iterable<Entry>): Promise<void> {
+    const rows: (readonly [string, Row])[] = []
+    for (const { subject, last } of entries) {
+      const { rest, backup, nextDueMs = null } = last ?? {}
+      if (backup === undefined || rest === undefined || rest === 'ended' || rest !== subject.rest) continue
+      rows.push([subject.clusterId, [rest, backup.network, backup.takenAtMs, backup.id, nextDueMs]])
+    }
+    if (rows.length <= SLEEPERS_VISITED_MAX) return this.clear()
+    await replaceDurably(this.#file, JSON.stringify(rows)).catch((error: unknown) => this.#warn(error))
+  }
+
+  /** Deletes the file. */
+  clear(): Promise<void> {
+    return rm(this.#file, { force: true }).catch((error: unknown) => this.#warn(error))
+  }
+
+  #warn(error: unknown): void {
+    const { code, name } = error as NodeJS.ErrnoException
+    this.#logger.warn('The list of stored sleeping databases cannot be used', { file: this.#file, error: code ?? name })
+  }
+}
