@@ -18,7 +18,7 @@ const ANSWER_WITHIN_MS = 2_000
 /** What a node needs to list jobs. */
 export interface JobListComponents extends Pick<AdminComponents, 'coordinator' | 'network'> {
   /** The jobs of this node, oldest first. */
-  readonly jobs: { all(): readonly JobInfo[] }
+  readonly jobs: { all(): readonly JobInfo[]; running(): readonly JobInfo[] }
 }
 
 /**
@@ -42,7 +42,8 @@ export const listJobs = async (
     one.job === (job ?? one.job) &&
     one.state === (state ?? one.state) &&
     (principal.operator === true ? one.app === (operation.app ?? one.app) : isJobOf(principal, one))
-  const all = [...jobs.all().filter(isWanted).reverse(), ...[...answers.values()].flatMap((list) => list.jobs)]
+  const own = state === 'running' ? jobs.running() : jobs.all()
+  const all = [...own.filter(isWanted).reverse(), ...[...answers.values()].flatMap((list) => list.jobs)]
   return { jobs: all.sort(inListOrder).slice(0, limit), unreachable: others.filter((peerId) => !answers.has(peerId)) }
 }
 

@@ -1,3 +1,5 @@
+import { randomUUID } from 'node:crypto'
+import { dirname, join } from 'node:path'
 import type { ContentHash, ImportSettings } from '@dbcluster/protocol'
 import type { Engine } from '@dbcluster/sql'
 import type { CopyFormat, LoadedCopy, LoadProgress, Rehearsal, RehearsalInit } from './jobs.js'
@@ -101,8 +103,7 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
     runJob({ type: 'loadCopy', ...about, settings, defaultTable }, { program, to, signal, onProgress }),
   rehearse: (about, { signal }) => runJob({ type: 'rehearse', ...about }, { program, to: about.copy, signal }),
   hashContent: createHasher({ program, version }),
-  countCopy: (file, { signal, withHidden }) =>
-    runJob({ type: 'countCopy', file, withHidden }, { program, to: file, signal }),
+  countCopy: createCounter(program),
   checkCopy: (file, { signal }) => runJob({ type: 'checkCopy', file }, { program, to: file, signal }),
 })
 
@@ -111,5 +112,15 @@ const createHasher = ({ program, version }: CopiesInit): Copies['hashContent'] =
   return async (file, workplace, { signal }) => {
     const { hash, madeBy } = await runJob({ type: 'hashContent', file }, { program, to: workplace, signal, spare })
     return { hash, madeBy: `dbcluster ${version}, ${madeBy}` }
+  }
+}
+
+/** The restore of a network counts thousands of small files, so a count takes the process of an earlier one if that is idle. */
+const createCounter = (program: string): Copies['countCopy'] => {
+  const idle: { readonly spare: SpareProcess; readonly workplace: string }[] = []
+  return async (file, { signal, withHidden }) => {
+    const { spare, workplace } = idle.pop() ?? { spare: new SpareProcess(), workplace: randomUUID() }
+    const init = { program, to: join(dirname(file), workplace), signal, spare }
+    return runJob({ type: 'countCopy', file, withHidden }, init).finally(() => idle.push({ spare, workplace }))
   }
 }

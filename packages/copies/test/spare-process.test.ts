@@ -45,3 +45,9 @@ test('a process whose job has failed gets no other', async () => {
   await hashOf(fileWith('one'))
   expect(starts()).toBe(2)
 })
+
+test('successive counts share a process, and no count waits for another', async () => {
+  const count = (name: string) => copies.countCopy(fileWith(name), shop)
+  const counts = [...(await Promise.all([count('one'), count('two')])), await count('three')]
+  expect([counts, starts()]).toEqual([Array(3).fill({ tables: 1, rows: 1 }), 2])
+})

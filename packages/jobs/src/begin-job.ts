@@ -69,15 +69,18 @@ const begin = (
   context: RequestContext,
   { operation, subject }: { readonly operation: JobOperation; readonly subject: JobSubject },
 ): Promise<TransferStatus> => {
-  const start: StartJob = (work) => {
+  const holder = holderOf(context.principal)
+  const startNow: StartJob = (work) => {
     // Do not start after the deadline, because the caller may already have looked the job up and concluded that it never began.
     context.deadline.check()
     const doubtful: typeof work = (job) => work(job).catch((error: unknown) => Promise.reject(inDoubt(subject, error)))
     const about = withGeneration(node, subject)
     checkLife(context.principal, (name) => node.coordinator.record(name))
-    const caller = { ...aboutCall(context), part: holderOf(context.principal).part }
+    const caller = { ...aboutCall(context), part: holder.part }
     return node.jobs.start(about, caller, operation.repeated === true ? doubtful : work)
   }
+  const startInTurn: StartJob = (work) => node.jobs.inTurn(holder, context.deadline, () => startNow(work))
+  const start = operation.op === 'branch' ? startInTurn : startNow
   const kind = KINDS[operation.op] as Kind<JobKind>
   return kind.begin(node, { ...context, request: { ...context.request, operation } }, { ...operation, start })
 }

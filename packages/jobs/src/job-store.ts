@@ -17,6 +17,12 @@ export interface JobRecord {
 /** Returns the key that identifies a job on its node. The key includes the app, because two apps may choose the same job id. */
 export const keyOf = ({ app, job }: Pick<JobInfo, 'app' | 'job'>): string => `${app}-${job}`
 
+/**
+ * Whether a job has a stored record and a directory. A sign-up needs neither: its caller never learns the id of the job,
+ * and a retry finds the outcome in the record of the database.
+ */
+export const hasFiles = ({ info }: JobRecord): boolean => info.kind !== 'create'
+
 /** Stores one JSON file for each job. Disk errors are only logged, because a full disk must not stop an export or a purge. */
 export class JobStore {
   readonly #directory: string
@@ -34,24 +40,28 @@ export class JobStore {
     for (const name of await readdir(this.#directory).catch(() => [])) {
       const file = join(this.#directory, name)
       const record = await readRecord(file)
-      if (record !== undefined && file === this.#fileOf(record)) records.push(record)
-      else await this.#change(file, () => rm(file))
+      const isValid = record !== undefined && file === this.#fileOf(record)
+      if (isValid) records.push(record)
+      // Release 0.4.0 stored sign-ups too.
+      if (!isValid || !hasFiles(record)) await this.#change(file, () => rm(file))
     }
     return records.sort((a, b) => Date.parse(a.info.started_at) - Date.parse(b.info.started_at))
   }
 
-  save(record: JobRecord): Promise<void> {
+  async save(record: JobRecord): Promise<void> {
+    if (!hasFiles(record)) return
     const file = this.#fileOf(record)
-    return this.#change(file, async () => {
+    await this.#change(file, async () => {
       const created = await mkdir(this.#directory, { recursive: true, mode: 0o700 })
       if (created !== undefined) await syncPath(dirname(created))
       await replaceDurably(file, JSON.stringify(record))
     })
   }
 
-  delete(record: JobRecord): Promise<void> {
+  async delete(record: JobRecord): Promise<void> {
+    if (!hasFiles(record)) return
     const file = this.#fileOf(record)
-    return this.#change(file, () => rm(file, { force: true }))
+    await this.#change(file, () => rm(file, { force: true }))
   }
 
   #fileOf({ info }: JobRecord): string {

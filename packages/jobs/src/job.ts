@@ -1,7 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { mkdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as pause } from 'node:timers/promises'
 import {
   DbClusterError,
   fromErrorBody,
@@ -14,7 +13,7 @@ import {
 import type { FilePart } from './files/part-file.js'
 import { Throttle } from './files/throttle.js'
 import { Upload } from './files/upload.js'
-import type { JobRecord } from './job-store.js'
+import { hasFiles, type JobRecord } from './job-store.js'
 import type { JobContext, Stage, Work } from './work.js'
 
 /** A job on this node, with its record, its progress and its upload or download. `JobRunner` manages the job's state. */
@@ -78,7 +77,7 @@ export class Job {
       this.#stage = typeof stage === 'function' ? stage : () => stage
     }
     try {
-      await mkdir(directory, { recursive: true, mode: 0o700 })
+      if (hasFiles(this.record)) await mkdir(directory, { recursive: true, mode: 0o700 })
       const result = await work({ id: this.info.job, directory, signal, report, receive, ...fromRunner })
       if (typeof result !== 'string') return result
       const { size: bytes } = await stat(result)
@@ -91,7 +90,7 @@ export class Job {
     } finally {
       expectFile()
       await (await this.#upload)?.close()
-      if (this.#download === undefined) await this.#removeFiles()
+      if (this.#download === undefined && hasFiles(this.record)) await this.#removeFiles()
     }
   }
 
@@ -101,9 +100,12 @@ export class Job {
    */
   async status(waitMs: number): Promise<TransferStatus> {
     this.#touchedAtMs = performance.now()
-    const waiting = new AbortController()
-    await Promise.race([this.ended, pause(waitMs, undefined, { signal: waiting.signal }).catch(() => undefined)])
-    waiting.abort()
+    let timer: NodeJS.Timeout | undefined
+    const timeIsUp = new Promise((resolve) => {
+      timer = setTimeout(resolve, waitMs)
+    })
+    await Promise.race([this.ended, timeIsUp])
+    clearTimeout(timer)
     this.#throwFailure()
     this.isKnown = true
     return this.info.status

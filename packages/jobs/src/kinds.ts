@@ -1,3 +1,4 @@
+import type { SlotLimits } from '@dbcluster/admin'
 import type { AuditAction, JobKind, TransferStatus } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 import type { InstallComponents } from './install/install.js'
@@ -15,27 +16,20 @@ import type { JobOrder } from './work.js'
 /** The node components that the jobs of all kinds need. */
 export type JobComponents = InstallComponents & UploadComponents & PastComponents & PresentComponents & EraseComponents
 
-/** How many jobs may run at once on a node: in total, and per app. Each database may use only a share of its app's slots (see `hasShare`). */
-interface Slots {
-  readonly perNode: number
-  readonly perApp: number
-  readonly what: string
-}
-
 /** One kind of job. */
 export interface Kind<K extends JobKind> {
-  readonly slots: Slots
+  readonly slots: SlotLimits
   readonly audit: AuditAction
   readonly firstPhase: TransferStatus['phase']
   /** Checks the request. Then it either starts the job here with `order.start`, or forwards the request to the node that can do the work. */
   begin(node: JobComponents, context: RequestContext, order: JobOrder<K>): Promise<TransferStatus>
 }
 
-const FILES: Slots = { perNode: 16, perApp: 4, what: 'exports and imports' }
+const FILES: SlotLimits = { perNode: 16, perApp: 4, what: 'exports and imports' }
 /** The limits for jobs that branch or create a database. The limits are high because users' test suites often make a small branch per worker. */
-const BRANCHES: Slots = { perNode: 64, perApp: 32, what: 'branches and sign-ups' }
+const BRANCHES: SlotLimits = { perNode: 64, perApp: 32, what: 'branches and sign-ups' }
 /** The limits for erasures. They are high because an erasure mostly waits for other nodes. */
-const ERASURES: Slots = { perNode: 64, perApp: 32, what: 'erasures' }
+const ERASURES: SlotLimits = { perNode: 64, perApp: 32, what: 'erasures' }
 
 /** All job kinds. If you add a row, also add its name to `JOB_KINDS`. */
 // biome-ignore format: a table

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { join } from 'node:path'
-import { outcomeOf } from '@dbcluster/admin'
-import { type Holder, hasShare, usedUp } from '@dbcluster/base'
+import { outcomeOf, SharedSlots, type SlotLimits } from '@dbcluster/admin'
+import type { Deadline, Holder } from '@dbcluster/base'
 import type { Coordinator } from '@dbcluster/coordinator'
 import {
   type AuditLog,
@@ -21,7 +21,7 @@ import { type JobRecord, JobStore, keyOf } from './job-store.js'
 import { incomplete } from './kinds/erase.js'
 import { KINDS } from './kinds.js'
 import { shortageOf } from './shortage.js'
-import type { Intent, Stage, Work } from './work.js'
+import type { Intent, Work } from './work.js'
 
 /** How long a status request waits for the end of the job before it reports the progress. */
 export const STATUS_WAIT_MS = 1_000
@@ -65,6 +65,9 @@ export class JobRunner {
   readonly #store: JobStore | undefined
   /** All jobs of this node, oldest first. */
   readonly #jobs = new Map<string, Job>()
+  /** Includes all jobs that hold a slot. Thousands of others may have ended in the last minute. */
+  #active: Job[] = []
+  readonly #slots = new Map<SlotLimits, SharedSlots>()
   readonly #stopping = new AbortController()
   readonly #timer: NodeJS.Timeout
 
@@ -99,7 +102,8 @@ export class JobRunner {
     const { audit: action, firstPhase: phase } = KINDS[subject.kind]
     let job = this.get(subject)
     if (job === undefined) {
-      this.#admit({ app: subject.app, part }, subject.kind)
+      this.#stopping.signal.throwIfAborted()
+      this.#slotsOf(subject.kind).check({ app: subject.app, part })
       const status = { transfer: transferId(this.#init.peerId, subject.job), job: subject.job, phase, bytes: null }
       const info: JobInfo = { ...subject, state: 'running', started_at: this.#now(), ended_at: null, status }
       job = this.#add({ info, part, audit: { ...caller, action } })
@@ -112,6 +116,11 @@ export class JobRunner {
     return job.status(phase === 'receiving' ? 0 : STATUS_WAIT_MS)
   }
 
+  /** Calls `start` when a branch or a sign-up of this holder has a slot. @throws DbClusterError `TIMEOUT`, `CANCELLED` */
+  inTurn<T>(holder: Holder, deadline: Deadline, start: () => Promise<T>): Promise<T> {
+    return this.#slotsOf('branch').inTurn(holder, deadline, start)
+  }
+
   get(subject: Pick<JobSubject, 'app' | 'job'>): Job | undefined {
     return this.#jobs.get(keyOf(subject))
   }
@@ -120,11 +129,15 @@ export class JobRunner {
     return [...this.#jobs.values()].map(({ info }) => info)
   }
 
+  running(): readonly JobInfo[] {
+    return this.#activeJobs().flatMap(({ info }) => (info.state === 'running' ? info : []))
+  }
+
   /** Whether a running job reads or makes the database with this internal name. */
   worksOn(name: string): boolean {
     const isOnIt = ({ app, database, source = database }: JobInfo): boolean =>
       name === `${app}_${database}` || name === `${app}_${source}`
-    return [...this.#jobs.values()].some(({ isActive, info }) => isActive && isOnIt(info))
+    return this.#activeJobs().some(({ record }) => isOnIt(record.info))
   }
 
   /** Cancels the jobs of an erased database, up to and including `generation`. Deletes their records too, because messages in them may quote rows. */
@@ -155,42 +168,39 @@ export class JobRunner {
     await Promise.all([...this.#jobs.values()].map((job) => job.cancel(interrupted())))
   }
 
-  #admit(holder: Holder, kind: JobSubject['kind']): void {
-    this.#stopping.signal.throwIfAborted()
-    const { slots } = KINDS[kind]
-    const active = [...this.#jobs.values()].filter((job) => job.isActive && KINDS[job.info.kind].slots === slots)
-    const own = active.filter(({ info }) => info.app === holder.app)
-    const ofPart = own.filter(({ record: { part } }) => part !== undefined && part === holder.part).length
-    const { perNode: size, perApp, what } = slots
-    const usage = { size, perApp, free: size - active.length, ofApp: own.length, ofPart }
-    if (hasShare(holder, usage)) return
-    const { of, held } = usedUp(holder, usage)
-    const whose =
-      usage.free > 0 ? `${held} ${what} of ${of === 'app' ? holder.app : 'this database'}` : `${size} ${what}`
-    throw new DbClusterError('CONCURRENCY_LIMITED', `this node has ${whose} in progress, which is its limit`, {
-      hint: 'wait until one of them has ended; `dbcluster jobs` lists them',
-      details: { retry_after: 1 },
-    })
+  #slotsOf(kind: JobSubject['kind']): SharedSlots {
+    const limits = KINDS[kind].slots
+    const holders = (): readonly Holder[] =>
+      this.#activeJobs()
+        .filter(({ record }) => KINDS[record.info.kind].slots === limits)
+        .map(({ record: { info, part } }) => ({ app: info.app, part }))
+    const slots = this.#slots.get(limits) ?? new SharedSlots(limits, holders)
+    this.#slots.set(limits, slots)
+    return slots
+  }
+
+  #activeJobs(): readonly Job[] {
+    this.#active = this.#active.filter(({ isActive }) => isActive)
+    return this.#active
   }
 
   #add(record: JobRecord): Job {
     const key = keyOf(record.info)
     const job = new Job(record, join(this.#init.transfersDirectory, key), this.#init.quietMs)
     this.#jobs.set(key, job)
+    this.#active.push(job)
     return job
   }
 
   async #run(job: Job, work: Work): Promise<void> {
     const stopping = this.#stopping.signal
     const intend = (intent: Intent): Promise<void> => this.#update(job, { ...job.record, intent })
-    let result: Stage
-    try {
-      result = await job.run(work, { intend, stopping })
-    } catch (thrown) {
-      return this.#fail(job, toDbClusterError(thrown))
-    }
     const { transfer } = job.info.status
-    return this.#end(job, { state: 'done', status: { transfer, job: job.info.job, ...result } })
+    await job.run(work, { intend, stopping }).then(
+      (result) => this.#end(job, { state: 'done', status: { transfer, job: job.info.job, ...result } }),
+      (thrown: unknown) => this.#fail(job, toDbClusterError(thrown)),
+    )
+    this.#slotsOf(job.info.kind).admitWaiting()
   }
 
   async #fail(job: Job, cause: DbClusterError): Promise<void> {

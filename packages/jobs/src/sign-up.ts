@@ -90,7 +90,7 @@ class SignUpRequest {
     await checkUnreserved(node, context, from)
     if (node.coordinator.database(internalName(context.principal.app, from)) === undefined)
       throw notFound(from, 'a template is an ordinary database: create it first. `dbcluster db list` shows them')
-    return fromPresent(node, context, from, (source) => this.#make(source))
+    return fromPresent(node, context, { database: from, isTemplate: true }, (source) => this.#make(source))
   }
 
   /** Refreshes the database's record, in case this node missed a deletion. The empty `changeSettings` only serves to consult a majority. */
@@ -137,16 +137,26 @@ class SignUpRequest {
     return network.connectedPeers().includes(record.decree.replicas[0]?.peerId ?? '')
   }
 
-  /** Starts the install job, or joins a running job for the same request. Polls the job until it ends, because a job that nobody polls is cancelled. */
+  /** Starts the install job in its turn, or joins a running job for the same request. */
   async #runJob(source: Source): Promise<void> {
+    const { principal, deadline } = this.#context
+    await this.#install.check()
+    if (this.#runningJob() !== undefined) return this.#followJob(source)
+    return this.#node.jobs.inTurn(holderOf(principal), deadline, () => this.#followJob(source))
+  }
+
+  #runningJob(): string | undefined {
+    return this.#node.jobs.running().find(({ digest }) => digest === this.#mark.digest)?.job
+  }
+
+  /** Polls the job until it ends, because a job that nobody polls is cancelled. */
+  async #followJob(source: Source): Promise<void> {
     const { jobs } = this.#node
     const { principal, deadline } = this.#context
     const { database, from } = this.#operation
     const { digest } = this.#mark
-    await this.#install.check()
-    deadline.check()
-    const running = jobs.all().find((job) => job.state === 'running' && job.digest === digest)
-    const subject = { job: running?.job ?? randomId(), kind: 'create', app: principal.app, database, digest } as const
+    const id = this.#runningJob() ?? randomId()
+    const subject = { job: id, kind: 'create', app: principal.app, database, digest } as const
     const about = withGeneration(this.#node, { ...subject, ...(from !== undefined && { source: from }) })
     const caller = { ...aboutCall(this.#context), part: holderOf(principal).part }
     let status = await this.#install.start(source, (work) => jobs.start(about, caller, work))

@@ -13,7 +13,7 @@ export interface Intent {
 /** What a job's {@link Work} function receives from the job runner. */
 export interface JobContext {
   readonly id: string
-  /** The directory for the job's files. The runner removes it. */
+  /** The directory for the job's files. The runner removes it. That of a sign-up does not exist. */
   readonly directory: string
   /** Aborts when the job is cancelled, or the node stops. */
   readonly signal: AbortSignal

@@ -5,6 +5,7 @@ import { MetadataTable } from '@dbcluster/metadata'
 import {
   type DatabaseRecord,
   DbClusterError,
+  type JobList,
   type Operation,
   type SettingValues,
   type StopRecord,
@@ -166,19 +167,22 @@ describe('a branch', () => {
   })
 
   test.each([
-    ['CONCURRENCY_LIMITED', 32, {}],
-    ['QUOTA_EXCEEDED', 5, { databasesPerApp: 6 }],
-  ])('fails with %s when %d are in progress', async (code, count, admission) => {
-    begin({ admission })
+    { databasesPerApp: 0, atOnce: 32, refused: 0 },
+    { databasesPerApp: 6, atOnce: 5, refused: 29 },
+  ])('waits for its turn, within a quota of $databasesPerApp', async ({ databasesPerApp, atOnce, refused }) => {
+    begin({ admission: { databasesPerApp } })
     let finish = (): void => undefined
     replication = new Promise<void>((resolve) => {
       finish = resolve
     })
-    const begun = await Promise.all(Array.from({ length: 34 }, (_, at) => world.ask({ ...BRANCH, as: `pr-${at}` })))
+    const asked = Array.from({ length: 34 }, (_, at) => world.ask({ ...BRANCH, as: `pr-${at}` }))
+    await Promise.all(asked.slice(0, 32))
+    const { jobs } = await world.result<JobList>({ op: 'jobs', state: 'running' })
     const imported = await world.ask({ op: 'import', database: 'other' })
     finish()
-    expect(begun.flatMap((one) => (one.ok ? [] : one.error.code))).toEqual(Array(34 - count).fill(code))
+    const codes = (await Promise.all(asked)).flatMap((one) => (one.ok ? [] : one.error.code))
+    expect([jobs.length, codes]).toEqual([atOnce, Array(refused).fill('QUOTA_EXCEEDED')])
     // Imports have slots of their own, and share the quota.
-    expect(imported.ok).toBe(code === 'CONCURRENCY_LIMITED')
+    expect(imported.ok).toBe(refused === 0)
   })
 })

@@ -14,7 +14,6 @@ import {
   type JobList,
   LIMITS,
   type Operation,
-  type Principal,
   type StopRecord,
   type TransferStatus,
 } from '@dbcluster/protocol'
@@ -411,33 +410,13 @@ test('exports that wait to be read count for the share of their database', async
   await expect(begin()).rejects.toMatchObject({ code: 'CONCURRENCY_LIMITED' })
 })
 
-test('sign-ups count for the share of their credential, and an admin has a place when the app has none left', async () => {
-  const { ask, components } = startNode('import')
-  const { coordinator } = components
-  const vote = coordinator.ask
-  let onVote = (): void => undefined
-  Object.assign(coordinator, {
-    ask: (request: CallerRequest) => {
-      if (request.kind === 'seed') onVote()
-      return vote(request)
-    },
-  })
-  const databases = Array.from({ length: 64 }, (_, index) => `customer${index}`)
-  const unused = [...databases]
-  /** Begins sign-ups, which wait at their vote, until one is refused. @returns how many have begun */
-  const fill = async (principal: Partial<Principal>): Promise<number> => {
-    for (let begun = 0; ; begun += 1) {
-      const voting = Promise.withResolvers<void>()
-      onVote = voting.resolve
-      const asked = ask({ op: 'create', database: unused.pop() ?? '' }, { hops: 1, principal })
-      const response = await Promise.race([voting.promise, asked])
-      if (response === undefined) continue
-      expect(response).toMatchObject({ error: { code: 'CONCURRENCY_LIMITED' } })
-      return begun
-    }
-  }
-  const callers = [{ scope: 'write', databases }, { scope: 'write' }, { scope: 'admin' }] as const
-  const counts: number[] = []
-  for (const caller of callers) counts.push(await fill(caller))
-  expect(counts).toEqual([16, 16, 2])
-})
+test.each(['import', 'restore', 'branch'] as const)(
+  '%s passes wake on, and its retry may leave that out',
+  async (kind) => {
+    const { step, steps, run } = startNode(kind)
+    step.resolve()
+    expect(await run({ ...REQUESTS[kind], wake: false } as Operation)).toEqual(await run())
+    expect(steps).toMatchObject([{ wake: false }])
+    expect((steps[0] as CallerRequest<'seed'>).isChecked).toBe(kind === 'branch' || undefined)
+  },
+)

@@ -11,6 +11,7 @@ import {
   sizeOf,
 } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
+import { copySmallFile } from './copy-small-file.js'
 
 /** What a node needs to copy a replica. */
 export interface CopyComponents
@@ -76,9 +77,16 @@ const copyAsleep = async (
 ): Promise<Copied | undefined> => {
   if (coordinator.ownReplica(name).stopped === undefined) return undefined
   return databases.get(name).whileAsleep('strong', async ({ file: { path }, stopped }, ending) => {
-    await copyFile(copies, { path, ending }, options)
+    // No rqlited has written the file before the first run, so no copy process needs to open and check it.
+    const isCopied = stopped.run === 0 && (await copyInProcess(path, options))
+    if (!isCopied) await copyFile(copies, { path, ending }, options)
     return { asleepSinceRun: stopped.run, index: stopped.lastIndex }
   })
+}
+
+const copyInProcess = async (path: string, options: CopyOptions): Promise<boolean> => {
+  await checkFreeSpace(dirname(options.to), (options.files ?? 1) * (await sizeOf(path)))
+  return copySmallFile(path, options)
 }
 
 const takeImage = async (node: CopyComponents, name: string, options: CopyOptions): Promise<Copied | undefined> => {

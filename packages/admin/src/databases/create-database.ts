@@ -5,12 +5,13 @@ import type { AuditTrail } from '../audit-trail.js'
 import type { AdminComponents } from '../components.js'
 import { notFound } from '../find-database.js'
 import type { JobListComponents } from '../list-jobs.js'
+import type { CreationQueue } from './creation-queue.js'
 
 type QuotaComponents = Pick<AdminComponents, 'admission' | 'coordinator'>
 
 /** Returns a database. Creates a missing one, if the credential allows that. @throws DbClusterError `DATABASE_NOT_FOUND`, `QUOTA_EXCEEDED` */
 export const ensureDatabase = async (
-  node: QuotaComponents & JobListComponents & { readonly trail: AuditTrail },
+  node: QuotaComponents & JobListComponents & { readonly trail: AuditTrail; readonly creations: CreationQueue },
   context: RequestContext,
   database: string,
 ): Promise<EnsuredDatabase> => {
@@ -20,8 +21,12 @@ export const ensureDatabase = async (
   if (record !== undefined) return { record, created: false }
   checkMayCreate(context, database)
   try {
-    checkQuota(context.principal.app, quotaOf(node, name, node.jobs.all()))
-    const made = await context.deadline.wait(coordinator.ask({ kind: 'ensure', name }))
+    const ensuring = node.creations.run(context, database, () => {
+      if (coordinator.database(name) === undefined)
+        checkQuota(context.principal.app, quotaOf(node, name, node.jobs.running()))
+      return coordinator.ask({ kind: 'ensure', name })
+    })
+    const made = await context.deadline.wait(ensuring)
     if (made.created) trail.creation(context)
     return made
   } catch (error) {

@@ -63,7 +63,11 @@ export class ReservedNames {
   }
 
   /** Reserves and releases names. Resolves when the change is on disk. @throws DbClusterError `REQUEST_TOO_LARGE` */
-  change({ reserve = [], release = [] }: ReservationsChange): Promise<Reservations> {
+  async change(change: ReservationsChange): Promise<Reservations> {
+    // A restore polls twice a second, so a poll must not visit all names.
+    if (change.reserve === undefined && change.release === undefined)
+      return { requested: this.#stillRequested(), released: [] }
+    const { reserve = [], release = [] } = change
     return this.#writes.run(async () => {
       const held = [...this.#generations].filter(([name]) => this.has(name))
       const ending = new Set(release === 'all' ? this.#generations.keys() : release)
@@ -80,9 +84,13 @@ export class ReservedNames {
         )
       if (reserve.length + released.length > 0 || (next.size === 0 && !this.#isFileEmpty)) await this.#save(next)
       this.#generations = next
-      for (const name of this.#requested) if (!next.has(name)) this.#requested.delete(name)
-      return { requested: [...this.#requested], released }
+      return { requested: this.#stillRequested(), released }
     })
+  }
+
+  #stillRequested(): readonly string[] {
+    for (const name of this.#requested) if (!this.has(name)) this.#requested.delete(name)
+    return [...this.#requested]
   }
 
   async #save(generations: ReadonlyMap<string, number>): Promise<void> {

@@ -33,8 +33,8 @@ export type InstallComponents = UnreservedComponents &
   JobListComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
 
-/** The quota check skips listing the network's jobs if `limit - used >= AMPLE_QUOTA`. An app never runs enough jobs at once to fill that room. */
-const AMPLE_QUOTA = 2_500
+/** No node runs more installs at once. While the quota has that much room for each node, its check need not list their jobs. */
+const INSTALLS_PER_NODE = 80
 
 /**
  * Creates a database from a SQLite file. Imports, restores, branches, promotions of branches, and sign-ups from a template all use this class.
@@ -162,7 +162,7 @@ export class Install {
   }
 
   /** Checks that the install is allowed, and returns its plan. @param jobs the jobs that count against the app's quota of databases */
-  #plan(known: Partial<Situation> = {}, jobs: readonly JobInfo[] = this.#node.jobs.all()): InstallPlan {
+  #plan(known: Partial<Situation> = {}, jobs: readonly JobInfo[] = this.#node.jobs.running()): InstallPlan {
     const { coordinator, maxSizeBytes, nowMs } = this.#node
     checkLife(this.#context.principal, (name) => coordinator.record(name))
     return planInstall({
@@ -198,7 +198,8 @@ export class Install {
   async #jobsAhead(id: string): Promise<readonly JobInfo[]> {
     const { coordinator } = this.#node
     const { limit, used } = quotaOf(this.#node, this.#name, [])
-    const isTight = limit > 0 && limit - used < AMPLE_QUOTA && coordinator.database(this.#name) === undefined
+    const ample = INSTALLS_PER_NODE * (coordinator.roster?.members.length ?? 1)
+    const isTight = limit > 0 && limit - used < ample && coordinator.database(this.#name) === undefined
     if (!isTight) return []
     const jobs = await runningJobsOfApp(this.#node, this.#context)
     const rankOf = (one?: JobInfo): string => `${one?.started_at} ${one?.job}`

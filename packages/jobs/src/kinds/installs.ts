@@ -65,7 +65,7 @@ export const branch = async (
   const request = { kind: 'branch', source: database, target, replace: false, expiresAtMs, settings, wake } as const
   const install = new Install(node, context, request)
   await install.check()
-  if (!isPast) return fromPresent(node, context, database, (source) => install.start(source, start))
+  if (!isPast) return fromPresent(node, context, { database }, (source) => install.start(source, start))
   const present = node.coordinator.database(internalName(context.principal.app, database))
   // A branch of a past state inherits the source's current settings, such as its size limit.
   const withPresentSettings =
@@ -83,7 +83,7 @@ export const promote = async (
   checkOtherName({ database, as }, `${database} cannot take its own place`)
   const install = new Install(node, context, { kind: 'promote', source: database, target: as, replace: true })
   await install.check()
-  return fromPresent(node, context, database, (source) => install.start(source, start))
+  return fromPresent(node, context, { database }, (source) => install.start(source, start))
 }
 
 const checkOtherName = ({ database, as }: Record<'database' | 'as', string>, message: string): void => {

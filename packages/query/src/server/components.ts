@@ -1,4 +1,4 @@
-import type { AdminComponents, AuditTrail, ReservedNames } from '@dbcluster/admin'
+import type { AdminComponents, AuditTrail, CreationQueue, ReservedNames } from '@dbcluster/admin'
 import type { JobRunner } from '@dbcluster/jobs'
 import type { UsageCounter } from '@dbcluster/monitor/usage'
 import type { AuditLog } from '@dbcluster/protocol'
@@ -25,6 +25,7 @@ export interface QueryNode extends NodeComponents {
   readonly operations: Operations
   readonly router: Router
   readonly jobs: JobRunner
+  readonly creations: CreationQueue
   readonly live: LiveQueries
   readonly reserved: ReservedNames
   readonly trail: AuditTrail

@@ -160,7 +160,9 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
 
   // A database as a whole.
   open: untimed(open),
-  create: untimed(signUp),
+  create: untimed((node, context, operation) =>
+    node.creations.run(context, operation.database, () => signUp(node, context, operation)),
+  ),
   list: timed((node, { principal }, request) => listDatabases(node, principal, request)),
   status: untimed(status),
   locate: untimed((node, context, { database }) => locate(node, context, existing(node, context, database))),
@@ -203,7 +205,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
       ? shipHistory(node, context, existing(node, context, database))
       : shipEnded(node, context, { database, generation }),
   ),
-  branch: job,
+  branch: (node, context, operation) => node.creations.run(context, operation.as, () => job(node, context, operation)),
   promote: job,
 
   // Credentials.

@@ -1,5 +1,13 @@
 import { join } from 'node:path'
-import { AuditTrail, type Call, type CopiedState, type CopyOptions, copyWhole, ReservedNames } from '@dbcluster/admin'
+import {
+  AuditTrail,
+  type Call,
+  type CopiedState,
+  type CopyOptions,
+  CreationQueue,
+  copyWhole,
+  ReservedNames,
+} from '@dbcluster/admin'
 import { Mutex } from '@dbcluster/base'
 import { JobRunner, withBytes } from '@dbcluster/jobs'
 import {
@@ -25,7 +33,6 @@ import {
   type DatabaseActivity,
   type LeaseHolder,
   LocalDatabases,
-  type LocalReplicas,
   Operations,
   type RequestContext,
   withOwnTimes,
@@ -33,7 +40,7 @@ import {
 import { LiveQueries } from '../live/live-queries.js'
 import { Router } from '../routing/router.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
-import type { NodeComponents, QueryNode } from './components.js'
+import type { QueryNode } from './components.js'
 import { deadlineOf } from './deadline-of.js'
 import { type QueryComponents, withDefaults } from './defaults.js'
 import { isDormant, refuseIfDormant } from './dormancy.js'
@@ -44,6 +51,7 @@ import { handle } from './handlers.js'
 import { createLeaseService, type LeaseService } from './lease-service.js'
 import { withDatabase } from './only-database.js'
 import { dialectOfNetwork, plannerOfNetwork } from './planner-of-network.js'
+import { presentReplicas } from './present-replicas.js'
 import { queryPlan } from './query-plan.js'
 import { RemoteReads } from './remote-reads.js'
 
@@ -95,6 +103,7 @@ export class QueryService {
       operations: new Operations(components, databases, dialect),
       router: new Router(components, databases),
       jobs: new JobRunner({ ...components, peerId: network.peerId, quietMs: () => gates.quietMs() }),
+      creations: new CreationQueue(),
       live: this.live,
       reserved: new ReservedNames(components),
       trail: new AuditTrail(components.audit, components.nowMs),
@@ -182,6 +191,7 @@ export class QueryService {
   drain(): Promise<void> {
     this.#draining = true
     this.#node.operations.close()
+    this.#node.creations.drain()
     this.#node.jobs.drain()
     this.live.close()
     this.#node.databases.endLeases()
@@ -282,18 +292,3 @@ export class QueryService {
     })
   }
 }
-
-/**
- * Hides the replicas of an earlier database of the same name. They run until they are removed, and their leader would still return
- * the old rows and accept writes that are then lost.
- */
-const presentReplicas = ({ replicas, coordinator }: NodeComponents): LocalReplicas => ({
-  get: (name) => {
-    const replica = replicas.get(name)
-    return replica?.clusterId === coordinator.record(name)?.decree.clusterId ? replica : undefined
-  },
-  file: (name) => replicas.file(name),
-  stopRecord: (name) => replicas.stopRecord(name),
-  readFile: (name, read) => replicas.readFile(name, read),
-  seeds: replicas.seeds,
-})

@@ -1,8 +1,10 @@
-import { constants, copyFile, rm, stat } from 'node:fs/promises'
+import { rm, stat } from 'node:fs/promises'
+import { dirname } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import {
   type AdminComponents,
   type CopyComponents,
+  copySmallFile,
   copyWhole,
   type JobListComponents,
   notFound,
@@ -25,7 +27,8 @@ import {
   sizeOf,
 } from '@dbcluster/replica'
 import { hasTables, type TargetComponents } from '../empty-target.js'
-import type { Source } from './source.js'
+import type { Fetched, Source } from './source.js'
+import { copyTemplate, leaseOnTemplate } from './template.js'
 
 /** What a node needs to copy the present state of a database. */
 export type PresentComponents = CopyComponents & JobListComponents & TargetComponents & Pick<AdminComponents, 'nowMs'>
@@ -35,10 +38,15 @@ const ATTEMPTS_MAX = 50
 const PAUSE_MS = 100
 /** The number of failed searches for an up-to-date replica after which the node wakes the database. */
 const ATTEMPTS_BEFORE_READ = 10
-/** The node copies sleeping databases up to this size itself, which is faster than a child process. The database cannot wake during the copy. */
-const SMALL_BYTES = 16 * 1024 * 1024
 /** An install needs `COPIES * file size` of disk space. rqlited keeps one copy as its snapshot and one as its database. */
 const COPIES = 2
+
+/** The database that is copied. */
+interface Original {
+  readonly database: string
+  /** A template is copied very often, so under a read lease, like a `weak` read. @default false */
+  readonly isTemplate?: boolean
+}
 
 /**
  * Starts a job that copies the current state of a database. The job runs on a node whose replica has every acknowledged write.
@@ -49,14 +57,16 @@ const COPIES = 2
 export const fromPresent = async <T>(
   node: PresentComponents,
   context: RequestContext,
-  database: string,
+  { database, isTemplate = false }: Original,
   begin: (source: Source) => Promise<T>,
 ): Promise<T> => {
   const name = internalName(context.principal.app, database)
   const first = node.coordinator.database(name)
   if (first === undefined) throw notFound(database, 'list shows the databases; a branch of a deleted one needs a time')
   const here = async (): Promise<T> => {
-    if (await isComplete(node, context, name)) return begin(copyPresent(node, first))
+    const lease = isTemplate ? await leaseOnTemplate(node, name) : undefined
+    const isHere = lease === undefined ? await isComplete(node, context, name) : lease.role !== 'follower'
+    if (isHere) return begin(copyPresent(node, first, isTemplate))
     throw new DbClusterError('NOT_REPLICA', `the replica of ${name} on this node neither leads nor sleeps`)
   }
   for (let attempt = 1; ; attempt += 1) {
@@ -85,23 +95,24 @@ const isComplete = async (node: PresentComponents, { deadline }: RequestContext,
 
 /** Copies the local replica. The copy is the exact state at one index of the Raft log. */
 const copyPresent =
-  (node: PresentComponents, source: DatabaseRecord): Source =>
-  async (to, { directory, signal, report }) => {
+  (node: PresentComponents, source: DatabaseRecord, isTemplate: boolean): Source =>
+  async (to, { signal, report }) => {
     const { name } = source
+    const { generation, foreignKeys } = source.decree
     const isSame = (): boolean => hasLineage(node.coordinator.database(name), lineageOf(source))
+    const fetched = async (more: Pick<Fetched['report'], 'reached'> = {}): Promise<Fetched> => {
+      const settings = settingValuesOf(node.coordinator.database(name) ?? source)
+      return { report: { bytes: (await stat(to)).size, ...more }, settings, foreignKeys, isChecked: true }
+    }
     report({ phase: 'copying', bytes: await sizeOf(node.replicas.file(name)) })
-    const running = node.jobs.all().filter(({ state }) => state === 'running')
-    await checkFreeSpace(directory, COPIES * running.reduce((sum, { status }) => sum + (status.bytes ?? 0), 0))
+    const bytesOfJobs = node.jobs.running().reduce((sum, { status }) => sum + (status.bytes ?? 0), 0)
+    await checkFreeSpace(dirname(to), COPIES * bytesOfJobs)
+    if (isTemplate && (await copyTemplate(node, name, to)) && isSame()) return fetched()
     for (let attempt = 1; attempt <= ATTEMPTS_MAX && isSame(); attempt += 1) {
       const index = await copyOnce(node, name, { to, signal })
       if (index !== undefined && isSame()) {
-        const { generation, foreignKeys } = source.decree
-        const reached = {
-          position: formatPosition({ generation, ...lineageOf(source), index }),
-          time: new Date(node.nowMs()).toISOString(),
-        }
-        const settings = settingValuesOf(node.coordinator.database(name) ?? source)
-        return { report: { bytes: (await stat(to)).size, reached }, settings, foreignKeys, isChecked: true }
+        const position = formatPosition({ generation, ...lineageOf(source), index })
+        return fetched({ reached: { position, time: new Date(node.nowMs()).toISOString() } })
       }
       await rm(to, { force: true })
       await pause(PAUSE_MS, undefined, { signal })
@@ -126,10 +137,9 @@ const copySmallSleeper = async (
   to: string,
 ): Promise<number | undefined> => {
   if (coordinator.ownReplica(name).stopped === undefined) return undefined
-  return databases.get(name).whileAsleep('strong', async ({ file: { path }, stopped }) => {
-    const { size } = await stat(path)
-    if (size > SMALL_BYTES || (await sizeOf(path)) > size) return undefined
-    await copyFile(path, to, constants.COPYFILE_FICLONE)
-    return stopped.lastIndex
-  })
+  return databases
+    .get(name)
+    .whileAsleep('strong', async ({ file, stopped }) =>
+      (await copySmallFile(file.path, { to, asImage: true })) ? stopped.lastIndex : undefined,
+    )
 }
