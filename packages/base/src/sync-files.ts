@@ -1,5 +1,7 @@
+import { closeSync, fsync, openSync } from 'node:fs'
 import { open, rename, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { promisify } from 'node:util'
 
 /** Settings of {@link replaceDurably}. */
 export interface ReplaceInit {
@@ -21,6 +23,14 @@ export const syncPath = async (path: string): Promise<void> => {
     await handle.close()
   }
 }
+
+/** Like {@link syncPath}, for a local disk. Only the sync goes through the thread pool, which costs more than opening a cached file. */
+export const syncLocalPath = async (path: string): Promise<void> => {
+  const file = openSync(path, 'r')
+  await syncFile(file).finally(() => closeSync(file))
+}
+
+const syncFile = promisify(fsync)
 
 /**
  * Replaces a file: writes a draft, syncs it and renames it. A reader finds the old content or the new, never a part. The new content

@@ -198,6 +198,13 @@ export abstract class CoreContext {
     if (changed !== undefined) this.#keep([changed], { type: 'METADATA_UPDATE', records: [changed] })
   }
 
+  /** @internal Like {@link share}, for a change that only one node needs at once. */
+  shareWith(peerId: string, changed: MetadataRecord | undefined): void {
+    if (changed === undefined) return
+    this.#keep([changed])
+    if (peerId !== this.self.peerId) this.sendRecords(peerId, [changed])
+  }
+
   /** Stores changed records, and then notifies the shell, the other nodes and the other parts of the core. */
   #keep(changed: readonly MetadataRecord[], news?: NodeMessage): void {
     for (const record of changed) {

@@ -3,6 +3,7 @@ import { type ContextInit, CoreContext } from './context.js'
 import { DORMANT_PARTS, dormantInfo } from './dormancy.js'
 import type { CoordinatorEffect, CoordinatorEvent, Memory } from './events.js'
 import { type Receivers, receive } from './handlers.js'
+import { ReplicaCount } from './network/replica-count.js'
 import { createParts, type Parts } from './parts.js'
 import { type OwnReplica, ownReplica } from './replica/awake-because.js'
 
@@ -17,6 +18,7 @@ export class CoordinatorCore extends CoreContext {
   /** @internal */
   readonly parts: Parts
   readonly #receivers: Receivers
+  readonly #replicaCount = new ReplicaCount()
 
   constructor({ memory, ...init }: ContextInit & { readonly memory: Memory }) {
     super(init)
@@ -88,6 +90,7 @@ export class CoordinatorCore extends CoreContext {
       : { ...info, ...parts.places.info, ...(repairs && { repairs }), ...(balancer && { balancer }) }
     const draining = isDraining ? { draining: true } : {}
     const misses = missed.length > 0 ? { misses: missed } : {}
-    this.share(table.putNodeInfo({ ...own, databases: parts.replicas.size, ...draining, ...misses }))
+    const databases = this.#replicaCount.toPublish(this, parts.replicas.size)
+    this.share(table.putNodeInfo({ ...own, databases, ...draining, ...misses }))
   }
 }

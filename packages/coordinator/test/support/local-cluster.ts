@@ -44,6 +44,9 @@ export class LocalNode {
   readonly keeps = new Set<string>()
   /** The HTTP port of its next lease, where a test decides that. */
   nextPort: number | undefined
+  /** Whether it finishes the files of a new replica. */
+  files: 'works' | 'hangs' = 'works'
+  renameError: DbClusterError | undefined
   /** Refuses ports. */
   exhausted = false
   /** What rqlited does when it is started: gather, fail, or nothing at all. */
@@ -130,6 +133,12 @@ export class LocalNode {
         if (!all) return later({ type: 'replicaGathered', ...about, voters: 1 })
         return later({ type: 'replicaGathered', ...about, voters: effect.gather })
       }
+      case 'writeReplica': {
+        const answer = { clusterId: effect.clusterId, run: 0, lastIndex: 1, lastTerm: 1, voters: [...effect.voters] }
+        return this.files === 'works' ? later({ type: 'answered', question: effect, answer }) : undefined
+      }
+      case 'renameReplica':
+        return later({ type: 'answered', question: effect, error: this.renameError })
       case 'checkIdle':
         return later({ type: 'answered', question: effect, answer: { ...this.gate } })
       case 'holdQueries': {

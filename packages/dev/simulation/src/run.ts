@@ -8,6 +8,7 @@ import { Registers } from './registers.js'
 import { NO_SABOTAGE, type Sabotage } from './sabotage.js'
 import type { Scenario } from './scenario.js'
 import { newAddresses } from './scenarios/addresses.js'
+import { bornAsleep, burst } from './scenarios/births.js'
 import { duel, mayhem, pausedCoordinator } from './scenarios/coordinators.js'
 import { growth, plain, ten, thirty } from './scenarios/creation.js'
 import { expiry } from './scenarios/expiry.js'
@@ -36,6 +37,8 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     thirty,
     ten,
     growth,
+    bornAsleep,
+    burst,
     pausedCoordinator,
     duel,
     lostStore,
@@ -128,7 +131,8 @@ const play = (
   const own = scenario.world((low, high) => dice.integer(low, high))
   const { fewestPlaces = 2 } = scenario
   const places = dice.chance(0.3) ? { maxAwake: fewestPlaces + dice.integer(0, 2) } : {}
-  const config = { ...places, ...own.config }
+  // Some runs create databases as a network of level 4 does.
+  const config = { ...places, createByFiles: seed % 8 !== 4, ...own.config }
   // In a third of the runs, each node has the setting or not.
   const differ = dice.chance(1 / 3) && own.config?.createOnMajority === undefined
   const configs = Array.from({ length: own.nodes }, () => (differ ? { createOnMajority: dice.chance(0.6) } : {}))

@@ -1,6 +1,6 @@
 import { mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { syncPath } from '@dbcluster/base'
+import { syncLocalPath } from '@dbcluster/base'
 import { rqliteFiles } from './data-directory.js'
 import { raftLogFile } from './raft-log.js'
 import type { RaftPeer } from './raft-peer.js'
@@ -46,5 +46,5 @@ export const completeFirstSnapshot = async (
     ...{ Configuration: { Servers }, ConfigurationIndex: 1, Size: statSync(path).size },
   }
   writeFileSync(meta, `${JSON.stringify(content)}\n`, { mode: 0o600 })
-  await Promise.all([path, meta, dirname(meta), dirname(path), replicaFiles(directory).data].map(syncPath))
+  await Promise.all([path, meta, dirname(meta), dirname(path), replicaFiles(directory).data].map(syncLocalPath))
 }

@@ -1,4 +1,4 @@
-import { type DatabaseRecord, LIMITS, type ReplicaAssignment, type ReplicaState } from '@dbcluster/protocol'
+import { type DatabaseRecord, finalName, LIMITS, type ReplicaAssignment, type ReplicaState } from '@dbcluster/protocol'
 import type { CoreContext } from '../context.js'
 import {
   forgottenReplicas,
@@ -8,6 +8,7 @@ import {
   type RaftEndpoint,
   subjectOf,
 } from '../network/addresses.js'
+import { memoryOf } from '../network/consensus/acceptor-memory.js'
 
 /** What a node says about its replica. */
 type OwnState = Omit<ReplicaState, 'claim'> & {
@@ -38,8 +39,15 @@ export const report = (context: CoreContext, name: string, { assignment, claim, 
     // Keep reporting the address after a return to the decreed one, because the placement may still have the other address.
     ...(isWhereDecreed && same?.address === undefined ? {} : { address: { raftId, host, httpPort, raftPort } }),
   }
-  context.share(context.table.putReplicaState(name, reported))
+  const changed = context.table.putReplicaState(name, reported)
+  // Only the proposer waits for the files of a new replica. Its established record brings the reports to all nodes.
+  if (state.status === 'stopped' && !record.established) context.shareWith(proposerOf(context, record), changed)
+  else context.share(changed)
 }
+
+/** The node with the latest ballot for a database that is being created. */
+const proposerOf = ({ acceptors }: CoreContext, { name, decree }: DatabaseRecord): string =>
+  (memoryOf(acceptors.get(finalName(name)), decree.generation)?.promised ?? decree.ballot).proposer
 
 /** The address fields of a report. Adds the last reported address to `former`, and drops the addresses that are free again. */
 const addressFields = (

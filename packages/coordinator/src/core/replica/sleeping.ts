@@ -28,8 +28,9 @@ export const UNKNOWN_END: RunEnd = { lastIndex: 0, lastTerm: Number.MAX_SAFE_INT
 /** Polls the gate for idleness. */
 export const checkIdle = (pass: ReconcileContext): boolean => {
   const { replica, nowMs } = pass
-  // A replica that waits for a place does not keep the others awake.
-  const waits = replica.phase === 'up' && !replica.hasPlace && replica.failures === 0 && pass.isServedWithout
+  // A replica that waits for a place or for ports does not keep the others awake.
+  const lacksRoom = !replica.hasPlace || replica.ports === 'released'
+  const waits = replica.phase === 'up' && lacksRoom && replica.failures === 0 && pass.isServedWithout
   if (!mayClose(pass) && !waits) return false
   const { hibernationTimeoutMs } = pass
   const hasChanged = hibernationTimeoutMs !== (replica.checkedForMs ?? hibernationTimeoutMs)

@@ -93,12 +93,11 @@ export const leftAlone: Scenario = {
 /** Not enough room, and it is said at once. */
 export const tooFew: Scenario = {
   name: 'too-few',
-  about: 'too few nodes or ports: a prompt refusal with the reasons, and no port stays leased',
+  about: 'too few nodes with room: a prompt refusal with the reasons, and no port stays leased',
   allSucceed: false,
   world: (pick) => ({
     nodes: pick(2, 4),
-    ports: pick(1, 3),
-    config: { replicationFactor: 3, createOnMajority: false },
+    config: { maxDatabases: pick(1, 3), replicationFactor: 3, createOnMajority: false },
   }),
   play: ({ world, clients }) => {
     const { random, monitor } = world

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { syncPath } from '@dbcluster/base'
+import { syncLocalPath } from '@dbcluster/base'
 import { DbClusterError, type Decree, type ReplicaAssignment, type StopRecord } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../../arguments/replica-spec.js'
 import { completeFirstSnapshot, FIRST_SNAPSHOT } from '../../internals/first-snapshot.js'
@@ -46,7 +46,7 @@ export const writeReplica = async (
     await linkOrCopy(snapshot, files.database)
     createMarkedFile(files.stopped, record)
     const paths = [files.database, files.member, files.stopped, directory, dirname(directory)]
-    await Promise.all([completeFirstSnapshot(directory, voters), ...paths.map(syncPath)])
+    await Promise.all([completeFirstSnapshot(directory, voters), ...paths.map(syncLocalPath)])
   }
   await seeds.install(spec, decree, { keep, signal })
   return record

@@ -7,6 +7,7 @@ import type {
   NodeMessageOf,
   Roster,
 } from '@dbcluster/protocol'
+import { successorName } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../../context.js'
 import { accept, end, promise, type Slot, type Verdict, withEndState } from './acceptor.js'
 import { memoryOf } from './acceptor-memory.js'
@@ -48,6 +49,11 @@ export class Voting extends Part {
     const { memory, ...news } = this.#vote(message, (known) => promise(known, this.#slotOf(message)))
     const reply = { ...keyOf(message), type: 'DATABASE_CREATE_RESPONSE' } as const
     if (memory === undefined) return this.context.send(from, { ...reply, granted: false, ...news })
+    // Replicas have reported their files only to the earlier proposer.
+    const forming = this.context.table.database(
+      message.after === undefined ? message.name : successorName(message.name),
+    )
+    if (forming?.decree.byFiles && !forming.deleted) this.context.sendRecords(from, [forming])
     const { leases } = this.#components
     leases.onVote(message, memory.accepted?.decree)
     const answer = (room: Partial<NodeMessageOf<'DATABASE_CREATE_RESPONSE'>>): void => {

@@ -1,0 +1,129 @@
+import { announceVersion, DbClusterError, LEVEL } from '@dbcluster/protocol'
+import { describe, expect, test } from '@jest/globals'
+import type { CallerRequest } from '../src/core/caller-requests.js'
+import { EMPTY_MEMORY, INFO, isA, LocalCluster, rosterOf } from './support/local-cluster.js'
+
+const PEERS = ['NodeA', 'NodeB', 'NodeC']
+const CONFIG = { createByFiles: true, portPairs: 20 }
+const NAME = 'app_db'
+const ASLEEP = { kind: 'ensure', name: NAME, wake: false } as const
+const SEED = { kind: 'seed', name: NAME, seed: 'a'.repeat(32), bytes: 4_096, wake: false } as const
+
+const start = (level = LEVEL) => {
+  const cluster = new LocalCluster()
+  cluster.version = level === LEVEL ? announceVersion('0.5.0') : INFO.version
+  for (const peerId of PEERS) cluster.add(peerId, { ...EMPTY_MEMORY, level, roster: rosterOf(PEERS) }, CONFIG)
+  cluster.pass(5_000)
+  const ask = (request: CallerRequest, askId: string = request.kind) => {
+    cluster.node('NodeA').dispatch({ type: 'asked', askId, request })
+    cluster.run()
+    return cluster.node('NodeA').answers.get(askId)
+  }
+  const all: ReturnType<LocalCluster['node']>['all'] = (type) =>
+    PEERS.flatMap((peerId) => cluster.node(peerId).all(type))
+  return { cluster, ask, all }
+}
+
+describe('a database that is created by files', () => {
+  test('needs no port or process, and can be read', () => {
+    const { ask, all } = start()
+    expect(ask(ASLEEP)).toMatchObject({ ok: true, created: true })
+    expect([...all('leasePorts'), ...all('findPorts'), ...all('startReplica'), ...all('hashContent')]).toEqual([])
+    expect(ask({ kind: 'proveAsleep', name: NAME })).toMatchObject({ proof: { run: 0, lastIndex: 1 } })
+  })
+
+  test('is awake at the answer, unless its caller wants it asleep', () => {
+    const { ask, all } = start()
+    const active = { value: { status: 'active', run: 1 } }
+    expect(ask({ kind: 'ensure', name: NAME })).toMatchObject({
+      record: { replicas: { NodeA: active, NodeB: active, NodeC: active } },
+    })
+    expect(all('startReplica').map(({ start }) => start.kind)).toEqual(['restart', 'restart', 'restart'])
+  })
+
+  test('is a success although it cannot wake, because it exists (I15)', () => {
+    const { cluster, ask } = start()
+    for (const node of cluster.nodes.values()) node.rqlited = 'hangs'
+    expect(ask({ kind: 'ensure', name: NAME })).toBeUndefined()
+    cluster.pass(10_100)
+    expect(cluster.node('NodeA').answers.get('ensure')).toMatchObject({ ok: true })
+  })
+
+  test('is not established or woken before all replicas have their files', () => {
+    const { cluster, ask, all } = start()
+    cluster.node('NodeC').files = 'hangs'
+    ask({ kind: 'ensure', name: NAME })
+    cluster.node('NodeB').dispatch({ type: 'queryHeld', name: NAME })
+    cluster.pass(1_000)
+    expect(cluster.node('NodeA').core.usable(NAME)).toBeUndefined()
+    expect(cluster.node('NodeB').core.ownReplica(NAME).stopped).toBeUndefined()
+    expect(all('startReplica')).toEqual([])
+  })
+
+  test('gets another cluster if a node restarts while it writes, so no replica is written twice (I6)', () => {
+    const { cluster, ask, all } = start()
+    cluster.node('NodeC').files = 'hangs'
+    ask(ASLEEP)
+    const clusterId = all('writeReplica')[0]?.clusterId
+    const restarted = cluster.restart('NodeC', CONFIG)
+    cluster.pass(9_000)
+    expect(cluster.node('NodeA').answers.get('ensure')).toMatchObject({ ok: true })
+    expect(restarted.all('writeReplica').map((effect) => effect.clusterId)).not.toContain(clusterId)
+    expect(restarted.all('removeReplica')).toMatchObject([{ clusterId }])
+  })
+
+  test('is completed by another node if its proposer dies before the last vote', () => {
+    const { cluster, ask, all } = start()
+    cluster.hold = (letter) => isA('DATABASE_CREATE_CONFIRM')(letter) && letter.message.established
+    ask(ASLEEP)
+    const clusterId = all('writeReplica')[0]?.clusterId
+    cluster.hold = () => false
+    cluster.restart('NodeA', CONFIG)
+    cluster.pass(30_000)
+    expect(cluster.node('NodeB').core.usable(NAME)?.decree.clusterId).toBe(clusterId)
+  })
+
+  test('holds ports only while a large file is sent', () => {
+    const { cluster, ask, all } = start()
+    expect(ask({ ...SEED, bytes: 50_000_000 })).toMatchObject({ ok: true })
+    expect(all('keepPorts')).toHaveLength(3)
+    expect(cluster.node('NodeB').all('releasePorts').at(-1)).toMatchObject({ leaseKey: NAME })
+  })
+
+  test('takes the name of the database that it replaces without a wake, also after an error and a restart', () => {
+    const { cluster, ask, all } = start()
+    ask(ASLEEP)
+    cluster.node('NodeC').renameError = new DbClusterError('DISK_FULL', 'no room')
+    ask(SEED)
+    cluster.pass(1_500)
+    expect(cluster.node('NodeC').all('renameReplica')).toHaveLength(2)
+    expect(cluster.node('NodeC').core.ownReplica(NAME).stopped).toBeUndefined()
+    const restarted = cluster.restart('NodeC', CONFIG)
+    cluster.pass(1_000)
+    expect(restarted.all('renameReplica')).toHaveLength(1)
+    expect(restarted.core.ownReplica(NAME).stopped?.clusterId).toBe(restarted.core.usable(NAME)?.decree.clusterId)
+    expect(all('startReplica')).toEqual([])
+  })
+})
+
+test('at level 4, a database is bootstrapped, and no message has a new field', () => {
+  const { ask, all } = start(4)
+  expect(ask(ASLEEP)).toMatchObject({ ok: true })
+  expect(all('startReplica').map(({ start }) => start.kind)).toEqual(['bootstrap', 'join', 'join'])
+  expect(JSON.stringify(all('send'))).not.toMatch(/byFiles|portless|"run":0|Port":0/)
+})
+
+test('a burst of creations waits its turn, and another app does not wait behind it (I10)', () => {
+  const { cluster } = start()
+  const node = cluster.node('NodeA')
+  const names = [...Array.from({ length: 60 }, (_, index) => `app_db${index}`), 'other_db']
+  for (const name of names) node.dispatch({ type: 'asked', askId: name, request: { ...ASLEEP, name } })
+  const proposed = () =>
+    node
+      .all('send')
+      .flatMap(({ to, message }) => (to === 'NodeB' && message.type === 'DATABASE_CREATE_REQUEST' ? message.name : []))
+  expect(proposed()).toHaveLength(16)
+  cluster.run()
+  expect(proposed().indexOf('other_db')).toBe(17)
+  expect([...node.answers.values()].filter(({ ok }) => ok)).toHaveLength(61)
+})
