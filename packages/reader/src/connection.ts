@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs'
+import { pathToFileURL } from 'node:url'
 import { LruMap } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { DatabaseSync, type DatabaseSyncInstance, type StatementSyncInstance } from '@photostructure/sqlite'
@@ -50,13 +51,13 @@ export class Connection {
     this.file = file
     this.#inode = inodeOf(file.path)
     this.#valueMaxBytes = valueMaxBytes
-    this.#database = open(file.path, valueMaxBytes)
+    this.#database = open(file, valueMaxBytes)
     this.#statements = new ExactStatements(this.#database)
     try {
       // Only a read opens the write-ahead log. Without one this file is not, or no longer, the file that rqlited writes.
       const [mode] = this.#row('PRAGMA journal_mode')
       this.#row('SELECT count(*) FROM sqlite_schema')
-      if (mode !== 'wal' || inodeOf(file.path) !== this.#inode) throw movedError(file)
+      if ((mode !== 'wal' && !file.isImmutable) || inodeOf(file.path) !== this.#inode) throw movedError(file)
       this.#version = this.#database.prepare('PRAGMA schema_version')
       this.#begin = this.#database.prepare('BEGIN')
       // COMMIT would fail after a read that met a damaged page.
@@ -199,9 +200,9 @@ export class Connection {
     this.#database.prepare(sql).all() as unknown as readonly (readonly unknown[])[]
 }
 
-const open = (path: string, valueMaxBytes: number): DatabaseSyncInstance => {
+const open = ({ path, isImmutable }: DatabaseFile, valueMaxBytes: number): DatabaseSyncInstance => {
   try {
-    return new DatabaseSync(path, {
+    return new DatabaseSync(isImmutable ? `${pathToFileURL(path)}?immutable=1` : path, {
       readOnly: true,
       // That mode only restricts writes, and would refuse some schemas that rqlited accepts.
       defensive: false,

@@ -10,6 +10,8 @@ export interface DatabaseFile {
   readonly tenant?: string
   /** No read with this very object needs newer data than the first one. Cheap reads then share a transaction for a moment. @default false */
   readonly isFixed?: boolean
+  /** No process has ever written the file. SQLite then needs no locks, and leaves no `-shm` file of 32 KiB beside it. @internal */
+  readonly isImmutable?: boolean
 }
 
 /** One statement that only reads, with its arguments. */

@@ -187,6 +187,17 @@ describe('a connection to the file of a running rqlited', () => {
     expect(reasonOf(() => new Connection({ path, run: '1' }, 1_000))).toBe('moved')
   })
 
+  it('leaves nothing beside a file that no process writes', () => {
+    const path = `${written.directory}/new ?#%.sqlite`
+    const maker = new DatabaseSync(path)
+    maker.exec('PRAGMA journal_mode = WAL; PRAGMA application_id = 7')
+    maker.close()
+    const reader = new Connection({ path, run: '0', isImmutable: true }, 1_000)
+    expect(reader.applicationId()).toBe(7)
+    reader.close()
+    expect(readdirSync(written.directory).filter((name) => name.startsWith('new'))).toHaveLength(1)
+  })
+
   it('keeps no snapshot of rqlited waiting, whatever became of its reads', () => {
     written.write(`CREATE TABLE t (a); INSERT INTO t VALUES (1), (2), (3)`)
     expect(reasonOf(() => connection.read({ sql: 'SELECT a FROM t', params: [] }, { rowsMax: 1, bytesMax: 100 }))).toBe(

@@ -1,7 +1,6 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, expect, test } from '@jest/globals'
-import { isWrittenBy } from '../src/host/seeds/open-alone.js'
 import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
 import { binaryUnderTest } from './support/rqlited.js'
 
@@ -15,11 +14,7 @@ const PATIENT = {
 let bench: HostBench
 afterEach(() => bench.dispose())
 
-test.each([
-  ['this SQLite', true, (file: Buffer) => file],
-  ['another SQLite', false, (file: Buffer) => file.fill(1, 99, 100).fill(0, 98, 99)],
-  ['this SQLite with a rollback journal', false, (file: Buffer) => file.fill(1, 18, 20)],
-])('a database from a file of %s has a leader without waiting for an election', async (_, isTrusted, change) => {
+test('a database from a file has a leader without waiting for an election', async () => {
   const binary = await binaryUnderTest()
   bench = await createHostBench(binary, {}, {}, PATIENT)
   const [maker, one, two, three] = (await bench.hosts(4)) as [TestHost, TestHost, TestHost, TestHost]
@@ -28,8 +23,7 @@ test.each([
   await maker.host.sleep(NAME, { run: 1 })
   const file = join(one.dataDir, 'seeds', `${SEED}.sqlite`)
   await mkdir(join(one.dataDir, 'seeds'), { recursive: true })
-  await writeFile(file, change(await readFile(maker.host.file(NAME))))
-  expect(await isWrittenBy(binary, file)).toBe(isTrusted)
+  await writeFile(file, await readFile(maker.host.file(NAME)))
 
   const hosts = [one, two, three]
   for (const host of hosts) host.seed = { seed: SEED, replicas: hosts.map(({ assignment }) => assignment) }

@@ -28,7 +28,6 @@ test('a new database begins with what a file holds, on all its replicas', async 
   expect(await rowsOf('app_new')).toEqual([1, 2, 3])
 })
 
-// One rqlited tries the file of another SQLite first. A file of its own version goes to all replicas at once.
 test.each([
   ['a newer', 'app_newer', 3_099_000],
   ['the same', 'app_damaged', undefined],

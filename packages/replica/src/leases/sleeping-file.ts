@@ -42,7 +42,12 @@ export const leaseOnStopped = async (
   const onDisk = await replicas.stopRecord(name).catch(() => undefined)
   const { stopped } = coordinator.ownReplica(name)
   if (stopped === undefined || !isSame(proven, stopped) || !isSame(onDisk, stopped)) return undefined
-  const file = { path: replicas.file(name), run: `asleep in ${stopped.run}`, tenant: splitInternalName(name).app }
+  const file = {
+    path: replicas.file(name),
+    run: `asleep in ${stopped.run}`,
+    tenant: splitInternalName(name).app,
+    ...(stopped.run === 0 && { isImmutable: true }),
+  }
   return { role: 'asleep', file, term: stopped.lastTerm, untilMs, stopped }
 }
 

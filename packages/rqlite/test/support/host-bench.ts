@@ -40,7 +40,7 @@ export interface TestHost {
   /** Its place among the replicas that start together. */
   rank?: number
   /** The file that its database begins from, and its first replicas. */
-  seed?: Pick<Decree, 'seed' | 'replicas'>
+  seed?: Pick<Decree, 'seed' | 'replicas' | 'byFiles'>
   start(start: ReplicaStart, gather?: number): void
   /** Starts, and waits for what the host tells. */
   bring(start: ReplicaStart, until?: Told): Promise<void>
@@ -87,6 +87,8 @@ export const createHostBench = async (
       ports,
       security: testSecurity('key'),
       releaseFile: async (path) => released.push(path),
+      fetchFile: async (peerId, request) =>
+        (made.find(({ assignment }) => assignment.peerId === peerId) as TestHost).host.newReplicas.serveFile(request),
       pace: () => ({ turn: () => pause(5) }),
     })
     const listener: HostedReplicaListener = ({ type, ...about }) => {

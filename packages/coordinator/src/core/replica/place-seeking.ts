@@ -1,5 +1,5 @@
 import { settingsOf } from '@dbcluster/metadata'
-import { awaitsSeal, hasPlace, peersOf, wantsPlace } from './place-claim.js'
+import { wantsPlace } from './place-claim.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { wake, wakeFor } from './waking.js'
 
@@ -29,31 +29,6 @@ export const occupy = (pass: ReconcileContext): void => {
   // Do not report `starting` after a failure. That status would overwrite the failure, which must stay visible until the replica serves requests.
   else if (pass.record !== undefined && failures === 0) pass.report({ status: 'starting' })
 }
-
-/** During a creation, tells the other nodes whether this replica is waiting for a place to run. The creation gets more time while it waits. */
-export const reportWait = (pass: ReconcileContext): boolean => {
-  const { replica, known, context } = pass
-  if (known?.established !== false || replica.phase !== 'up') return false
-  const own = pass.stateOf(context.self.peerId)
-  // A replica that never had to wait reports in only two cases: the others need it to bootstrap the cluster, or another replica is waiting.
-  const isAwaited =
-    bootstrapperOf(pass) === context.self.peerId || peersOf(pass).some(({ peerId }) => pass.stateOf(peerId)?.waits)
-  const isNews = own === undefined ? !replica.hasPlace || isAwaited : replica.hasPlace && own.waits === true
-  if (!isNews || pass.reported !== undefined || awaitsSeal(pass)) return false
-  pass.report({ status: 'starting', ...(replica.hasPlace ? {} : { waits: true }) })
-  return true
-}
-
-/** Whether this replica must wait for the replica that bootstraps the new cluster. An rqlited that starts too early fails to join, and gives up. */
-export const awaitsBootstrap = (pass: ReconcileContext): boolean => {
-  const first = bootstrapperOf(pass)
-  if (first === undefined || first === pass.context.self.peerId) return false
-  return !hasPlace(pass.stateOf(first), pass.saved.run)
-}
-
-/** Returns the node whose replica starts the new Raft cluster. Undefined unless the database is being created. */
-const bootstrapperOf = ({ known }: ReconcileContext): string | undefined =>
-  known?.established === false ? known.decree.replicas[0]?.peerId : undefined
 
 /** Wakes a replica if its `hibernation_timeout` is 0, or if its directory must be renamed (`takesName`). Renaming happens only during a start. */
 export const keepAwake = (pass: ReconcileContext): boolean => {

@@ -4,8 +4,8 @@ import type { DatabaseRecord, ReplicaAssignment } from '@dbcluster/protocol'
 import type { RaftPeer, ReplicaStart } from '@dbcluster/rqlite'
 import { standingsOf } from '../database/placement/repair-facts.js'
 import { raftAddress, replicasKnown } from '../network/addresses.js'
+import { awaitsBootstrap, firstStart } from './bootstrapping.js'
 import { disownedBy } from './disowned.js'
-import { awaitsBootstrap } from './place-seeking.js'
 import { awaitsAddresses, hasAddress, hasReported, takeAddress } from './ports.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { isRecovering, NEVER } from './replica.js'
@@ -130,9 +130,7 @@ const startOf = (pass: ReconcileContext, record: DatabaseRecord): ReplicaStart =
   const others = voters.filter(({ id }) => id !== assignment.raftId).map(({ address }) => address)
   if (role === 'joining') return { kind: 'join', addresses: others }
   if (replica.hasMoved && pass.isServedWithout) return { kind: 'rejoin', addresses: others, voters }
-  if (spawned) return { kind: 'restart', voters }
-  const [first = assignment] = record.decree.replicas
-  return first.raftId === assignment.raftId ? { kind: 'bootstrap' } : { kind: 'join', addresses: [raftAddress(first)] }
+  return spawned ? { kind: 'restart', voters } : firstStart(record.decree, assignment)
 }
 
 /** Where each voter of a database is, as far as this node knows. */

@@ -1,4 +1,4 @@
-import { open, rm } from 'node:fs/promises'
+import { rm } from 'node:fs/promises'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../../arguments/replica-spec.js'
 import type { RqliteBinary } from '../../binary/describe-rqlited.js'
@@ -55,22 +55,6 @@ export const openAlone = async (
     await rm(member, { force: true })
     await rm(data, { recursive: true, force: true })
   }
-}
-
-/**
- * Whether the file is in WAL mode and was last written by the SQLite version that rqlited uses. If so, {@link openAlone} can be skipped.
- * The mode and the version are read from the file's header (https://sqlite.org/fileformat2.html#the_database_header).
- */
-export const isWrittenBy = async (
-  { sqliteVersion }: Pick<RqliteBinary, 'sqliteVersion'>,
-  file: string,
-): Promise<boolean> => {
-  const handle = await open(file)
-  const { buffer: header } = await handle.read(Buffer.alloc(100), 0, 100, 0).finally(() => handle.close())
-  const version = header.readUInt32BE(96)
-  const writer = [Math.floor(version / 1e6), Math.floor(version / 1e3) % 1e3, version % 1e3].join('.')
-  const hasWriteAheadLog = header[18] === 2 && header[19] === 2
-  return hasWriteAheadLog && writer === sqliteVersion
 }
 
 const refusalIn = (error: unknown): DbClusterError | undefined => {

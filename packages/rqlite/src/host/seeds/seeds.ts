@@ -9,7 +9,7 @@ import { beginFirstSnapshot, completeFirstSnapshot } from '../../internals/first
 import { hostAndPort } from '../../internals/raft-peer.js'
 import { linkOrCopy, replicaFiles } from '../../internals/replica-files.js'
 import { recordMembership } from '../../process/raft-state.js'
-import { isWrittenBy, type LoneStart, openAlone } from './open-alone.js'
+import { type LoneStart, openAlone } from './open-alone.js'
 import { receiveSeed, type SeedPace, sendSeed } from './send-seed.js'
 
 /** The folder in the data directory for the initial files of new databases. Its name cannot collide with a database's folder. */
@@ -79,7 +79,6 @@ export class Seeds {
   async check(spec: ReplicaSpec, { seed, replicas }: Decree, signal: AbortSignal): Promise<void> {
     if (seed === undefined || replicas[0]?.raftId !== spec.raftId) return
     await this.bytes(seed)
-    if (await isWrittenBy(this.#init.binary, this.#file(seed))) return
     await openAlone(this.#inWalMode(seed), spec, { ...this.#init, signal })
   }
 
