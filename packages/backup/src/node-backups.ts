@@ -70,6 +70,8 @@ interface RemovedReplica {
   readonly position?: CopyPosition | undefined
   readonly settings?: SettingValues | undefined
   readonly foreignKeys?: boolean | undefined
+  /** @internal */
+  readonly beganEmpty?: boolean | undefined
   /** Path of its SQLite file. */
   readonly file: string
   readonly bytes: number

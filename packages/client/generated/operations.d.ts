@@ -482,6 +482,7 @@ export interface ReplicaStatus {
   /** Present while it has been applying one write for over 30 s. Later writes wait for that one. */
   readonly writeStuck?: true
   /** @deprecated Use `writeStuck`. */ readonly write_stuck?: true
+  /** Both ports are 0 for a replica that has never run. */
   readonly httpPort: number
   /** @deprecated Use `httpPort`. */ readonly http_port: number
   readonly raftPort: number

@@ -58,7 +58,7 @@ const ReplicaStatus = {
   in_flight: { type: ["integer", "null"], description: "The operations in progress." },
   awake_because: { type: ["string", "null"], description: "Why it does not agree to sleep. Null also when it sleeps, or would." },
   write_stuck: { type: "boolean", description: "Present while it has been applying one write for over 30 s. Later writes wait for that one." },
-  http_port: { type: "integer" },
+  http_port: { type: "integer", description: "Both ports are 0 for a replica that has never run." },
   raft_port: { type: "integer" },
   leader: { type: "boolean" },
 }

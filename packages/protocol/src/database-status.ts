@@ -45,6 +45,7 @@ export interface DatabaseOverview {
 }
 
 export interface ReplicaStatus extends ReplicaActivity {
+  /** Both ports are 0 for a replica that has never run. */
   readonly http_port: number
   readonly raft_port: number
   readonly leader: boolean

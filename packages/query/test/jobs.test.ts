@@ -417,6 +417,6 @@ test.each(['import', 'restore', 'branch'] as const)(
     step.resolve()
     expect(await run({ ...REQUESTS[kind], wake: false } as Operation)).toEqual(await run())
     expect(steps).toMatchObject([{ wake: false }])
-    expect((steps[0] as CallerRequest<'seed'>).isChecked).toBe(kind === 'branch' || undefined)
+    expect((steps[0] as CallerRequest<'seed'>).isChecked).toBe(kind !== 'import' || undefined)
   },
 )

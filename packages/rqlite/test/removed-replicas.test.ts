@@ -1,7 +1,8 @@
+import type { Decree } from '@dbcluster/protocol'
 import { afterAll, expect, test } from '@jest/globals'
 import { RemovedReplicas } from '../src/index.js'
 import { eventually } from './support/eventually.js'
-import { createHostBench, NAME, type TestHost } from './support/host-bench.js'
+import { addressOf, createHostBench, NAME, type TestHost } from './support/host-bench.js'
 import { clientOf, table, write } from './support/replica-rows.js'
 import { binaryUnderTest } from './support/rqlited.js'
 
@@ -41,4 +42,21 @@ test('a replica in quarantine says how much of the log its file holds, whether i
   expect(await removed(running)).toEqual({ recovery: 0, index: late })
   expect(await removed(halted)).toEqual({ recovery: 0, index: late, estimated: true })
   expect(late).toBeGreaterThanOrEqual(early + 9)
+})
+
+test('a replica that has never run has an empty log after index 1, and keeps its origin in quarantine', async () => {
+  const last = (await bench.hosts(4)).at(-1) as TestHost
+  const { host, assignment, dataDir } = last
+  const decree = { ...last.decree, byFiles: true, foreignKeys: false, replicas: [assignment] } satisfies Decree
+  const voters = [{ id: assignment.raftId, address: addressOf(last) }]
+  await host.newReplicas?.write({ name: NAME, decree, assignment, voters, isChecked: true })
+  const [range, empty] = [
+    { afterIndex: 0, maxBytes: 1 },
+    { firstIndex: 2, throughIndex: 1, entries: [] },
+  ]
+  expect(await host.logs.read(NAME, range)).toMatchObject({ ...empty, recovery: 0, isAsleep: true })
+  await host.remove(NAME, { reason: 'deleted', ended: 1 })
+  const quarantine = new RemovedReplicas(dataDir)
+  expect(await quarantine.list()).toMatchObject([{ position: { index: 1 }, foreignKeys: false, beganEmpty: true }])
+  expect(await quarantine.readLog(decree.clusterId, range)).toMatchObject(empty)
 })

@@ -12,7 +12,7 @@ export type RebuildComponents = Pick<AdminComponents, 'backups' | 'copies' | 'lo
 export interface Rebuilt {
   readonly settings: SettingValues | undefined
   readonly foreignKeys: boolean | undefined
-  /** Whether the backup comes from an rqlited with the same SQLite as that of this node. */
+  /** Whether the file comes from an rqlited with the same SQLite as that of this node. */
   readonly isChecked?: boolean
   /** Where the replay stopped. Absent if nothing was replayed. */
   readonly reached?: { readonly index: number; readonly nextAtMs: number | undefined }

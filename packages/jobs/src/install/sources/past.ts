@@ -217,7 +217,7 @@ const fetchRemoved = async (
   if (removed === undefined) throw noBackup(node, name)
   await checkFreeSpace(directory, removed.bytes)
   await node.copies.copyDatabase(removed.file, to, { signal })
-  return { settings: removed.settings, foreignKeys: removed.foreignKeys, notes: [] }
+  return { settings: removed.settings, foreignKeys: removed.foreignKeys, isChecked: true, notes: [] }
 }
 
 const noBackup = ({ backups }: PastComponents, database: string, first?: string): DbClusterError => {

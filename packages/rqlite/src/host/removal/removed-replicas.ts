@@ -10,6 +10,7 @@ import { readMember } from '../../process/raft-state.js'
 import { recoveryOnDisk } from '../start/lineage.js'
 import { readStopRecord } from '../stop-record.js'
 import { readLastState } from './last-state.js'
+import { readOrigin } from './origin.js'
 import { type QuarantineEntry, quarantined } from './quarantine.js'
 
 /** A replica in quarantine whose database was deleted or replaced. */
@@ -26,8 +27,10 @@ export interface RemovedReplica {
   readonly position?: CopyPosition | undefined
   /** The last settings of the database. */
   readonly settings?: SettingValues | undefined
-  /** Whether the replica's rqlited enforced foreign keys. Absent if `process.json` is lost. */
+  /** Whether the database enforced foreign keys. Absent if the files of the replica do not say. */
   readonly foreignKeys?: boolean | undefined
+  /** @internal Its first snapshot was an empty file. */
+  readonly beganEmpty?: boolean | undefined
   /** Path of its SQLite file. */
   readonly file: string
   /** The size of the SQLite file and its write-ahead log. */
@@ -82,6 +85,7 @@ const lookInto = async ({ name, setAsideMs, directory }: QuarantineEntry): Promi
   const { generation, rank, appliedIndex, settings } = last
   const position = await positionOf(directory, appliedIndex).catch(() => undefined)
   const started = await readProcessRecord(replicaFiles(directory)).catch(() => undefined)
+  const { foreignKeys = started?.foreignKeys, beganEmpty } = await readOrigin(directory)
   return {
     name,
     clusterId: member.clusterId,
@@ -90,7 +94,8 @@ const lookInto = async ({ name, setAsideMs, directory }: QuarantineEntry): Promi
     rank,
     position,
     settings,
-    foreignKeys: started?.foreignKeys,
+    foreignKeys,
+    beganEmpty,
     file,
     bytes,
   }

@@ -7,6 +7,7 @@ import { completeFirstSnapshot, FIRST_SNAPSHOT } from '../../internals/first-sna
 import type { RaftPeer } from '../../internals/raft-peer.js'
 import { linkOrCopy, replicaFiles } from '../../internals/replica-files.js'
 import { createMarkedFile } from '../../process/marked-files.js'
+import { originOf } from '../removal/origin.js'
 import type { Seeds } from './seeds.js'
 
 /** A replica of a database that is being created. */
@@ -38,7 +39,7 @@ export const writeReplica = async (
     })
   if (!isChecked) await seeds.check(spec, decree, signal)
   mkdirSync(directory, { recursive: true, mode: 0o700 })
-  createMarkedFile(files.member, { clusterId, raftId })
+  createMarkedFile(files.member, { clusterId, raftId, ...originOf(decree) })
   const sorted = [...voters].sort((a, b) => (a.id < b.id ? -1 : 1))
   const record = { clusterId, run: 0, lastIndex: FIRST_SNAPSHOT.index, lastTerm: FIRST_SNAPSHOT.term, voters: sorted }
   const keep = async (snapshot: string): Promise<void> => {
