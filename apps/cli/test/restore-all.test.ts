@@ -24,7 +24,7 @@ interface Lost {
 }
 
 const run = async ({ names, restored = [], requested = [], jobs = [], errors: codes = [] }: Lost) => {
-  const begun: { name: string; job: string | undefined }[] = []
+  const begun: { name: string; job: string | undefined; wake: boolean | undefined }[] = []
   const released: string[] = []
   let [running, most] = [0, 0]
   const factor = { replication_factor: 3 }
@@ -38,7 +38,7 @@ const run = async ({ names, restored = [], requested = [], jobs = [], errors: co
     if (operation.op !== 'restore') return { databases, reserved: true, requested, jobs, tables: ['t'], ...factor }
     const code = codes.shift()
     if (code !== undefined) throw new DbClusterError(code, code)
-    begun.push({ name: `${app}_${operation.database}`, job: operation.job })
+    begun.push({ name: `${app}_${operation.database}`, job: operation.job, wake: operation.wake })
     most = Math.max(most, ++running)
     await new Promise(setImmediate)
     running -= 1
@@ -85,4 +85,10 @@ test('a second run skips what is restored, and follows the job that the first on
 
 test('a restore waits for a slot that another job holds', async () => {
   expect(await run({ names: ['app_a'], errors: ['CONCURRENCY_LIMITED'] })).toMatchObject({ isComplete: true })
+})
+
+test('the databases stay asleep, unless the node is too old for that', async () => {
+  expect((await run({ names: ['app_a'] })).begun).toMatchObject([{ wake: false }])
+  const old = await run({ names: ['app_a'], errors: ['UPGRADE_REQUIRED', 'UPGRADE_REQUIRED'] })
+  expect(old).toMatchObject({ isComplete: true, begun: [{ wake: undefined }] })
 })

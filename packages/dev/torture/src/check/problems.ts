@@ -59,7 +59,7 @@ const isExpected = ({ invocation: { f } }: Operation, code: string): boolean =>
   EXPECTED.has(code) ||
   (f === 'marks.write' && EXPECTED_OF_LIBSQL.has(code)) ||
   (f === 'backup.create' && EXPECTED_OF_BACKUPS.has(code)) ||
-  // Restores run side by side on nodes with one spare port, and do not wait for ports. Each must succeed when it is repeated.
+  // A file above 1 MiB travels over Raft ports, and the nodes have only one to spare. Each restore must succeed when it is repeated.
   ((f === 'backup.restore' || f === 'moment.restore') && code === 'INSUFFICIENT_NODES')
 
 /** Nothing happened that must not, whatever goes wrong: every node starts, every database recovers, every error is a known error. */

@@ -18,7 +18,7 @@ export interface FieldInit {
   readonly load: Load
   readonly databases: readonly string[]
   /** Databases that sleep most of the time. No fault aims at them. */
-  readonly crowd: readonly string[]
+  readonly crowd: () => readonly string[]
   /** The nodes' `discovery.health_check_interval`. */
   readonly healthCheckMs: number
   /** The current fault, for progress reports. */
@@ -31,7 +31,6 @@ export class Field {
   readonly random: Random
   readonly load: Load
   readonly databases: readonly string[]
-  readonly crowd: readonly string[]
   readonly healthCheckMs: number
   /** Nodes that were given up, until they return. */
   readonly lost = new Set<Member>()
@@ -43,13 +42,16 @@ export class Field {
     this.random = init.random
     this.load = init.load
     this.databases = init.databases
-    this.crowd = init.crowd
     this.healthCheckMs = init.healthCheckMs
   }
 
   /** Nodes that are meant to be up. */
   get members(): readonly Member[] {
     return this.cluster.members.filter((member) => !this.lost.has(member))
+  }
+
+  get crowd(): readonly string[] {
+    return this.#init.crowd()
   }
 
   get gateways(): readonly TestGateway[] {

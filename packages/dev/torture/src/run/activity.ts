@@ -4,6 +4,7 @@ import type { Member } from '../cluster/member.js'
 const LINES: Readonly<Record<string, RegExp>> = {
   'moves begun by the balancer': /Moving a replica.* by=balancer/g,
   'moves completed': /Removing a replica.* reason=leaving/g,
+  'sleeping replicas copied': /A sleeping replica was copied/g,
   'leaders that followed their load': /A leader has moved.* reason=load/g,
   'leaders moved for the balance': /A leader has moved.* reason=balance/g,
   'changes of ports': /A replica moves to other ports/g,

@@ -16,7 +16,7 @@ const BACKUP_LIMIT_MS = 10_000
 /** For a backup or a restore after the last fault. */
 const PEACE_LIMIT_MS = 60_000
 const READ_TIMEOUT_MS = 10_000
-/** Each restore starts three more rqlited processes, so only some backups are restored. */
+/** A restore may start three more rqlited processes, so only some backups are restored. */
 const RESTORES_AT_ONCE = 4
 const RESTORES_MAX = 15
 /** Of the processes in the history, apart from those of clients and of the finale. */
@@ -121,7 +121,8 @@ export class Backups {
   #restore({ database, takenAt }: Taken): Promise<Outputs['backup.restore']> {
     return this.#record({ f: 'backup.restore', key: database, value: takenAt }, async (client, process) => {
       const as = `restored-${process - FIRST_PROCESS}`
-      await client.backups.restore(database, { at: takenAt, as, signal: AbortSignal.timeout(PEACE_LIMIT_MS) })
+      const signal = AbortSignal.timeout(PEACE_LIMIT_MS)
+      await client.backups.restore(database, { at: takenAt, as, signal, wake: process % 2 === 0 })
       return this.#read(client, database, as)
     })
   }
@@ -131,7 +132,7 @@ export class Backups {
       const as = `restored-${process - FIRST_PROCESS}`
       try {
         const signal = AbortSignal.timeout(PEACE_LIMIT_MS)
-        const { reached, backup } = await client.backups.restore(database, { at, as, signal })
+        const { reached, backup } = await client.backups.restore(database, { at, as, signal, wake: process % 2 === 0 })
         const replayed = Number(reached?.position?.split('.').at(-1)) > Number(backup?.position?.index)
         return { reached: String(reached?.time), replayed, content: await this.#read(client, database, as) }
       } catch (error) {

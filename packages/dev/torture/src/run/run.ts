@@ -12,6 +12,7 @@ import { Field } from '../nemesis/field.js'
 import { torment } from '../nemesis/nemesis.js'
 import { Random } from '../random.js'
 import { startProgress } from '../report/progress.js'
+import { Births } from '../workload/births.js'
 import { Choices } from '../workload/choices.js'
 import { Crowd } from '../workload/crowd.js'
 import type { LibsqlEndpoint } from '../workload/libsql.js'
@@ -45,7 +46,7 @@ const hasMachineFaults = ({ faults }: RunInit): boolean => faults.some(({ isOfMa
 const SETS = [
   'database.hibernation_timeout=3s',
   'database.replacement_grace=1h',
-  'database.max_databases=40',
+  'database.max_databases=60',
   'database.follow_load_after=6s',
   // What an hour of replacements sets aside would fill the small disk.
   'database.quarantine_retention=1m',
@@ -136,7 +137,9 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   const awake = Array.from({ length: init.idle }, (_, at) => `idle${at}`)
   const others = [...CROWD, ...awake]
   const crowd = new Crowd({ ...common, databases: others, awake })
+  const births = new Births({ ...common, share })
   await crowd.create()
+  await births.prepare()
   await drainFirstNode(cluster, false)
   const load = startLoad({ ...common, workers: WORKERS, sweeps, endpoints: libsqlEndpoints(cluster) }, handles)
   const backups = new Backups({ ...common, minutes })
@@ -149,7 +152,7 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
     random,
     load,
     databases: DATABASES,
-    crowd: others,
+    crowd: () => [...others, ...births.kept],
     healthCheckMs,
     onFault,
   })
@@ -157,19 +160,21 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
   const nemesis = torment(field, init.faults, ending.signal)
   const backingUp = Promise.all([backups.takeUntil(ending.signal), backups.noteMomentsUntil(ending.signal)])
   const crowding = Promise.all([crowd.writeUntil(ending.signal), crowd.readUntil(ending.signal)])
+  const bearing = births.makeUntil(ending.signal)
   await timeIsUp
   ending.abort()
   await nemesis
   await field.start(field.members)
   // Writes that come after the last fault show that everybody is served again.
   await Promise.all([pause(2_000), crowding.then(() => crowd.writeAll())])
-  await Promise.all([load.stop(), backingUp])
+  await Promise.all([load.stop(), backingUp, bearing])
   const [survivor] = handles.values()
   await finale({ field, history, choices, handles: survivor ?? new Map() })
   await crowd.readAll()
+  await births.check()
   await backups.restoreSome()
   await backups.restoreMoments()
-  history.add({ type: 'activity', counts: activityOf(cluster.members) })
+  history.add({ type: 'activity', counts: { ...activityOf(cluster.members), 'databases born asleep': births.count } })
   await Promise.all(cluster.members.map(({ node }) => node.kill('SIGTERM')))
   for (const { pid, data } of rqlitedsIn(cluster.directory).filter(isStopped))
     field.problem(`the rqlited ${pid} of ${data} is still paused after all nodes have stopped`)

@@ -2,7 +2,7 @@ import type { Settings } from '@dbcluster/protocol'
 import { pick } from '../chance.js'
 import { farFuture } from './lifecycle.js'
 import { isFilled, NO_SETTINGS, newStates, type State } from './state.js'
-import type { Call, Scene, Step, Subject } from './step.js'
+import { type Call, type Scene, type Step, type Subject, wakes } from './step.js'
 import { firstScript } from './writes.js'
 
 /** With such a note, a restore says that it gives an earlier state than the requested one. */
@@ -33,12 +33,13 @@ export const importFile: Step['plan'] = (scene) => {
   const [script, replace] = [firstScript(scene.stamp), wantsReplace(scene, scene)]
   return {
     ...install(scene, replace, newStates(script)),
-    send: ({ client }) => client.databases.import(scene.name, new Blob([`${script.join(';\n')};`]), { replace }),
+    send: ({ client }) =>
+      client.databases.import(scene.name, new Blob([`${script.join(';\n')};`]), { replace, wake: wakes(scene) }),
   }
 }
 
 /** Branches the present state. */
-export const branch: Step['plan'] = ({ name, state, other, chance }) => {
+export const branch: Step['plan'] = ({ name, state, other, chance, stamp }) => {
   if (!isFilled(state) || (isFilled(other.state) && chance.happens(0.9))) return undefined
   const expiresAt = chance.happens(0.5) ? farFuture() : undefined
   const own = other.state?.settings ?? { ...NO_SETTINGS, max_size: state.settings.max_size }
@@ -53,7 +54,7 @@ export const branch: Step['plan'] = ({ name, state, other, chance }) => {
     ...call,
     refusals: [...call.refusals, own.protected && 'DATABASE_PROTECTED'],
     after: [{ ...state, settings }],
-    send: ({ db }) => db.branch(other.name, { expiresAt }),
+    send: ({ db }) => db.branch(other.name, { expiresAt, wake: wakes({ stamp }) }),
   }
 }
 
@@ -110,7 +111,7 @@ const restoreOf = (scene: Scene, sources: readonly State[], at?: Date): Call => 
     ...call,
     text: `at ${at?.toISOString() ?? 'its end'} ${call.text}`,
     send: async ({ client }) => {
-      const { notes } = await client.backups.restore(scene.name, { as: target.name, replace, at })
+      const { notes } = await client.backups.restore(scene.name, { as: target.name, replace, at, wake: wakes(scene) })
       if (!EARLIER_STATE.test(String(notes))) return
       const earlier = scene.past.filter((moment) => at === undefined || moment.at <= at)
       const states = earlier.flatMap(({ state }) => sources.map(({ settings }) => ({ ...state, settings })))

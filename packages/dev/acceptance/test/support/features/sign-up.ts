@@ -1,5 +1,5 @@
 import { isFilled, NO_SETTINGS, newStates } from './state.js'
-import type { Step } from './step.js'
+import { type Step, wakes } from './step.js'
 
 /** The SDK retries a sign-up for this long if every response is lost. */
 const TIMEOUT_MS = 10_000
@@ -23,7 +23,8 @@ export const signUp: Step['plan'] = (scene) => {
     refusals: [state !== undefined && 'CONFLICT'],
     after: (template ? [template] : newStates([])).map((source) => ({ ...source, settings })),
     send: async ({ client }) => {
-      if (!(await client.databases.create(name, options)).created) throw new Error('a new database has created: false')
+      const { created } = await client.databases.create(name, { ...options, wake: wakes(scene) })
+      if (!created) throw new Error('a new database has created: false')
       if (!repeats) return
       // The first call has made the database, so a disturbed repeat does not count. A wrong answer does.
       const again = await client.databases.create(name, options).catch((error: { code?: string }) => {

@@ -67,3 +67,6 @@ export interface Clients {
   readonly db: Database
   readonly libsql: LibsqlClient
 }
+
+/** Whether a step wakes the database that it makes. Steps with an odd number leave it asleep. */
+export const wakes = ({ stamp }: Pick<Scene, 'stamp'>): boolean => stamp % 2 === 0

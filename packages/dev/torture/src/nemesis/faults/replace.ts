@@ -8,6 +8,7 @@ import type { Field } from '../field.js'
 const MEMBERS_MIN = 5
 /** For all replicas of the lost node, on a busy machine. */
 const REPLACED_LIMIT_MS = 180_000
+const CROWD_LIMIT_MS = 30_000
 
 /** A node dies for good: its replicas are replaced while everybody writes. Then the old one returns all the same. */
 export const replaceAwake: Fault = {
@@ -25,7 +26,7 @@ export const replaceAwake: Fault = {
   },
 }
 
-/** The same to a database that sleeps: it is woken for it, or replaced when it wakes. */
+/** The same to a database that sleeps, and to the crowd. */
 export const replaceAsleep: Fault = {
   name: 'replace-node-asleep',
   refusal: async (field) => noReplacement() ?? (await noHibernation(field)),
@@ -42,6 +43,7 @@ export const replaceAsleep: Fault = {
       await pause(field.random.integer(2_000, 8_000))
       field.load.resume(database)
       await replaced(field, database, member)
+      await crowdReplaced(field, member)
       await comeBack(field, member)
     } finally {
       field.load.resume(database)
@@ -67,6 +69,18 @@ const replaced = async (field: Field, database: string, gone: Member): Promise<v
   if (!isWhole)
     field.problem(`${database}: the replica on ${gone.name} was not replaced within ${REPLACED_LIMIT_MS} ms`)
   else field.note(`${database} whole again without ${gone.name} after ${Math.round(performance.now() - startedMs)} ms`)
+}
+
+/** Gives the nodes time to repair the sleeping databases. One that lacked a replica before needs the lost node back. */
+const crowdReplaced = async (field: Field, gone: Member): Promise<void> => {
+  const untilMs = performance.now() + CROWD_LIMIT_MS
+  const left = new Set(field.crowd)
+  while (left.size > 0 && performance.now() < untilMs) {
+    for (const name of left)
+      if ((await field.status(name))?.replicas.every(({ peer_id }) => peer_id !== gone.peerId)) left.delete(name)
+    await pause(500)
+  }
+  field.note(`${left.size} sleeping databases still have a replica on ${gone.name}`)
 }
 
 /** Its directory is of yesterday: what it holds is disowned, or it is a member again. */
