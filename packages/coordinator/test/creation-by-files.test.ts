@@ -112,18 +112,3 @@ test('at level 4, a database is bootstrapped, and no message has a new field', (
   expect(all('startReplica').map(({ start }) => start.kind)).toEqual(['bootstrap', 'join', 'join'])
   expect(JSON.stringify(all('send'))).not.toMatch(/byFiles|portless|"run":0|Port":0/)
 })
-
-test('a burst of creations waits its turn, and another app does not wait behind it (I10)', () => {
-  const { cluster } = start()
-  const node = cluster.node('NodeA')
-  const names = [...Array.from({ length: 60 }, (_, index) => `app_db${index}`), 'other_db']
-  for (const name of names) node.dispatch({ type: 'asked', askId: name, request: { ...ASLEEP, name } })
-  const proposed = () =>
-    node
-      .all('send')
-      .flatMap(({ to, message }) => (to === 'NodeB' && message.type === 'DATABASE_CREATE_REQUEST' ? message.name : []))
-  expect(proposed()).toHaveLength(16)
-  cluster.run()
-  expect(proposed().indexOf('other_db')).toBe(17)
-  expect([...node.answers.values()].filter(({ ok }) => ok)).toHaveLength(61)
-})

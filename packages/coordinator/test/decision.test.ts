@@ -30,9 +30,9 @@ const creationOf = (
   abandoned: readonly number[] = [],
 ): Creation => {
   const wanted = { replicationFactor: 3, foreignKeys: true }
-  const callers = purpose === 'create' ? [{ askId: 'ask', untilMs: 10_000, wanted }] : []
+  const callers = purpose === 'create' ? [{ askId: 'ask', untilMs: 10_000, wake: true, wanted }] : []
   const creation = new Creation(
-    { context, health: { isSomebodyExpected: false, misses: () => false } },
+    { context, health: { isSomebodyExpected: false, misses: () => false }, answer: () => undefined },
     'app_users',
     callers,
   )

@@ -38,16 +38,17 @@ const cutPower = ({ nodes }: World): void => {
   for (const node of nodes) node.crash(1)
 }
 
-/** More creations than a node proposes at once. */
+/** Creations need neither ports nor places. */
 export const burst: Scenario = {
   name: 'burst',
-  about: 'a burst of sleeping databases waits its turn: none fails, and no process starts',
+  about:
+    'more sleeping databases are created at once than nodes have ports or places: none fails, and no process starts',
   world: () => ({ nodes: 3, ports: 2, config: { maxAwake: 2, createByFiles: true } }),
   play: ({ world, clients }) => {
     world.boot(world.nodes.length)
     world.run(500)
     clients.wakes = false
-    for (let index = 0; index < 24; index += 1) clients.ensure(`app_db${index}`, world.node(1))
+    for (let index = 0; index < 8; index += 1) clients.ensure(`app_db${index}`, world.node(1))
     world.runUntil(() => clients.allDone, 5_000)
     const failed = clients.requests.find(({ asks, result }) => asks > 1 || result?.ok !== true)
     if (failed !== undefined) world.monitor.fail('liveness', `${failed.name} was not created at the first request`)

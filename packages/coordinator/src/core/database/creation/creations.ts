@@ -6,18 +6,13 @@ import type { Leases } from '../../network/consensus/leases.js'
 import type { Health } from '../../network/health.js'
 import { Creation } from './creation.js'
 import { beingSeeded } from './creation-errors.js'
-import { CreationQueue, type QueuedCreation } from './creation-queue.js'
 import type { Caller } from './creation-state.js'
 import type { FirstWakes } from './first-wakes.js'
 import { nextGeneration, otherSeeder } from './generations.js'
 import { Seeding } from './seeding.js'
 
-/** The limit of the creations in progress on this node, and of the requests of one app that wait for their turn. */
+/** Databases that may be created through this node at once. */
 const MAX_NAMES = 10_000
-/** Empty databases that this node's callers create at once. With more, all of them could miss their time limits together. */
-const AT_ONCE = 16
-/** A request that has waited longer for its turn is refused, because its client has probably given up. */
-const QUEUED_MAX_MS = 120_000
 /** The lowest expected speed at which replicas load a file: a tenth of the speed measured on two processors. */
 const SEED_BYTES_PER_MS = 2_000
 
@@ -33,9 +28,6 @@ interface CreationsComponents {
  */
 export class Creations extends Part {
   readonly #running = new Map<string, Creation>()
-  readonly #queue = new CreationQueue()
-  /** The creations that have come from the queue, and are in progress. */
-  readonly #turns = new Set<Creation>()
   readonly #components: CreationsComponents
 
   constructor(context: CoreContext, components: CreationsComponents) {
@@ -43,26 +35,15 @@ export class Creations extends Part {
     this.#components = components
   }
 
-  /** Returns the database of this name, joins its creation, or queues one. */
+  /** Joins the creation of this name, or begins it. */
   ensure(askId: string, { name, wake = true }: CallerRequest<'ensure'>): void {
-    const request = { askId, name, wake, sinceMs: this.context.nowMs }
-    if (this.#running.has(name) || this.context.usable(name) !== undefined) this.#ensureNow(request)
-    else if (this.#queue.lengthFor(name) < MAX_NAMES) this.#queue.add(request)
-    else this.#answer(askId, { ok: false, error: overloaded(`${MAX_NAMES} creations of this app wait already`) })
-  }
-
-  #ensureNow({ askId, name, wake, sinceMs }: QueuedCreation): void {
     const record = this.context.usable(name)
     if (record !== undefined) return this.#answer(askId, { ok: true, record, created: false })
-    const isLate = this.context.nowMs - sinceMs > QUEUED_MAX_MS
-    const error = isLate
-      ? overloaded(`${name} has waited ${QUEUED_MAX_MS} ms for other creations`)
-      : this.#refusal(name)
+    const error = this.#refusal(name)
     if (error !== undefined) return this.#answer(askId, { ok: false, error })
     const caller = { ...this.#callerOf(askId), wake }
     const creation = this.#join(name, caller)
     if (creation === undefined) return
-    this.#turns.add(creation)
     const coordinator = this.#coordinator()
     const isOurs = coordinator === this.context.self.peerId
     if (!isOurs) this.context.send(coordinator, { type: 'DATABASE_CREATE_ASK', name, ...caller.wanted })
@@ -161,14 +142,6 @@ export class Creations extends Part {
       this.#running.delete(name)
       if (creation.callers.length > 0) this.#begin(name, creation.callers).propose()
     }
-    for (const creation of this.#turns) if (this.#running.get(creation.name) !== creation) this.#turns.delete(creation)
-    while (this.#turns.size < AT_ONCE) {
-      const next = this.#queue.take()
-      if (next === undefined) return
-      this.#ensureNow(next)
-      // The new creation sets its deadline in the next round of ticks.
-      this.context.isDue(0)
-    }
   }
 
   #begin(name: string, callers: Caller[]): Creation {
@@ -226,7 +199,8 @@ export class Creations extends Part {
   #refusal(name: string): DbClusterError | undefined {
     if (!this.context.admitted) return this.context.notAdmitted(`create ${name}`)
     if (this.#running.size < MAX_NAMES || this.#running.has(name)) return undefined
-    return overloaded(`${MAX_NAMES} databases are being created through this node already`)
+    const message = `${MAX_NAMES} databases are being created through this node already`
+    return new DbClusterError('OVERLOADED', message, { hint: 'try again in a moment' })
   }
 
   /** Whether another live node is already creating this database. That node should finish first. */
@@ -238,6 +212,3 @@ export class Creations extends Part {
     return proposers.some((peerId) => peerId !== undefined && peerId !== self.peerId && connected.has(peerId))
   }
 }
-
-const overloaded = (message: string): DbClusterError =>
-  new DbClusterError('OVERLOADED', message, { hint: 'try again in a moment' })
