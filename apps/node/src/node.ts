@@ -161,6 +161,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     ports: portSource(ports, advertiseAddress),
     replicas,
     gates,
+    endLeases: (database) => query.leases.beforeCopy(database),
     hashContent: (name) => query.hashContent(name),
     clock: systemClock,
     logger,

@@ -20,9 +20,11 @@ export const compareCores = (a: DatabaseCore, b: DatabaseCore): number =>
   Number(a.decree.settings === undefined) - Number(b.decree.settings === undefined) ||
   compareCanonical([a.decree, a.placement ?? null], [b.decree, b.placement ?? null])
 
-/** Which placement of one cluster is the later: an operator's recovery begins a new lineage, Raft's index orders each. */
+/** Which placement of one cluster is the later: by the lineage, then by Raft's index, then by the copies at that index. */
 export const comparePlacements = (a: Placement | undefined, b: Placement | undefined): number =>
-  (a?.recovery ?? 0) - (b?.recovery ?? 0) || (a?.epoch ?? 0) - (b?.epoch ?? 0)
+  (a?.recovery ?? 0) - (b?.recovery ?? 0) ||
+  (a?.epoch ?? 0) - (b?.epoch ?? 0) ||
+  (a?.copyTerm ?? 0) - (b?.copyTerm ?? 0)
 
 /** The core of a record. */
 export const coreOf = ({ decree, deleted, established, placement }: DatabaseRecord): DatabaseCore => ({

@@ -1,7 +1,17 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
-export { FETCHED_SEED_MAX_BYTES, FILE_PROTOCOL, type FileRequest, FileRequestSchema } from './file-requests.js'
+export {
+  COPY_PIECE_BYTES,
+  type CopyPiece,
+  CopyPieceSchema,
+  FETCHED_SEED_MAX_BYTES,
+  FILE_PROTOCOL,
+  type FileRequest,
+  FileRequestSchema,
+  type PieceRequest,
+} from './file-requests.js'
 export { FILES_LEVEL, OLDEST_LEVEL, QUARANTINE_LEVEL, REMOTE_READ_LEVEL, UPGRADE_ADVICE } from './levels.js'
+export type { CopyPlan } from './messages/copy.js'
 export { type FieldForm, type FieldTable, levelFor, OPERATION_FIELDS } from './operations/field-traits.js'
 export { endOfString } from './parse-json.js'
 export {

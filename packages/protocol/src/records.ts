@@ -77,6 +77,8 @@ export const PlacementSchema = Type.Object(
     recovery: Type.Optional(Type.Integer({ minimum: 0 })),
     /** Raft's commit index, within this recovery, at which its configuration was read; more where a later look came lower. */
     epoch: Type.Integer({ minimum: 1 }),
+    /** Level 5. The Raft term of the last copy of a sleeping replica. A copy adds nothing to the log, so this orders placements of one epoch. */
+    copyTerm: Type.Optional(Type.Integer({ minimum: 1 })),
     /** Replicas wanted, where an operator changed it. Absent: the decree's. */
     replicationFactor: Type.Optional(Type.Integer({ minimum: 1, maximum: LIMITS.replicationFactor })),
     replicas: Type.Array(ReplicaAssignmentSchema, { minItems: 1, maxItems: LIMITS.replicationFactor + 1 }),

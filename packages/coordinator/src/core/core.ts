@@ -64,6 +64,7 @@ export class CoordinatorCore extends CoreContext {
     if (this.isDormant) return
     this.parts.replicas.onRecord(record)
     this.parts.repairs.onRecord(record)
+    this.parts.balancer.onRecord(record)
     this.parts.expiries.onRecord(record)
     const creation = this.parts.creations.of(record.name)
     if (creation !== undefined) creation.hasNews = true

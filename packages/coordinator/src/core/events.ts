@@ -6,11 +6,13 @@ import type {
   MetadataRecord,
   NodeInfo,
   NodeMessage,
+  NodeMessageOf,
   ReplicaAssignment,
   Roster,
   RosterMember,
   StopRecord,
 } from '@dbcluster/protocol'
+import type { CopyPlan } from '@dbcluster/protocol/internal'
 import type { HostedReplicaRequest, ReplicaNews } from '@dbcluster/rqlite'
 import type { CallerRequest, CallerResult } from './caller-requests.js'
 import type { HostAnswer, HostQuestion, PortOffer } from './host-questions.js'
@@ -29,9 +31,9 @@ export interface LocalReplica {
   readonly asleep: boolean
   /**
    * Absent for a member of the cluster. A new replica is `warm` until it gets the request to join, and then `joining` until a
-   * placement lists it.
+   * placement lists it. A copy of a sleeping replica is `copy` until then.
    */
-  readonly role?: 'warm' | 'joining'
+  readonly role?: 'warm' | 'joining' | 'copy'
   /** Level 5. It has replaced a database, and its directory may still have the successor's name. */
   readonly takesName?: true
   /** If set, the reason why the replica is lost. A lost replica is never started again. */
@@ -40,6 +42,17 @@ export interface LocalReplica {
   readonly recovery?: number
   /** The replica's state when it last fell asleep. The record is valid only for the run that it names. */
   readonly stopped?: StopRecord
+  /** Level 5. A copy whose outcome this node does not know. The replica is held meanwhile. @internal */
+  readonly copy?: PendingCopy
+  /** Level 5. The replica takes part only in copies with a higher term. @internal */
+  readonly copyTerm?: number
+  /** Level 5. The outcome of the last copy, while the replica's files may still have the old voters. @internal */
+  readonly copied?: NonNullable<HostedReplicaRequest['copied']>
+}
+
+/** A copy of a sleeping replica, with this node's promise and vote on it. */
+export interface PendingCopy extends Pick<NodeMessageOf<'DATABASE_COPY_VOTE'>, 'newcomer' | 'promised' | 'accepted'> {
+  readonly plan: CopyPlan
 }
 
 /** This node's vote on the roster that follows the current one. */

@@ -1,6 +1,10 @@
 import { fromErrorBody, type NodeMessage, type NodeMessageOf, type NodeMessageType } from '@dbcluster/protocol'
 import type { CallerRequest } from './caller-requests.js'
 import type { CoreContext } from './context.js'
+import { onLeasesEnded, onVote } from './copy/ballots.js'
+import { onCopyReady } from './copy/copying.js'
+import { onCheck, onChecked, onClosed, onDoubt, onPropose } from './copy/holding.js'
+import { onFetch, onFetched } from './copy/receiving.js'
 import type { Steps } from './database/operating.js'
 import { DORMANT_REQUESTS, ignores } from './dormancy.js'
 import type { CoordinatorEvent } from './events.js'
@@ -98,6 +102,19 @@ const MESSAGES: { readonly [T in NodeMessageType]: MessageHandler<T> } = {
   NODE_REPLACEMENT_OFFER: toReplica(onOffer),
   NODE_REPLACEMENT_CONFIRM: fromMember(onConfirm),
   NODE_REPLACEMENT_CANCEL: fromMember(onCancel),
+  DATABASE_COPY_CHECK: fromMember(toReplica(onCheck)),
+  DATABASE_COPY_FETCH: fromMember(onFetch),
+  DATABASE_COPY_READY: fromMember(({ context, replicas }, from, message) => {
+    if ('record' in message.result) context.merge([message.result.record])
+    replicas.update(message, (pass) => onCopyReady(pass, from, message))
+  }),
+  DATABASE_COPY_PROPOSE: fromMember(toReplica(onPropose)),
+  DATABASE_COPY_VOTE: fromMember(toReplica(onVote)),
+  DATABASE_COPY_DOUBT: fromMember(toReplica(onDoubt)),
+  DATABASE_COPY_CLOSED: fromMember(({ context, replicas }, _from, message) => {
+    context.merge([message.record])
+    replicas.update(message, (pass) => onClosed(pass, message.newcomer))
+  }),
   DATABASE_RESIZE: fromMember(toReplica(onResize)),
   DATABASE_MOVE: fromMember(({ moves }, _from, message) => moves.onAsked(message)),
   DATABASE_RECOVER_ASK: fromMember(({ context }, from, message) =>
@@ -143,6 +160,9 @@ const ANSWERS: { readonly [T in HostQuestion['type']]: AnswerHandler<T> } = {
   },
   writeReplica: forReplica(onWritten),
   renameReplica: forReplica(onRenamed),
+  checkCopy: forReplica(onChecked),
+  fetchCopy: onFetched,
+  endLeases: forReplica(onLeasesEnded),
   checkSnapshot: forReplica(onSnapshotChecked),
   removeReplica: ({ replicas }, { question, error }) => {
     if (error === undefined) replicas.onRemoved(question)

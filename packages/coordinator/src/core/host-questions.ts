@@ -72,6 +72,20 @@ export interface HostQuestions {
   writeReplica(about: NewReplica): StopRecord
   /** Gives the directory of a successor the name of the database that it has replaced. */
   renameReplica(about: ReplicaRun): void
+  /** The Raft term in the files of a sleeping replica. Fails if they rule a copy out. */
+  checkCopy(about: ReplicaRun & { readonly raftId: string; readonly newcomer: string; readonly from: string }): number
+  /** Fetches and syncs the files of the sleeping replica on the node `source`, for the new replica `raftId`. */
+  fetchCopy(
+    about: ReplicaRun & {
+      readonly raftId: string
+      readonly source: string
+      readonly stopped: StopRecord
+      readonly recovery: number
+      readonly from: string
+    },
+  ): true
+  /** Ends the read leases of all nodes on a sleeping database with these voters. */
+  endLeases(about: ReplicaRun & { readonly newcomer: string; readonly voters: readonly RaftPeer[] }): true
   /** Whether the newest snapshot of a sleeping replica names its voters. */
   checkSnapshot(about: ReplicaRun): boolean
   /** Stops the process, then moves its directory into quarantine. Fails if disk space or permissions are missing. */

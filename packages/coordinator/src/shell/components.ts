@@ -61,6 +61,10 @@ export interface ReplicaHost {
   readonly newReplicas?: {
     write(replica: EffectOf<'writeReplica'>): PromiseLike<StopRecord>
     rename(replica: EffectOf<'renameReplica'>): PromiseLike<void>
+    readonly copies: {
+      check(replica: EffectOf<'checkCopy'>): PromiseLike<number>
+      fetch(replica: EffectOf<'fetchCopy'>): PromiseLike<true>
+    }
   }
   /** Removes the replica, and frees its ports. */
   remove(name: string, why: Omit<EffectOf<'removeReplica'>, 'type' | 'name'>): PromiseLike<void>
@@ -95,6 +99,8 @@ export interface CoordinatorComponents {
   readonly gates: QueryGates
   /** Hashes the content of a sleeping replica; undefined if it wakes meanwhile. @default replicas are not compared */
   readonly hashContent?: (name: string) => PromiseLike<ContentHash | undefined>
+  /** Ends the read leases of all nodes on a sleeping database. @default no replica is copied @internal */
+  readonly endLeases?: (database: EffectOf<'endLeases'>) => PromiseLike<true | undefined>
   readonly clock: CoordinatorClock
   readonly logger: Logger
   /** Unguessable hex characters, two for each byte. */

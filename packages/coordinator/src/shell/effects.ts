@@ -9,7 +9,7 @@ import type { CoordinatorComponents, EffectOf } from './components.js'
 export interface PerformerComponents
   extends Pick<
     CoordinatorComponents,
-    'replicas' | 'hashContent' | 'logger' | 'onDiskIsOld' | 'onLevelRose' | 'onNetworkIsNewer'
+    'replicas' | 'hashContent' | 'endLeases' | 'logger' | 'onDiskIsOld' | 'onLevelRose' | 'onNetworkIsNewer'
   > {
   readonly store: { write(batch: readonly StoreWrite[]): PromiseLike<void> }
   readonly ports: Omit<CoordinatorComponents['ports'], 'host'>
@@ -42,7 +42,15 @@ export class EffectPerformer {
   #closed = false
 
   constructor(components: PerformerComponents, sinks: EffectSinks) {
-    const { store, ports, gates, replicas, logger, hashContent = async () => undefined } = components
+    const {
+      store,
+      ports,
+      gates,
+      replicas,
+      logger,
+      hashContent = async () => undefined,
+      endLeases = async () => undefined,
+    } = components
     const { onDiskIsOld = ignore, onLevelRose = ignore, onNetworkIsNewer = ignore } = components
     this.#components = {
       store,
@@ -51,6 +59,7 @@ export class EffectPerformer {
       replicas,
       logger,
       hashContent,
+      endLeases,
       onDiskIsOld,
       onLevelRose,
       onNetworkIsNewer,
@@ -189,11 +198,14 @@ type Answers = {
   ) => HostAnswer<T>['answer'] | PromiseLike<HostAnswer<T>['answer']>
 }
 
-const answersOf = ({ gates, ports, replicas, hashContent }: Required<PerformerComponents>): Answers => ({
+const answersOf = ({ gates, ports, replicas, hashContent, endLeases }: Required<PerformerComponents>): Answers => ({
   leasePorts: ({ leaseKey, history }) => ports.lease(leaseKey, { history }),
   findPorts: ({ leaseKey, preferred, history }) => ports.lease(leaseKey, { preferred, history }),
   writeReplica: (replica) => replicas.newReplicas?.write(replica),
   renameReplica: (replica) => replicas.newReplicas?.rename(replica),
+  checkCopy: (replica) => replicas.newReplicas?.copies.check(replica),
+  fetchCopy: (replica) => replicas.newReplicas?.copies.fetch(replica),
+  endLeases,
   checkSnapshot: ({ name }) => replicas.hasVotersInSnapshot?.(name),
   removeReplica: ({ type: _, name, ...why }) => replicas.remove(name, why),
   checkIdle: ({ name }) => gates.activity(name),

@@ -1,5 +1,5 @@
 import type { CoordinatorEffect } from '@dbcluster/coordinator'
-import type { NodeMessage, Roster, StopRecord } from '@dbcluster/protocol'
+import type { DatabaseRecord, NodeMessage, Roster, StopRecord } from '@dbcluster/protocol'
 import { checkDurable } from './checks/durability.js'
 import { Knowledge } from './checks/knowledge.js'
 import type { ObservedWorld } from './checks/observed-world.js'
@@ -34,6 +34,7 @@ export class Monitor implements Observer {
   onSleepProof: (askId: string, proof: StopRecord | undefined) => void = () => {}
   /** Called for each message that a node sends, so that a fault can strike at that moment. */
   onSent: (node: SimNode, message: NodeMessage) => void = () => {}
+  onPerformed: (node: SimNode, effect: CoordinatorEffect) => void = () => {}
   onCrash: (node: SimNode) => void = () => {}
   /** A replica went on alone, by an operator's word, with this log. */
   onRecovered: (record: ClusterRecord, log: RaftLog) => void = () => {}
@@ -78,6 +79,7 @@ export class Monitor implements Observer {
 
   performed(node: SimNode, effect: CoordinatorEffect): void {
     this.#trace(node, effect)
+    this.onPerformed(node, effect)
     checkDurable(node, effect, (message) => this.fail('durable first', message))
     if ((effect.type === 'send' || effect.type === 'publish') && !this.#isWellFormed(effect.message))
       this.fail('well-formed', `${node.peerId} says what every receiver drops: ${JSON.stringify(effect.message)}`)
@@ -102,6 +104,11 @@ export class Monitor implements Observer {
   }
 
   stored(key: string, value: unknown): void {
+    if (key.startsWith('record/database/')) {
+      const { decree, placement } = value as DatabaseRecord
+      if (placement !== undefined)
+        this.#world.fabric.record(decree.clusterId, placement.recovery ?? 0)?.placed(placement)
+    }
     if (key !== 'roster') return
     this.votes.learnRoster(value as Roster)
     this.knowledge.learnRoster(value as Roster)

@@ -47,6 +47,8 @@ export class Network {
   readonly #lastArrivalMs = new Map<string, number>()
   readonly #blocked = new Set<string>()
   messages = 0
+  /** Chooses messages that get lost. */
+  drops: (to: string, message: NodeMessage) => boolean = () => false
   /** Some way was cut or opened. */
   onChanged: () => void = () => {}
 
@@ -135,7 +137,7 @@ export class Network {
     readonly inOrder: boolean
   }): void {
     const { from, to, message, link } = flight
-    if (this.#random.chance(this.weather.loss) || this.#blocked.has(way(from, to))) return
+    if (this.#random.chance(this.weather.loss) || this.#blocked.has(way(from, to)) || this.drops(to, message)) return
     const generation = link?.generation
     this.#schedule.after(this.#delayMs(from, to, flight.inOrder), () => {
       const endpoint = this.#endpoints.get(to)

@@ -1,4 +1,5 @@
 import type { CoordinatorEffect } from '@dbcluster/coordinator'
+import { COPY_FAULTS } from './copy-plants.js'
 import { type RunReport, SCENARIOS, type Simulator } from './run.js'
 import type { Sabotage } from './sabotage.js'
 
@@ -255,6 +256,13 @@ export const PLANTS: readonly Plant[] = [
         : undefined,
     ),
   },
+  ...Object.entries(COPY_FAULTS).map(([name, sabotage]) => ({
+    name,
+    breaks: 'I4 ',
+    scenario: 'copy-splits',
+    seed: 1,
+    sabotage,
+  })),
 ]
 
 /** The first run of this scenario in which a planted fault shows, if one of the next seeds has it. */

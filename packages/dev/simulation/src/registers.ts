@@ -2,6 +2,7 @@ import { finalName } from '@dbcluster/protocol'
 import { hasLostMajority } from './checks/quiet.js'
 import type { Write } from './model/raft/entry.js'
 import { historyOf, type Query, type Reply, Serving } from './serving.js'
+import type { SimNode } from './sim-node.js'
 import type { World } from './world.js'
 
 /** How long an application waits for one query. */
@@ -65,14 +66,14 @@ export class Registers {
   /** When this database was last asked for anything, virtual milliseconds. */
   readonly lastAskedMs = new Map<string, number>()
 
-  /** One query at a random node: a write where the register's writer is free, else a read. */
-  query(name: string, kind: 'read' | 'write' | 'any' = 'any'): void {
+  /** One query at one of these nodes: a write where the register's writer is free, else a read. */
+  query(name: string, kind: 'read' | 'write' | 'any' = 'any', nodes = this.#world.nodes): void {
     const { random, plan } = this.#world
     if (!plan.admits('query')) return
     const register = this.#register(name, random.pick(REGISTERS))
     const writes = !register.busy && (kind === 'write' || (kind === 'any' && random.chance(0.5)))
-    if (writes) this.#write(register)
-    else this.#read(register)
+    if (writes) this.#write(register, nodes)
+    else this.#read(register, nodes)
   }
 
   /** Queries of these databases at random moments. */
@@ -133,21 +134,21 @@ export class Registers {
     }
   }
 
-  #write(register: Register): void {
+  #write(register: Register, nodes: readonly SimNode[]): void {
     register.busy = true
     register.attempted += 1
     const value = register.attempted
-    this.#ask(register, value, (reply) => {
+    this.#ask(register, { value, nodes }, (reply) => {
       register.busy = false
       if (reply.ok && this.#counts(register.name, reply.history))
         register.acknowledged = Math.max(register.acknowledged, value)
     })
   }
 
-  #read(register: Register): void {
+  #read(register: Register, nodes = this.#world.nodes): void {
     const { name, key, acknowledged: atLeast } = register
     const history = this.#histories.get(name)
-    this.#ask(register, undefined, (reply) => {
+    this.#ask(register, { nodes }, (reply) => {
       if (!reply.ok) return
       const got = reply.value ?? 0
       const isOne = this.#counts(name, reply.history) && this.#histories.get(name) === history
@@ -171,8 +172,12 @@ export class Registers {
     return (this.#histories.get(name) ?? history) === history
   }
 
-  #ask(register: Register, value: number | undefined, then: (reply: Reply) => void): void {
-    const { schedule, nodes, random, nowMs } = this.#world
+  #ask(
+    register: Register,
+    { value, nodes }: { readonly value?: number; readonly nodes: readonly SimNode[] },
+    then: (reply: Reply) => void,
+  ): void {
+    const { schedule, random, nowMs } = this.#world
     const { name, key } = register
     this.#count += 1
     const id = `q${this.#count}`

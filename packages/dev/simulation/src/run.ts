@@ -10,6 +10,8 @@ import type { Scenario } from './scenario.js'
 import { newAddresses } from './scenarios/addresses.js'
 import { bornAsleep, burst } from './scenarios/births.js'
 import { duel, mayhem, pausedCoordinator } from './scenarios/coordinators.js'
+import { copies, copyStorm } from './scenarios/copies.js'
+import { copySplits } from './scenarios/copy-splits.js'
 import { growth, plain, ten, thirty } from './scenarios/creation.js'
 import { expiry } from './scenarios/expiry.js'
 import { guards } from './scenarios/guards.js'
@@ -71,6 +73,9 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     operators,
     forgotten,
     repairQueue,
+    copies,
+    copyStorm,
+    copySplits,
     balancing,
     zones,
     recovery,

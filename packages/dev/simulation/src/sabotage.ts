@@ -3,7 +3,7 @@ import type { Machine } from './model/machine.js'
 import type { SimGates } from './sim-gates.js'
 
 /** What a planted fault may read and change of its node. */
-interface SabotagedNode {
+export interface SabotagedNode {
   readonly peerId: string
   readonly core: CoordinatorCore | undefined
   readonly machine: Machine

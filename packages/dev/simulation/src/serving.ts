@@ -86,7 +86,8 @@ export class Serving {
     const askId = `${name}/proof-${this.#proofCount}`
     this.#proofs.set(askId, (proof) => {
       const directory = node.machine.directory(name)
-      const isSame = proof !== undefined && JSON.stringify(directory?.stopRecord) === JSON.stringify(proof)
+      const fields = ['clusterId', 'run', 'lastIndex', 'lastTerm'] as const
+      const isSame = proof !== undefined && fields.every((field) => directory?.stopRecord?.[field] === proof[field])
       if (directory === undefined || !isSame || node.core?.ownReplica(name).stopped !== proof) return this.#enter(task)
       task.done({ ok: true, value: directory.log.valueAt(key, proof.lastIndex), history: historyOf(directory) })
     })

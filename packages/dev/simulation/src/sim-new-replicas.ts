@@ -22,7 +22,7 @@ export const simNewReplicas = (
   machine: Machine,
   { random, fabric, machineOf }: WritingWorld,
   after: (delayMs: number, run: () => void) => void,
-): NonNullable<PerformerComponents['replicas']['newReplicas']> => ({
+): Omit<NonNullable<PerformerComponents['replicas']['newReplicas']>, 'copies'> => ({
   write: ({ name, clusterId, decree, assignment: { raftId, raftPort }, voters }) =>
     new Answer((settle, fail) => {
       const directory = createDirectory({ clusterId, raftId })

@@ -11,6 +11,7 @@ import type { Logger, NodeMessage } from '@dbcluster/protocol'
 import { Answer } from './answer.js'
 import type { Network } from './network.js'
 import type { Schedule } from './schedule.js'
+import { simCopies } from './sim-copies.js'
 import type { SimGates } from './sim-gates.js'
 import { simNewReplicas, type WritingWorld } from './sim-new-replicas.js'
 import type { HostingNode } from './sim-replicas.js'
@@ -107,7 +108,11 @@ const componentsOf = (node: PerformingNode, init: Surroundings, life: Life): Per
       keep: (name, offer) => void ports.reserve(name, offer),
     },
     gates,
-    replicas: { ...simReplicas(node, init, after), newReplicas: simNewReplicas(machine, init, after) },
+    replicas: {
+      ...simReplicas(node, init, after),
+      newReplicas: { ...simNewReplicas(machine, init, after), copies: simCopies(machine, init, after) },
+    },
+    endLeases: () => new Answer((settle) => after(random.between(1, 10), () => settle(true))),
     hashContent: (name) =>
       new Answer((settle) => {
         const entries = machine.directory(name)?.log.entries() ?? []

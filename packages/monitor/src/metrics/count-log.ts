@@ -46,6 +46,9 @@ const COUNTS: Readonly<Record<string, Count>> = {
   'A replica joined': (metrics, fields) => metrics.replacementEnded(ms(fields)),
   'A replacement was cancelled': (metrics) => metrics.replacementFailed(),
   'A failed node is not replaced': (metrics) => metrics.replacementFailed(),
+  'Copying a sleeping replica': (metrics) => metrics.replacementBegun(),
+  'A sleeping replica was copied': (metrics, fields) => metrics.replacementEnded(ms(fields)),
+  'A sleeping replica is not copied': (metrics) => metrics.replacementFailed(),
   'Orphaned data is set aside': (metrics) => metrics.orphaned(),
   'A leader has moved': (metrics, fields) => metrics.leaderMoved(text(fields.reason)),
 }

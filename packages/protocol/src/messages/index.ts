@@ -1,6 +1,7 @@
 import { type Static, Type } from '@sinclair/typebox'
 import { type Checker, createChecker } from '../codec.js'
 import { DbClusterError } from '../errors.js'
+import * as copy from './copy.js'
 import * as creation from './creation.js'
 import * as life from './life.js'
 import * as metadata from './metadata.js'
@@ -56,6 +57,13 @@ const SCHEMAS = [
   repair.RecoverAskSchema,
   repair.RecoverToldSchema,
   repair.RecoverDoSchema,
+  copy.CopyCheckSchema,
+  copy.CopyFetchSchema,
+  copy.CopyReadySchema,
+  copy.CopyProposeSchema,
+  copy.CopyVoteSchema,
+  copy.CopyDoubtSchema,
+  copy.CopyClosedSchema,
   settings.SettingsRequestSchema,
   settings.SettingsResponseSchema,
 ] as const

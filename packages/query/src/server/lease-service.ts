@@ -6,7 +6,8 @@ import {
   type MetadataRecord,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import type { RaftView } from '@dbcluster/rqlite'
+import { endLeasesEverywhere } from '@dbcluster/replica'
+import type { RaftPeer, RaftView } from '@dbcluster/rqlite'
 import type { QueryNode } from './components.js'
 import type { LeaseRenewal, LeaseReport, ProcessLeases } from './grant-lease.js'
 
@@ -21,12 +22,14 @@ export interface LeaseService {
    * @throws DbClusterError `DATABASE_UNAVAILABLE`
    */
   beforeVotersChange(name: string, committed: Pick<RaftView, 'term' | 'voters'>): Promise<void>
+  /** The same for a sleeping database, before a copy replaces one of its voters. @internal */
+  beforeCopy(database: { readonly name: string; readonly voters: readonly RaftPeer[] }): Promise<true>
   /** Renews the standing leases of a serving process. The process must get earlier revocations before this result. */
   renew(report: LeaseReport): LeaseRenewal
 }
 
 export const createLeaseService = (
-  { databases, logger }: Pick<QueryNode, 'databases' | 'logger'>,
+  { coordinator, databases, logger }: Pick<QueryNode, 'coordinator' | 'databases' | 'logger'>,
   processes: ProcessLeases,
 ): LeaseService => {
   const packets = createChecker(LeasePacketSchema)
@@ -54,6 +57,7 @@ export const createLeaseService = (
           logger.warn('The replicas of a database cannot change now', { database: name, error: message, advice: hint })
           throw error
         }),
+    beforeCopy: (database) => endLeasesEverywhere(databases.leases, database, coordinator.database(database.name)),
     renew: (report) => processes.renew(report),
   }
 }

@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
+import { ReplicaCopies } from './copies/replica-copies.js'
 import type { HostComponents, NewReplicas, ReplicaHostInit } from './replica-host.js'
 import { noRoom, type RoomWatch } from './room-watch.js'
 import type { Seeds } from './seeds/seeds.js'
@@ -8,7 +9,7 @@ import { replicaSpecOf } from './start/replica-spec-of.js'
 import { makeRoom, type Owner } from './take-name.js'
 import type { TaskQueues } from './task-queues.js'
 
-interface Components extends Pick<HostComponents, 'security'> {
+interface Components extends Pick<HostComponents, 'security' | 'fetchFile'> {
   readonly tasks: TaskQueues
   readonly room: RoomWatch
   readonly seeds: Seeds
@@ -20,21 +21,25 @@ interface Components extends Pick<HostComponents, 'security'> {
 /** The part of a host that makes replicas without a process. */
 export const createNewReplicas = (
   { dataDir, timing }: ReplicaHostInit,
-  { tasks, room, seeds, security, stop, takeName }: Components,
-): NewReplicas => ({
-  write: (replica) =>
-    tasks.take(replica.name, async (signal) => {
-      const launch = { start: { kind: 'restart' }, recovery: 0 } as const
-      const spec = replicaSpecOf(replica, { directory: join(dataDir, replica.name), ...launch, timing, security })
-      if (await room.look()) throw noRoom(dataDir)
-      await makeRoom(dataDir, replica.name, spec, stop)
-      return writeReplica(replica, spec, { seeds, signal })
-    }),
-  rename: ({ name, clusterId }) =>
-    tasks.take(name, async () => {
-      await makeRoom(dataDir, name, { clusterId }, stop)
-      await takeName(name, { clusterId })
-      await syncPath(dataDir)
-    }),
-  serveFile: async ({ seed }) => seeds.read(seed),
-})
+  { tasks, room, seeds, security, stop, takeName, fetchFile }: Components,
+): NewReplicas => {
+  const copies = new ReplicaCopies(dataDir, { tasks, fetchFile, stop })
+  return {
+    copies,
+    write: (replica) =>
+      tasks.take(replica.name, async (signal) => {
+        const launch = { start: { kind: 'restart' }, recovery: 0 } as const
+        const spec = replicaSpecOf(replica, { directory: join(dataDir, replica.name), ...launch, timing, security })
+        if (await room.look()) throw noRoom(dataDir)
+        await makeRoom(dataDir, replica.name, spec, stop)
+        return writeReplica(replica, spec, { seeds, signal })
+      }),
+    rename: ({ name, clusterId }) =>
+      tasks.take(name, async () => {
+        await makeRoom(dataDir, name, { clusterId }, stop)
+        await takeName(name, { clusterId })
+        await syncPath(dataDir)
+      }),
+    serveFile: async (request) => ('seed' in request ? seeds.read(request.seed) : copies.serve(request)),
+  }
+}

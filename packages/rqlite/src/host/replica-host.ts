@@ -11,12 +11,14 @@ import type { RaftView } from '../internals/raft-view.js'
 import type { ProcessHost } from '../process/process-host.js'
 import type { Proof } from '../proof/replica-proof.js'
 import type { ReplicaSecurity } from '../security/replica-security.js'
+import type { ReplicaCopies } from './copies/replica-copies.js'
 import type { ReplicaDirectory } from './inspect.js'
 import type { FetchFile, Seeds } from './seeds/seeds.js'
 import type { SeedPace } from './seeds/send-seed.js'
 import type { NewReplica } from './seeds/write-replica.js'
 import type { SnapshotPolicy } from './snapshots/snapshot-keeper.js'
 import type { BetweenViews } from './snapshots/snapshots.js'
+import type { CopiedVoters } from './start/copied-voters.js'
 
 /** Settings of a host. */
 export interface ReplicaHostInit {
@@ -88,6 +90,8 @@ export interface HostedReplicaRequest {
    * recovery that its directory records. @default 0
    */
   readonly recovery?: number
+  /** The outcome of a copy that the directory may not have yet. @internal */
+  readonly copied?: CopiedVoters
   /** Report when Raft's configuration holds this many voters. */
   readonly gather?: number
   /**
@@ -171,6 +175,7 @@ export interface NewReplicas {
   write(replica: NewReplica): Promise<StopRecord>
   /** Gives the directory of a successor the name of its database. It can be repeated. */
   rename(replica: { readonly name: string; readonly clusterId: string }): Promise<void>
+  readonly copies: Pick<ReplicaCopies, 'check' | 'fetch'>
   /** Answers the `fetchFile` of another host. */
   serveFile(request: FileRequest): Promise<Uint8Array>
 }

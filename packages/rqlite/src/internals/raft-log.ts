@@ -6,6 +6,9 @@ import { replicaFiles } from './replica-files.js'
 /** The bucket that has the entries, by their indexes. The other one, `conf`, has the term and the vote. */
 export const LOG_BUCKET = 'logs'
 
+/** Where Raft keeps the highest term that a replica has seen. */
+export const CURRENT_TERM = { bucket: 'conf', key: Buffer.from('CurrentTerm') } as const
+
 /** How an entry ends that holds a configuration: its last field is `Type`, and that is `LogConfiguration` (hashicorp/raft, log.go). */
 const CONFIGURATION = Buffer.from('\xa4Type\x05', 'latin1')
 
@@ -63,4 +66,15 @@ export const raftLogSize = (directory: string): Promise<{ readonly entries: numb
   readLog(directory, async (file, log) => {
     const [last, first, bytes] = await Promise.all([file.keyAt(-1, log), file.keyAt(0, log), file.usedBytes()])
     return { entries: last === undefined ? 0 : indexOf(last) - indexOf(first) + 1, bytes }
+  })
+
+/**
+ * The highest term that a stopped replica has seen; 0 if it has never run.
+ * @throws Error when the file cannot be read
+ */
+export const currentTerm = (directory: string): Promise<number> =>
+  BoltFile.read(raftLogFile(directory), async (file) => {
+    for await (const { key, value } of file.entries((await file.buckets()).get(CURRENT_TERM.bucket)))
+      if (key.equals(CURRENT_TERM.key)) return indexOf(value)
+    return 0
   })

@@ -1,13 +1,13 @@
 import { replaceDurably } from '@dbcluster/base'
 import { BOLT, type BoltEntry, BoltFile } from './bolt-file.js'
-import { keyOf, LOG_BUCKET, raftLogFile, raftLogSize } from './raft-log.js'
+import { CURRENT_TERM, keyOf, LOG_BUCKET, raftLogFile, raftLogSize } from './raft-log.js'
 
 /** BoltDB takes the size of pages from the file. */
 const PAGE_BYTES = 4_096
 /** Each bucket becomes one leaf. A replica that sleeps has only a few entries behind its snapshot. */
 const ENTRIES_MAX = 1_000
 /** A leaf has at most 65,535 entries, and the new file is built in memory. BoltDB splits the leaf at its first write. */
-const WHOLE_LOG_MAX = { entries: 65_000, bytes: 256 * 1024 * 1024 } as const
+export const WHOLE_LOG_MAX = { entries: 65_000, bytes: 256 * 1024 * 1024 } as const
 /** The pages before it are the two meta pages and the free list. */
 const FIRST_LEAF = 3
 
@@ -32,6 +32,18 @@ export const replaceLogEntry = async (directory: string, entry: Pair): Promise<v
   const buckets = await readBuckets(directory, 0, WHOLE_LOG_MAX.entries)
   const log = (buckets.get(LOG_BUCKET) ?? []).map((pair) => (pair.key.equals(entry.key) ? entry : pair))
   await replaceDurably(raftLogFile(directory), boltFileOf(buckets.set(LOG_BUCKET, log)))
+}
+
+/**
+ * Sets the term of a stopped replica. A crash leaves the old file or the new one.
+ * @throws Error when the file cannot be read or written, or the log is too long
+ */
+export const writeCurrentTerm = async (directory: string, term: number): Promise<void> => {
+  const { bucket, key } = CURRENT_TERM
+  const buckets = await readBuckets(directory, 0, WHOLE_LOG_MAX.entries)
+  const others = (buckets.get(bucket) ?? []).filter((pair) => !pair.key.equals(key))
+  const pairs = [{ key, value: keyOf(term) }, ...others].sort((a, b) => a.key.compare(b.key))
+  await replaceDurably(raftLogFile(directory), boltFileOf(buckets.set(bucket, pairs)))
 }
 
 const readBuckets = (directory: string, fromIndex: number, entriesMax: number): Promise<Map<string, readonly Pair[]>> =>

@@ -55,6 +55,20 @@ export const moveVoters = async (directory: string, known: readonly RaftPeer[]):
   return !(await hasConfigurationAfter(directory, snapshot.meta.Index))
 }
 
+/**
+ * Gives a stopped replica other voters. Raft knows nothing of this, so only a copy that all remaining voters have agreed to may call it.
+ * @throws DbClusterError `RQLITED_REFUSED` unless the newest snapshot has the present voters
+ */
+export const replaceVoters = async (directory: string, voters: readonly RaftPeer[]): Promise<void> => {
+  const snapshot = await newestSnapshot(directory)
+  if (snapshot === undefined || (await hasConfigurationAfter(directory, snapshot.meta.Index)))
+    throw new DbClusterError('RQLITED_REFUSED', `the voters in ${directory} cannot be changed: no snapshot has them`)
+  await writeServers(
+    snapshot,
+    voters.map(({ id, address }) => ({ Suffrage: 0, ID: id, Address: address })),
+  )
+}
+
 /** The ids of the members with which a stopped replica would start, by its log or else by its newest snapshot. */
 export const membersOnDisk = async (directory: string): Promise<readonly string[]> => {
   const { meta } = (await newestSnapshot(directory)) ?? {}

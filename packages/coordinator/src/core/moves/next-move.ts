@@ -8,7 +8,7 @@ import type { Hosting } from '../replica/reconcile-context.js'
 import type { Replica } from '../replica/replica.js'
 
 /** Two loads count as equal if they differ by at most this fraction of the higher one. */
-const TOLERANCE = 0.05
+export const TOLERANCE = 0.05
 
 type View = Pick<Hosting, 'context' | 'replicas' | 'health'>
 
@@ -20,42 +20,17 @@ export interface BalancingMove {
   readonly mends: boolean
 }
 
-interface Target extends Candidate {
+export interface Target extends Candidate {
   /** Whether the target has so much less load than this node that a replica should move there. */
   readonly isEmptier: boolean
 }
-
-/**
- * Chooses the next replica to move away from this node. The first choice is a move that spreads a database over more zones or hosts.
- * The second choice evens out the load and keeps the spread. Every move is an improvement, so replicas cannot move back and forth forever.
- * @param skipped the databases that must not be moved
- * @param isSpread true if no database can span more zones or hosts. The search then stops at the first move that evens out the load
- */
-export const nextMove = (view: View, skipped: ReadonlySet<string>, isSpread: boolean): BalancingMove | undefined => {
-  const { context, replicas } = view
-  const targets = targetsOf(context)
-  const mayMend = !isSpread && canSpreadDiffer(context)
-  if (!mayMend && !targets.some(({ isEmptier }) => isEmptier)) return undefined
-  // Try sleeping replicas first, because moving them disturbs nobody. Try leaders last, because moving one forces an election, which blocks writes.
-  const awake = [...replicas.awake()].sort((a, b) => Number(a.watch.leads === true) - Number(b.watch.leads === true))
-  let evening: BalancingMove | undefined
-  for (const replica of [...replicas.inPhase('asleep'), ...awake]) {
-    const move = skipped.has(replica.saved.name) ? undefined : moveOf(view, replica, targets)
-    if (move !== undefined && (move.mends || !mayMend)) return move
-    evening ??= move
-  }
-  return evening
-}
-
-/** Returns a cache key for `nextMove` that describes the possible target nodes. The key omits their exact loads, which change too often. */
-export const searchKey = (context: CoreContext): string =>
-  JSON.stringify(targetsOf(context).map(({ load: _, ...target }) => target))
 
 /** The fraction of `max_databases` that a node would use with `more` additional replicas. */
 export const fillOf = ({ databases, maxDatabases }: NodeInfo, more = 0): number =>
   (databases + more) / Math.max(1, maxDatabases)
 
-const targetsOf = (context: CoreContext): readonly Target[] => {
+/** The nodes that can take a replica from this one. */
+export const targetsOf = (context: CoreContext): readonly Target[] => {
   const own = context.table.node(context.self.peerId)?.info.value
   return context.members.flatMap(({ peerId }) => {
     const info = context.table.node(peerId)?.info.value
@@ -68,13 +43,14 @@ const targetsOf = (context: CoreContext): readonly Target[] => {
 }
 
 /** Whether some placements could span more zones or hosts than others. False, for example, if all nodes share a zone and each has its own host. */
-const canSpreadDiffer = (context: CoreContext): boolean => {
+export const canSpreadDiffer = (context: CoreContext): boolean => {
   const sites = context.members.map(({ peerId }) => candidateOf(context, peerId))
   const hosts = new Set(sites.map(({ host }) => host)).size
   return new Set(sites.map(({ zone }) => zone)).size > 1 || (hosts > 1 && hosts < sites.length)
 }
 
-const moveOf = (
+/** The best move of a replica to one of these targets; undefined if none is an improvement. */
+export const moveOf = (
   view: View,
   { saved: { name, clusterId, role } }: Replica,
   targets: readonly Target[],

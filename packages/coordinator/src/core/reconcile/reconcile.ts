@@ -1,3 +1,5 @@
+import { continueCopy } from '../copy/copying.js'
+import { keepCopiedVoters, learnCopy } from '../copy/holding.js'
 import { stopSurplus } from '../places/survivors.js'
 import { continueRepair } from '../repair/replacing.js'
 import { pollRaft } from '../repair/watching.js'
@@ -24,7 +26,7 @@ type Rule = (pass: ReconcileContext) => boolean
 /** Resumes a replica that the node found on disk at startup. A sleeping replica stays asleep. A replica that was awake is normally restarted. */
 const begin: Rule = (pass) => {
   const { replica, saved, known, context } = pass
-  if (replica.phase !== 'found') return false
+  if (replica.phase !== 'found' || saved.role === 'copy') return false
   if (saved.role === 'warm') {
     leave(pass, 'a restart interrupted its replacement')
     return true
@@ -50,6 +52,8 @@ const begin: Rule = (pass) => {
 const RULES: readonly Rule[] = [
   clear,
   leaveWhenDisowned,
+  learnCopy,
+  keepCopiedVoters,
   begin,
   form,
   becomeMember,
@@ -70,6 +74,7 @@ const RULES: readonly Rule[] = [
   checkIdle,
   pollRaft,
   continueRepair,
+  continueCopy,
   closeAfterRepair,
   prove,
   compare,

@@ -2,6 +2,8 @@ import { backoffMs } from '@dbcluster/base/portable'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord, RepairProgress } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../context.js'
+import { chooseCopy } from '../copy/choose-copy.js'
+import { beginCopy, leadsCopy } from '../copy/copying.js'
 import { refusalOf } from '../database/placement/refusal.js'
 import { nodeCondition } from '../database/placement/repair-facts.js'
 import { needOf, type RepairNeed } from '../database/placement/repair-need.js'
@@ -10,6 +12,7 @@ import type { Hosting } from '../replica/reconcile-context.js'
 import { KEPT_AWAKE_MS, pollSoon } from '../replica/repair-wake.js'
 import type { Replica } from '../replica/replica.js'
 import { wake } from '../replica/waking.js'
+import { type JobState, RepairCounts } from './repair-counts.js'
 import { UrgencyQueue } from './urgency-queue.js'
 
 /** How many databases are examined in one batch after a change in the network. A batch of this size takes a few milliseconds. */
@@ -23,38 +26,37 @@ const WAKE_AGAIN_MS = 1_000
 const PLACES_PER_REPAIR = 8
 /** The backoff before a database is woken again, after a repair attempt that made no progress. */
 const PAUSES_MS = { firstMs: 30_000, maxMs: 3_600_000 } as const
-/** The minimum interval between two reports of this node's repair progress. */
-const PUBLISH_MS = 1_000
-/** How long this node keeps publishing the number of finished repairs after its queue has become empty. */
-const DONE_KEPT_MS = 60_000
 
 const FAILED = 'an attempt changed nothing: the node of the leader logs "A failed node is not replaced" with the reason'
 
 /** A repair that this node is responsible for. Each local replica has at most one. */
 interface Job {
   need: RepairNeed
-  state: 'waiting' | 'running' | 'stuck'
+  state: JobState
   /** The database's Raft members when the job began. A job that ends with the same members is not counted as a finished repair. */
   readonly firstMembers: string
   members: string
   /** How many times this job has woken the database. The count restarts when the database's members change, or when a node's state changes. */
   wakes: number
+  /** Whether a copy was tried. It is reset together with `wakes`. */
+  hasTriedCopy?: boolean
   retryAtMs: number
 }
 
 type Components = Pick<Hosting, 'replicas' | 'health'>
 
 /**
- * Decides when this node wakes sleeping databases for a repair or a move. Once a database is awake, its leader's node does the work.
- * Databases closest to losing their quorum are woken first. The queue does not poll: it reacts when a database's record or a node's state changes.
+ * Decides when this node repairs or moves a sleeping database. It tries a copy first. Otherwise it wakes the database, and the leader's node does the work.
+ * Databases closest to losing their quorum go first. The queue does not poll: it reacts when a database's record or a node's state changes.
  */
 export class RepairQueue extends Part {
-  /** The repair progress that this node publishes. Moves of healthy replicas are not counted. Undefined when there is nothing to report. */
-  progress: RepairProgress | undefined
+  readonly #counts = new RepairCounts(this.context)
   readonly #view: Components & { readonly context: CoreContext }
   readonly #jobs = new Map<string, Job>()
   readonly #waiting = new UrgencyQueue()
-  /** Maps each database that was woken for a repair to the deadline of that attempt. `#wakeNext` limits the number of entries. */
+  /** When each copy began. After a failure, the database keeps this slot until it can be woken, so a passing fault fails only a few copies. */
+  readonly #copying = new Map<string, number>()
+  /** Maps each database that was woken for a repair to the deadline of that attempt. `#mayWake` limits the number of entries. */
   readonly #woken = new Map<string, number>()
   /** The urgency of each feasible repair of an awake database, by database name. The map also includes the repairs of other nodes. */
   readonly #awake = new Map<string, number>()
@@ -66,12 +68,15 @@ export class RepairQueue extends Part {
   #examineAtMs = 0
   /** The number of repairs that this node was running as Raft leader at the last tick. */
   #leading = 0
-  #done = 0
-  #publishAtMs = Number.POSITIVE_INFINITY
 
   constructor(context: CoreContext, components: Components) {
     super(context)
     this.#view = { context, ...components }
+  }
+
+  /** The progress that this node publishes. Moves of healthy replicas are not counted. */
+  get progress(): RepairProgress | undefined {
+    return this.#counts.progress
   }
 
   onRecord({ name }: DatabaseRecord): void {
@@ -84,10 +89,12 @@ export class RepairQueue extends Part {
     this.#watchNetwork()
     if (context.isDue(this.#deadlines.firstMs))
       for (const name of this.#deadlines.takeDue(context.nowMs)) this.#examine(name, false)
-    if (this.#examineStale() && !this.#serveAwake()) this.#wakeNext()
+    if (this.#examineStale() && !this.#serveAwake()) this.#beginNext()
     if (this.#stale.size > 0) context.isDue(this.#examineAtMs)
     context.isDue(this.#deadlines.firstMs)
-    if (context.isDue(this.#publishAtMs)) this.#publish()
+    this.#counts.publish(
+      (name) => this.#jobs.get(name)?.need.obstacle ?? this.#view.replicas.get(name)?.watch.lastReason ?? FAILED,
+    )
   }
 
   /**
@@ -137,6 +144,12 @@ export class RepairQueue extends Part {
     this.#awake.delete(name)
     if (need !== undefined && isAwake) this.#hurry(replica, need, hasNetworkChanged)
     const known = this.#jobs.get(name)
+    const copiedFromMs = this.#copying.get(name)
+    if (copiedFromMs !== undefined && replica?.saved.copied && record && membersOf(record) !== known?.members)
+      context.log('info', 'A sleeping replica was copied', {
+        database: name,
+        duration_ms: Math.round(context.nowMs - copiedFromMs),
+      })
     // An awake database with an extra voter (`hasSurplus`) is already halfway through a job: a replica was added, and only a removal remains.
     // Start no second job for it, even if the change of members has made this node responsible for its repairs (`need.owner`).
     const isOwn = need?.owner === context.self.peerId && !(isAwake && need.hasSurplus)
@@ -145,7 +158,8 @@ export class RepairQueue extends Part {
     const members = membersOf(record)
     const job = known ?? { need, state: 'waiting', firstMembers: members, members, wakes: 0, retryAtMs: 0 }
     if (members !== job.members && this.#woken.has(name)) this.#woken.set(name, context.nowMs + KEPT_AWAKE_MS)
-    if (members !== job.members || hasNetworkChanged) Object.assign(job, { members, wakes: 0, retryAtMs: 0 })
+    if (members !== job.members || hasNetworkChanged)
+      Object.assign(job, { members, wakes: 0, retryAtMs: 0, hasTriedCopy: false })
     job.need = need
     this.#jobs.set(name, job)
     this.#schedule(name, job, isAwake)
@@ -170,7 +184,8 @@ export class RepairQueue extends Part {
     const { obstacle, urgency } = job.need
     const hasSlot = this.#woken.has(name)
     const isPaused = nowMs < job.retryAtMs
-    if (!hasSlot && (obstacle !== undefined || isPaused)) job.state = 'stuck'
+    if (this.#copying.has(name)) job.state = 'running'
+    else if (!hasSlot && (obstacle !== undefined || isPaused)) job.state = 'stuck'
     else job.state = hasSlot || isAwake ? 'running' : 'waiting'
     this.#waiting.set(name, job.state === 'waiting' ? urgency : undefined)
     if (!hasSlot) this.#deadlines.set(name, isPaused ? job.retryAtMs : Number.POSITIVE_INFINITY)
@@ -178,17 +193,17 @@ export class RepairQueue extends Part {
       this.#deadlines.set(name, nowMs + WAKE_AGAIN_MS)
       if (!isAwake && obstacle === undefined) this.#view.replicas.update(name, wake)
     }
-    this.#publishSoon()
+    this.#counts.set(name, job.need.isMove ? undefined : job.state)
   }
 
   /** Removes a database's repair job. Pass the record as `whole` only if no repair is left. Without `whole`, the job never counts as finished. */
   #end(name: string, whole: DatabaseRecord | undefined): void {
     const job = this.#jobs.get(name)
     if (job === undefined) return
-    if (whole !== undefined && !job.need.isMove && membersOf(whole) !== job.firstMembers) this.#done += 1
-    for (const index of [this.#jobs, this.#woken, this.#deadlines]) index.delete(name)
+    const isDone = whole !== undefined && !job.need.isMove && membersOf(whole) !== job.firstMembers
+    for (const index of [this.#jobs, this.#copying, this.#woken, this.#deadlines]) index.delete(name)
     this.#waiting.set(name, undefined)
-    this.#publishSoon()
+    this.#counts.set(name, isDone ? 'done' : undefined)
   }
 
   /** Gives freed repair slots to the awake databases that are waiting, most urgent first. Returns true if any database was waiting. */
@@ -202,48 +217,47 @@ export class RepairQueue extends Part {
     return waiting.length > 0
   }
 
-  #wakeNext(): void {
-    const { config, nowMs } = this.context
-    const limit = Math.min(config.replacementsAtOnce, Math.ceil(config.maxAwake / PLACES_PER_REPAIR))
-    while (this.#woken.size < limit) {
+  #beginNext(): void {
+    for (const name of [...this.#copying.keys()]) {
+      if (leadsCopy(this.#view.replicas.get(name))) continue
+      if (this.#jobs.get(name)?.hasTriedCopy && !this.#mayWake) continue
+      this.#copying.delete(name)
+      this.#begin(name)
+    }
+    while (this.#copying.size < this.context.config.replacementsAtOnce) {
       const name = this.#waiting.first
-      if (name === undefined) return
-      // Check that the repair is still possible. While the database was queued, the nodes may have run out of room for a new replica.
-      this.#examine(name, false)
-      const job = this.#jobs.get(name)
-      if (job?.state !== 'waiting') continue
+      if (name === undefined || !this.#begin(name)) return
+    }
+  }
+
+  get #mayWake(): boolean {
+    const { replacementsAtOnce, maxAwake } = this.context.config
+    return this.#woken.size < Math.min(replacementsAtOnce, Math.ceil(maxAwake / PLACES_PER_REPAIR))
+  }
+
+  /** Begins a copy, or else wakes the database. @returns false if the database must wait for a wake */
+  #begin(name: string): boolean {
+    const { context, replicas } = this.#view
+    // Check that the repair is still possible. While the database was queued, the nodes may have run out of room for a new replica.
+    this.#examine(name, false)
+    const [job, record] = [this.#jobs.get(name), context.usable(name)]
+    if (job?.state !== 'waiting' || record === undefined) return true
+    const choice = job.hasTriedCopy ? undefined : chooseCopy(this.#view, record)
+    if (choice !== undefined) replicas.update(name, (pass) => beginCopy(pass, choice))
+    if (leadsCopy(replicas.get(name))) {
+      context.log('debug', 'Copying a sleeping replica', { database: name })
+      job.hasTriedCopy = true
+      this.#copying.set(name, context.nowMs)
+    } else if (this.#mayWake) {
       const purpose = job.need.isMove ? 'move a replica' : 'repair it'
-      this.context.log('info', `Waking a database to ${purpose}`, { database: name, earlier_tries: job.wakes })
+      context.log('info', `Waking a database to ${purpose}`, { database: name, earlier_tries: job.wakes })
       job.wakes += 1
-      this.#woken.set(name, nowMs + KEPT_AWAKE_MS)
-      this.#schedule(name, job, false)
-    }
-  }
-
-  #publishSoon(): void {
-    this.#publishAtMs = Math.min(this.#publishAtMs, this.context.nowMs + PUBLISH_MS)
-  }
-
-  #publish(): void {
-    const counts = { waiting: 0, running: 0, stuck: 0, done: this.#done }
-    let reason: string | undefined
-    for (const [name, { need, state }] of this.#jobs) {
-      if (need.isMove) continue
-      counts[state] += 1
-      if (state === 'stuck') reason ??= need.obstacle ?? this.#view.replicas.get(name)?.watch.lastReason ?? FAILED
-    }
-    const isEmpty = counts.waiting + counts.running + counts.stuck === 0
-    const wasEmpty = this.progress?.done === counts.done && isIdle(this.progress) && this.progress.stuck === 0
-    if (isEmpty && wasEmpty) this.#done = 0
-    const hasNews = !isEmpty || this.#done > 0
-    this.progress = hasNews ? { ...counts, ...(reason && { reason: reason.slice(0, 500) }) } : undefined
-    this.#publishAtMs = isEmpty && hasNews ? this.context.nowMs + DONE_KEPT_MS : Number.POSITIVE_INFINITY
+      this.#woken.set(name, context.nowMs + KEPT_AWAKE_MS)
+    } else return false
+    this.#schedule(name, job, false)
+    return true
   }
 }
-
-/** Whether a node has no waiting or running repair. A node whose repairs are all stuck is idle too. */
-export const isIdle = (progress: RepairProgress | undefined): boolean =>
-  progress === undefined || progress.waiting + progress.running === 0
 
 const takesPart = (replica: Replica | undefined): boolean =>
   replica?.saved.role !== 'warm' &&

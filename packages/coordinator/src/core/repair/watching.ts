@@ -203,7 +203,15 @@ const newPlacement = (
   const isSame = canonicalText(compared) === canonicalText([...placed].sort(byId))
   if (!isAhead && isSame && wanted === wantedReplicas(record)) return undefined
   const { recovery = 0 } = saved
-  return { ...(recovery === 0 ? {} : { recovery }), epoch: view.lastLogIndex, replicationFactor: wanted, replicas }
+  // A replica that is held for a copy learns from this field that the copy was chosen.
+  const { copyTerm } = record.placement ?? {}
+  return {
+    ...(recovery === 0 ? {} : { recovery }),
+    ...(copyTerm && { copyTerm }),
+    epoch: view.lastLogIndex,
+    replicationFactor: wanted,
+    replicas,
+  }
 }
 
 /** The next change that this node makes to the members; undefined if it has nothing to do now. */

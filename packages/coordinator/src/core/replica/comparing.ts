@@ -23,8 +23,8 @@ export const hashedMsAtStart = (nowMs: number): number => nowMs + QUIET_AFTER_ST
 export const compare = (pass: ReconcileContext): boolean => {
   const { replica, saved, placed, context } = pass
   const stopped = replica.phase === 'asleep' && placed.length > 1 ? pass.stopped : undefined
-  // Replicas that have never run have the same file.
-  if (stopped === undefined || stopped.run === 0) return false
+  // Replicas that have never run have the same file. So do a copy and its source, which must not outvote a third replica.
+  if (stopped === undefined || stopped.run === 0 || saved.copied !== undefined) return false
   const contentOf = (state: ReplicaState | undefined): readonly ContentHash[] =>
     state?.status === 'stopped' && runOf(state) === saved.run && state.content?.lastIndex === stopped.lastIndex
       ? [state.content]

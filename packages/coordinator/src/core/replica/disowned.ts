@@ -29,8 +29,10 @@ export const DIFFERS = 'it differs from the majority of the replicas'
  */
 export const fateOf = (
   record: DatabaseRecord | undefined,
-  { generation, clusterId, spawned, lost, recovery = 0 }: LocalReplica,
+  { generation, clusterId, spawned, role, lost, recovery = 0 }: LocalReplica,
 ): { readonly ended?: number; readonly settings?: SettingValues | undefined; readonly replaced?: true } => {
+  // A copy that never became a member may be half made, so no backup may come from it.
+  if (role === 'copy') return { replaced: true }
   if (record === undefined || record.decree.generation < generation) return {}
   const { decree, deleted, established, placement } = record
   const isSame = established && decree.clusterId === clusterId

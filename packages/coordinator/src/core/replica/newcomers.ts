@@ -68,7 +68,7 @@ export const becomeMember = (pass: ReconcileContext): boolean => {
  */
 export const discard = (pass: ReconcileContext): void => {
   const { replica, saved, nowMs } = pass
-  if (saved.role === undefined || replica.phase === 'removing') return
+  if (saved.role === undefined || saved.role === 'copy' || replica.phase === 'removing') return
   const unwantedMs = replica.unwantedMs ?? nowMs
   const hasTried = replica.process !== 'starting' && nowMs >= replica.processSinceMs + OVER_MS
   const isOver = hasTried || nowMs >= unwantedMs + LONGEST_MS

@@ -203,7 +203,8 @@ export class ReconcileContext {
 
   /** Publishes the replica's state after this pass. The field `move` is kept until this node hosts a new replica of the database. */
   report(reported: Report): void {
-    const move = this.saved.role === 'warm' ? undefined : this.stateOf(this.context.self.peerId)?.move
+    const isNew = this.saved.role === 'warm' || this.saved.role === 'copy'
+    const move = isNew ? undefined : this.stateOf(this.context.self.peerId)?.move
     this.reported = move === undefined ? reported : { move, ...reported }
   }
 

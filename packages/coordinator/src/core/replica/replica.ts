@@ -1,6 +1,7 @@
 import type { DatabaseRecord, ReplicaAssignment, ReplicaState, StopRecord } from '@dbcluster/protocol'
 import type { CoordinatorEffect, LocalReplica } from '../events.js'
 import type { PortOffer, ReplicaRun } from '../host-questions.js'
+import type { CopyStep } from './copy-steps.js'
 import { UNWATCHED, type Watch } from './watch.js'
 
 /** A deadline that never comes. */
@@ -48,7 +49,7 @@ export interface Replica {
   /** What is on this node's disk. All other fields are reset when the node starts. */
   readonly saved: LocalReplica
   /**
-   * - `found`: it was on the disk when this node started, and nothing has been done with it yet
+   * - `found`: it was on the disk when this node started, and nothing has been done with it yet; or it is a copy that no placement lists yet
    * - `forming`: its database is being created
    * - `up`: its rqlited runs, or is meant to
    * - `stopping`: its run is over
@@ -145,6 +146,7 @@ export interface Replica {
   /** Why the replica is being removed, and how the quarantine should treat its directory. */
   readonly removal?: Removal | undefined
   readonly watch: Watch
+  readonly copying?: CopyStep | undefined
   /** Callers that wait for a proof of sleep to read the file. `question` is the open request to the other nodes for that proof. */
   readonly readers: readonly Reader[]
   readonly question?: Question | undefined

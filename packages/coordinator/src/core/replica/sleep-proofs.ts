@@ -1,5 +1,6 @@
 import type { NodeMessageOf, StopRecord } from '@dbcluster/protocol'
 import type { CallerRequest } from '../caller-requests.js'
+import { peerOfRaftId } from '../database/placement/repair-facts.js'
 import type { Hosting, ReconcileContext } from './reconcile-context.js'
 import { keyOf } from './replica.js'
 
@@ -42,7 +43,9 @@ export const onSleepAsked = (
   if (isUnsure(pass)) return
   const { stopped: own, saved } = pass
   const { question, lastIndex, lastTerm } = message
-  const vote = own !== undefined && (own.lastTerm - lastTerm || own.lastIndex - lastIndex) <= 0
+  // A voter that a copy has replaced has the same log, but counts its majority among the old voters.
+  const isVoter = own?.voters.some(({ id }) => peerOfRaftId(id) === from) === true
+  const vote = own !== undefined && isVoter && (own.lastTerm - lastTerm || own.lastIndex - lastIndex) <= 0
   const { raftId } = saved.assignment
   pass.send(from, { type: 'DATABASE_SLEEP_TOLD', ...keyOf(pass.replica), question, raftId, vote })
 }
@@ -95,6 +98,9 @@ const answer = (pass: ReconcileContext, count: number, proof?: StopRecord): true
   return true
 }
 
-/** Whether the answer must wait: the replica is still forming or stopping, or this node has not compared its metadata yet. */
-const isUnsure = ({ replica: { phase }, hosting }: ReconcileContext): boolean =>
-  phase === 'forming' || phase === 'stopping' || (phase === 'asleep' && !hosting.sync.synced)
+/** Whether the answer must wait: the replica is forming, stopping or held for a copy, or this node has not compared its metadata yet. */
+const isUnsure = ({ replica: { phase, saved }, hosting }: ReconcileContext): boolean =>
+  saved.copy !== undefined ||
+  phase === 'forming' ||
+  phase === 'stopping' ||
+  (phase === 'asleep' && !hosting.sync.synced)

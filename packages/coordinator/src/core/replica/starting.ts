@@ -28,6 +28,8 @@ export const start = (pass: ReconcileContext): boolean => {
   const { replica, saved, nowMs, known, context } = pass
   if (replica.phase !== 'up' || !context.mayStart || !pass.isDue(replica.actAtMs)) return false
   if (!replica.hasPlace || (!saved.spawned && awaitsBootstrap(pass))) return false
+  // A held replica does not know its voters. A recovery needs none of them.
+  if (saved.copy !== undefined && !isRecovering(replica) && !pass.isAhead) return false
   // Do not retry a failed start during a creation. The proposer tries again with a new cluster.
   if (replica.failures > 0 && pass.record === undefined) return false
   // An obsolete replica is removed once the metadata is synced. It must not start before that, or it could rejoin as a voter just
@@ -56,6 +58,7 @@ export const start = (pass: ReconcileContext): boolean => {
     decree,
     assignment,
     start: how,
+    ...(saved.copied && { copied: saved.copied }),
     ...(recovery === 0 ? {} : { recovery }),
     ...(bootstraps && !established ? { gather: decree.replicas.length } : {}),
     ...(rank === undefined ? {} : { rank }),

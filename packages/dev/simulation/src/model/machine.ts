@@ -5,7 +5,7 @@ import { APPLY_MS, LOOK_MS, type PlannedStop } from './planned-stop.js'
 import type { Write } from './raft/entry.js'
 import type { RaftServer } from './raft/raft-server.js'
 import { Rqlited } from './rqlited.js'
-import { firstStart, isFirstUnderName } from './start-of.js'
+import { firstStart, isFirstUnderName, mismatchOf, takeCopiedVoters } from './start-of.js'
 import type { ReplicaListener, StartReplica } from './start-replica.js'
 import { stopRecordOf } from './stop-record-of.js'
 
@@ -47,15 +47,16 @@ export class Machine {
     if (running?.fits(request)) return running.adopt(listener)
     if (running !== undefined) this.#end(name, { stepDown: true })
     const about = { clusterId: decree.clusterId, raftId: assignment.raftId }
-    const lost = this.#mismatch(request)
+    const kept = this.#directories.get(name)
+    const lost = mismatchOf(request, kept, this.#marks.get(name))
     if (lost !== undefined)
       return void this.#init.schedule.after(1, () => listener({ type: 'replicaLost', reason: lost }))
-    const kept = this.#directories.get(name)
     const isFresh = kept?.raftId !== about.raftId || kept.clusterId !== about.clusterId
     if (isFresh && kept !== undefined) this.#setAside(name, kept, 'another replica takes its place')
     const directory = kept !== undefined && !isFresh ? kept : createDirectory(about)
     this.#directories.set(name, directory)
     directory.httpPort = assignment.httpPort
+    takeCopiedVoters(request, directory)
     this.#launch(directory, name)
     this.#init.onSpawn(request, directory)
     const { fabric, schedule, random, onBootstrap, peerId } = this.#init
@@ -273,16 +274,6 @@ export class Machine {
   /** It is not the directory of this member's last launch. */
   isOutdated(name: string, directory: Directory): boolean {
     return directory.launches < (this.#marks.get(name) ?? 0)
-  }
-
-  /** Why this directory must not be started as this member, or nothing. */
-  #mismatch({ name, start, decree, assignment }: StartReplica): string | undefined {
-    if (start.kind === 'bootstrap' || start.kind === 'join' || start.kind === 'warm') return undefined
-    const directory = this.#directories.get(name)
-    const isSame = directory?.raftId === assignment.raftId && directory.clusterId === decree.clusterId
-    if (directory === undefined || !isSame) return 'its directory was emptied, or is another one'
-    if (this.isOutdated(name, directory)) return 'its directory is a copy from an earlier launch'
-    return undefined
   }
 
   /** The stop record is void, on disk, before the process can exist. */

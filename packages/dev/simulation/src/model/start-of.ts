@@ -20,3 +20,22 @@ export const firstStart = ({ start, decree, assignment }: StartReplica, { log }:
   if (first.raftId === assignment.raftId) return { kind: 'bootstrap' }
   return { kind: 'join', addresses: [`${first.host}:${first.raftPort}`] }
 }
+
+/** Why this directory must not be started as this member, or nothing. @param launches as they are counted outside of the directory */
+export const mismatchOf = (
+  { start, decree, assignment }: StartReplica,
+  directory: Directory | undefined,
+  launches = 0,
+): string | undefined => {
+  if (start.kind === 'bootstrap' || start.kind === 'join' || start.kind === 'warm') return undefined
+  const isSame = directory?.raftId === assignment.raftId && directory.clusterId === decree.clusterId
+  if (directory === undefined || !isSame) return 'its directory was emptied, or is another one'
+  return directory.launches < launches ? 'its directory is a copy from an earlier launch' : undefined
+}
+
+/** The first start after a copy writes the new voters and the term into the directory. */
+export const takeCopiedVoters = ({ copied }: StartReplica, { log, recovery }: Directory): void => {
+  if (copied?.recovery !== recovery || log.term >= copied.term) return
+  log.recover(copied.voters)
+  log.term = copied.term
+}

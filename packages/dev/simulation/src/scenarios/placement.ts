@@ -144,14 +144,17 @@ export const repairQueue: Scenario = {
     const [dead, drained] = random.shuffle(world.nodes)
     if (dead === undefined || drained === undefined) return
     const lacking = names.filter((name) => holdersOf(world, name).includes(dead.peerId))
+    const begun = new Set<unknown>()
     const hasDrained = new Set<string>()
     monitor.onLog = (node, { message, fields }) => {
-      if (message !== 'Waking a database to repair it') return
+      if (message !== 'Waking a database to repair it' && message !== 'Copying a sleeping replica') return
+      if (begun.has(fields.database)) return
+      begun.add(fields.database)
       if (!lacking.includes(String(fields.database))) hasDrained.add(node.peerId)
-      else if (hasDrained.has(node.peerId) && fields.earlier_tries === 0)
+      else if (hasDrained.has(node.peerId))
         monitor.fail(
           'repair order',
-          `${node.peerId} woke a whole database before ${fields.database}, which lacks a replica`,
+          `${node.peerId} took up a whole database before ${fields.database}, which lacks a replica`,
         )
     }
     dead.crash(1)

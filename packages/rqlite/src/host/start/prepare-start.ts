@@ -5,6 +5,7 @@ import { syncReceived } from '../../power/unsynced-snapshot.js'
 import { keepSleepingFile } from '../../power/way-back.js'
 import type { HostedReplicaRequest } from '../replica-host.js'
 import { readStopRecord, removeStopRecord } from '../stop-record.js'
+import { writeCopiedVoters } from './copied-voters.js'
 import type { LaunchMarks } from './launch-mark.js'
 import { prepareLineage } from './lineage.js'
 import type { Launch } from './replica-spec-of.js'
@@ -38,6 +39,7 @@ export const prepareStart = async (
   await checkAfterPowerCut(directory, logger)
   reservePorts()
   const stopped = await readStopRecord(directory)
+  if (request.copied) await writeCopiedVoters(directory, request.copied, stopped ? undefined : stopStrays)
   // Keep the SQLite file as a fallback in case a power cut damages the next snapshot. If this fails, a fallback can still be made later.
   if (stopped !== undefined) await keepSleepingFile(directory, stopped.lastIndex).catch(() => undefined)
   // The stop record holds the log index at which the replica last stopped. That index is outdated as soon as rqlited runs again.

@@ -1,3 +1,4 @@
+import type { Placement } from '@dbcluster/protocol'
 import type { Command, Entry, Voter } from './entry.js'
 import { RaftLog } from './raft-log.js'
 import type { RaftServer } from './raft-server.js'
@@ -22,6 +23,7 @@ export class ClusterRecord {
   readonly #held = new Map<string, number>()
   readonly #first = new RaftLog()
   #voters: readonly Voter[] = []
+  #copyTerm = 0
   #survivor: string | undefined
   /** Entries that it had from the history before. */
   #beganWith = 0
@@ -107,11 +109,20 @@ export class ClusterRecord {
     return this.#first.copy()
   }
 
+  /** A node has stored a placement. If that is the first news of a copy, the voters change here, without an entry. */
+  placed({ copyTerm = 0, replicas, epoch }: Placement): void {
+    if (copyTerm <= this.#copyTerm) return
+    this.#copyTerm = copyTerm
+    this.#voters = replicas.map(({ raftId, host, raftPort }) => ({ id: raftId, address: `${host}:${raftPort}` }))
+    for (const { raftId } of replicas) if (!this.#held.has(raftId)) this.#held.set(raftId, epoch)
+  }
+
   /** An operator let this member go on alone: what it has counts as committed, and nobody else belongs to it. */
   begins(survivor: string, log: RaftLog, before: ClusterRecord | undefined): void {
     if (this.#survivor !== undefined && this.#survivor !== survivor)
       this.#onBroken('I1 one recovery', `${this.name}: ${this.#survivor} and ${survivor} both went on alone`)
     this.#survivor = survivor
+    this.#copyTerm = before === undefined ? 0 : before.#copyTerm
     this.bootstraps = before?.bootstraps ?? 0
     this.peakVoters = before?.peakVoters ?? 0
     this.#committed.length = 0

@@ -1,0 +1,45 @@
+import { wantedReplicas } from '@dbcluster/metadata'
+import type { DatabaseRecord } from '@dbcluster/protocol'
+import { FILES_LEVEL } from '@dbcluster/protocol/internal'
+import { refusalOf } from '../database/placement/refusal.js'
+import { candidates, type NetworkView, standingsOf } from '../database/placement/repair-facts.js'
+import { candidateOf, chooseNodes } from '../database/placement/spread.js'
+import { NO_PORTS } from '../network/addresses.js'
+import type { CopyChoice } from '../replica/copy-steps.js'
+
+/** With fewer voters, those that stay are no majority. */
+const VOTERS_MIN = 3
+
+/**
+ * Chooses the voter that a copy replaces, and the node that gets the copy. All other voters must be up.
+ * @returns undefined if only Raft can make the change that the database needs
+ */
+export const chooseCopy = (view: NetworkView, record: DatabaseRecord): CopyChoice | undefined => {
+  const { context } = view
+  if (context.level < FILES_LEVEL || context.config.createByFiles !== true) return undefined
+  const voters = standingsOf(view, record)
+  const leaver =
+    voters.find(({ condition }) => condition === 'dead') ??
+    voters.find(({ condition, movesTo }) => condition === 'leaving' && movesTo === undefined) ??
+    voters.find(({ condition }) => condition === 'leaving')
+  if (leaver === undefined || voters.length < VOTERS_MIN || voters.length !== wantedReplicas(record)) return undefined
+  const participants = voters.filter((voter) => voter !== leaver || voter.condition !== 'dead')
+  if (participants.some(({ condition }) => condition === 'dead' || condition === 'away')) return undefined
+
+  const isAble = (peerId: string): boolean =>
+    context.table.node(peerId)?.info.value.rqliteMajor === context.config.rqliteMajor &&
+    refusalOf(context, peerId, peerId !== leaver.peerId) === undefined
+  const able = candidates(context, voters, voters.length).filter(isAble)
+  const [target] = chooseNodes(
+    able.map((peerId) => candidateOf(context, peerId)),
+    voters.filter(({ condition }) => condition === 'sound'),
+  )
+  const member = context.members.find(({ peerId }) => peerId === target?.peerId)
+  if (target === undefined || member === undefined) return undefined
+  const raftId = `${member.peerId}.${member.incarnation}.${context.freshId()}`
+  return {
+    leaver: leaver.raftId,
+    newcomer: { peerId: member.peerId, raftId, host: target.host, ...NO_PORTS },
+    participants: participants.map((voter) => voter.raftId),
+  }
+}

@@ -1,0 +1,117 @@
+import { existsSync, mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { syncPath } from '@dbcluster/base'
+import { createChecker, DbClusterError, decodeMessage, encodeMessage, type StopRecord } from '@dbcluster/protocol'
+import { type CopyPiece, CopyPieceSchema, type PieceRequest } from '@dbcluster/protocol/internal'
+import { currentTerm, raftLogSize } from '../../internals/raft-log.js'
+import { replicaFiles } from '../../internals/replica-files.js'
+import { WHOLE_LOG_MAX } from '../../internals/rewrite-raft-log.js'
+import { votersOnDisk } from '../../internals/voters-on-disk.js'
+import { isMarked } from '../../power/snapshot-records.js'
+import { createMarkedFile } from '../../process/marked-files.js'
+import { readMember } from '../../process/raft-state.js'
+import { setAside } from '../removal/quarantine.js'
+import type { FetchFile } from '../seeds/seeds.js'
+import { LaunchMarks } from '../start/launch-mark.js'
+import { readStopRecord } from '../stop-record.js'
+import type { TaskQueues } from '../task-queues.js'
+import { filesIn, readPiece, receiveFiles, totalBytes } from './copy-files.js'
+
+/** A replica with more in its SQLite file, snapshot and log moves through Raft. A wake then costs less than the transfer over libp2p. */
+const COPY_MAX_BYTES = 32 * 1024 * 1024
+
+/** A replica that sleeps since the end of a run. */
+interface Sleeper extends Omit<PieceRequest, 'offset'> {
+  readonly raftId: string
+}
+
+/** A new replica, and the node whose sleeping replica it copies. */
+interface Newcomer extends Sleeper {
+  readonly source: string
+  readonly stopped: StopRecord
+  readonly recovery: number
+}
+
+interface Components {
+  readonly tasks: TaskQueues
+  readonly fetchFile: FetchFile
+  /** Ends what runs under a name. */
+  stop(name: string): Promise<void>
+}
+
+/** Copies sleeping replicas between hosts. A copy has the old voters in its files until its first start (`start/copied-voters.ts`). */
+export class ReplicaCopies {
+  readonly #dataDir: string
+  readonly #components: Components
+  readonly #pieces = createChecker(CopyPieceSchema)
+
+  constructor(dataDir: string, components: Components) {
+    this.#dataDir = dataDir
+    this.#components = components
+  }
+
+  /**
+   * Checks that a replica can be copied, and that its next start can change its voters.
+   * @returns the Raft term in its files
+   * @throws DbClusterError `CONFLICT` with the obstacle
+   */
+  check(sleeper: Sleeper): Promise<number> {
+    return this.#whileAsleep(sleeper, async (directory) => {
+      const { data, database } = replicaFiles(directory)
+      const mismatch = await new LaunchMarks(this.#dataDir).mismatch(sleeper.name, sleeper)
+      if (mismatch !== undefined) throw obstacle(mismatch)
+      if ((await readMember(directory))?.raftId !== sleeper.raftId || !existsSync(database))
+        throw obstacle('its directory is incomplete')
+      // A way back, or a configuration in the log, would bring the old voters back.
+      if (isMarked(directory) || (await votersOnDisk(directory)) === undefined)
+        throw obstacle('no finished snapshot has its voters')
+      if (totalBytes(filesIn(data)) > COPY_MAX_BYTES) throw obstacle(`its files have more than ${COPY_MAX_BYTES} bytes`)
+      if ((await raftLogSize(directory)).entries > WHOLE_LOG_MAX.entries) throw obstacle('its log is too long')
+      return currentTerm(directory)
+    })
+  }
+
+  /** Answers the request of a host that fetches a replica. */
+  serve(request: PieceRequest): Promise<Uint8Array> {
+    return this.#whileAsleep(request, async (directory) =>
+      encodeMessage(await readPiece(replicaFiles(directory).data, request.offset)),
+    )
+  }
+
+  /** Makes a sleeping replica from that of another node. It gets the log too, with the term and with the history that is not shipped yet. */
+  fetch({ name, clusterId, run, raftId, source, stopped, recovery }: Newcomer): Promise<true> {
+    const { tasks, fetchFile, stop } = this.#components
+    const directory = join(this.#dataDir, name)
+    const files = replicaFiles(directory)
+    return tasks.take(name, async (signal): Promise<true> => {
+      if (existsSync(directory)) await stop(name).then(() => setAside(this.#dataDir, name))
+      mkdirSync(directory, { recursive: true, mode: 0o700 })
+      // This file comes first, so that an erasure recognizes a half-made copy.
+      createMarkedFile(files.member, { clusterId, raftId })
+      const fetchPiece = async (offset: number): Promise<CopyPiece> =>
+        this.#pieces.check(decodeMessage(await fetchFile(source, { name, clusterId, run, offset }, signal)))
+      await receiveFiles(files.data, fetchPiece)
+      const lineage = recovery === 0 ? [] : [files.history]
+      for (const path of lineage) createMarkedFile(path, { recovery })
+      createMarkedFile(files.stopped, stopped)
+      await Promise.all([files.member, ...lineage, files.stopped, directory, this.#dataDir].map(syncPath))
+      return true
+    })
+  }
+
+  /** A start waits for the work. Only a replica whose file was proved has a stop record (I16). */
+  #whileAsleep<T>(
+    { name, clusterId, run }: Omit<Sleeper, 'raftId'>,
+    work: (directory: string) => Promise<T>,
+  ): Promise<T> {
+    const directory = join(this.#dataDir, name)
+    return this.#components.tasks.queue(name, async () => {
+      const stopped = await readStopRecord(directory)
+      if (stopped?.clusterId !== clusterId || stopped.run !== run) throw obstacle(`it has no stop record of run ${run}`)
+      return work(directory)
+    })
+  }
+}
+
+const obstacle = (reason: string): DbClusterError =>
+  new DbClusterError('CONFLICT', `the replica cannot be copied: ${reason}`)

@@ -1,0 +1,33 @@
+import { currentTerm } from '../../internals/raft-log.js'
+import type { RaftPeer } from '../../internals/raft-peer.js'
+import { writeCurrentTerm } from '../../internals/rewrite-raft-log.js'
+import { replaceVoters } from '../../internals/voters-on-disk.js'
+import { recoveryOnDisk } from './lineage.js'
+
+/** The voters of a database after a copy has replaced one of them. */
+export interface CopiedVoters {
+  /** A Raft term above that of any leader of the old voters. */
+  readonly term: number
+  /** The lineage in which the copy was made. */
+  readonly recovery: number
+  readonly voters: readonly RaftPeer[]
+}
+
+/**
+ * Writes the voters and the term of a copy into the files of a replica that has not run since. With that term, the replica refuses a
+ * replaced leader that still runs. The term is written last, so it also shows that the change is complete.
+ * @param stopStrays stops any process that still uses the directory. Undefined if none can
+ */
+export const writeCopiedVoters = async (
+  directory: string,
+  { term, recovery, voters }: CopiedVoters,
+  stopStrays: (() => Promise<void>) | undefined,
+): Promise<void> => {
+  const isDone = async (): Promise<boolean> => (await currentTerm(directory)) >= term
+  if ((await recoveryOnDisk(directory)) !== recovery || (await isDone().catch(() => false))) return
+  // A log that changes while it is read may show no term.
+  await stopStrays?.()
+  if (await isDone()) return
+  await replaceVoters(directory, voters)
+  await writeCurrentTerm(directory, term)
+}
