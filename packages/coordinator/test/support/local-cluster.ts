@@ -47,6 +47,8 @@ export class LocalNode {
   /** Whether it finishes the files of a new replica. */
   files: 'works' | 'hangs' = 'works'
   renameError: DbClusterError | undefined
+  /** Why its files rule a copy out. */
+  copyError: DbClusterError | undefined
   /** Refuses ports. */
   exhausted = false
   /** What rqlited does when it is started: gather, fail, or nothing at all. */
@@ -139,6 +141,15 @@ export class LocalNode {
       }
       case 'renameReplica':
         return later({ type: 'answered', question: effect, error: this.renameError })
+      case 'checkCopy':
+        return later({
+          type: 'answered',
+          question: effect,
+          ...(this.copyError ? { error: this.copyError } : { answer: 2 }),
+        })
+      case 'fetchCopy':
+      case 'endLeases':
+        return later({ type: 'answered', question: effect, answer: true } as CoordinatorEvent)
       case 'checkIdle':
         return later({ type: 'answered', question: effect, answer: { ...this.gate } })
       case 'holdQueries': {

@@ -44,23 +44,38 @@ export const sleeper = (
   return { kind: 'database', name, decree, established: true, deleted: false, replicas, clock }
 }
 
-/** Nodes that have just started with these databases on their disks. */
+const stopRecordOf = (replicas: readonly ReplicaAssignment[]) => {
+  const voters = replicas.map(({ raftId, host }) => ({ id: raftId, address: host }))
+  return { clusterId, run: 1, lastIndex: 9, lastTerm: 2, voters }
+}
+
+/** Nodes that have just started with these databases on their disks. With `createByFiles`, the replicas have stop records. */
 export const startWith = (
   letters: string,
   records: readonly DatabaseRecord[],
   config: Partial<CoordinatorInit> = {},
+  level = LEVEL,
 ): LocalCluster => {
   const cluster = new LocalCluster()
-  cluster.version = version
+  cluster.version = announceVersion('0.5.0', level)
   const roster = rosterOf(peersOf(letters))
   for (const { peerId } of roster.members) {
     const replicas = records.flatMap(({ name, decree }): readonly LocalReplica[] =>
       decree.replicas
         .filter((assignment) => assignment.peerId === peerId)
-        .map((assignment) => ({ name, generation: 1, clusterId, assignment, spawned: true, run: 1, asleep: true })),
+        .map((assignment) => ({
+          name,
+          generation: 1,
+          clusterId,
+          assignment,
+          spawned: true,
+          run: 1,
+          asleep: true,
+          ...(config.createByFiles && { stopped: stopRecordOf(decree.replicas) }),
+        })),
     )
     cluster.host = assignmentOf(peerId).host
-    const node = cluster.add(peerId, { ...EMPTY_MEMORY, roster, records, replicas, level: LEVEL }, config)
+    const node = cluster.add(peerId, { ...EMPTY_MEMORY, roster, records, replicas, level }, config)
     // A restart reads the disk from these effects.
     const writes = [
       ...records.map((value) => ({ key: `record/${recordKey(value)}`, value })),

@@ -7,7 +7,7 @@ import { shrink } from './shrink.js'
 
 const USAGE = `sim [--seeds N] [--from SEED] [--scenario NAME] [--bail]   plays many runs, of every scenario or of one
 replay --scenario NAME --seed N [--nodes N] [--without CUTS]   plays one run and prints all that happened
-plant                                                      plants faults of the code and looks for them
+plant [--scenario NAME]                                    plants faults of the code and looks for them
 shrink --scenario NAME --seed N                            finds less that breaks the same promise
 
 scenarios:
@@ -65,10 +65,11 @@ const shrinkOne = (scenario: Scenario, seed: number): number => {
 }
 
 /** Plants each fault and looks for it. @returns the exit code: 1 when one is not found */
-const plant = (): number => {
+const plant = (only: string | undefined): number => {
   const run = createSimulator()
+  const plants = PLANTS.filter(({ scenario }) => scenario === (only ?? scenario))
   let missed = 0
-  for (const { name, breaks, scenario, seed, sabotage } of PLANTS) {
+  for (const { name, breaks, scenario, seed, sabotage } of plants) {
     const found = findPlant(run, { scenario, seed, sabotage })
     const isRight = found?.violation?.startsWith(breaks) === true
     if (!isRight) missed += 1
@@ -76,7 +77,7 @@ const plant = (): number => {
       `${isRight ? 'found ' : 'MISSED'} ${name}: ${scenario} ${found?.seed ?? 'none'}: ${found?.violation?.split('\n')[0] ?? ''}`,
     )
   }
-  print(`${PLANTS.length - missed} of ${PLANTS.length} planted faults were found`)
+  print(`${plants.length - missed} of ${plants.length} planted faults were found`)
   return missed === 0 ? 0 : 1
 }
 
@@ -109,7 +110,7 @@ const main = (): number => {
   const [command] = positionals
   const scenarios = [...SCENARIOS.values()].filter(({ name }) => [undefined, name].includes(values.scenario))
   const [scenario] = scenarios
-  if (command === 'plant') return plant()
+  if (command === 'plant') return plant(values.scenario)
   if (scenario === undefined || (command !== 'sim' && command !== 'replay' && command !== 'shrink')) {
     print(USAGE)
     return 2

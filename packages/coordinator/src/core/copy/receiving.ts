@@ -23,7 +23,7 @@ export const onFetch = (components: Components, from: string, message: Fetch): v
   const [record, before] = [context.usable(name), replicas.get(name)]
   const assignment = plan.placement.replicas.find(({ raftId }) => raftId === newcomer)
   if (record?.decree.clusterId !== clusterId || assignment === undefined) return
-  if (!context.mayStart || before?.phase === 'removing') return
+  if (!context.mayVote || before?.phase === 'removing') return
   if (before?.saved.assignment.raftId === newcomer)
     return replicas.update(name, (pass) => pass.saved.stopped && sendReady(pass, { from, newcomer }, 0))
   const obstacle = obstacleOf(components, record, message)

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
-import { hibernate } from '../support/asleep.js'
+import { allActive, hibernate } from '../support/asleep.js'
 import { killAll, leaderOf, nodeAt, placedOn, settledOn } from '../support/placement.js'
 import { makeRowsSoon, retried, rowsAt, writeSoon } from '../support/rows.js'
 import { startWriters } from '../support/writers.js'
@@ -46,6 +46,15 @@ const isSetAside = (node: number): Promise<unknown> =>
     return kept && !existsSync(join(dataDir, `demo_${database}`))
   })
 
+const isCopiedTo = (nodes: readonly number[]): Promise<unknown> =>
+  eventually(`${database} is placed on ${nodes}`, async () => {
+    const views = await Promise.all(nodes.map((node) => placedOn(cluster, node, database)))
+    return views.every((placed) => String(placed) === String(nodes))
+  })
+
+const hasRun = (node: number): boolean =>
+  existsSync(join(nodeAt(cluster, node).dataDir, `demo_${database}`, 'launch.json'))
+
 describe('a node that dies', () => {
   test('with its rqlited, which follows: a node without a replica takes its place while writes go on, none is lost; its own copy is set aside when it returns', async () => {
     const { placed, leader, spare } = await look()
@@ -80,7 +89,7 @@ describe('a node that dies', () => {
 })
 
 describe('a node that dies while a database sleeps', () => {
-  test('is replaced: the database is woken for it; its own copy is set aside when it returns, and nothing is lost', async () => {
+  test('is replaced by a copy without a wake; its own copy is set aside when it returns, and nothing is lost', async () => {
     const { placed, spare } = await look()
     await writeSoon(cluster, spare, database, 1)
     await hibernate(cluster, spare, database)
@@ -88,8 +97,11 @@ describe('a node that dies while a database sleeps', () => {
     await killAll(nodeAt(cluster, victim))
     const diedMs = performance.now()
     const after = [...placed.filter((node) => node !== victim), spare].sort()
-    await settledOn(cluster, database, { nodes: after, ask: spare })
+    await isCopiedTo(after)
     process.stdout.write(`\nreplaced asleep within ${Math.round(performance.now() - diedMs)} ms\n`)
+    expect(await rowsAt(cluster, spare, database)).toEqual([0, 1])
+    expect(hasRun(spare)).toBe(false)
+    await settledOn(cluster, database, { nodes: after, ask: spare })
     await writeSoon(cluster, witness, database, 2)
     await nodeAt(cluster, victim).start()
     await isSetAside(victim)
@@ -97,6 +109,32 @@ describe('a node that dies while a database sleeps', () => {
     expect(await placedOn(cluster, victim, database)).toEqual(after)
   })
 })
+
+test.each(['was written to', 'has never run'])(
+  'a database that %s serves after copies have replaced all its replicas',
+  async (kind) => {
+    const rows = kind === 'was written to' ? [0] : []
+    if (rows.length > 0)
+      await look()
+        .then(() => allActive(cluster, 0, database))
+        .then(() => hibernate(cluster, 0, database))
+    else await cluster.ask(0, { op: 'create', database, wake: false })
+    const operator = operatorOf(cluster)
+    for (const from of await placedOn(cluster, 0, database)) {
+      const placed = await placedOn(cluster, from, database)
+      const to = [0, 1, 2, 3].find((node) => !placed.includes(node)) ?? 0
+      // Repeated reads give the leaving node a standing lease.
+      for (const _ of [...rows, ...rows, ...rows, ...rows]) expect(await rowsAt(cluster, from, database)).toEqual(rows)
+      await operator({ op: 'move', database, from: nodeAt(cluster, from).peerId, to: nodeAt(cluster, to).peerId })
+      await isCopiedTo([...placed.filter((node) => node !== from), to].sort())
+      await isSetAside(from)
+    }
+    expect([0, 1, 2, 3].filter(hasRun)).toEqual([])
+    await makeRowsSoon(cluster, database, [1])
+    await allActive(cluster, 0, database)
+    for (const node of [0, 1, 2, 3]) expect(await rowsAt(cluster, node, database)).toEqual([...rows, 1])
+  },
+)
 
 describe('a newcomer', () => {
   test('that is paused in the middle of a replacement holds up no write', async () => {

@@ -1,6 +1,7 @@
 /** With DBCLUSTER_WRITE_FIXTURES=1, this runs one node instead of three, and writes the fixtures of `../stored-data.test.ts`. Select a release with `-t`. */
 import { earlierRelease, inTurn, PLAYS_ALL } from '@dbcluster/testkit'
 import { test } from '@jest/globals'
+import { expectCopies } from '../suites/stored-copies.js'
 import { ENCRYPTED, expectData, FORMATS, saveFixture, writeData } from '../suites/stored-data.js'
 import { expectFeatures, writeFeatures } from '../suites/stored-features.js'
 import { expectHistories, writeHistories } from '../suites/stored-history.js'
@@ -10,20 +11,25 @@ const writesFixtures = process.env.DBCLUSTER_WRITE_FIXTURES === '1'
 
 // The fixtures of all formats open in each run, with their stores. So the first variant adds only the stop of three nodes.
 test.each(writesFixtures ? [...FORMATS] : inTurn(FORMATS, FORMATS.length - 1))(
-  'nodes of $commit are killed, and today’s open all that they wrote',
+  'nodes of $commit are killed, and today’s open and copy all that they wrote',
   async ({ format, commit }) => {
     const contents = PLAYS_ALL ? format : 2
     const release = await earlierRelease(commit)
-    const network = await createStoredNetwork(writesFixtures ? 1 : 3, { hasStore: format >= 3 })
+    const network = await createStoredNetwork(writesFixtures ? 1 : 3, {
+      hasStore: format >= 3,
+      sets: ['log.level=info'],
+    })
     try {
       await writeData(await network.start(release), contents)
       if (contents >= 3) await writeHistories(network, { hasPacks: format >= 4 })
       if (contents >= 4) await writeFeatures(network.access)
       await network.kill()
       if (writesFixtures) saveFixture(network, format)
-      await expectData(await network.start(), contents)
+      const http = await network.start()
+      await expectData(http, contents)
       if (contents >= 3) await expectHistories(network.access)
       if (contents >= 4) await expectFeatures(network.access)
+      if (!writesFixtures) await expectCopies(network, http)
     } finally {
       await network.dispose()
     }
