@@ -48,8 +48,8 @@ test('the balancer moves sleepers without its pause', () => {
   const records = Array.from({ length: 60 }, (_, index) => sleeper(`app_db${index}`, 'ABC'))
   const cluster = startWith('ABCD', records, { createByFiles: true, balanceIntervalMs: 1_000 })
   cluster.pass(30_000)
-  const counts = [...cluster.nodes.values()].map(({ core }) => core.parts.replicas.size)
-  expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(2)
+  // It begins after 10 s. With a pause after each move, the node would have about 20 of its 45 replicas.
+  expect(cluster.node('NodeD').core.parts.replicas.size).toBeGreaterThan(40)
   expect(starts(cluster)).toEqual([])
 })
 

@@ -17,7 +17,7 @@ import { wake } from './waking.js'
 
 /**
  * How long a waking replica waits for the addresses of the others: until it knows those of a majority, and for the rest. In the first
- * run, all addresses are new, so a late report always costs a second join.
+ * run, all addresses are new, so a late report always costs a second join. The same holds for a copy.
  */
 const EXCHANGE_MS = { majority: 10_000, rest: 100, restAtFirst: 1_000 } as const
 /** The pauses before a sleeping replica is woken so that it can release pinned ports. */
@@ -180,7 +180,7 @@ export const awaitsAddresses = (pass: ReconcileContext): boolean => {
   const coming = others.filter(({ peerId }) => context.isLive(peerId) && pass.stateOf(peerId)?.status !== 'lost')
   const known = coming.filter(({ peerId }) => hasReported(pass, peerId))
   if (known.length === coming.length || coming.length + 1 < pass.majority) return false
-  const restMs = pass.saved.run === 1 ? EXCHANGE_MS.restAtFirst : EXCHANGE_MS.rest
+  const restMs = pass.saved.run === 1 || pass.saved.copied ? EXCHANGE_MS.restAtFirst : EXCHANGE_MS.rest
   const limitMs = known.length + 1 >= pass.majority ? restMs : EXCHANGE_MS.majority
   return !pass.isDue(Math.max(replica.processSinceMs, replica.wakingSinceMs ?? 0) + limitMs)
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { eventually, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { allActive, hibernate } from '../support/asleep.js'
+import { operatorToken } from '../support/operator.js'
 import { killAll, leaderOf, nodeAt, placedOn, settledOn } from '../support/placement.js'
 import { makeRowsSoon, retried, rowsAt, writeSoon } from '../support/rows.js'
 import { startWriters } from '../support/writers.js'
@@ -119,13 +120,17 @@ test.each(['was written to', 'has never run'])(
         .then(() => allActive(cluster, 0, database))
         .then(() => hibernate(cluster, 0, database))
     else await cluster.ask(0, { op: 'create', database, wake: false })
-    const operator = operatorOf(cluster)
+    const credential = operatorToken(cluster)
     for (const from of await placedOn(cluster, 0, database)) {
       const placed = await placedOn(cluster, from, database)
       const to = [0, 1, 2, 3].find((node) => !placed.includes(node)) ?? 0
       // Repeated reads give the leaving node a standing lease.
       for (const _ of [...rows, ...rows, ...rows, ...rows]) expect(await rowsAt(cluster, from, database)).toEqual(rows)
-      await operator({ op: 'move', database, from: nodeAt(cluster, from).peerId, to: nodeAt(cluster, to).peerId })
+      await cluster.ask(
+        from,
+        { op: 'moveReplica', database, from: nodeAt(cluster, from).peerId, to: nodeAt(cluster, to).peerId },
+        { credential },
+      )
       await isCopiedTo([...placed.filter((node) => node !== from), to].sort())
       await isSetAside(from)
     }
