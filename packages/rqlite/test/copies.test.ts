@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createChecker } from '@dbcluster/protocol'
 import { COPY_PIECE_BYTES, CopyPieceSchema } from '@dbcluster/protocol/internal'
+import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { readPiece, receiveFiles } from '../src/host/copies/copy-files.js'
 
 const FILES = {

@@ -79,6 +79,7 @@ export interface HostQuestions {
     about: ReplicaRun & {
       readonly raftId: string
       readonly source: string
+      readonly decree: Decree
       readonly stopped: StopRecord
       readonly recovery: number
       readonly from: string

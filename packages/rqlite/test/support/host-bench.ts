@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { freePorts } from '@dbcluster/ports/free-ports'
 import type { Decree, ReplicaAssignment } from '@dbcluster/protocol'
+import type { CopiedVoters } from '../../src/host/start/copied-voters.js'
 import {
   createReplicaHost,
   type HostedReplicaListener,
@@ -39,6 +40,8 @@ export interface TestHost {
   recovery: number
   /** Its place among the replicas that start together. */
   rank?: number
+  /** The outcome of a copy, for its next start. */
+  copied?: CopiedVoters
   /** The file that its database begins from, and its first replicas. */
   seed?: Pick<Decree, 'seed' | 'replicas' | 'byFiles'>
   start(start: ReplicaStart, gather?: number): void
@@ -109,6 +112,7 @@ export const createHostBench = async (
           {
             ...{ name: NAME, assignment: test.assignment, recovery: test.recovery, start },
             decree: test.seed === undefined ? decree : { ...decree, ...test.seed },
+            ...(test.copied && { copied: test.copied }),
             ...(gather === undefined ? {} : { gather }),
             ...(test.rank === undefined ? {} : { rank: test.rank }),
           },

@@ -56,7 +56,16 @@ const begin = (
     const copy = { newcomer, plan, promised: ZERO_BALLOT }
     pass.save({ role: 'copy', spawned: true, asleep: true, run: stopped.run, recovery, copy, copyTerm })
     pass.become({ copying: { step: 'waiting', untilMs: NEVER } })
-    pass.emit({ type: 'fetchCopy', ...keyOf(pass.replica), raftId: newcomer, source, stopped, recovery, from })
+    pass.emit({
+      type: 'fetchCopy',
+      ...keyOf(pass.replica),
+      raftId: newcomer,
+      decree: record.decree,
+      source,
+      stopped,
+      recovery,
+      from,
+    })
   })
 }
 

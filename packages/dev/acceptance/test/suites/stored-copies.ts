@@ -1,6 +1,7 @@
 import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually, type HttpHelper, type TestNode } from '@dbcluster/testkit'
+import { expect } from '@jest/globals'
 import type { StoredNetwork } from '../support/stored-network.js'
 
 /** All databases wake and sleep. The last node loses its disk, and gets their replicas by copy. Then all replicas serve a write. */

@@ -1,7 +1,14 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
-import { createChecker, DbClusterError, decodeMessage, encodeMessage, type StopRecord } from '@dbcluster/protocol'
+import {
+  createChecker,
+  DbClusterError,
+  type Decree,
+  decodeMessage,
+  encodeMessage,
+  type StopRecord,
+} from '@dbcluster/protocol'
 import { type CopyPiece, CopyPieceSchema, type PieceRequest } from '@dbcluster/protocol/internal'
 import { currentTerm, raftLogSize } from '../../internals/raft-log.js'
 import { replicaFiles } from '../../internals/replica-files.js'
@@ -28,6 +35,7 @@ interface Sleeper extends Omit<PieceRequest, 'offset'> {
 /** A new replica, and the node whose sleeping replica it copies. */
 interface Newcomer extends Sleeper {
   readonly source: string
+  readonly decree: Decree
   readonly stopped: StopRecord
   readonly recovery: number
 }
