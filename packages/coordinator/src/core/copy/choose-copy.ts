@@ -4,7 +4,7 @@ import { FILES_LEVEL } from '@dbcluster/protocol/internal'
 import { refusalOf } from '../database/placement/refusal.js'
 import { candidates, type NetworkView, standingsOf } from '../database/placement/repair-facts.js'
 import { candidateOf, chooseNodes } from '../database/placement/spread.js'
-import { NO_PORTS } from '../network/addresses.js'
+import { NO_PORTS, usedPorts } from '../network/addresses.js'
 import type { CopyChoice } from '../replica/copy-steps.js'
 
 /** With fewer voters, those that stay are no majority. */
@@ -37,6 +37,9 @@ export const chooseCopy = (view: NetworkView, record: DatabaseRecord): CopyChoic
   const member = context.members.find(({ peerId }) => peerId === target?.peerId)
   if (target === undefined || member === undefined) return undefined
   const raftId = `${member.peerId}.${member.incarnation}.${context.freshId()}`
+  // The ports of earlier replicas become free only after all voters have run. So a copy must find another port for its first start.
+  const { barred } = usedPorts(context, record, { raftId, host: target.host })
+  if (new Set(barred).size > (context.config.portPairs || Number.POSITIVE_INFINITY) / 2) return undefined
   return {
     leaver: leaver.raftId,
     newcomer: { peerId: member.peerId, raftId, host: target.host, ...NO_PORTS },

@@ -17,6 +17,7 @@ import { votersOnDisk } from '../../internals/voters-on-disk.js'
 import { isMarked } from '../../power/snapshot-records.js'
 import { createMarkedFile } from '../../process/marked-files.js'
 import { readMember } from '../../process/raft-state.js'
+import { originOf } from '../removal/origin.js'
 import { setAside } from '../removal/quarantine.js'
 import type { FetchFile } from '../seeds/seeds.js'
 import { LaunchMarks } from '../start/launch-mark.js'
@@ -87,7 +88,7 @@ export class ReplicaCopies {
   }
 
   /** Makes a sleeping replica from that of another node. It gets the log too, with the term and with the history that is not shipped yet. */
-  fetch({ name, clusterId, run, raftId, source, stopped, recovery }: Newcomer): Promise<true> {
+  fetch({ name, clusterId, run, raftId, source, decree, stopped, recovery }: Newcomer): Promise<true> {
     const { tasks, fetchFile, stop } = this.#components
     const directory = join(this.#dataDir, name)
     const files = replicaFiles(directory)
@@ -95,7 +96,7 @@ export class ReplicaCopies {
       if (existsSync(directory)) await stop(name).then(() => setAside(this.#dataDir, name))
       mkdirSync(directory, { recursive: true, mode: 0o700 })
       // This file comes first, so that an erasure recognizes a half-made copy.
-      createMarkedFile(files.member, { clusterId, raftId })
+      createMarkedFile(files.member, { clusterId, raftId, ...originOf(decree) })
       const fetchPiece = async (offset: number): Promise<CopyPiece> =>
         this.#pieces.check(decodeMessage(await fetchFile(source, { name, clusterId, run, offset }, signal)))
       await receiveFiles(files.data, fetchPiece)

@@ -34,7 +34,7 @@ export const needOf = (view: NetworkView, record: DatabaseRecord): RepairNeed | 
   const urgency = up.length < wanted ? spare * 16 + up.length : isMove ? URGENCY.move : URGENCY.drain
   // Choose the node that reports the repair's progress. Prefer a node that keeps its replica, so that it can report until the end.
   const [owner = up[0]] = nodesUp(voters.filter(({ condition }) => condition === 'sound'))
-  const lacksNode = kind === 'seek' ? whyNoNewcomer(view.context, record, voters) : undefined
+  const lacksNode = voters.length <= wanted ? whyNoNewcomer(view.context, record, voters) : undefined
   const obstacle = spare < 0 ? 'a majority of the replicas is down' : lacksNode
   return { urgency, isMove, hasSurplus: voters.length > wanted, owner, obstacle }
 }
