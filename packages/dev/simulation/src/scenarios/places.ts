@@ -29,7 +29,9 @@ export const crowd: Scenario = {
     createCrowd(stage, ['other_busy'])
     registers.load(['other_busy'], 25_000, 100)
     world.run(2_000)
-    const runs = (): string => world.nodes.map(({ machine }) => machine.directory('other_busy')?.launches ?? 0).join()
+    // An eviction ends the run, and a move by the balancer does not.
+    const runs = (): number =>
+      Math.max(...world.nodes.map(({ core }) => core?.parts.replicas.get('other_busy')?.saved.run ?? 0))
     const before = runs()
     for (let round = 0; round < 2; round += 1) {
       for (const name of random.shuffle(names).slice(0, 6))
