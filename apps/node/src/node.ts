@@ -43,6 +43,7 @@ import { describeSelf } from './describe-self.js'
 import { afterDormancy, stopOrphans } from './dormancy.js'
 import { fileFetcher, serveFiles } from './exchange-files.js'
 import { metadataOf } from './forget-metadata.js'
+import { limitHeapGrowth } from './limit-heap-growth.js'
 import type { NodeInit } from './node-init.js'
 import { openAuthenticator } from './open-authenticator.js'
 import { openBackups } from './open-backups.js'
@@ -244,7 +245,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   serveQueries(network, coordinator, query)
   const serving = openServing(init, readers, { query, reader, monitor, coordinator, network, logger })
   // The first node has no bootstrap peers. If it has given its store up, it waits for the others to connect.
-  await coordinator.start({ founder: mayFound && others.length === 0 && !(await hasStoreAside(metadataOf(dataDir))) })
+  const founder = mayFound && others.length === 0 && !(await hasStoreAside(metadataOf(dataDir)))
+  await limitHeapGrowth(coordinator, () => coordinator.start({ founder }))
   onStop(() => coordinator.stop())
   await markDataLevel(coordinator.level)
   await stopOrphans(coordinator, replicas, identity.peerId)

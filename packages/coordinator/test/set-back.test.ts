@@ -49,6 +49,17 @@ describe('a node that starts again', () => {
     expect(node.all('diskIsOld')).toEqual([])
   })
 
+  test('does not take itself for alone because its own start was slow', () => {
+    const memory = { ...EMPTY_MEMORY, ...rememberedAt(cluster, 'NodeC'), records: [recordAt(cluster, 'NodeC')] }
+    for (const peerId of [...cluster.nodes.keys()]) cluster.drop(peerId)
+    const node = cluster.add('NodeC', memory, { healthCheckIntervalMs: 10_000 })
+    cluster.nowMs += 30_000
+    cluster.pass(9_000)
+    expect(node.all('startReplica')).toEqual([])
+    cluster.pass(2_000)
+    expect(node.all('startReplica')).toHaveLength(1)
+  })
+
   test('starts them after a while where there is nobody to ask', () => {
     const records = [recordAt(cluster, 'NodeC')]
     const memory = { ...EMPTY_MEMORY, ...rememberedAt(cluster, 'NodeC'), records }

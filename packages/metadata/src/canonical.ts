@@ -11,11 +11,23 @@ export const canonicalText = (value: unknown): string => {
   if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null'
   if (Array.isArray(value)) return `[${value.map(canonicalText).join(',')}]`
   let fields = ''
-  for (const key of Object.keys(value).sort()) {
+  for (const key of sortedKeys(value)) {
     const field = (value as Fields)[key]
     if (field !== undefined) fields += `${fields === '' ? '' : ','}${quoted(key)}:${canonicalText(field)}`
   }
   return `{${fields}}`
+}
+
+/** For the few keys of an object, an insertion sort takes a fraction of the time of `Array.sort`. */
+const sortedKeys = (value: object): readonly string[] => {
+  const keys = Object.keys(value)
+  for (let next = 1; next < keys.length; next += 1) {
+    const key = keys[next] as string
+    let at = next
+    for (; at > 0 && (keys[at - 1] as string) > key; at -= 1) keys[at] = keys[at - 1] as string
+    keys[at] = key
+  }
+  return keys
 }
 
 /** Texts that JSON writes as they are. Nearly all are such, and the test costs less than `JSON.stringify`. */

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import {
   type DatabaseRecord,
   type KeyGrant,
@@ -11,6 +12,7 @@ import {
   type SettingValues,
 } from '@dbcluster/protocol'
 import { peerOfActor } from './actor.js'
+import { canonicalText } from './canonical.js'
 import {
   type DecreeChange,
   type PlacementChange,
@@ -69,6 +71,7 @@ export class MetadataTable {
   readonly #keys = new SortedKeys()
   /** Usable databases of each app. */
   readonly #usable = new Map<string, number>()
+  #allUsable = 0
   readonly #digests = new DigestIndex()
 
   constructor(init: MetadataTableInit) {
@@ -113,7 +116,7 @@ export class MetadataTable {
 
   /** How many usable databases an app has, or all apps together. It reads no record. */
   countUsable(app?: string): number {
-    return app === undefined ? [...this.#usable.values()].reduce((a, b) => a + b, 0) : (this.#usable.get(app) ?? 0)
+    return app === undefined ? this.#allUsable : (this.#usable.get(app) ?? 0)
   }
 
   /** Every node, sorted by peer id. */
@@ -222,6 +225,12 @@ export class MetadataTable {
     return this.#digests.entries(buckets)
   }
 
+  /** @internal 128 bits of SHA-256 over these records, as this table has them, and over further plain data. */
+  hashWith(records: readonly MetadataRecord[], data: unknown): string {
+    const hashes = records.map((record) => this.#digests.hashOf(recordKey(record)))
+    return hash('sha256', canonicalText([hashes, data]), 'hex').slice(0, 32)
+  }
+
   /** Weighs the other side's entries of these buckets against ours. A key that differs is both wanted and sent. */
   compare(buckets: readonly number[], theirs: readonly DigestEntry[]): Difference {
     const their = new Map(theirs.map(({ key, hash }) => [key, hash]))
@@ -248,6 +257,7 @@ export class MetadataTable {
     const change = Number(isUsable(record)) - Number(isUsable(before))
     if (change !== 0 && record.kind === 'database') {
       const app = record.name.slice(0, record.name.indexOf('_'))
+      this.#allUsable += change
       this.#usable.set(app, this.countUsable(app) + change)
     }
     this.#records.set(key, record)

@@ -8,7 +8,9 @@ export class SortedKeys {
 
   /** Adds a key that is not there yet. */
   add(key: string): void {
-    this.#keys.splice(this.#lowerBound(key), 0, key)
+    // A store gives its keys in order.
+    if (key > (this.#keys.at(-1) ?? '')) this.#keys.push(key)
+    else this.#keys.splice(this.#lowerBound(key), 0, key)
   }
 
   /** The keys that begin with `prefix` and come after `after`, in order. Add no key while you iterate. */

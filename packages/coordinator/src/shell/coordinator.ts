@@ -4,7 +4,6 @@ import {
   createNodeMessageChecker,
   type DatabaseRecord,
   type DbClusterError,
-  decodeMessage,
   encodeMessage,
   FIRST_LEVEL,
   type KeyRecord,
@@ -31,7 +30,7 @@ import type { CoordinatorComponents, EffectOf } from './components.js'
 import { EffectPerformer, type Notification } from './effects.js'
 import { interrupted, isStopping } from './interrupted.js'
 import { loadMemory } from './memory.js'
-import { KEPT, POOL_LIMIT, ValuePool } from './value-pool.js'
+import { ValuePool } from './value-pool.js'
 
 /** Makes the coordinator of one node. */
 export const createCoordinator =
@@ -54,7 +53,7 @@ export class Coordinator extends DeprecatedMethods {
   readonly #callers = new Map<string, { readonly kind: CallerRequest['kind']; answer(result: CallerResult): void }>()
   readonly #listeners = new Set<ChangeListener>()
   readonly #checker = createNodeMessageChecker()
-  readonly #pool = new ValuePool(POOL_LIMIT)
+  readonly #pool = new ValuePool()
   #backupStore: string | undefined
   #core: CoordinatorCore | undefined
   #unsubscribe: (() => void)[] = []
@@ -74,7 +73,7 @@ export class Coordinator extends DeprecatedMethods {
   /** @throws DbClusterError `STORE_CORRUPT` if the stored state cannot be read; `VERSION_TOO_OLD` */
   async start({ founder }: { readonly founder: boolean }): Promise<void> {
     const { store, messenger, ports, incarnation, describeSelf } = this.#components
-    const memory = await loadMemory(store)
+    const memory = await loadMemory(store, this.#pool)
     const known = readVersion(withLevel(describeSelf()).version).level
     if (memory.level !== undefined && memory.level > known)
       throw versionTooOld('the metadata store', memory.level, known)
@@ -265,7 +264,7 @@ export class Coordinator extends DeprecatedMethods {
   #receive({ from, payload }: IncomingMessage): void {
     let message: NodeMessage
     try {
-      message = this.#checker.check(decodeMessage(payload))
+      message = this.#checker.check(this.#pool.decode(payload))
     } catch (error) {
       return this.#components.logger.warn('Ignored an invalid message from another node', {
         from,
@@ -273,7 +272,6 @@ export class Coordinator extends DeprecatedMethods {
         error: String(error),
       })
     }
-    if (KEPT.has(message.type)) this.#pool.share(message)
     this.#dispatch({ type: 'messageReceived', from, message })
   }
 

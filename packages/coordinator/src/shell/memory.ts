@@ -1,12 +1,46 @@
-import type { KeyValueStore } from '@dbcluster/metadata'
-import type { AcceptorEntry, MetadataRecord, Roster } from '@dbcluster/protocol'
+import { compareCanonical, type KeyValueStore } from '@dbcluster/metadata'
+import type { AcceptorEntry, Decree, MetadataRecord, Roster } from '@dbcluster/protocol'
 import type { LocalReplica, Memory, NodeCount, RosterVote } from '../core/events.js'
 import { ValuePool } from './value-pool.js'
 
-/** Reads a store. Equal parts of its values become one object, which halves the memory for each name. */
-export const loadMemory = async (store: Pick<KeyValueStore, 'entries'>): Promise<Memory> => {
-  const pool = new ValuePool(Number.POSITIVE_INFINITY)
-  return readMemory(new Map(await store.entries('', (value) => pool.share(value))))
+/** Reads a store. Equal parts of its values become one object, which more than halves the memory for each name. */
+export const loadMemory = async (store: Pick<KeyValueStore, 'entries'>, pool = new ValuePool()): Promise<Memory> => {
+  const read = async <T>(prefix: string, compact: (value: T) => T = (value) => value): Promise<readonly T[]> => {
+    const entries = await store.entries(
+      prefix,
+      (value) => compact(value as T),
+      (bytes) => pool.decode(bytes),
+    )
+    return entries.map(([, value]) => value as T)
+  }
+  const records = await read<MetadataRecord>('record/')
+  // By now, the pool has forgotten most decrees. So votes and replicas take theirs from the records.
+  const decrees = new Map<string, Decree>()
+  for (const record of records) if (record.kind === 'database') decrees.set(record.name, record.decree)
+  const acceptors = await read<AcceptorEntry>('acceptor/', (entry) => sharingVote(entry, decrees.get(entry.name)))
+  const replicas = await read<LocalReplica>('replica/', (saved) => sharingReplica(saved, decrees.get(saved.name)))
+  const others = await Promise.all(['roster', 'draining', 'level', 'count/'].map((prefix) => store.entries(prefix)))
+  return { ...readMemory(new Map(others.flat())), records, acceptors, replicas }
+}
+
+const sharingVote = (entry: AcceptorEntry, decree: Decree | undefined): AcceptorEntry => {
+  if (entry.accepted !== undefined) share(entry.accepted, 'decree', decree)
+  return entry
+}
+
+const sharingReplica = (saved: LocalReplica, decree: Decree | undefined): LocalReplica => {
+  share(saved, 'clusterId', decree?.clusterId)
+  if (saved.stopped !== undefined) share(saved.stopped, 'clusterId', decree?.clusterId)
+  for (const assignment of decree?.replicas ?? []) {
+    if (assignment.raftId === saved.assignment.raftId) share(saved, 'assignment', assignment)
+    for (const voter of saved.stopped?.voters ?? []) if (voter.id === assignment.raftId) voter.id = assignment.raftId
+  }
+  return saved
+}
+
+/** Replaces a field by another value, if the two are equal. */
+const share = <T, K extends keyof T>(owner: T, key: K, other: T[K] | undefined): void => {
+  if (other !== undefined && compareCanonical(owner[key], other) === 0) owner[key] = other
 }
 
 /** Builds the core's memory from all entries of its store. The casts are safe, because the store checks the integrity of its values. */

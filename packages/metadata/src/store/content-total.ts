@@ -1,4 +1,4 @@
-/** Number of entries and sum of their checksums. Both stay exact: 2^20 checksums of 32 bits fit a double. */
+/** Number of entries and sum of their checksums. The sum is exact below 2^53: about four million entries, of which a database has three. */
 export interface Total {
   readonly count: number
   readonly sum: number

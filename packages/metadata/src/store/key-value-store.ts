@@ -16,8 +16,13 @@ export interface KeyValueStore {
   /**
    * All entries whose key begins with `prefix`, sorted by key; every acknowledged write is in.
    * @param compact replaces each value by an equal one as soon as it is read, so that the originals are never all in memory
+   * @param decode reads the CBOR of a value, in place of `decodeMessage`. A store that keeps no CBOR ignores it
    */
-  entries(prefix: string, compact?: (value: unknown) => unknown): Promise<readonly StoreEntry[]>
+  entries(
+    prefix: string,
+    compact?: (value: unknown) => unknown,
+    decode?: (bytes: Uint8Array) => unknown,
+  ): Promise<readonly StoreEntry[]>
   /**
    * Writes all of the batch or nothing of it, and resolves once it is on disk. Later calls never overtake earlier
    * ones; calls made at the same time share one disk flush.

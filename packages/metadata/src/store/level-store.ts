@@ -9,6 +9,8 @@ export type Level = ClassicLevel<string, Uint8Array>
 
 const INCARNATION_KEY = `${OWN_PREFIX}incarnation`
 const TOTAL_KEY = `${OWN_PREFIX}total`
+/** One read of a scan. With LevelDB's default of 16 KiB, the changes of threads cost more than the reading. */
+const SCAN = { entries: 500, bytes: 512 * 1024 }
 
 /** Puts into a fresh LevelDB what makes it a store. */
 export const initializeLevel = async (level: Level, incarnation: string): Promise<void> => {
@@ -39,11 +41,11 @@ export class LevelStore implements KeyValueStore {
     const total = new ContentTotal()
     let incarnation: unknown
     let expected: unknown
-    for await (const [key, bytes] of level.iterator()) {
+    await scan(level, '', (key, bytes) => {
       if (key === TOTAL_KEY) expected = decodeStored(key, bytes)
       else total.set(key, checkStored(key, bytes))
       if (key === INCARNATION_KEY) incarnation = decodeStored(key, bytes)
-    }
+    })
     if (typeof incarnation !== 'string' || expected === undefined) {
       throw new DbClusterError(
         'STORE_CORRUPT',
@@ -60,12 +62,15 @@ export class LevelStore implements KeyValueStore {
     return new LevelStore(level, total, incarnation)
   }
 
-  async entries(prefix: string, compact = (value: unknown) => value): Promise<readonly StoreEntry[]> {
+  async entries(
+    prefix: string,
+    compact = (value: unknown) => value,
+    decode?: (bytes: Uint8Array) => unknown,
+  ): Promise<readonly StoreEntry[]> {
     const entries: StoreEntry[] = []
-    for await (const [key, bytes] of this.#level.iterator({ gte: prefix })) {
-      if (!key.startsWith(prefix)) break
-      if (!key.startsWith(OWN_PREFIX)) entries.push([key, compact(decodeStored(key, bytes))])
-    }
+    await scan(this.#level, prefix, (key, bytes) => {
+      if (!key.startsWith(OWN_PREFIX)) entries.push([key, compact(decodeStored(key, bytes, decode))])
+    })
     return entries
   }
 
@@ -98,6 +103,20 @@ export class LevelStore implements KeyValueStore {
         },
       )
     })
+  }
+}
+
+/** Visits the entries whose keys begin with `prefix`, in order. */
+const scan = async (level: Level, prefix: string, visit: (key: string, bytes: Uint8Array) => void): Promise<void> => {
+  const iterator = level.iterator({ gte: prefix, highWaterMarkBytes: SCAN.bytes })
+  try {
+    for (let batch = await iterator.nextv(SCAN.entries); batch.length > 0; batch = await iterator.nextv(SCAN.entries))
+      for (const [key, bytes] of batch) {
+        if (!key.startsWith(prefix)) return
+        visit(key, bytes)
+      }
+  } finally {
+    await iterator.close()
   }
 }
 

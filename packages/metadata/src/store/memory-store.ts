@@ -22,11 +22,11 @@ export const createMemoryStore = (disk: MemoryDisk): KeyValueStore => {
   })
   return {
     incarnation: disk.incarnation,
-    entries: async (prefix, compact = (value) => value) =>
+    entries: async (prefix, compact = (value) => value, decode = undefined) =>
       [...disk.values]
         .filter(([key]) => key.startsWith(prefix))
         .sort(([a], [b]) => compareText(a, b))
-        .map(([key, bytes]) => [key, compact(decodeStored(key, bytes))] as const),
+        .map(([key, bytes]) => [key, compact(decodeStored(key, bytes, decode))] as const),
     write: (batch) => queue.write(batch),
     close: () => queue.close(),
   }

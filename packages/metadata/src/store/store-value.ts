@@ -45,7 +45,7 @@ export const checkStored = (key: string, bytes: Uint8Array): number => {
 }
 
 /** The value back. @throws DbClusterError `STORE_CORRUPT` */
-export const decodeStored = (key: string, bytes: Uint8Array): unknown => {
+export const decodeStored = (key: string, bytes: Uint8Array, decode = decodeMessage): unknown => {
   checkStored(key, bytes)
-  return decodeMessage(bytes.subarray(HEADER_BYTES))
+  return decode(bytes.subarray(HEADER_BYTES))
 }

@@ -188,7 +188,8 @@ export class ReconcileContext {
   }
 
   become(change: Partial<Replica>): void {
-    this.replica = { ...this.replica, ...change }
+    // If a literal begins with a spread and then adds a field, Node.js 20 gives each result a hidden class of its own: 4 KB of garbage.
+    this.replica = { wish: undefined, ...this.replica, ...change }
   }
 
   /** Updates what this node has observed of the replica's Raft cluster. */

@@ -183,21 +183,27 @@ export const newReplica = (saved: LocalReplica): Replica => ({
   hasMoved: false,
   takesName: saved.takesName === true,
   isOpen: true,
-  ...NEW_RUN,
   wakeAgainAtMs: 0,
   abandonAtMs: NEVER,
   isRemembered: false,
   watch: UNWATCHED,
   readers: [],
   hashedMs: Number.NEGATIVE_INFINITY,
+  ...NEW_RUN,
 })
 
-/** A replica that existed before this node started. @param address older releases stored a changed address in this separate field */
-export const foundReplica = ({ address, ...saved }: LocalReplica & { readonly address?: PortOffer }): Replica => ({
-  ...newReplica({ ...saved, assignment: { ...saved.assignment, ...address } }),
+/** A replica that existed before this node started. */
+export const foundReplica = (saved: LocalReplica): Replica => ({
+  ...newReplica('address' in saved ? withAddress(saved as LocalReplica) : saved),
   phase: saved.lost === undefined ? 'found' : 'lost',
   abandonAtMs: 0,
   isRemembered: true,
+})
+
+/** Older releases stored a changed address in a separate field. */
+const withAddress = ({ address, ...saved }: LocalReplica & { readonly address?: PortOffer }): LocalReplica => ({
+  ...saved,
+  assignment: { ...saved.assignment, ...address },
 })
 
 /** The stored state of a new replica, before its first start. */

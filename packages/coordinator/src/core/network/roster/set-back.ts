@@ -2,6 +2,9 @@ import type { NodeMessageOf, RosterMember } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../../context.js'
 import type { NodeCount } from '../../events.js'
 
+/** With many databases, the start keeps a node busy for longer than this. It cannot connect to others meanwhile. */
+const STALL_MS = 3_000
+
 interface SetBackComponents {
   hasAwakeReplicas(): boolean
   /** Replicas may start from now on. */
@@ -21,6 +24,7 @@ export class SetBack extends Part {
   readonly #answeredBy = new Set<string>()
   readonly #components: SetBackComponents
   #countAtMs: number | undefined
+  #tickedAtMs = Number.POSITIVE_INFINITY
 
   constructor(context: CoreContext, memory: readonly NodeCount[] | undefined, components: SetBackComponents) {
     super(context)
@@ -49,6 +53,7 @@ export class SetBack extends Part {
 
   tick(): void {
     const { nowMs, config, connected, self, hasChanged } = this.context
+    if (this.#hasStalled()) this.#countAtMs = undefined
     this.#countAtMs ??= nowMs + config.healthCheckIntervalMs
     const isDue = this.context.isDue(this.#countAtMs)
     if (isDue) this.#countAtMs = nowMs + config.healthCheckIntervalMs
@@ -65,6 +70,16 @@ export class SetBack extends Part {
     if (mayStart || this.context.isDormant || !(disk === 'current' || isAlone)) return
     this.context.mayStart = true
     this.#components.onMayStart()
+  }
+
+  /** Whether the node that waits for the check of its disk has missed its ticks. It then waits again from now. */
+  #hasStalled(): boolean {
+    const { disk, mayStart, isDormant, nowMs } = this.context
+    if (disk !== 'unproven' || mayStart || isDormant) return false
+    const gapMs = nowMs - this.#tickedAtMs
+    this.#tickedAtMs = nowMs
+    this.context.isDue(nowMs + STALL_MS / 2)
+    return gapMs > STALL_MS
   }
 
   /** 0 for an unknown node, or for a node that has another store now. */
