@@ -3,6 +3,7 @@ import type { AcceptorEntry, DatabaseRecord, NodeMessageType } from '@dbcluster/
 import { describe, expect, test } from '@jest/globals'
 import { loadMemory } from '../src/shell/memory.js'
 import { EMPTY_MEMORY, isA, type Letter, LocalCluster, memberOf, rosterOf } from './support/local-cluster.js'
+import { sleeper, startWith } from './support/sleepers.js'
 
 const MEMBERS = ['NodeA', 'NodeB', 'NodeC']
 const NAMES = Array.from({ length: 2_000 }, (_, at) => `app_db${at}`)
@@ -99,6 +100,83 @@ describe('a change of the roster with many names', () => {
     slowly(cluster, 1_000, () => node.answers.has('recover'))
     expect(node.answers.get('recover')).toMatchObject({ ok: true })
     expect(remembered(cluster, 'NodeA')).toBe(NAMES.length)
+  })
+})
+
+describe('a network with many records', () => {
+  const records = NAMES.map((name) => sleeper(name, 'Z'))
+  const [FIRST = '', SECOND = ''] = NAMES
+  const alike = (letters: string): LocalCluster => {
+    const cluster = startWith(letters, records)
+    for (const { core } of cluster.nodes.values()) for (const name of NAMES) core.acceptors.set(name, entryOf(name))
+    cluster.pass(3_000)
+    return cluster
+  }
+  /** How many votes went to other nodes in messages of this type. */
+  const votesIn = (cluster: LocalCluster, type: 'NODE_ACCEPTOR_PAGE' | 'NODE_ACCEPTOR_STORE'): number =>
+    [...cluster.nodes]
+      .flatMap(([peerId, node]) => node.all('send').filter(({ to }) => to !== peerId))
+      .reduce((sum, { message }) => sum + (message.type === type ? message.entries.length : 0), 0)
+  const promised = { round: 7, proposer: 'NodeB' }
+
+  test('gives a newcomer all votes and records, and members send only the pages that differ', () => {
+    const cluster = alike('AB')
+    cluster.node('NodeB').core.acceptors.set(FIRST, { ...entryOf(FIRST), promised })
+    cluster.hold = isA('METADATA_DIGEST')
+    const { core } = cluster.add('NodeD', EMPTY_MEMORY)
+    cluster.pass(1_000)
+    expect([core.admitted, core.acceptors.size, core.table.countUsable()]).toEqual([true, NAMES.length, NAMES.length])
+    expect(core.acceptors.get(FIRST)?.promised).toEqual(promised)
+    // Both members begin a copy, and one gives way.
+    expect(votesIn(cluster, 'NODE_ACCEPTOR_PAGE')).toBeLessThanOrEqual((2 * NAMES.length) / PAGES)
+  })
+
+  test('sends the remaining members only the pages that differ before it forgets a node', () => {
+    const cluster = alike('ABC')
+    const [node, other, last] = [cluster.node('NodeA'), cluster.node('NodeB').core, 'app_db999']
+    cluster.drop('NodeC')
+    cluster.hold = isA('METADATA_DIGEST')
+    node.core.acceptors.set(FIRST, { ...entryOf(FIRST), promised })
+    other.table.putSettings(last, { protected: true })
+    node.dispatch({ type: 'asked', askId: 'forget', request: { kind: 'forget', peerId: 'NodeC' } })
+    cluster.pass(1_000)
+    expect(node.answers.get('forget')).toMatchObject({ ok: true })
+    expect(other.acceptors.get(FIRST)?.promised).toEqual(promised)
+    expect(node.core.table.database(last)).toEqual(other.table.database(last))
+    expect(votesIn(cluster, 'NODE_ACCEPTOR_STORE')).toBeLessThan((3 * NAMES.length) / PAGES)
+  })
+
+  test('lets a node catch up although some update is in transit at each comparison', () => {
+    const cluster = alike('AB')
+    const { table } = cluster.node('NodeA').core
+    cluster.hold = (letter) => {
+      const { from, message } = letter
+      if (from === 'NodeB' && message.type === 'METADATA_DIGEST') table.merge([sleeper(`app_new${table.size}`, 'Z')])
+      return false
+    }
+    table.putSettings(FIRST, { protected: true })
+    const { core } = cluster.restart('NodeB')
+    cluster.run()
+    expect(core.parts.sync.synced).toBe(false)
+    cluster.pass(1_500)
+    expect(core.parts.sync.synced).toBe(true)
+    expect(core.table.database(FIRST)).toEqual(table.database(FIRST))
+  })
+
+  test('lists the entries of a bucket only if it differs twice in a row, which finds a lost update', () => {
+    const cluster = alike('ABC')
+    cluster.pass(20_000)
+    const [node, { table }] = [cluster.node('NodeA'), cluster.node('NodeB').core]
+    const before = sent(cluster, 'METADATA_ENTRIES')
+    table.putSettings(SECOND, { protected: true })
+    node.dispatch({
+      type: 'messageReceived',
+      from: 'NodeB',
+      message: { type: 'METADATA_DIGEST', buckets: table.digest() },
+    })
+    expect(sent(cluster, 'METADATA_ENTRIES')).toBe(before)
+    cluster.pass(30_000)
+    for (const { core } of cluster.nodes.values()) expect(core.table.database(SECOND)).toEqual(table.database(SECOND))
   })
 })
 

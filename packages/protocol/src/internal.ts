@@ -10,7 +10,14 @@ export {
   FileRequestSchema,
   type PieceRequest,
 } from './file-requests.js'
-export { FILES_LEVEL, OLDEST_LEVEL, QUARANTINE_LEVEL, REMOTE_READ_LEVEL, UPGRADE_ADVICE } from './levels.js'
+export {
+  FILES_LEVEL,
+  OLDEST_LEVEL,
+  PAGE_HASH_LEVEL,
+  QUARANTINE_LEVEL,
+  REMOTE_READ_LEVEL,
+  UPGRADE_ADVICE,
+} from './levels.js'
 export type { CopyPlan } from './messages/copy.js'
 export { type FieldForm, type FieldTable, levelFor, OPERATION_FIELDS } from './operations/field-traits.js'
 export { endOfString } from './parse-json.js'

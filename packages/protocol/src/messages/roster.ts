@@ -79,11 +79,13 @@ export const RosterVoteSchema = Type.Object(
   closed,
 )
 
+const PageHash = Type.String({ pattern: '^[0-9a-f]{32}$' })
+
 const page = {
   readId: Type.String({ maxLength: 64 }),
   /** In the order of their names. */
   entries: Type.Array(AcceptorEntrySchema, { maxItems: 1_000 }),
-  /** The databases with settings in the same range of names, in order. A dormant node sends none. */
+  /** The databases in the same range of names, in order: at least those with settings. A dormant node sends none. */
   records: Type.Optional(Type.Array(DatabaseRecordSchema, { maxItems: 1_000 })),
   last: Type.Boolean(),
 }
@@ -96,10 +98,20 @@ export const AcceptorReadSchema = Type.Object(
     epoch: Type.Integer({ minimum: 1 }),
     /** Names after this one, in order; empty for the first page. */
     after: Type.String(),
+    /** Level 5. The hash of the reader's own page. */
+    hash: Type.Optional(PageHash),
   },
   closed,
 )
-export const AcceptorPageSchema = Type.Object({ type: Type.Literal('NODE_ACCEPTOR_PAGE'), ...page }, closed)
+export const AcceptorPageSchema = Type.Object(
+  {
+    type: Type.Literal('NODE_ACCEPTOR_PAGE'),
+    ...page,
+    /** Level 5. The page has the hash that the reader sent, so its entries and records are left out. */
+    sameAs: Type.Optional(PageHash),
+  },
+  closed,
+)
 
 /** Remember this too: sent to a newcomer, or to those who stay, before the roster changes. */
 export const AcceptorStoreSchema = Type.Object({ type: Type.Literal('NODE_ACCEPTOR_STORE'), ...page }, closed)

@@ -12,7 +12,9 @@ const ENTRIES_PER_ROUND = 20_000
  * The most records that this node sends or requests for one list of entries. Without a limit, each member would send a new node
  * all records at once.
  */
-const RECORDS_PER_LIST = 2_000
+const RECORDS_PER_LIST = 1_000
+/** In a table with more records, the entries of a bucket are too many to list for each update that is merely in transit. */
+const LARGE_TABLE = 1_000
 
 /** The interval between comparisons after a start, until this node has caught up. */
 const UNSYNCED_MS = 1_000
@@ -28,13 +30,19 @@ interface SyncComponents {
 export class Sync extends Part {
   #nextMs = 0
   #lastPeer = ''
-  /** Members whose metadata has matched this node's at least once since this node started. */
+  /** For each member, the buckets that have not matched since this node started. While records change, they never match all at once. */
+  readonly #unmatched = new Map<string, readonly number[]>()
+  /** The buckets in which the last digest differed. */
+  #differed: ReadonlySet<number> = new Set()
+  /** Members with which each bucket has matched at least once since this node started. */
   readonly #equals = new Set<string>()
   readonly #components: SyncComponents
 
   constructor(context: CoreContext, components: SyncComponents) {
     super(context)
     this.#components = components
+    // The first digest hashes all records, which is slow. Compute it now, before any timeout begins.
+    context.table.digest()
   }
 
   /** Whether this node's metadata has matched that of a majority (itself included) since its start. */
@@ -66,22 +74,21 @@ export class Sync extends Part {
     this.context.send(peerId, { type: 'METADATA_DIGEST', buckets, ...(answer && { answer }) })
   }
 
-  /** Responds with the entries of the buckets that differ. If none differs, this node responds only on request. */
+  /** Responds with the entries of the buckets that differ, and on request with this node's digest. */
   onDigest(from: string, message: NodeMessageOf<'METADATA_DIGEST'>): void {
     const { table } = this.context
-    const most = Math.ceil((ENTRIES_PER_ROUND * BUCKETS) / Math.max(1, table.size))
-    const buckets = this.#someOf(table.differingBuckets(message.buckets), most)
-    if (buckets.length === 0) {
-      const before = this.synced
-      this.#equals.add(from)
-      if (!before) this.onSynced()
-      if (message.answer === true) this.greet(from)
-    }
-    for (let at = 0; at < buckets.length; at += BUCKETS_PER_MESSAGE) {
-      const part = buckets.slice(at, at + BUCKETS_PER_MESSAGE)
-      const entries = table.entries(part)
-      this.context.send(from, { type: 'METADATA_ENTRIES', buckets: part, entries })
-    }
+    const isLarge = table.size > LARGE_TABLE
+    // A newcomer gets the databases with the pages of its admission.
+    if (isLarge && !(this.context.isMember(from) && this.context.admitted))
+      return this.context.sendRecords(from, table.nodes())
+    const differing = new Set(table.differingBuckets(message.buckets))
+    const unmatched = this.#noteMatches(from, differing)
+    // The sender is catching up. With this digest, it chooses the buckets itself.
+    if (message.answer === true && (isLarge || differing.size === 0)) return this.greet(from)
+    const lasting = [...differing].filter((bucket) => this.#differed.has(bucket))
+    this.#differed = differing
+    if (!isLarge) this.#sendEntries(from, [...differing])
+    else this.#sendEntries(from, this.synced ? lasting : [...new Set([...unmatched, ...lasting])])
   }
 
   onEntries(from: string, message: NodeMessageOf<'METADATA_ENTRIES'>): void {
@@ -98,8 +105,6 @@ export class Sync extends Part {
   tick(): void {
     const { nowMs, config } = this.context
     if (!this.context.isDue(this.#nextMs)) return
-    // The first digest hashes all records, which is slow. Compute it now, before this node serves requests.
-    if (this.#nextMs === 0) this.context.table.digest()
     // Compare more often until this node has caught up, because it may not act on its metadata before then.
     const { synced } = this
     this.#nextMs = nowMs + (synced ? config.antiEntropyMs : Math.min(config.antiEntropyMs, UNSYNCED_MS))
@@ -108,6 +113,26 @@ export class Sync extends Part {
     if (next === undefined) return
     this.#lastPeer = next
     this.greet(next, synced ? undefined : true)
+  }
+
+  /** @returns the buckets that have yet to match those of this member */
+  #noteMatches(peerId: string, differing: ReadonlySet<number>): readonly number[] {
+    const wasSynced = this.synced
+    const unmatched = this.#unmatched.get(peerId)?.filter((bucket) => differing.has(bucket)) ?? [...differing]
+    this.#unmatched.set(peerId, unmatched)
+    if (unmatched.length === 0) this.#equals.add(peerId)
+    if (!wasSynced) this.onSynced()
+    return unmatched
+  }
+
+  #sendEntries(to: string, differing: readonly number[]): void {
+    const { table } = this.context
+    const buckets = this.#someOf(differing, Math.ceil((ENTRIES_PER_ROUND * BUCKETS) / Math.max(1, table.size)))
+    for (let at = 0; at < buckets.length; at += BUCKETS_PER_MESSAGE) {
+      const part = buckets.slice(at, at + BUCKETS_PER_MESSAGE)
+      const entries = table.entries(part)
+      this.context.send(to, { type: 'METADATA_ENTRIES', buckets: part, entries })
+    }
   }
 
   /** At most `most` items, from a random offset, so that peers that sync at the same time choose different items. */

@@ -55,7 +55,7 @@ export const erasedEntry = (entry: AcceptorEntry, generation: number): AcceptorE
  * counts the result as a vote in the original ballot.
  */
 export const learn = (known: AcceptorEntry | undefined, other: AcceptorEntry): AcceptorEntry => {
-  if (known === undefined) return other
+  if (known === undefined || known === other) return other
   const difference = newestGeneration(known) - newestGeneration(other)
   // Start from the entry with the newer generation. On a tie, prefer an entry without `next`: it knows that the older database has ended.
   const isOtherFirst = difference < 0 || (difference === 0 && other.next === undefined)

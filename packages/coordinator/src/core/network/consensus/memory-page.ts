@@ -2,7 +2,8 @@ import { compareText, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { type AcceptorTable, ENTRIES_PER_PAGE } from './acceptor-table.js'
 
-type Page = Pick<NodeMessageOf<'NODE_ACCEPTOR_PAGE'>, 'entries' | 'records' | 'last'>
+/** What an acceptor remembers of a range of names. */
+export type Page = Pick<NodeMessageOf<'NODE_ACCEPTOR_PAGE'>, 'entries' | 'records' | 'last'>
 
 /** One page of votes and settings, for the names that follow `after`. A name can have settings without a vote. */
 export const pageAfter = ({ table, isDormant }: CoreContext, acceptors: AcceptorTable, after: string): Page => {
@@ -15,9 +16,16 @@ export const pageAfter = ({ table, isDormant }: CoreContext, acceptors: Acceptor
   const ends = [page.last ? undefined : page.entries.at(-1), known[ENTRIES_PER_PAGE]]
   const [end] = ends.flatMap((one) => one?.name ?? []).sort()
   const fits = ({ name }: { readonly name: string }): boolean => end === undefined || name <= end
-  const records = known.filter(fits).filter(({ name, settings }) => settings !== undefined || name === end)
+  // Anti-entropy would take minutes to bring many records to a newcomer, so a large copy has them all.
+  const records = known
+    .filter(fits)
+    .filter(({ name, settings }) => acceptors.isLarge || settings !== undefined || name === end)
   return { entries: page.entries.filter(fits), records, last: end === undefined }
 }
+
+/** Equal pages have the same hash on all nodes. Call it before the table changes. */
+export const hashOfPage = ({ table }: CoreContext, { entries, records = [], last }: Page): string =>
+  table.hashWith(records, [entries, last])
 
 /** The name after which the next page begins. */
 export const lastNameOf = ({ entries, records }: Page): string => {

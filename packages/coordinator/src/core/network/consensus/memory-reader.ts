@@ -1,9 +1,10 @@
 import { compareCanonical } from '@dbcluster/metadata'
 import type { AcceptorEntry, NodeMessageOf, Roster } from '@dbcluster/protocol'
+import { PAGE_HASH_LEVEL } from '@dbcluster/protocol/internal'
 import type { CoreContext } from '../../context.js'
 import { learn } from './acceptor-memory.js'
 import { AcceptorTable } from './acceptor-table.js'
-import { lastNameOf, pageAfter } from './memory-page.js'
+import { hashOfPage, lastNameOf, type Page, pageAfter } from './memory-page.js'
 
 /**
  * Reads the memory of a majority of the acceptors, page by page, and copies it to other nodes (the learners). The result includes
@@ -11,6 +12,7 @@ import { lastNameOf, pageAfter } from './memory-page.js'
  * differ by one change.
  *
  * One page is in flight to or from each node. Requests may be repeated, so an answer counts only if it advances that node's cursor.
+ * Members mostly remember the same. So a request has the hash of this node's own page, and a member with an equal page only confirms that.
  */
 export class MemoryReader {
   readonly #context: CoreContext
@@ -20,6 +22,10 @@ export class MemoryReader {
   readonly #done = new Set<string>()
   /** For each acceptor that is still being read, the last name received. */
   readonly #reading = new Map<string, string>()
+  /** For each of them, the page whose hash went with the last request. */
+  readonly #expected = new Map<string, { readonly page: Page; readonly hash: string }>()
+  /** The entries and records that each acceptor has confirmed. It need not get them again as a learner. */
+  readonly #confirmed = new Map<string, Set<object>>()
   /** For each learner that still needs pages, the last name that it has stored. */
   readonly #storing = new Map<string, string>()
   readonly #stored = new Set<string>()
@@ -48,12 +54,21 @@ export class MemoryReader {
   }
 
   /** Takes in one page, and asks for the next. */
-  onPage(from: string, page: NodeMessageOf<'NODE_ACCEPTOR_PAGE'>): void {
-    const { readId, entries, records = [], last } = page
+  onPage(from: string, message: NodeMessageOf<'NODE_ACCEPTOR_PAGE'>): void {
+    const { readId, sameAs } = message
+    const expected = this.#expected.get(from)
+    if (sameAs !== undefined && sameAs !== expected?.hash) return
+    const page = sameAs === undefined || expected === undefined ? message : expected.page
+    const { entries, records = [], last } = page
     const after = lastNameOf(page)
     if (readId !== this.readId || !this.#advance(this.#reading, from, { after, last })) return
     for (const entry of entries) this.#entries.set(entry.name, learn(this.#entries.get(entry.name), entry))
     this.#context.merge(records)
+    if (sameAs !== undefined) {
+      const confirmed = this.#confirmed.get(from) ?? new Set()
+      for (const item of [...entries, ...records]) confirmed.add(item)
+      this.#confirmed.set(from, confirmed)
+    }
     if (last) this.#done.add(from)
     else this.#read(from, after)
   }
@@ -87,16 +102,37 @@ export class MemoryReader {
   }
 
   #read(to: string, after: string): void {
+    const context = this.#context
+    const isRepeat = this.#reading.get(to) === after
     this.#reading.set(to, after)
-    this.#context.send(to, { type: 'NODE_ACCEPTOR_READ', readId: this.readId, epoch: this.#roster.epoch, after })
+    // A repeated request keeps its hash, so that a slow answer still counts.
+    if (!isRepeat && to !== context.self.peerId && context.acceptors.isLarge && context.level >= PAGE_HASH_LEVEL) {
+      const page = pageAfter(context, context.acceptors, after)
+      this.#expected.set(to, { page, hash: hashOfPage(context, page) })
+    }
+    const hash = this.#expected.get(to)?.hash
+    context.send(to, {
+      type: 'NODE_ACCEPTOR_READ',
+      readId: this.readId,
+      epoch: this.#roster.epoch,
+      after,
+      ...(hash && { hash }),
+    })
   }
 
   #store(to: string, after: string): void {
     this.#storing.set(to, after)
+    const page = pageAfter(this.#context, this.#entries, after)
+    const [confirmed, lastName] = [this.#confirmed.get(to), lastNameOf(page)]
+    // The last name stays, because the learner answers with it.
+    const isNeeded = (item: { readonly name: string }): boolean =>
+      item.name === lastName || confirmed?.has(item) !== true
     this.#context.send(to, {
       type: 'NODE_ACCEPTOR_STORE',
       readId: this.readId,
-      ...pageAfter(this.#context, this.#entries, after),
+      entries: page.entries.filter(isNeeded),
+      ...(page.records && { records: page.records.filter(isNeeded) }),
+      last: page.last,
     })
   }
 }

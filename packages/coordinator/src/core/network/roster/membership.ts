@@ -1,6 +1,6 @@
 import type { NodeMessageOf, Roster } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../../context.js'
-import { lastNameOf, pageAfter } from '../consensus/memory-page.js'
+import { hashOfPage, lastNameOf, pageAfter } from '../consensus/memory-page.js'
 import { MemoryReader, rememberAll } from '../consensus/memory-reader.js'
 import type { Sync } from '../sync.js'
 import { admissionWait } from './admission-wait.js'
@@ -124,12 +124,15 @@ export class Membership extends Part {
   }
 
   /** Sends a page of this node's memory to a proposer. A proposer in a different epoch gets the roster instead. */
-  onRead(from: string, { readId, epoch, after }: NodeMessageOf<'NODE_ACCEPTOR_READ'>): void {
+  onRead(from: string, { readId, epoch, after, hash }: NodeMessageOf<'NODE_ACCEPTOR_READ'>): void {
     const { acceptors, mayVote, roster } = this.context
     if (roster === undefined || !mayVote) return
     if (roster.epoch !== epoch) return this.context.send(from, { type: 'NODE_ROSTER', roster })
     if (after !== '') this.#components.rosterChanges.onCopyBy(from)
-    this.context.send(from, { type: 'NODE_ACCEPTOR_PAGE', readId, ...pageAfter(this.context, acceptors, after) })
+    const page = pageAfter(this.context, acceptors, after)
+    const isSame = hash !== undefined && hash === hashOfPage(this.context, page)
+    const content = isSame ? { entries: [], last: page.last, sameAs: hash } : page
+    this.context.send(from, { type: 'NODE_ACCEPTOR_PAGE', readId, ...content })
   }
 
   onPage(from: string, message: NodeMessageOf<'NODE_ACCEPTOR_PAGE'>): void {
