@@ -16,6 +16,10 @@ export class Changes {
     return this.#count
   }
 
+  get isWatched(): boolean {
+    return this.#listeners.size > 0
+  }
+
   announce(): void {
     this.#count += 1
     for (const listener of this.#listeners) listener()

@@ -51,7 +51,8 @@ interface Gate {
   holds: number
   /** The time at which this database's eviction began. An eviction forces a database to sleep, so that another app's database can wake. */
   wantedSinceMs?: number | undefined
-  readonly waiters: Set<Waiter>
+  /** An array, because each sleeping replica has a gate, and an empty set is five times as large. */
+  waiters: readonly Waiter[]
   timer: NodeJS.Timeout | undefined
 }
 
@@ -114,13 +115,13 @@ export class QueryGates {
   pass(name: string, signal: AbortSignal): Promise<Passed> {
     const gate = this.#gate(name)
     if (!this.isClosed(name)) return Promise.resolve({ woke: false })
-    if (gate.waiters.size >= MAX_HELD) return Promise.reject(crowded(name))
+    if (gate.waiters.length >= MAX_HELD) return Promise.reject(crowded(name))
     return new Promise((resolve, reject) => {
       const end = (): void => {
         clearTimeout(timer)
         signal.removeEventListener('abort', onAbort)
-        gate.waiters.delete(waiter)
-        if (gate.waiters.size === 0) this.#stopNotifying(gate)
+        gate.waiters = gate.waiters.filter((other) => other !== waiter)
+        if (gate.waiters.length === 0) this.#stopNotifying(gate)
       }
       const waiter: Waiter = {
         pass: (passed) => {
@@ -134,7 +135,7 @@ export class QueryGates {
       }
       const onAbort = (): void => fail(signal.reason)
       const timer = setTimeout(() => fail(late(name, this.#waitsBecause(name))), HELD_LIMIT_MS)
-      gate.waiters.add(waiter)
+      gate.waiters = [...gate.waiters, waiter]
       if (signal.aborted) return onAbort()
       signal.addEventListener('abort', onAbort, { once: true })
       this.#notify(name, gate)
@@ -158,7 +159,7 @@ export class QueryGates {
   /** Closes the gate if the database has been idle for `idleForMs`. @returns true if the gate is now closed and has no running or waiting operation */
   hold(name: string, idleForMs: number): boolean {
     const gate = this.#gate(name)
-    if (gate.inFlight > 0 || gate.waiters.size > 0) return false
+    if (gate.inFlight > 0 || gate.waiters.length > 0) return false
     if (gate.closed) return true
     if (performance.now() - gate.busyAtMs < idleForMs) return false
     gate.closed = true
@@ -185,7 +186,7 @@ export class QueryGates {
     gate.wantedSinceMs = undefined
     if (gate.holds > 0) return
     if (passed.woke) gate.busyAtMs = performance.now()
-    for (const waiter of [...gate.waiters]) waiter.pass(passed)
+    for (const waiter of gate.waiters) waiter.pass(passed)
   }
 
   /**
@@ -250,7 +251,7 @@ export class QueryGates {
   /** Deletes the unused gates of removed replicas. This scans all gates, so it runs again only after the map has grown by 10 %. */
   #sweep(): void {
     for (const [name, { inFlight, waiters }] of this.#gates)
-      if (inFlight === 0 && !this.isClosed(name) && waiters.size === 0 && this.#replicas.get(name) === undefined)
+      if (inFlight === 0 && !this.isClosed(name) && waiters.length === 0 && this.#replicas.get(name) === undefined)
         this.#gates.delete(name)
     this.#sweepAtSize = 1.1 * this.#gates.size
   }
@@ -267,7 +268,7 @@ export class QueryGates {
       lastOperation: undefined,
       closed: false,
       holds: 0,
-      waiters: new Set(),
+      waiters: [],
       timer: undefined,
     }
     this.#gates.set(name, gate)

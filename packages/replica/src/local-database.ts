@@ -69,6 +69,8 @@ export class LocalDatabase {
   #running: RunningReplica | undefined
   #release = new AbortController()
   #revocations = 0
+  /** Whether a writer or a serving process may depend on this object. */
+  #hasDependents = false
 
   constructor(components: DatabaseComponents, name: string, { notebook, leases, commits }: Shared) {
     this.name = name
@@ -92,6 +94,7 @@ export class LocalDatabase {
     known?.checkTerm()
     if (known !== undefined && hosted !== undefined && known.hosted.incarnation === hosted.incarnation) return known
     this.#running = hosted && new RunningReplica(this.name, hosted)
+    this.#hasDependents ||= hosted !== undefined
     // End the lease if rqlited has stopped or restarted. The file was verified as up to date only for the previous rqlited process.
     if (known !== undefined) this.leases.standing.end()
     return this.#running
@@ -110,6 +113,11 @@ export class LocalDatabase {
   /** Whether rqlited is running, or a task started by {@link whileAsleep} still uses the file. */
   get isInUse(): boolean {
     return this.#tasks.size > 0 || this.running !== undefined
+  }
+
+  /** Whether this object has only served reads of the sleeping file, and all of them have ended. */
+  get wasOnlyRead(): boolean {
+    return !this.#hasDependents && !this.changes.isWatched && this.#components.gates.of(this.name).inFlight === 0
   }
 
   /** Returns the running replica. @throws DbClusterError `NOT_REPLICA` if its rqlited does not run on this node */
@@ -181,12 +189,14 @@ export class LocalDatabase {
     const { role, file, term, epochs } = lease
     const lent = { role, file, term, untilMs: Math.min(lease.untilMs, monotonicMs() + LEASE_MS) }
     if (holder === undefined) return role === 'follower' ? undefined : lent
+    this.#hasDependents = true
     this.#processes.add(holder)
     return epochs === undefined ? lent : { epochs, ...lent }
   }
 
   /** Gives a serving process a remote lease. It has no file and needs no promises, because a node checks its own lease for each read. */
   lendRemote(holder: LeaseHolder): ReadLease {
+    this.#hasDependents = true
     this.#remoteProcesses.add(holder)
     return {
       role: 'leader',

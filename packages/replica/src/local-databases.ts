@@ -12,6 +12,8 @@ import { CommitQueue } from './writes/commit-queue.js'
 
 /** How long an unused {@link LocalDatabase} stays in memory if its replica is not running. This is longer than any request can last. */
 const UNUSED_MS = 10 * 60_000
+/** Beyond so many objects, a sleeping database that was only read stays for a shorter time. A read of all databases would fill the memory. */
+const CROWDED = { entries: 2_000, unusedMs: 10_000 }
 
 interface Entry {
   readonly database: LocalDatabase
@@ -25,6 +27,7 @@ export class LocalDatabases {
   readonly leases: StandingLeases
   readonly #components: DatabaseComponents
   readonly #entries = new Map<string, Entry>()
+  readonly #byPath = new Map<string, LocalDatabase>()
   readonly #notebook = new Notebook()
   readonly #commits: CommitQueue
   #sweptAtMs = monotonicMs()
@@ -46,13 +49,15 @@ export class LocalDatabases {
   /** Returns the {@link LocalDatabase} for a name, and creates the object if needed. @param name the internal name, such as `myapp_users` */
   get(name: string): LocalDatabase {
     const nowMs = monotonicMs()
-    if (nowMs - this.#sweptAtMs > UNUSED_MS) this.#sweep(nowMs)
+    const keptMs = this.#entries.size > CROWDED.entries ? CROWDED.unusedMs : UNUSED_MS
+    if (nowMs - this.#sweptAtMs > keptMs) this.#sweep(nowMs, keptMs)
     let entry = this.#entries.get(name)
     if (entry === undefined) {
       const shared = { notebook: this.#notebook, leases: this.leases, commits: this.#commits }
       const database = new LocalDatabase(this.#components, name, shared)
       entry = { database, usedAtMs: nowMs, record: this.#components.coordinator.database(name) }
       this.#entries.set(name, entry)
+      this.#byPath.set(database.path, database)
     }
     entry.usedAtMs = nowMs
     return entry.database
@@ -99,14 +104,16 @@ export class LocalDatabases {
 
   /** Ends the leases on the SQLite file at `path`, and waits until no task uses the file. See {@link LocalDatabase.release}. */
   async release(path: string): Promise<void> {
-    for (const { database } of this.#entries.values()) if (database.path === path) return database.release()
+    return this.#byPath.get(path)?.release()
   }
 
-  #sweep(nowMs: number): void {
+  #sweep(nowMs: number, keptMs: number): void {
     this.#sweptAtMs = nowMs
     for (const [name, { database, usedAtMs }] of this.#entries) {
-      if (nowMs - usedAtMs <= UNUSED_MS || database.isInUse) continue
-      database.leases.standing.end()
+      const unusedMs = nowMs - usedAtMs
+      if (unusedMs <= keptMs || database.isInUse || (unusedMs <= UNUSED_MS && !database.wasOnlyRead)) continue
+      void database.release()
+      this.#byPath.delete(database.path)
       this.#entries.delete(name)
     }
   }

@@ -8,7 +8,7 @@ const DISK_FRESH_MS = 10_000
 /** The size of the data takes only two files to measure. */
 const DATA_FRESH_MS = 1_000
 /** Sleeping replicas whose sizes are remembered. At this bound, the oldest measurement is dropped. */
-const SLEEPING_MAX = 100_000
+const SLEEPING_MAX = 1_000_000
 /** `stat` counts in blocks of 512 bytes, whatever the file system's own are. */
 const BLOCK_BYTES = 512
 
