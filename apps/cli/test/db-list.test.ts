@@ -1,6 +1,7 @@
-import type { DatabaseOverview, InventoryResult } from '@dbcluster/protocol'
+import type { DatabaseOverview, InventoryResult, Operation } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
-import { describeInventory, lacksReplica } from '../src/commands/db/list.js'
+import { describeInventory, fetchList, lacksReplica } from '../src/commands/db/list.js'
+import type { AskNetwork } from '../src/connection/key-connection.js'
 
 const NOW_MS = Date.parse('2026-01-02T03:04:05.000Z')
 
@@ -48,4 +49,21 @@ These nodes did not answer, so sizes and last queries may be missing: db2 (12D3B
 test('a database whose replica still starts after a restart counts as unhealthy', () => {
   expect(lacksReplica(overview('app_users', { replicas_up: 2, replicas_missing: 0 }))).toBe(true)
   expect(lacksReplica(overview('app_users', { status: 'hibernating' }))).toBe(false)
+})
+
+test('among very many databases, --unhealthy measures only those that are unhealthy or awake', async () => {
+  const measured: unknown[] = []
+  const ask = async (operation: Operation): Promise<unknown> => {
+    if (operation.op === 'databases') {
+      const names = operation.filter === 'awake' ? ['starts', 'well', 'lacks'] : ['lacks']
+      return { databases: names.map((database) => ({ app: 'app', database })), next_cursor: null }
+    }
+    if (operation.op !== 'inventory') return { nodes: [{ databases: 100_000 }] }
+    measured.push(operation.names)
+    const databases = operation.names?.map((name) => overview(name, { replicas_up: name === 'app_well' ? 3 : 2 }))
+    return { databases, silent_nodes: [] }
+  }
+  const { databases } = await fetchList(ask as AskNetwork, { unhealthy: true })
+  expect(databases.map(({ database }) => database)).toEqual(['app_lacks', 'app_starts'])
+  expect(measured).toEqual([['app_lacks', 'app_starts', 'app_well']])
 })

@@ -1,16 +1,22 @@
 import { effectiveReplicas, toldCondition, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
+import type { View } from './view.js'
 
 /** Databases that want the same number of replicas, have them on the same nodes, and in the same conditions. So their health is the same. */
 export interface Group {
   /** A record that is, or was, one of them. */
   readonly sample: DatabaseRecord
-  readonly names: ReadonlySet<string>
+  readonly names: Pick<ReadonlySet<string>, 'size' | 'has'> & Iterable<string>
 }
+
+/** Up to so many names are sorted faster than all records are read. */
+const FEW = 10_000
 
 interface OpenGroup extends Group {
   readonly key: string
   readonly names: Set<string>
+  /** How many of the names begin with the prefix of each app. */
+  readonly sizes: Map<string, number>
 }
 
 /**
@@ -30,18 +36,40 @@ export class Census {
     const { name } = record
     const before = this.#groupOf.get(name)
     before?.names.delete(name)
+    if (before !== undefined) count(before, name, -1)
     if (before?.names.size === 0) this.#groups.delete(before.key)
     if (record.deleted || !record.established) return void this.#groupOf.delete(name)
     const conditions = effectiveReplicas(record).map(({ peerId }) => `${peerId} ${toldCondition(record, peerId)}`)
     const key = `${wantedReplicas(record)} ${conditions.sort().join()}`
-    const group = this.#groups.get(key) ?? { key, sample: record, names: new Set() }
+    const group = this.#groups.get(key) ?? { key, sample: record, names: new Set(), sizes: new Map() }
     group.names.add(name)
+    count(group, name, 1)
     this.#groups.set(key, group)
     this.#groupOf.set(name, group)
   }
 
   groups(): readonly Group[] {
     return [...this.#groups.values()]
+  }
+
+  /** The groups, each with only the databases that a request may see. */
+  groupsIn({ prefix, names: only, sees }: View): readonly Group[] {
+    if (prefix === '' && only === undefined) return this.groups()
+    return [...this.#groups.values()].map(({ sample, names, sizes }): Group => {
+      if (only !== undefined) return { sample, names: new Set(only.filter((name) => names.has(name))) }
+      const has = (name: string): boolean => sees(name) && names.has(name)
+      return {
+        sample,
+        names: { size: sizes.get(prefix) ?? 0, has, [Symbol.iterator]: () => [...names].filter(sees).values() },
+      }
+    })
+  }
+
+  /** The databases whose health passes a test; undefined if they are many, or all. */
+  fewWith(passes: (sample: DatabaseRecord) => boolean): readonly string[] | undefined {
+    const groups = this.groups().filter(({ sample }) => passes(sample))
+    const size = groups.reduce((sum, { names }) => sum + names.size, 0)
+    return size > FEW || size === this.size ? undefined : namesOf(groups)
   }
 
   /** The groups that have a replica on this node. */
@@ -54,6 +82,13 @@ export class Census {
     const isAwake = ({ sample }: Group): boolean => !['stopped', 'lost'].includes(toldCondition(sample, peerId))
     return namesOf(this.groupsOn(peerId).filter(isAwake))
   }
+}
+
+const count = ({ sizes }: OpenGroup, name: string, change: number): void => {
+  const prefix = name.slice(0, name.indexOf('_') + 1)
+  const size = (sizes.get(prefix) ?? 0) + change
+  if (size === 0) sizes.delete(prefix)
+  else sizes.set(prefix, size)
 }
 
 /** The databases of these groups. */

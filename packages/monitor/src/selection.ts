@@ -23,6 +23,19 @@ export interface DatabaseSource {
   databases(prefix: string, range?: NameRange): readonly DatabaseRecord[]
 }
 
+/** A source with only these databases, so that a list need not read the others. Without names, the source itself. */
+export const narrowed = (source: DatabaseSource, names: readonly string[] | undefined): DatabaseSource => {
+  if (names === undefined) return source
+  const records = [...new Set(names)].sort().flatMap((name) => recordOf(source, name))
+  return {
+    databases: (prefix, { after = '', limit } = {}) =>
+      records.filter(({ name }) => name > after && name.startsWith(prefix)).slice(0, limit),
+  }
+}
+
+const recordOf = (source: DatabaseSource, name: string): readonly DatabaseRecord[] =>
+  source.databases(name, { limit: 1 }).filter((record) => record.name === name)
+
 /** One page of a list. */
 export interface Page<T> {
   readonly items: readonly T[]
@@ -68,6 +81,17 @@ export class Selection {
     const wanted = Object.entries(labels)
     if (!isNamed || record === undefined) return isNamed && status === undefined && wanted.length === 0
     if (wanted.some(([key, value]) => settingsOf(record).labels[key] !== value)) return false
+    return this.hasStatus(record)
+  }
+
+  /** @internal Whether databases outside the selection decide on it: a pattern may fit only restored copies. */
+  get dependsOnOthers(): boolean {
+    return this.#request.match !== undefined
+  }
+
+  /** @internal Whether a database passes the filter by status. */
+  hasStatus(record: DatabaseRecord): boolean {
+    const { status } = this.#request
     if (status === undefined) return true
     const conditionOf = (peerId: string) => (this.#up.has(peerId) ? toldCondition(record, peerId) : 'unreachable')
     return databaseHealth(record, conditionOf).status === status
@@ -113,10 +137,7 @@ export class Selection {
   /** The next records that the credential may see and whose names may begin with `start`. Fewer than `limit`: they are the last. */
   #slice(source: DatabaseSource, start: string, { after = '', limit }: NameRange): readonly DatabaseRecord[] {
     const { names } = this.#view
-    if (names !== undefined) {
-      const recordOf = (name: string) => source.databases(name, { limit: 1 }).filter((record) => record.name === name)
-      return names.filter((name) => name > after).flatMap(recordOf)
-    }
+    if (names !== undefined) return names.filter((name) => name > after).flatMap((name) => recordOf(source, name))
     // A source of an earlier release ignores the range.
     return source.databases(start, { after, limit }).filter(({ name }) => name > after)
   }
@@ -178,6 +199,7 @@ const invalid = (field: string, value: string, hint: string): DbClusterError =>
 
 /** Matches a pattern. It goes back only to the last `*`: a regular expression with many of them would take exponential time. */
 const fits = (name: string, pattern: string): boolean => {
+  if (pattern === '*') return true
   let [inName, inPattern] = [0, 0]
   let star: { inName: number; readonly inPattern: number } | undefined
   while (inName < name.length) {

@@ -3,7 +3,7 @@ import { eachPage, isDbClusterError, type ListRequest, type OperationResults, se
 import type { AskNetwork } from './key-connection.js'
 
 /** The number of databases per page. A page must be small enough that the nodes can read the file sizes of all its databases within 5 s. */
-const PAGE_SIZE = 500
+export const PAGE_SIZE = 500
 
 type List = 'list' | 'inventory' | 'backups' | 'databases'
 

@@ -1,6 +1,6 @@
 import { admissionWait } from '@dbcluster/coordinator'
 import { effectiveReplicas } from '@dbcluster/metadata'
-import { compareText, type NetworkStatus, type NodeStatus, type RepairProgress, readVersion } from '@dbcluster/protocol'
+import { type NetworkStatus, type NodeStatus, type RepairProgress, readVersion } from '@dbcluster/protocol'
 import { peerAnswers, type RequestContext } from '@dbcluster/replica'
 import { readBuild } from '@dbcluster/sql'
 import type { AdminComponents } from '../components.js'
@@ -76,7 +76,6 @@ const databasesOn = (coordinator: AdminComponents['coordinator'], peerId: string
     .databases('')
     .filter((record) => effectiveReplicas(record).some((replica) => replica.peerId === peerId))
     .map(({ name }) => name)
-    .sort(compareText)
     .slice(0, MAX_LEAVING)
 
 const addProgress = (a: RepairProgress, b: RepairProgress): RepairProgress => ({

@@ -1,7 +1,7 @@
 import { BACKUP_STORE_WRONG, BACKUPS_LATE, HISTORY_HAS_GAP, HISTORY_LAGS } from './backup-conditions.js'
 import { type Condition, isSilent, measured } from './condition.js'
 import { NETWORK_ALMOST_FULL, NETWORK_FULL } from './room-conditions.js'
-import type { DatabaseState, Member, Situation } from './situation.js'
+import { countIn, type Member, namesIn, type Situation } from './situation.js'
 import { WRITES_STUCK } from './stuck-writes.js'
 import { counted, listed, percent } from './words.js'
 
@@ -13,7 +13,6 @@ const FAILED_SHARE_MAX = 0.01
 
 const down = ({ members }: Situation): readonly Member[] => members.filter(({ isUp }) => !isUp)
 const isAnyDown = (situation: Situation): boolean => down(situation).length > 0
-const namesOf = (databases: readonly DatabaseState[]): readonly string[] => databases.map(({ name }) => name)
 
 /** The only condition that a node evaluates while it is dormant or not admitted: it may know little of the network. */
 export const NOT_ADMITTED: Condition = {
@@ -68,8 +67,9 @@ const DATABASES_UNAVAILABLE: Condition = {
     const found = databases.filter(({ health }) => health === 'unavailable')
     if (found.length === 0) return []
     const nodes = [...new Set(found.flatMap(({ downOn }) => downOn))].map(names.label)
+    const all = namesIn(found)
     const lost = counted(
-      found.length,
+      all.length,
       'database has lost the majority of its',
       'databases have lost the majority of their',
     )
@@ -79,8 +79,8 @@ const DATABASES_UNAVAILABLE: Condition = {
         : 'Run `dbcluster db list --unhealthy`, and read the logs of their nodes'
     return [
       {
-        databases: namesOf(found),
-        summary: `${lost} replicas: ${listed(namesOf(found))}.`,
+        databases: all,
+        summary: `${lost} replicas: ${listed(all)}.`,
         nextStep: `${first}. Use \`dbcluster db recover\` only if the data of the missing replicas is lost.`,
       },
     ]
@@ -99,7 +99,7 @@ const NODE_DOWN: Condition = {
     (situation.hasMajority ? down(situation) : []).map(({ peerId, wasStopped }) => {
       const { databases, names } = situation
       const headline = `${names.label(peerId)} ${wasStopped ? 'is stopped' : 'is down'}`
-      const count = databases.filter(({ downOn }) => downOn.includes(peerId)).length
+      const count = countIn(databases.filter(({ downOn }) => downOn.includes(peerId)))
       const lacking = `, so ${counted(count, 'database lacks', 'databases lack')} a replica`
       return {
         node: peerId,
@@ -125,11 +125,12 @@ const REPLICAS_MISSING: Condition = {
     )
     if (found.length === 0) return []
     const nodes = [...new Set(found.flatMap(({ failedOn }) => failedOn))].map(situation.names.label)
+    const all = namesIn(found)
     const then = nodes.length > 0 ? `read the log of ${listed(nodes)}` : 'add a node, or raise `database.max_databases`'
     return [
       {
-        databases: namesOf(found),
-        summary: `${counted(found.length, 'database lacks', 'databases lack')} a replica: ${listed(namesOf(found))}.`,
+        databases: all,
+        summary: `${counted(all.length, 'database lacks', 'databases lack')} a replica: ${listed(all)}.`,
         nextStep: `dbcluster replaces replicas by itself if a node has room. If this lasts, ${then}.`,
       },
     ]

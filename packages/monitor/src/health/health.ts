@@ -8,7 +8,7 @@ import type {
 } from '@dbcluster/protocol'
 import type { Answers } from '../answers.js'
 import { Census } from '../census.js'
-import { Selection } from '../selection.js'
+import { narrowed, Selection } from '../selection.js'
 import { type View, viewOf } from '../view.js'
 import { Alerts, isCaller } from './alerts.js'
 import { Changes } from './changes.js'
@@ -103,12 +103,17 @@ export class Health {
     return this.#survey.stuck.get(name)?.length ?? 0
   }
 
+  /** @internal The databases whose health passes a test, and those with a stuck write; undefined if they are many. */
+  candidates(passes: (sample: DatabaseRecord) => boolean): readonly string[] | undefined {
+    return this.census.fewWith(passes)?.concat([...this.#survey.stuck.keys()])
+  }
+
   /** Evaluates all conditions, and calls the webhook if that is due and this node's job. {@link start} repeats it. */
   async round(): Promise<void> {
     const { nowMs } = this.#components
     const { signal } = this.#ending
     const reports = await this.#survey.gather()
-    const situation = this.#survey.situation(reports, this.census)
+    const situation = this.#survey.situation(reports, this.census.groups())
     const found = this.#finder.findAll(situation, nowMs())
     if (this.#webhook === undefined) return
     const due = this.#alerts.due(situation, found, nowMs())
@@ -136,8 +141,7 @@ export class Health {
   async #overview(principal: Principal, app: string | undefined): Promise<OverviewResult> {
     const view = viewOf(principal, app)
     const reports = await this.#survey.recent()
-    const seesAll = view.app === undefined && !view.isPartial
-    const situation = this.#survey.situation(reports, seesAll ? this.census : this.#records(view))
+    const situation = this.#survey.situation(reports, this.census.groupsIn(view))
     const found = this.#finder.find(situation, this.#components.nowMs())
     const overview = overviewOf(situation, principal.operator === true ? found : forApp(found))
     const warnings = principal.operator === true && warningsOf(situation)
@@ -146,12 +150,11 @@ export class Health {
 
   async #replicaMap(view: View, request: ListRequest): Promise<ReplicaMap> {
     const up = membersUp(await this.#survey.recent())
-    const { items, paged } = await new Selection(view, request, up).read(this.#components.coordinator)
+    const { coordinator } = this.#components
+    const selection = new Selection(view, request, up)
+    const names = selection.dependsOnOthers ? undefined : this.census.fewWith((sample) => selection.hasStatus(sample))
+    const { items, paged } = await selection.read(narrowed(coordinator, names))
     const leading = await this.#survey.leaders(items.filter(hasActiveReplica).map(({ name }) => name))
     return { ...replicaMapOf(items, { members: this.#survey.members, up, leading }), ...paged }
-  }
-
-  #records(view: View): readonly DatabaseRecord[] {
-    return this.#components.coordinator.databases(view.prefix).filter(({ name }) => view.sees(name))
   }
 }

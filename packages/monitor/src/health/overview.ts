@@ -44,12 +44,13 @@ export const warningsOf = (situation: Situation): Pick<OverviewResult, 'warnings
   }
 }
 
-const countDatabases = ({ databases, healthy: { total, awake } = { total: 0, awake: 0 } }: Situation): Counts => {
-  const counts = { total: databases.length + total, healthy: total, awake, degraded: 0, unavailable: 0 }
-  for (const { health, isAwake, stuck } of databases) {
-    if (stuck === undefined || health === 'unavailable') counts[health] += 1
-    else counts[stuck.isMajority ? 'unavailable' : 'degraded'] += 1
-    if (isAwake) counts.awake += 1
+const countDatabases = ({ databases, healthy: { total, awake } }: Situation): Counts => {
+  const counts = { total, healthy: total, awake, degraded: 0, unavailable: 0 }
+  for (const { names, health, isAwake, stuck } of databases) {
+    counts.total += names.length
+    if (stuck === undefined || health === 'unavailable') counts[health] += names.length
+    else counts[stuck.isMajority ? 'unavailable' : 'degraded'] += names.length
+    if (isAwake) counts.awake += names.length
   }
   return counts
 }

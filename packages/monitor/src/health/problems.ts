@@ -9,9 +9,12 @@ export interface Found extends Finding {
   readonly sinceMs: number
 }
 
+/** By condition, and then by node or database: when the problem began. */
+type Onsets = Map<Condition, Map<string, number>>
+
 /** Finds problems, and remembers when each began: one time for each node or database that has a problem now. */
 export class ProblemFinder {
-  #onsets = new Map<string, number>()
+  #onsets: Onsets = new Map()
 
   /** The problems of a situation, the worst first. */
   find(situation: Situation, nowMs: number): readonly Found[] {
@@ -25,15 +28,16 @@ export class ProblemFinder {
     return this.#find(situation, nowMs, before)
   }
 
-  #find(situation: Situation, nowMs: number, known: ReadonlyMap<string, number>): readonly Found[] {
+  #find(situation: Situation, nowMs: number, known: Onsets): readonly Found[] {
     return (situation.waiting === undefined ? CONDITIONS : [NOT_ADMITTED]).flatMap((condition) =>
       condition.find(situation).map((finding) => {
+        const [before, onsets = new Map<string, number>()] = [known.get(condition), this.#onsets.get(condition)]
+        this.#onsets.set(condition, onsets)
         let sinceMs = nowMs
         // By database, so that an app does not learn when another app's problem began.
         for (const subject of finding.databases ?? [finding.node ?? '']) {
-          const key = `${condition.name} ${subject}`
-          const onsetMs = known.get(key) ?? nowMs
-          this.#onsets.set(key, onsetMs)
+          const onsetMs = before?.get(subject) ?? nowMs
+          onsets.set(subject, onsetMs)
           sinceMs = Math.min(sinceMs, onsetMs)
         }
         return { condition, sinceMs, ...finding }

@@ -1,6 +1,6 @@
 import { databaseHealth, effectiveReplicas, type ReplicaCondition, toldCondition } from '@dbcluster/metadata'
-import { compareText, type DatabaseRecord, type NodeRecord, nodeLabel } from '@dbcluster/protocol'
-import type { Census } from '../census.js'
+import { type DatabaseRecord, type NodeRecord, nodeLabel } from '@dbcluster/protocol'
+import type { Group } from '../census.js'
 import type { RequestCounts } from './request-window.js'
 import type { Room } from './room.js'
 
@@ -35,9 +35,9 @@ export interface Member {
   readonly vitals: Vitals | undefined
 }
 
-/** How one database is doing. */
+/** How some databases are doing that are all in the same state. */
 export interface DatabaseState {
-  readonly name: string
+  readonly names: readonly string[]
   readonly health: 'healthy' | 'degraded' | 'unavailable'
   readonly isAwake: boolean
   /** Nodes that hold one of its replicas and are down. */
@@ -68,7 +68,7 @@ export interface Situation {
   /** Only those that the caller may see. */
   readonly databases: readonly DatabaseState[]
   /** Further databases, which are healthy. They are only counted. */
-  readonly healthy?: { readonly total: number; readonly awake: number }
+  readonly healthy: { readonly total: number; readonly awake: number }
   readonly room?: Room | undefined
   readonly names: NodeNames
 }
@@ -100,18 +100,17 @@ export const conditionOf = (record: DatabaseRecord, peerId: string, up: Readonly
 const NOWHERE: readonly string[] = []
 
 /** The state of a database while the nodes in `up` are up. */
-export const databaseState = (record: DatabaseRecord, up: ReadonlySet<string>): DatabaseState => {
-  const { name } = record
+const stateOf = (record: DatabaseRecord, up: ReadonlySet<string>): Omit<DatabaseState, 'names'> => {
   const { status, replicasMissing } = databaseHealth(record, (peerId) => conditionOf(record, peerId, up))
   const isAwake = status === 'active' || status === 'waking'
   if (status !== 'unavailable' && replicasMissing === 0)
-    return { name, health: 'healthy', isAwake, downOn: NOWHERE, failedOn: NOWHERE }
+    return { health: 'healthy', isAwake, downOn: NOWHERE, failedOn: NOWHERE }
   const holders = (...conditions: readonly ReplicaCondition[]): readonly string[] =>
     effectiveReplicas(record)
       .map(({ peerId }) => peerId)
       .filter((peerId) => conditions.includes(conditionOf(record, peerId, up)))
   const health = status === 'unavailable' ? status : 'degraded'
-  return { name, health, isAwake, downOn: holders('unreachable'), failedOn: holders('failed', 'lost') }
+  return { health, isAwake, downOn: holders('unreachable'), failedOn: holders('failed', 'lost') }
 }
 
 /** By database: the nodes whose replica is stuck in a write. */
@@ -125,26 +124,36 @@ export const stuckNodesOf = (reports: ReadonlyMap<string, Vitals>): StuckNodes =
   return nodes
 }
 
-/** Adds its stuck replicas to the state of a database. @param record its own, or one with the same replicas */
-export const withStuck = (state: DatabaseState, record: DatabaseRecord, stuck: StuckNodes): DatabaseState => {
-  const on = stuck.get(state.name)
-  return on ? { ...state, stuck: { on, isMajority: on.length > effectiveReplicas(record).length / 2 } } : state
-}
-
-/** The states of all databases. Only those with a problem are listed, sorted by name. */
+/** The states of these databases. Only those with a problem are listed. */
 export const statesOf = (
-  census: Census,
+  groups: readonly Group[],
   up: ReadonlySet<string>,
   stuck: StuckNodes,
 ): Pick<Situation, 'databases' | 'healthy'> => {
   const healthy = { total: 0, awake: 0 }
   const databases: DatabaseState[] = []
-  for (const { sample, names } of census.groups()) {
-    const state = databaseState(sample, up)
-    const listed = state.health === 'healthy' ? [...stuck.keys()].filter((name) => names.has(name)) : [...names]
-    healthy.total += names.size - listed.length
-    if (state.isAwake) healthy.awake += names.size - listed.length
-    for (const name of listed) databases.push(withStuck({ ...state, name }, sample, stuck))
+  for (const { sample, names } of groups) {
+    const state = stateOf(sample, up)
+    const stuckHere = [...stuck].filter(([name]) => names.has(name))
+    for (const [name, on] of stuckHere)
+      databases.push({
+        ...state,
+        names: [name],
+        stuck: { on, isMajority: on.length > effectiveReplicas(sample).length / 2 },
+      })
+    const others = names.size - stuckHere.length
+    if (state.health === 'healthy') {
+      healthy.total += others
+      if (state.isAwake) healthy.awake += others
+    } else if (others > 0) databases.push({ ...state, names: [...names].filter((name) => !stuck.has(name)) })
   }
-  return { healthy, databases: databases.sort((a, b) => compareText(a.name, b.name)) }
+  return { healthy, databases }
 }
+
+/** The names of the databases in these states, sorted. */
+export const namesIn = (states: readonly DatabaseState[]): readonly string[] =>
+  states.flatMap(({ names }) => names).sort()
+
+/** How many databases are in these states. */
+export const countIn = (states: readonly DatabaseState[]): number =>
+  states.reduce((sum, { names }) => sum + names.length, 0)

@@ -1,4 +1,5 @@
 import { type Condition, measured } from './condition.js'
+import { namesIn } from './situation.js'
 import { counted, listed } from './words.js'
 
 /** By then, the default time limit of the write's request has passed. */
@@ -23,7 +24,7 @@ export const WRITES_STUCK: Condition = {
   find: ({ databases, names }) => {
     const found = databases.filter(({ stuck }) => stuck !== undefined)
     if (found.length === 0) return []
-    const stuckNames = found.map(({ name }) => name)
+    const stuckNames = namesIn(found)
     const nodes = [...new Set(found.flatMap(({ stuck }) => stuck?.on ?? []))].map(names.label).sort()
     const what = `writes of ${counted(found.length, 'database', 'databases')} are stuck`
     return [

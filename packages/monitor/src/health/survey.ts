@@ -1,13 +1,11 @@
-import type { DatabaseRecord } from '@dbcluster/protocol'
 import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import { type Static, Type } from '@sinclair/typebox'
-import { Census } from '../census.js'
+import type { Group } from '../census.js'
 import { type Alerts, type CallerState, NOTICES_MAX, type Notice, NoticeSchema } from './alerts.js'
 import type { HealthComponents } from './components.js'
 import { RequestWindow } from './request-window.js'
 import { roomOf } from './room.js'
 import {
-  databaseState,
   membersUp,
   nodeNames,
   type Situation,
@@ -15,7 +13,6 @@ import {
   statesOf,
   stuckNodesOf,
   type Vitals,
-  withStuck,
 } from './situation.js'
 
 /** The node reuses the members' reports for this time, so further dashboards add no requests to other nodes. */
@@ -127,7 +124,7 @@ export class Survey {
   }
 
   /** The situation of the network and of these databases. */
-  situation(reports: HealthReports, databases: Census | readonly DatabaseRecord[]): Situation {
+  situation(reports: HealthReports, databases: readonly Group[]): Situation {
     const { coordinator, network, admissionWait, replicationFactor = 3 } = this.#components
     const { members } = this
     const nodes = coordinator.nodes()
@@ -144,9 +141,7 @@ export class Survey {
         wasStopped: stopping.has(peerId),
         vitals: reports.get(peerId),
       })),
-      ...(databases instanceof Census
-        ? statesOf(databases, up, stuck)
-        : { databases: databases.map((record) => withStuck(databaseState(record, up), record, stuck)) }),
+      ...statesOf(databases, up, stuck),
       room: roomOf(nodes, members, replicationFactor),
       names: nodeNames(nodes, members),
     }

@@ -17,7 +17,8 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
   const watched = { ...given, reports }
   const health = watchHealth(watched)
   const stuckReplicas = (name: string): number => health.stuckReplicas(name)
-  const usage = watchUsage(watched, { ...sources, stuckReplicas }, (code, count) => {
+  const candidates = health.candidates.bind(health)
+  const usage = watchUsage(watched, { ...sources, stuckReplicas, candidates }, (code, count) => {
     health.countRequest(code, count)
     given.metrics.clientRequests(code, count)
   })

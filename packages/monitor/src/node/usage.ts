@@ -27,7 +27,12 @@ export interface UsagePart extends MonitorPart<'usage' | 'databases' | 'activity
 /** Counts what the databases do, and answers for the whole network. `onRequests` gets how the counted requests ended. */
 export const watchUsage = (
   watched: Watched,
-  { explain, flushServing, stuckReplicas }: UsageSources & Required<Pick<UsageComponents, 'stuckReplicas'>>,
+  {
+    explain,
+    flushServing,
+    stuckReplicas,
+    candidates,
+  }: UsageSources & Required<Pick<UsageComponents, 'stuckReplicas' | 'candidates'>>,
   onRequests: (code: string, count: number) => void,
 ): UsagePart => {
   const { config, coordinator, network, logTap, logger, reports } = watched
@@ -50,6 +55,7 @@ export const watchUsage = (
     },
     explain,
     stuckReplicas,
+    candidates,
   }
   logTap.on('Database woke up successfully', ({ database, duration_ms }) =>
     ledger.replicaWoke(String(database), Number(duration_ms)),

@@ -16,7 +16,7 @@ import {
 } from '@dbcluster/protocol'
 import type { Answers } from '../answers.js'
 import { summaryWithStuck } from '../health/stuck-writes.js'
-import { labelsField, Selection } from '../selection.js'
+import { labelsField, narrowed, Selection } from '../selection.js'
 import { viewOf } from '../view.js'
 import { databaseAwakeBecause } from './awake-because.js'
 import type { UsageComponents } from './components.js'
@@ -48,15 +48,16 @@ export const answerDatabases = (components: UsageComponents): Answers<'databases
     const conditionOf: ConditionOf = (record, peerId) =>
       reachable.has(peerId) ? toldCondition(record, peerId) : 'unreachable'
     const selection = new Selection(view, { ...request, limit }, reachable)
+    const hasHealth = (record: DatabaseRecord): boolean =>
+      filter === undefined || FILTERS[filter](databaseHealth(record, (peerId) => conditionOf(record, peerId)))
     const passes = (record: DatabaseRecord): boolean =>
-      filter === undefined ||
-      (filter === 'unhealthy' && stuckReplicas(record.name) > 0) ||
-      FILTERS[filter](databaseHealth(record, (peerId) => conditionOf(record, peerId)))
+      hasHealth(record) || (filter === 'unhealthy' && stuckReplicas(record.name) > 0)
+    const source = narrowed(components, selection.dependsOnOthers ? undefined : components.candidates?.(hasHealth))
     const isWhole = !view.isPartial && filter === undefined && Object.keys(selectionOf(filters)).length === 0
     const total = isWhole && sort === 'name' ? components.count?.(view.app) : undefined
     // The total of a filtered list and the other orders need every match, not only those of the page.
     const range = total === undefined ? {} : { limit: offset + limit, ...(cursor !== undefined && { cursor }) }
-    const records = await new Selection(view, { ...filters, ...range }, reachable).find(components, passes)
+    const records = await new Selection(view, { ...filters, ...range }, reachable).find(source, passes)
     const ranks = sort === 'name' ? undefined : await gather.ranks({ prefix: view.prefix, sort })
     const sorted = sort === 'name' ? records : sortByRank(records, sort, ranks?.reports.values() ?? [])
     const rest = cursor === undefined ? sorted : sorted.filter(({ name }) => name > cursor)
@@ -90,14 +91,16 @@ const sortByRank = (
   sort: RankedSort,
   reports: Iterable<RankReport>,
 ): readonly DatabaseRecord[] => {
-  const ranked = new Map(records.map((record) => [record.name, { record, figure: 0 }]))
+  const ranks = new Map<string, number>()
   for (const { names, figures } of reports) {
-    for (const [at, name] of names.split(' ').entries()) {
-      const [one, figure] = [ranked.get(name), figures[at] ?? 0]
-      if (one !== undefined) one.figure = sort === 'size' ? Math.max(one.figure, figure) : one.figure + figure
-    }
+    names.split(' ').forEach((name, at) => {
+      const known = ranks.get(name) ?? 0
+      const figure = figures[at] ?? 0
+      ranks.set(name, sort === 'size' ? Math.max(known, figure) : known + figure)
+    })
   }
-  return [...ranked.values()].sort((a, b) => b.figure - a.figure).map(({ record }) => record)
+  const ranked = records.map((record) => ({ record, figure: ranks.get(record.name) ?? 0 }))
+  return ranked.sort((a, b) => b.figure - a.figure).map(({ record }) => record)
 }
 
 const summaryOf = (

@@ -23,6 +23,8 @@ export interface UsageComponents extends DatabaseSource {
   readonly own: HostedActivity
   /** How many replicas of a database are stuck in a write, on all nodes. @default none */
   readonly stuckReplicas?: (name: string) => number
+  /** @internal At least the databases whose health passes a test, and those with a stuck write. Undefined if they are many. */
+  readonly candidates?: (passes: (sample: DatabaseRecord) => boolean) => readonly string[] | undefined
   /** The record of a database that exists. */
   database(name: string): DatabaseRecord | undefined
   /** How many databases an app has, or all apps together. Undefined: the caller has to count them. */

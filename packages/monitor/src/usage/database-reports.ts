@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { effectiveReplicas } from '@dbcluster/metadata'
 import { type DatabaseRecord, type DatabaseSort, LIMITS } from '@dbcluster/protocol'
 import { Type } from '@sinclair/typebox'
@@ -8,6 +9,7 @@ import type { Totals } from './tallies.js'
 
 /** Replicas whose files are measured at the same time. */
 const MEASURED_AT_ONCE = 64
+const MEASURED_IN_TURN = 16 * MEASURED_AT_ONCE
 
 /** An order that needs a figure from the nodes. */
 export type RankedSort = Exclude<DatabaseSort, 'name'>
@@ -110,7 +112,10 @@ export const defineDatabaseReports = (components: UsageComponents): DatabaseRepo
 
 const inGroups = async <T, R>(items: readonly T[], measure: (item: T) => Promise<R>): Promise<R[]> => {
   const results: R[] = []
-  for (let at = 0; at < items.length; at += MEASURED_AT_ONCE)
+  for (let at = 0; at < items.length; at += MEASURED_AT_ONCE) {
+    // Known sizes need no I/O, so nothing else would let the event loop run.
+    if (at > 0 && at % MEASURED_IN_TURN === 0) await nextTurn()
     results.push(...(await Promise.all(items.slice(at, at + MEASURED_AT_ONCE).map(measure))))
+  }
   return results
 }

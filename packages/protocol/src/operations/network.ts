@@ -18,7 +18,7 @@ export interface NetworkOperations {
     traits: { scope: 'operator'; repeatable: true }
     input: OfApp &
       ListRequest & {
-        /** Only nodes send this filter. @maxItems LIMITS.databasesPerPage @level 3 */
+        /** Full names. They replace all other filters. @maxItems LIMITS.databasesPerPage @level 3 */
         names?: ShortText[]
       }
     output: InventoryResult

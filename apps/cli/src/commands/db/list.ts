@@ -1,15 +1,16 @@
+import type { OperationOf } from '@dbcluster/client'
 import {
   type DatabaseOverview,
+  type DatabaseSummary,
   type InventoryResult,
   isDbClusterError,
   LIMITS,
-  type ListFilters,
   type ListRequest,
 } from '@dbcluster/protocol'
 import { type Command, Option } from 'commander'
 import { type LabelOf, labelsFrom } from '../../connection/find-node.js'
 import { type AskNetwork, type JsonOptions, type ProcessInit, withNetwork } from '../../connection/key-connection.js'
-import { fetchPages } from '../../connection/list-pages.js'
+import { fetchPages, PAGE_SIZE } from '../../connection/list-pages.js'
 import { namesInMap, noteCopies } from '../../selection/left-out-copies.js'
 import { type FilterOptions, filterOptions, filtersOf } from '../../selection/selector.js'
 import { APP_KEY, gatewayOption, integerOption, nodeOption } from '../../terminal/options.js'
@@ -45,6 +46,8 @@ const SORTS = {
 } as const
 
 const STATUSES_AT_ONCE = 8
+/** A node measures so many replicas within seconds. */
+const LONG_LIST = 1_000
 
 /** `dbcluster db list`. */
 export const addListCommand = (db: Command, environment: ProcessInit): void => {
@@ -74,16 +77,21 @@ export const addListCommand = (db: Command, environment: ProcessInit): void => {
     )
 }
 
-const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<InventoryResult> => {
+/** Fetches what `db list` shows. */
+export const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<InventoryResult> => {
   const { url, unhealthy, sort = 'name', limit, cursor } = options
   const filters = filtersOf(options)
   // The server cannot filter by --unhealthy, and sorts only by name. If the CLI must filter or sort, fetch all pages and apply --limit afterwards.
   const isOnePage = limit !== undefined && sort === 'name' && unhealthy !== true
   const request = { ...filters, ...(isOnePage && { limit }), ...(cursor !== undefined && { cursor }) }
-  const pages = await (url === undefined
-    ? fetchPages<'inventory'>(ask, { op: 'inventory', ...request })
-    : inventoryOfApp(ask, request))
-  const usage = sort === 'requests' || sort === 'time' ? await usageByName(ask, filters, url) : undefined
+  const candidates = await candidatesOf(ask, options)
+  const pages = await (candidates === undefined
+    ? inventoryOf(ask, request, url)
+    : inventoryByName(ask, candidates, url))
+  const usage =
+    sort === 'requests' || sort === 'time'
+      ? usageByName(candidates ?? (await summariesOf(ask, filters)), url)
+      : undefined
   const databases = pages
     .flatMap((page) => page.databases)
     .filter((one) => unhealthy !== true || lacksReplica(one))
@@ -98,10 +106,57 @@ const fetchList = async (ask: AskNetwork, options: ListOptions): Promise<Invento
 export const lacksReplica = ({ replicas_up, replication_factor, replicas }: DatabaseOverview): boolean =>
   replicas_up < replication_factor || replicas.some(({ write_stuck }) => write_stuck)
 
-/** Emulates the operator-only `inventory` operation with an app's credential. Requests each database's status, without waking the database. */
-const inventoryOfApp = async (ask: AskNetwork, request: ListRequest): Promise<readonly InventoryResult[]> => {
+/** In a long list, the databases that may pass `--unhealthy`, or lead an order. Measuring all replicas to find them would take minutes. */
+const candidatesOf = async (ask: AskNetwork, options: ListOptions): Promise<readonly DatabaseSummary[] | undefined> => {
+  const { unhealthy, sort = 'name', limit } = options
+  if (unhealthy !== true && (sort === 'name' || limit === undefined)) return undefined
+  const { nodes, waiting } = await ask<'networkStatus'>({ op: 'networkStatus' })
+  if (waiting !== undefined || nodes.every(({ databases }) => databases <= LONG_LIST)) return undefined
+  const filters = filtersOf(options)
+  if (unhealthy !== true) return summariesOf(ask, { ...filters, sort, ...(limit !== undefined && { limit }) })
+  // For the server, a database whose replicas still start is healthy.
+  const found = await Promise.all(
+    (['unhealthy', 'awake'] as const).map((filter) => summariesOf(ask, { ...filters, filter })),
+  )
+  return found.flat()
+}
+
+const summariesOf = async (
+  ask: AskNetwork,
+  request: Omit<OperationOf<'databases'>, 'op'>,
+): Promise<readonly DatabaseSummary[]> =>
+  (await fetchPages<'databases'>(ask, { op: 'databases', ...request })).flatMap((page) => page.databases)
+
+/** The name that `db list` shows. Without `--url`, it has the app as a prefix. */
+const shownName = ({ app, database }: DatabaseSummary, url: string | undefined): string =>
+  url === undefined ? `${app}_${database}` : database
+
+const inventoryOf = async (
+  ask: AskNetwork,
+  request: ListRequest,
+  url: string | undefined,
+): Promise<readonly InventoryResult[]> => {
+  if (url === undefined) return fetchPages<'inventory'>(ask, { op: 'inventory', ...request })
   const pages = await fetchPages<'list'>(ask, { op: 'list', ...request })
   const names = pages.flatMap((page) => page.databases)
+  return [{ ...(await inventoryOfApp(ask, names)), next_cursor: pages.at(-1)?.next_cursor ?? null }]
+}
+
+const inventoryByName = async (
+  ask: AskNetwork,
+  databases: readonly DatabaseSummary[],
+  url: string | undefined,
+): Promise<readonly InventoryResult[]> => {
+  const names = [...new Set(databases.map((one) => shownName(one, url)))].sort()
+  if (url !== undefined) return [await inventoryOfApp(ask, names)]
+  const pages: InventoryResult[] = []
+  while (names.length > 0)
+    pages.push(await ask<'inventory'>({ op: 'inventory', names: names.splice(0, PAGE_SIZE), limit: PAGE_SIZE }))
+  return pages
+}
+
+/** Emulates the operator-only `inventory` operation with an app's credential. Requests each database's status, without waking the database. */
+const inventoryOfApp = async (ask: AskNetwork, names: readonly string[]): Promise<InventoryResult> => {
   const statusOf = (database: string): Promise<DatabaseOverview | []> =>
     ask<'status'>({ op: 'status', database }).catch((error: unknown): [] => {
       if (isDbClusterError(error) && error.code === 'DATABASE_NOT_FOUND') return []
@@ -118,25 +173,14 @@ const inventoryOfApp = async (ask: AskNetwork, request: ListRequest): Promise<re
     progress.clear()
   }
   const silent = databases.flatMap(({ replicas }) => replicas.filter(({ status }) => status === 'unreachable'))
-  return [
-    { databases, silent_nodes: silent.map(({ peer_id }) => peer_id), next_cursor: pages.at(-1)?.next_cursor ?? null },
-  ]
+  return { databases, silent_nodes: silent.map(({ peer_id }) => peer_id) }
 }
 
-/** Fetches the usage of each database, keyed by the name that `db list` shows. Without `--url`, that name has the app as a prefix. */
-const usageByName = async (
-  ask: AskNetwork,
-  filters: ListFilters,
+const usageByName = (
+  databases: readonly DatabaseSummary[],
   url: string | undefined,
-): Promise<ReadonlyMap<string, Pick<Listed, 'requests' | 'time_ms'>>> =>
-  new Map(
-    (await fetchPages<'databases'>(ask, { op: 'databases', ...filters }))
-      .flatMap((page) => page.databases)
-      .map(({ app, database, reads, writes, time_ms }) => [
-        url === undefined ? `${app}_${database}` : database,
-        { requests: reads + writes, time_ms },
-      ]),
-  )
+): ReadonlyMap<string, Pick<Listed, 'requests' | 'time_ms'>> =>
+  new Map(databases.map((one) => [shownName(one, url), { requests: one.reads + one.writes, time_ms: one.time_ms }]))
 
 /** A table of the databases, and a line with the nodes that did not answer. */
 export const describeInventory = (

@@ -31,7 +31,7 @@ export const OverviewPage = ({ query }: { readonly query: URLSearchParams }): JS
                 <WithCode text={warning} />
               </Notice>
             ))}
-            <ReplicaMapCard />
+            <ReplicaMapCard databases={value.databases.total} />
             <div class={who.databases === null ? 'columns' : undefined}>
               {who.databases === null && <Activity period={query.get('period') === 'day' ? 'day' : 'hour'} />}
               <Events events={value.events.slice(0, EVENTS_SHOWN)} />

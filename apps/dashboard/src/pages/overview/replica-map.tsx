@@ -9,19 +9,25 @@ import { Card, Empty, Loaded } from '../../ui/page.js'
 import { DatabaseLink, inOrder, NodeBadge, nodeName, refOf } from '../names.js'
 import { arrange, cellAt, cornerOf, countOf, drawCells, gridFor, STATES, type State, sideOf } from './cells.js'
 
-/** The nodes side by side, with a cell for each replica. */
-export const ReplicaMapCard = (): JSX.Element => {
+/** More cells would be smaller than two pixels, and each poll would take megabytes. */
+const DATABASES_SHOWN_MAX = 10_000
+
+/** The nodes side by side, with a cell for each replica. Of very many databases, it shows those that are awake. */
+export const ReplicaMapCard = ({ databases }: { readonly databases: number }): JSX.Element => {
+  const isWhole = databases <= DATABASES_SHOWN_MAX
   const resource = useResource(
-    (session, signal) =>
-      Promise.all([session.client().network.map({ signal }), session.client().network.status({ signal })]),
-    [],
+    (session, signal) => {
+      const { network } = session.client()
+      return Promise.all([network.map({ signal, ...(!isWhole && { status: 'active' }) }), network.status({ signal })])
+    },
+    [isWhole],
     LIVE_MS,
   )
   return (
-    <Card title="Replicas" actions={<Legend />}>
+    <Card title={isWhole ? 'Replicas' : 'Replicas of awake databases'} actions={<Legend />}>
       {/* The overview reports a server that is down. Once is enough. */}
       <Loaded resource={resource.value === undefined ? resource : { ...resource, error: undefined }}>
-        {([map, { nodes }]) => <Nodes map={map} nodes={inOrder(nodes)} />}
+        {([map, { nodes }]) => <Nodes map={map} nodes={inOrder(nodes)} isWhole={isWhole} />}
       </Loaded>
     </Card>
   )
@@ -49,7 +55,14 @@ const Sample = ({ state }: { readonly state: State }): JSX.Element => {
   return <canvas ref={canvas} />
 }
 
-const Nodes = ({ map, nodes }: { readonly map: ReplicaMap; readonly nodes: readonly NodeStatus[] }): JSX.Element => {
+interface NodesProps {
+  readonly map: ReplicaMap
+  readonly nodes: readonly NodeStatus[]
+  /** Whether the map has the sleeping databases too. */
+  readonly isWhole: boolean
+}
+
+const Nodes = ({ map, nodes, isWhole }: NodesProps): JSX.Element => {
   // By name, because indexes change from one answer to the next.
   const [pointed, setPointed] = useState<string | undefined>(undefined)
   const index = pointed === undefined ? -1 : map.databases.indexOf(pointed)
@@ -85,14 +98,14 @@ const Nodes = ({ map, nodes }: { readonly map: ReplicaMap; readonly nodes: reado
       </div>
       {map.databases.length === 0 ? (
         <Empty
-          title="No databases yet"
+          title={isWhole ? 'No databases yet' : 'No database is awake'}
           actions={
             <a class="button primary" href={hrefOf('databases')}>
               Go to databases
             </a>
           }
         >
-          Each database gets a cell on every node that holds a replica of it.
+          {`Each ${isWhole ? 'database' : 'awake database'} gets a cell on every node that holds a replica of it.`}
         </Empty>
       ) : (
         <p class="caption" role="status">
