@@ -4,7 +4,11 @@ import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const turbo = fileURLToPath(new URL('../../../node_modules/turbo/bin/turbo', import.meta.url))
-const commands = ['migrate', 'many', 'size', 'large'].some((name) => process.argv.includes(name)) ? ['./apps/cli'] : []
+const commands = ['migrate', 'many', 'size', 'large', 'customers', 'replace'].some((name) =>
+  process.argv.includes(name),
+)
+  ? ['./apps/cli']
+  : []
 const programs = process.argv.includes('--from') ? [] : ['node', 'gateway', ...commands]
 const filters = ['@dbcluster/benchmarks', ...programs].map((name) => `--filter=${name}`)
 const build = spawnSync(process.execPath, [turbo, 'run', 'build', ...filters, '--output-logs=errors-only'], {

@@ -1,137 +1,141 @@
-import { type Client, createClient } from '@dbcluster/client'
-import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
-import { progress } from './many/progress.js'
-import { STALL_MS } from './many/within.js'
-import { QUIET } from './quiet.js'
-import { reasonOf } from './reason.js'
-import { markdownTable } from './report.js'
-import { peakMemory } from './resident.js'
-import { Samples, timed } from './samples.js'
-import { positive, positiveInteger } from './throughput/options.js'
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { createHttpHelper } from '@dbcluster/testkit'
+import { check, checkAll, makeTemplate, signUp, signUpAll, TEMPLATE, writeToSome } from './customers/databases.js'
+import { Network } from './customers/network.js'
+import { processorMsOf, type Run, resumable } from './customers/run.js'
+import { secondsSince, underLoad, untilNone } from './customers/waits.js'
+import { memoryOfNode } from './resident.js'
 
-const DEFAULT_MINUTES = 90
-const WRITES_AT_ONCE = 6
-const READS_AT_ONCE = 16
-const MAX_AWAKE = 20
-const PROGRESS_EVERY = 100
-const FAILURES_SHOWN = 20
+/** The lists of the API, and what the pages of the dashboard request. */
+const PATHS = [
+  '/v1/database/list?limit=1000',
+  '/v1/database/list',
+  '/v1/overview',
+  '/v1/network/map?limit=1000',
+  '/v1/network/map?status=active',
+  '/v1/network/map',
+  '/v1/activity?period=hour',
+  '/v1/databases?limit=50',
+  '/v1/databases?limit=50&search=777',
+  '/v1/databases?limit=50&filter=unhealthy',
+  '/v1/databases?limit=50&sort=requests',
+  '/v1/databases?limit=50&sort=size',
+]
+const COMMANDS = [
+  'status',
+  'capacity',
+  'node list',
+  'db list --limit 100',
+  'db list --unhealthy',
+  'db list --sort requests --limit 10',
+]
+const FOURTH = 3
 
-/** Options of the command line, as `parseArgs` takes them. */
-export const CUSTOMERS_OPTIONS = { minutes: { type: 'string' } } as const
-
-/** Their section of `--help`. */
-export const CUSTOMERS_USAGE = `Of customers, which exits with 1 when a request fails or a row is wrong:
-  --databases N     the same as --runs
-  --minutes N       creates no further database after this time (${DEFAULT_MINUTES})`
-
-/** Real databases on three nodes: each is written once, and read after a restart of all nodes. */
-export const benchCustomers = async (
-  runs: number,
-  options: { readonly [K in 'databases' | 'minutes']?: string | undefined },
-): Promise<string> => {
-  const wanted = positiveInteger('databases', options.databases ?? runs)
-  const minutes = positive('minutes', options.minutes ?? String(DEFAULT_MINUTES))
-  await using cluster = await startNodes(wanted)
-  const failures: string[] = []
-  const rows: string[][] = []
-  const step = async (title: string, work: (samples: Samples) => Promise<unknown>): Promise<void> => {
-    progress(title)
-    const [samples, sinceMs] = [new Samples(), performance.now()]
-    const peaks = await peakMemory(cluster.nodes, () => work(samples))
-    const latencies = [0.5, 1].map((share) => (samples.count === 0 ? '' : samples.percentile(share).toFixed(0)))
-    const seconds = (performance.now() - sinceMs) / 1_000
-    rows.push([title, seconds.toFixed(0), ...latencies, (Math.max(...peaks) / 1e6).toFixed(0)])
-  }
-
-  const written: string[] = []
-  await step('create and write', (samples) =>
-    forEach(cluster, { names: namesFor(wanted, minutes), lanes: WRITES_AT_ONCE, failures }, async (client, name) => {
-      await timed(samples, () => write(client, name))
-      written.push(name)
-    }),
-  )
-  await step('stop and start all nodes', () => restart(cluster))
-  await step('read', (samples) =>
-    forEach(cluster, { names: written.values(), lanes: READS_AT_ONCE, failures }, (client, name) =>
-      timed(samples, () => check(client, name)),
-    ),
-  )
-
-  if (failures.length > 0) process.exitCode = 1
-  return [
-    `# ${written.length} of ${wanted} databases within ${minutes} minutes`,
-    '',
-    markdownTable(['', 'seconds', 'median ms', 'longest ms', 'memory of a node, MB'], rows),
-    '',
-    `${failures.length} failures.`,
-    ...failures.slice(0, FAILURES_SHOWN).map((failure) => `- ${failure}`),
-    '',
-  ].join('\n')
+const restart = async (run: Run): Promise<void> => {
+  const { network, journal } = run
+  await untilAsleep(run)
+  await network.stop()
+  const sinceMs = performance.now()
+  await network.start()
+  for (const node of network.running) await check(network.client(node), TEMPLATE, journal)
+  journal.note('start of all nodes at once, until each has answered a read', secondsSince(sinceMs))
+  const most = Math.max(...network.running.map((node) => processorMsOf(node)))
+  journal.note('processor time of one node until then', `${(most / 1_000).toFixed(1)} s`)
 }
 
-const startNodes = (databases: number): Promise<TestCluster> =>
-  startTestCluster({
-    gateway: false,
-    databasesMax: 3 * MAX_AWAKE,
-    sets: [
-      ...QUIET.sets,
-      `database.max_databases=${databases}`,
-      `database.max_awake=${MAX_AWAKE}`,
-      'database.creation_timeout=60s',
-      'discovery.health_check_interval=10s',
-      'http.listen=127.0.0.1:0',
-      'limits.databases_per_app=0',
-      'limits.requests_per_second=0',
-      'rqlite.timing=lan',
-    ],
+const untilAsleep = (run: Run): Promise<void> =>
+  untilNone(run, 'awake databases', async () => {
+    const client = run.network.client(run.network.node(0))
+    for (const name of await client.databases.list({ status: 'active' }))
+      await (await client.database(name, { open: false })).hibernate()
+    return run.network.gauge(run.network.node(0), 'awake')
   })
 
-function* namesFor(count: number, minutes: number): Generator<string> {
-  const untilMs = performance.now() + 60_000 * minutes
-  for (let at = 0; at < count && performance.now() < untilMs; at += 1) yield `customer-${at}`
+/** A network with one database runs beside the large one. During the rest, V8 collects the garbage of the start. */
+const idle = async (run: Run): Promise<void> => {
+  const { directory, network, journal, idleMs, signal } = run
+  await using small = await Network.open(join(directory, 'one-database'))
+  await small.start()
+  await makeTemplate(small)
+  await untilAsleep(run)
+  await pause(2 * idleMs, undefined, { signal })
+  const percentOf = async ({ running }: Network): Promise<number> => {
+    const usedMs = (): number => running.reduce((sum, node) => sum + processorMsOf(node), 0) / running.length
+    const beforeMs = usedMs()
+    await pause(idleMs, undefined, { signal })
+    return (100 * (usedMs() - beforeMs)) / idleMs
+  }
+  const [base, value] = await Promise.all([percentOf(small), percentOf(network)])
+  const compared = `${value.toFixed(2)}, with one database ${base.toFixed(2)}: ratio ${(value / base).toFixed(2)}`
+  journal.note('an idle node, % of a core', compared)
+  const megabytesOf = ({ running }: Network): string => (Math.max(...running.map(memoryOfNode)) / 1e6).toFixed(0)
+  journal.note('an idle node, MB', `${megabytesOf(network)}, with one database ${megabytesOf(small)}`)
 }
 
-interface Each {
-  readonly names: Iterable<string>
-  readonly lanes: number
-  /** Gets a line for each name whose work has failed. */
-  readonly failures: string[]
-}
-
-/** Works on a few names at a time. The lanes are spread over the nodes. */
-const forEach = async (
-  { nodes, key }: TestCluster,
-  { names, lanes, failures }: Each,
-  work: (client: Client, name: string) => Promise<unknown>,
-): Promise<void> => {
-  let done = 0
-  const lane = async (at: number): Promise<void> => {
-    await using client = createClient({ url: nodes[at % nodes.length]?.url ?? '', apiKey: key })
-    for (const name of names) {
-      await work(client, name).catch((error: unknown) => failures.push(`${name}: ${reasonOf(error)}`))
-      done += 1
-      if (done % PROGRESS_EVERY === 0) progress(`  ${done} databases, ${failures.length} failures`)
+const requests = async ({ network, journal, signal }: Run): Promise<void> => {
+  const node = network.node(0)
+  const http = createHttpHelper(() => node.url, network.key)
+  const get = async (path: string): Promise<string> => {
+    const { status, text } = await http.request(path)
+    if (status !== 200 || /"silent_nodes":\["/.test(text)) throw new Error(`${status} ${text.slice(-300)}`)
+    return text
+  }
+  const twice = async (title: string, send: () => Promise<string>): Promise<void> => {
+    signal.throwIfAborted()
+    try {
+      const firstMs = performance.now()
+      await send()
+      const secondMs = performance.now()
+      const { length } = await send()
+      const times = [secondMs - firstMs, performance.now() - secondMs].map((ms) => `${ms.toFixed(0)} ms`)
+      journal.note(title, `${times.join(', then ')}; ${(length / 1_000).toFixed(1)} KB`)
+    } catch (error) {
+      journal.fail(title, error)
     }
   }
-  await Promise.all(Array.from({ length: lanes }, (_, at) => lane(at)))
+  await twice('a scrape', () => network.scrape(node))
+  for (const path of PATHS) await twice(`GET ${path}`, () => get(path))
+  for (const words of COMMANDS) await twice(`dbcluster ${words}`, () => network.command(words, signal))
 }
 
-const write = async (client: Client, name: string): Promise<void> => {
-  const database = await client.database(name, { open: false })
-  await database.transaction(['CREATE TABLE t (name TEXT)', ['INSERT INTO t VALUES (?)', [name]]], {
-    timeoutMs: STALL_MS,
+const admit = async (run: Run): Promise<void> => {
+  const { network, journal } = run
+  const [client, fourth, id] = [network.client(network.node(0)), network.node(FOURTH), Date.now()]
+  const send = (number: number): Promise<unknown> => signUp(client, `late-${id}-${number}`)
+  await underLoad(run, [{ title: 'sign-ups during the admission', pauseMs: 100, send }], async () => {
+    const sinceMs = performance.now()
+    if (!fourth.running) await network.add(FOURTH)
+    await untilNone(run, 'nodes that wait', async () => 1 - (await network.gauge(fourth, 'admitted')))
+    journal.note('admission of a fourth node', secondsSince(sinceMs))
+    const known = await network.gauge(network.node(0), 'databases')
+    await untilNone(run, 'records that it lacks', async () => known - (await network.gauge(fourth, 'databases')))
+    journal.note('until it has all records', secondsSince(sinceMs))
   })
 }
 
-const check = async (client: Client, name: string): Promise<void> => {
-  const { values } = await (await client.database(name, { open: false })).query('SELECT name FROM t')
-  const found = JSON.stringify(values)
-  if (found !== JSON.stringify([[name]])) throw new Error(`it has the rows ${found}`)
+const forget = async ({ network, journal, signal }: Run): Promise<void> => {
+  const fourth = network.node(FOURTH)
+  await fourth.kill('SIGTERM')
+  network.retire(fourth)
+  const sinceMs = performance.now()
+  await network.command(`node forget ${fourth.peerId}`, signal)
+  journal.note('dbcluster node forget', secondsSince(sinceMs))
+  await rm(fourth.dataDir, { recursive: true })
 }
 
-const restart = async (cluster: TestCluster): Promise<void> => {
-  await Promise.all(cluster.nodes.map((node) => node.kill('SIGTERM')))
-  await eventually('no rqlited runs', () => cluster.rqliteds().length === 0)
-  await Promise.all(cluster.nodes.map((node) => node.start()))
-  await cluster.settled()
-}
+/** Very many real databases on three nodes: what they cost, and whether the network can still be run. */
+export const benchCustomers = resumable({
+  hasStore: false,
+  steps: {
+    signup: { work: signUpAll },
+    write: { work: writeToSome },
+    restart: { work: restart },
+    idle: { work: idle },
+    read: { work: checkAll },
+    requests: { work: requests },
+    admit: { work: admit },
+    forget: { work: forget },
+  },
+})

@@ -1,21 +1,20 @@
 import { markdownTable } from './report.js'
 import { type Figure, type ScaleValues, scaleConfig } from './scale/options.js'
-import { repairTime } from './scale/repair.js'
 import { sleeperCosts } from './scale/sleeper-costs.js'
 
 /** What very many databases cost. The command fails if a ratio is above its target. */
 export const benchScale = async (rounds: number, values: ScaleValues): Promise<string> => {
   const config = scaleConfig(rounds, values)
-  const costs = await sleeperCosts(config)
+  const figures = await sleeperCosts(config)
   const note = `The process of a node with ${config.sleepers} sleeping replicas. The baseline is that of an empty node.`
-  const figures = [...costs, ...(await repairTime(config))]
   if (figures.some(isMissed)) process.exitCode = 1
   return [
     '# Very many databases',
     '',
     markdownTable(['', 'baseline', 'measured', 'ratio', 'target', 'verdict'], figures.map(rowOf)),
     '',
-    ...(costs.length > 0 ? [note, ''] : []),
+    note,
+    '',
   ].join('\n')
 }
 

@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util'
 import { benchBlob } from './bench-blob.js'
 import { benchBranch } from './bench-branch.js'
 import { benchCrowd } from './bench-crowd.js'
-import { benchCustomers, CUSTOMERS_OPTIONS, CUSTOMERS_USAGE } from './bench-customers.js'
+import { benchCustomers } from './bench-customers.js'
 import { benchFailover } from './bench-failover.js'
 import { benchFlood } from './bench-flood.js'
 import { benchHistory } from './bench-history.js'
@@ -14,6 +14,7 @@ import { benchMany } from './bench-many.js'
 import { benchMigrate } from './bench-migrate.js'
 import { benchMixed } from './bench-mixed.js'
 import { benchQuery } from './bench-query.js'
+import { benchReplace } from './bench-replace.js'
 import { benchScale } from './bench-scale.js'
 import { benchSize } from './bench-size.js'
 import { benchSql } from './bench-sql.js'
@@ -24,6 +25,7 @@ import { benchTransfers } from './bench-transfers.js'
 import { benchUsage } from './bench-usage.js'
 import { benchVectors } from './bench-vectors.js'
 import { benchWakes } from './bench-wakes.js'
+import { CUSTOMERS_OPTIONS, CUSTOMERS_USAGE } from './customers/run.js'
 import { LIFE_OPTIONS, LIFE_USAGE } from './life/options.js'
 import { describeMachine } from './machine.js'
 import { MANY_OPTIONS, MANY_USAGE } from './many/options.js'
@@ -55,8 +57,13 @@ const BENCHMARKS = {
   },
   customers: {
     run: benchCustomers,
+    runs: 100_000,
+    what: 'so many sign-ups; then a restart, reads, lists and a fourth node',
+  },
+  replace: {
+    run: benchReplace,
     runs: 10_000,
-    what: 'so many real databases, written once and read after a restart',
+    what: 'so many sign-ups with a store; then a lost node, and restore-all',
   },
   migrate: { run: benchMigrate, runs: 1_000, what: 'a migration of so many sleeping databases, killed and run again' },
   branch: { run: benchBranch, runs: 20, what: 'from asking for a branch of 1 MB to its first acknowledged write' },
@@ -137,7 +144,6 @@ Of throughput:
 Of scale, which exits with 1 when a target is missed:
   --parts ${SCALE_PARTS.join(',')}
   --sleepers N      sleeping replicas on each node (10000)
-  --repairs N       sleeping databases that lose a replica (200)
   --seconds N       how long idle nodes are measured (60)
   --profile DIR     writes CPU profiles of the nodes there
 `

@@ -17,7 +17,7 @@ export const memoryOf = (pid: number): number => {
 }
 
 /** What a node and all processes that it has started take now. */
-const memoryOfNode = (node: TestNode): number =>
+export const memoryOfNode = (node: TestNode): number =>
   node.running ? processTree(node.pid).reduce((sum, pid) => sum + memoryOf(pid), 0) : 0
 
 /**

@@ -1,3 +1,4 @@
+export { createApiKey } from '@dbcluster/auth'
 export type { Attempt, AttemptResult, RogueMessage } from './attack/attempt.js'
 export { createTestIssuer, forgedTokens, type TestIssuer } from './attack/forged-tokens.js'
 export { HOSTILE_NAMES } from './attack/hostile-names.js'

@@ -1,14 +1,13 @@
 import { chosen, positive } from '../throughput/options.js'
 
 /** What can be measured by itself. */
-export const SCALE_PARTS = ['start', 'idle', 'memory', 'scrape', 'list', 'create', 'repair'] as const
+export const SCALE_PARTS = ['start', 'idle', 'memory', 'scrape', 'list', 'create'] as const
 export type ScalePart = (typeof SCALE_PARTS)[number]
 
 /** Options of the command line, as `parseArgs` takes them. `--seconds` and `--profile` are shared with `throughput`. */
 export const SCALE_OPTIONS = {
   parts: { type: 'string' },
   sleepers: { type: 'string' },
-  repairs: { type: 'string' },
 } as const
 
 /** The same as they were given. */
@@ -19,8 +18,6 @@ export interface ScaleConfig {
   readonly parts: ReadonlySet<ScalePart>
   /** Sleeping replicas on each node of the full network. */
   readonly sleepers: number
-  /** Sleeping databases that lose a replica. */
-  readonly repairs: number
   /** How long the idle nodes are measured. */
   readonly seconds: number
   /** Turns of each network with each request. */
@@ -48,7 +45,6 @@ export const scaleConfig = (rounds: number, values: ScaleValues): ScaleConfig =>
     ),
   ),
   sleepers: Math.ceil(positive('sleepers', values.sleepers ?? '10000')),
-  repairs: Math.ceil(positive('repairs', values.repairs ?? '200')),
   seconds: positive('seconds', values.seconds ?? '60'),
   rounds,
   profile: values.profile,

@@ -59,7 +59,6 @@ type Pair = readonly [empty: Network, full: Network]
 export const sleeperCosts = async (config: ScaleConfig): Promise<readonly Figure[]> => {
   const { parts, sleepers, profile } = config
   const workloads = (['scrape', 'list', 'create'] as const).filter((part) => parts.has(part))
-  if (workloads.length === 0 && !parts.has('start') && !parts.has('idle') && !parts.has('memory')) return []
   process.stderr.write(`starting an empty network, and one with ${sleepers} sleeping databases\n`)
   await using empty = await startNetwork(0, profile && join(profile, 'empty'))
   await using full = await startNetwork(sleepers, profile && join(profile, 'full'))
