@@ -63,7 +63,7 @@ test('among very many databases, --unhealthy measures only those that are unheal
     const databases = operation.names?.map((name) => overview(name, { replicas_up: name === 'app_well' ? 3 : 2 }))
     return { databases, silent_nodes: [] }
   }
-  const { databases } = await fetchList(ask as AskNetwork, { unhealthy: true })
+  const { databases } = await fetchList(ask as AskNetwork, { unhealthy: true, dataDir: undefined, url: undefined })
   expect(databases.map(({ database }) => database)).toEqual(['app_lacks', 'app_starts'])
   expect(measured).toEqual([['app_lacks', 'app_starts', 'app_well']])
 })

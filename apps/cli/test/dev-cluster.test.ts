@@ -166,7 +166,7 @@ describe('when something goes wrong', () => {
     [['foo=1'], 'there is no key foo'],
     [['http.listn=x', 'log.level=loud'], 'did you mean http.listen?'],
     [['http.listn=x', 'log.level=loud'], 'log.level: found "loud"'],
-    [['database.max_databases=-1'], 'from 0 to 60000'],
+    [['database.max_databases=-1'], 'from 0 to 1000000'],
   ])('options %j are refused before anything is made', async (sets, words) => {
     await expect(play.cluster({ sets }).start()).rejects.toMatchObject({
       code: 'CONFIG_INVALID',

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { chooseDataDir } from '../src/connection/choose-data-dir.js'
 import { askBackups } from '../src/setup/ask-backups.js'
 import { Machine } from '../src/setup/machine.js'
-import { machineSettings, renderConfig } from '../src/setup/render-config.js'
+import { machineSettings, NETWORK_SETTINGS, renderConfig } from '../src/setup/render-config.js'
 import { dropIn, requireVisible } from '../src/setup/service.js'
 import { Target } from '../src/setup/target.js'
 
@@ -70,6 +70,11 @@ test('the configuration of a node with another directory is refused, and an own 
   await targetOf().install('{}', {})
   const aside = readdirSync(directory).filter((name) => name.endsWith('.old'))
   expect(aside.map((name) => readFileSync(join(directory, name), 'utf8'))).toEqual([old])
+})
+
+test('a new network keeps idle databases awake for long, and lets one app have all that fit', () => {
+  const { config } = configOf(renderConfig(targetOf(), NETWORK_SETTINGS, []))
+  expect(config).toMatchObject({ database: { hibernationTimeoutMs: 900_000 }, limits: { databasesPerApp: 200_000 } })
 })
 
 test('the configuration serves HTTP, founds no network, fits the machine, and keeps an odd path as it is', async () => {

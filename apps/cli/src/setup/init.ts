@@ -7,7 +7,7 @@ import { onWarnings } from '../terminal/warnings.js'
 import { askBackups, BACKUP_KEY, type BackupOptions } from './ask-backups.js'
 import { foundNetwork } from './found-network.js'
 import { Machine, type SetupEnvironment } from './machine.js'
-import { machineSettings, renderConfig, setting } from './render-config.js'
+import { machineSettings, NETWORK_SETTINGS, renderConfig } from './render-config.js'
 import { type SetupOptions, Target } from './target.js'
 
 /** The options of `dbcluster init`. */
@@ -25,7 +25,7 @@ export const init = async (options: InitOptions, environment: SetupEnvironment):
   const machine = new Machine(target, options, environment.programs)
   const own = await machineSettings(target, address, set)
   const backups = await askBackups(options, target, environment.directory)
-  const text = renderConfig(target, [...own, setting('database.create_on_majority', true), ...backups.settings], set)
+  const text = renderConfig(target, [...own, ...NETWORK_SETTINGS, ...backups.settings], set)
   const { config } = loadNodeConfig({ text, directory: '/' })
   if (config.discovery.bootstrapPeers.length > 0)
     throw new DbClusterError('CONFIG_INVALID', 'a new network has no bootstrap peers', { hint: 'use `dbcluster join`' })

@@ -3,7 +3,7 @@ import { isIPv6 } from 'node:net'
 import { dirname, resolve } from 'node:path'
 import { loadGatewayConfig, loadNodeConfig, type ParsedSet, parseSets } from '@dbcluster/config'
 import { createNetPortProbe } from '@dbcluster/ports'
-import { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { measureMachine } from '@dbcluster/runtime'
 import { Document } from 'yaml'
 import type { Target } from './target.js'
@@ -11,14 +11,26 @@ import type { Target } from './target.js'
 /** The commands find the keys in the data directory, and the file must never found a network. */
 const FIXED_KEYS = /^(node\.(data_dir|advertise_address)|network\.\w+|discovery\.may_found|gateway\.network_key_file)$/
 
-/** A sleeping replica takes about 13 KB of memory and 147 KB of disk. Most of both stays for the awake ones and for data. */
-const MEMORY_PER_DATABASE = 256 * 1024
-const DISK_PER_DATABASE = 1024 * 1024
+/**
+ * A sleeping replica takes about 8 KB of memory, and 150 KB of disk once it was written to. Most of both stays for the awake ones and
+ * for data.
+ */
+const MEMORY_PER_DATABASE = 32 * 1024
+const DISK_PER_DATABASE = 512 * 1024
 const DATABASES_MIN = 100
-const DATABASES_MAX = 20_000
+/** `restore-all` can bring back this many. */
+const DATABASES_MAX = LIMITS.reservedNames
 
 /** A value for a key such as `node.name`. */
 export const setting = (key: string, value: unknown): ParsedSet => ({ path: key.split('.'), value })
+
+/** What `init` chooses in place of the defaults. Machines that join get the same. */
+export const NETWORK_SETTINGS: readonly ParsedSet[] = [
+  setting('database.create_on_majority', true),
+  // An idle replica costs only memory, which `max_awake` limits. A wake costs processor time, and delays a write.
+  setting('database.hibernation_timeout', '15m'),
+  setting('limits.databases_per_app', DATABASES_MAX),
+]
 
 /**
  * The settings of a node that depend on its machine.

@@ -68,7 +68,7 @@ const DatabaseSection = section('The databases that this node creates and hosts.
     description:
       'Size limit of each database that has no max_size of its own. Writes that would make it larger fail, and deletions still work. 0 = unlimited. Set the same value on all nodes.',
   }),
-  max_databases: integer(0, 60_000, {
+  max_databases: integer(0, 1_000_000, {
     default: 100,
     description: 'Maximum number of replicas on this node, awake or asleep. 0 = the node hosts none.',
   }),

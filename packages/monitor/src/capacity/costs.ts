@@ -6,7 +6,7 @@ const MIB = 1024 * 1024
 /**
  * The figures of the calculation, with the values that apply until the network has measured its own.
  *
- * The awake share is an assumption. The last two are estimates, with a margin above the 8 KB that a sleeping replica takes in all.
+ * The awake share is an assumption. The last two add up to what a sleeping replica takes with 100,000 databases, garbage included.
  * The others were measured with empty, idle databases on two cores, with Linux and rqlite 8.26. A replica takes 0.008 cores while its
  * leader runs, and the default assumes a quarter of that.
  */
@@ -19,8 +19,8 @@ const FIGURES = {
   dataBytes:      { name: 'size of a database',                 unit: 'bytes', value: 0 },
   nodeMemory:     { name: 'peak memory of a node itself',       unit: 'bytes', value: 280 * MIB },
   nodeCores:      { name: 'processor of a node itself',         unit: 'cores', value: 0.05 },
-  replicaMemory:  { name: 'memory of a node for each replica',  unit: 'bytes', value: 9_000 },
-  databaseMemory: { name: 'memory of a node for each database', unit: 'bytes', value: 4_000 },
+  replicaMemory:  { name: 'memory of a node for each replica',  unit: 'bytes', value: 3_000 },
+  databaseMemory: { name: 'memory of a node for each database', unit: 'bytes', value: 5_000 },
 } as const satisfies Record<string, Omit<CapacityBasis, 'measured'>>
 
 /** The value of each figure. */

@@ -15,9 +15,9 @@ const WIDE_RANGES = { http: 10_000, raft: 21_200, size: 11_200 }
 /** One of these is kept for repairs. */
 const AWAKE_MAX = WIDE_RANGES.size / PORTS_PER_AWAKE
 const AWAKE_MIN = 4
-/** The largest `max_databases` that the configuration takes. */
-const REPLICAS_MAX = 60_000
-const TESTED_REPLICAS = 10_000
+/** The largest `max_databases` of a plan. A node that is so full needs over a minute to start. */
+const REPLICAS_MAX = 200_000
+const TESTED_REPLICAS = 100_000
 /** `max_databases` is rounded up to a multiple of this. */
 const REPLICAS_STEP = 100
 const TESTED_SIZE_BYTES = 2_000_000_000

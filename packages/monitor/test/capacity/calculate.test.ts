@@ -127,7 +127,7 @@ describe('memory, processor and disk', () => {
     const basisOf = (node: object) => calculateCapacity(factsOf(times(3, node))).basis
     const name = 'memory of an awake replica'
     expect(basisOf(busy)).toContainEqual({ name, value: 20 * MB, unit: 'bytes', measured: true })
-    expect(basisOf(busy).find((one) => one.name === 'peak memory of a node itself')?.value).toBe(200 * MB - 180_000)
+    expect(basisOf(busy).find((one) => one.name === 'peak memory of a node itself')?.value).toBe(200 * MB - 60_000)
     expect(basisOf({})).toContainEqual({ name, value: 9 * 2 ** 20, unit: 'bytes', measured: false })
     expect(basisOf({}).filter(({ measured }) => measured)).toEqual([])
   })
@@ -135,7 +135,7 @@ describe('memory, processor and disk', () => {
   test('a system that reports no use gets the defaults', () => {
     const memory = { pool: 'mac', totalBytes: 8 * GB, freeBytes: null }
     const { resources } = calculateCapacity(factsOf([{ memory, replicas: 10, awake: 10 }])).network
-    expect(resources.memory).toMatchObject({ used: (280 + 90) * 2 ** 20 + 90_000, total: 8 * GB })
+    expect(resources.memory).toMatchObject({ used: (280 + 90) * 2 ** 20 + 30_000, total: 8 * GB })
     expect(resources.processor.used).toBeCloseTo(0.07)
   })
 

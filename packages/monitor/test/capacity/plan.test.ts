@@ -21,7 +21,8 @@ describe('a plan', () => {
     // 0.44 cores keep 195 replicas awake.
     [{ databases: 1_000, awakeShare: 1 }, 17, 'processor'],
     [{ databases: 10_000, awakeShare: 0.01 }, 3, null],
-    [{ databases: 100_000, awakeShare: 0 }, 8, 'places'],
+    [{ databases: 100_000, awakeShare: 0 }, 3, null],
+    [{ databases: 200_000, awakeShare: 0 }, 5, 'places'],
   ])('for %j has %i nodes because of %s', (wish, nodes, limit) => {
     expect(planOf(wish)).toMatchObject({ nodes, first_limit: limit })
   })
@@ -53,7 +54,7 @@ describe('a plan', () => {
   test.each([
     [{ databases: 50 }, 'A further node is needed to replace'],
     [{ databases: 10_000, awakeShare: 1 }, 'at most 64 nodes'],
-    [{ databases: 20_000, awakeShare: 0 }, 'largest tested number of replicas'],
+    [{ databases: 120_000, awakeShare: 0 }, 'largest tested number of replicas'],
     [{ databases: 10_001 }, 'limits.databases_per_app'],
     [{ databases: 1, sizeBytes: 3 * GB }, 'largest tested size of a database is 2 GB'],
     [{ databases: 1, sizeBytes: 50 * GB }, 'No number of these nodes is enough: each needs more disk'],
