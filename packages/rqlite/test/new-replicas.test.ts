@@ -2,11 +2,15 @@ import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
+import { beginLog } from '../src/internals/first-snapshot.js'
 import { replicaFiles } from '../src/internals/replica-files.js'
+import { writeCurrentTerm } from '../src/internals/rewrite-raft-log.js'
+import { keepVoter } from '../src/internals/voters-on-disk.js'
+import { eventually } from './support/eventually.js'
 import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
 import { mountPowerDisk } from './support/power-disk.js'
 import { cutDuring } from './support/power-switch.js'
-import { ask, directoryOf, table, write } from './support/replica-rows.js'
+import { ask, clientOf, directoryOf, table, write } from './support/replica-rows.js'
 import { binaryUnderTest } from './support/rqlited.js'
 
 const SEED = '5eed'.repeat(8)
@@ -62,6 +66,26 @@ test.each([
     // rqlited changes this file in place, so neither the database nor a way back may share it.
     expect((await stat(join(directoryOf(test), 'rqlite/rsnapshots/1-1-0.db'))).nlink).toBe(1)
   }
+})
+
+test('a first leader that was stopped before it sent an entry follows the next leader', async () => {
+  const hosts = await hostsOf(3)
+  const [one, two, three] = hosts as [TestHost, TestHost, TestHost]
+  await writeAll(hosts)
+  // As the only voter in its snapshot, the first replica appends entries that reach no other.
+  const meta = join(directoryOf(one), 'rqlite/rsnapshots/1-1-0/meta.json')
+  const withAllVoters = await readFile(meta)
+  await keepVoter(directoryOf(one), { id: 'one', address: addressOf(one) })
+  await wake([one])
+  await one.host.halt(NAME)
+  await writeFile(meta, withAllVoters)
+  const voters = hosts.map((test) => ({ id: test.assignment.raftId, address: addressOf(test) }))
+  await Promise.all([two, three].map((test) => beginLog(directoryOf(test))))
+  await Promise.all([two, three].map((test) => writeCurrentTerm(directoryOf(test), 5)))
+  await Promise.all([two, three].map((test) => test.bring({ kind: 'restart', voters })))
+  await clientOf(two).execute([{ sql: 'CREATE TABLE t AS SELECT 7' }], { forward: true })
+  await one.bring({ kind: 'restart', voters })
+  await eventually('it has the write', async () => (await ask(one, 'SELECT * FROM t', 'none')) === 7)
 })
 
 test('an empty replica survives a power cut, takes a write, sleeps and wakes', async () => {

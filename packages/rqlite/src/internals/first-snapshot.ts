@@ -5,6 +5,7 @@ import { rqliteFiles } from './data-directory.js'
 import { raftLogFile } from './raft-log.js'
 import type { RaftPeer } from './raft-peer.js'
 import { replicaFiles } from './replica-files.js'
+import { writeFirstLog } from './rewrite-raft-log.js'
 
 /** The log entry for which a first snapshot stands. */
 export const FIRST_SNAPSHOT = { term: 1, index: 1 } as const
@@ -47,4 +48,14 @@ export const completeFirstSnapshot = async (
   }
   writeFileSync(meta, `${JSON.stringify(content)}\n`, { mode: 0o600 })
   await Promise.all([path, meta, dirname(meta), dirname(path), replicaFiles(directory).data].map(syncLocalPath))
+}
+
+/**
+ * Before the first start, gives an empty log the same first entry on all replicas. A follower with entries accepts more only after an entry
+ * that its log has, and not after its snapshot (hashicorp/raft, `appendEntries`). Without a common entry, a leader that must replace or
+ * repeat the first one would send the snapshot again and again. Index 1 stays out of the log, so that a newcomer gets the snapshot.
+ */
+export const beginLog = async (directory: string): Promise<void> => {
+  if (statSync(raftLogFile(directory)).size > 0) return
+  await writeFirstLog(directory, { ...FIRST_SNAPSHOT, index: FIRST_SNAPSHOT.index + 1 })
 }

@@ -1,5 +1,6 @@
 import { replaceDurably } from '@dbcluster/base'
 import { BOLT, type BoltEntry, BoltFile } from './bolt-file.js'
+import { pack } from './msgpack.js'
 import { CURRENT_TERM, keyOf, LOG_BUCKET, raftLogFile, raftLogSize } from './raft-log.js'
 
 /** BoltDB takes the size of pages from the file. */
@@ -10,6 +11,9 @@ const ENTRIES_MAX = 1_000
 export const WHOLE_LOG_MAX = { entries: 65_000, bytes: 256 * 1024 * 1024 } as const
 /** The pages before it are the two meta pages and the free list. */
 const FIRST_LEAF = 3
+
+/** `LogNoop` of hashicorp/raft (log.go). */
+const NO_OP = 1
 
 type Pair = Pick<BoltEntry, 'key' | 'value'>
 
@@ -44,6 +48,15 @@ export const writeCurrentTerm = async (directory: string, term: number): Promise
   const others = (buckets.get(bucket) ?? []).filter((pair) => !pair.key.equals(key))
   const pairs = [{ key, value: keyOf(term) }, ...others].sort((a, b) => a.key.compare(b.key))
   await replaceDurably(raftLogFile(directory), boltFileOf(buckets.set(bucket, pairs)))
+}
+
+/** Gives a replica a log with one entry that does nothing, in the replica's current term. */
+export const writeFirstLog = (directory: string, { index, term }: Record<'index' | 'term', number>): Promise<void> => {
+  const buckets = new Map([
+    [CURRENT_TERM.bucket, [{ key: CURRENT_TERM.key, value: keyOf(term) }]],
+    [LOG_BUCKET, [{ key: keyOf(index), value: pack({ Index: index, Term: term, Type: NO_OP }) }]],
+  ])
+  return replaceDurably(raftLogFile(directory), boltFileOf(buckets))
 }
 
 const readBuckets = (directory: string, fromIndex: number, entriesMax: number): Promise<Map<string, readonly Pair[]>> =>

@@ -108,7 +108,9 @@ export const onLeaderless = (pass: ReconcileContext, voters: readonly RaftPeer[]
       pass.context.isLive(peerId) && hasReported(pass, peerId) && !moved.some(({ id }) => id === raftId),
   )
   const areElsewhere = moved.length > 0 && (reachable.length + 1 < pass.majority || runsMs >= SEEK_WITH_MAJORITY_MS)
-  const strandedMs = pass.stateOf(pass.context.self.peerId)?.former === undefined ? STRANDED_UNMOVED_MS : STRANDED_MS
+  const hadNoPorts = saved.stopped?.run === 0 || saved.copied !== undefined
+  const mayBeUnknown = hadNoPorts || pass.stateOf(pass.context.self.peerId)?.former !== undefined
+  const strandedMs = mayBeUnknown ? STRANDED_MS : STRANDED_UNMOVED_MS
   const isStranded = replica.hasMoved || Math.min(runsMs, nowMs - sinceMs) >= strandedMs
   if (runsMs < SEEK_MS || !(areElsewhere || (isStranded && pass.isServedWithout))) return
   pass.log('warn', 'A replica cannot reach the other replicas, and is started again')

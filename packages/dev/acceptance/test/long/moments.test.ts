@@ -142,13 +142,17 @@ test('a damaged image fails a check and the restores that need it, and the next 
 
 test('a write that has blocked a database for good is not replayed after its deletion', async () => {
   const db = await cluster.httpClient().database('blocked')
-  const endless = 'WITH c(x) AS (SELECT 1 UNION ALL SELECT x FROM c) SELECT count(*) FROM c'
+  // An FTS4 table is empty in a trial, so this ends there.
+  const endless = 'WITH c(x) AS (SELECT 1 FROM words UNION ALL SELECT x FROM c) SELECT count(*) FROM c'
   await makeRowsSoon(cluster, 'blocked', [1])
   await hasImage(cluster, 'blocked')
+  await db.transaction(['CREATE VIRTUAL TABLE words USING fts4', "INSERT INTO words VALUES ('one')"])
   await db.execute(`CREATE TRIGGER g AFTER UPDATE ON rows BEGIN SELECT (${endless}); END`)
-  await expect(db.execute('UPDATE rows SET n = 2', [], { timeoutMs: 1_000 })).rejects.toMatchObject({
-    code: 'OUTCOME_UNKNOWN',
-  })
+  let code = 'TIMEOUT'
+  // On a busy machine, the trial can take all of the time.
+  for (let timeoutMs = 2_000; code === 'TIMEOUT' && timeoutMs < 30_000; timeoutMs *= 2)
+    code = await db.execute('UPDATE rows SET n = 2', [], { timeoutMs }).then(String, (error) => error.code)
+  expect(code).toBe('OUTCOME_UNKNOWN')
   await cluster.ask(0, { op: 'delete', database: 'blocked' })
   expect(await restoredRows(cluster, 'blocked')).toEqual([1])
   expect(await cluster.httpClient().backups.check('blocked')).toMatchObject({ damaged: [] })

@@ -1,4 +1,5 @@
 import type { Logger } from '@dbcluster/protocol'
+import { beginLog, FIRST_SNAPSHOT } from '../../internals/first-snapshot.js'
 import { hostAndPort } from '../../internals/raft-peer.js'
 import { checkAfterPowerCut, settleSnapshot } from '../../power/go-back.js'
 import { syncReceived } from '../../power/unsynced-snapshot.js'
@@ -39,6 +40,7 @@ export const prepareStart = async (
   await checkAfterPowerCut(directory, logger)
   reservePorts()
   const stopped = await readStopRecord(directory)
+  if (stopped?.lastIndex === FIRST_SNAPSHOT.index) await beginLog(directory)
   if (request.copied) await writeCopiedVoters(directory, request.copied, stopped ? undefined : stopStrays)
   // Keep the SQLite file as a fallback in case a power cut damages the next snapshot. If this fails, a fallback can still be made later.
   if (stopped !== undefined) await keepSleepingFile(directory, stopped.lastIndex).catch(() => undefined)
