@@ -29,6 +29,6 @@ export const benchLife = async (rounds: number, values: LifeValues): Promise<str
     '# The life of a database',
     ...(results.size > 0 ? [lifeReport(results)] : []),
     ...failures,
-    `rqlite ${binary.version}; ${rounds} rounds of ${config.count} databases.\n`,
+    `rqlite ${binary.version}; ${rounds} rounds of ${config.count} databases, ${config.atOnce} at a time.\n`,
   ].join('\n\n')
 }

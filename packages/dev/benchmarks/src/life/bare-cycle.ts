@@ -9,10 +9,12 @@ import { RQLITED_ENVIRONMENT, type RqliteBinary } from '@dbcluster/rqlite'
 import { barePorts, eventually } from '@dbcluster/testkit'
 import { exitedChildrenMs } from '../processor-time.js'
 import { Samples, timed } from '../samples.js'
-import { AWAKE_MS, type Turn } from './turn.js'
+import type { Turn } from './turn.js'
 
 const MEMBERS = [0, 1, 2] as const
 const CYCLES = 6
+/** Between the write and the snapshots. Followers learn of the commit within 100 ms. */
+const AWAKE_MS = 150
 const POLL = { everyMs: 5, limitMs: 30_000 } as const
 /** Raft's request `TimeoutNow`, which makes a follower stand for election at once. */
 const TIMEOUT_NOW = Buffer.from([1, 3, 0x81, 0xaf, ...Buffer.from('ProtocolVersion'), 3])

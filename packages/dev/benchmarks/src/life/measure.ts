@@ -26,13 +26,14 @@ export interface Measurement {
 export const measureOperation = async (
   operation: Operation,
   bare: BareCycle,
-  { count, profile, ...config }: LifeConfig,
+  { count, atOnce, profile, ...config }: LifeConfig,
 ): Promise<Measurement> => {
   // The default. Test clusters check more often, which costs idle time.
   await using network = await Network.start({ nodes: 3, sets: ['discovery.health_check_interval=10s'], profile })
   const namesOf = (turn: number): string[] => Array.from({ length: count }, (_, at) => operation.nameOf(turn, at))
   const runTurn = async (turn: number, answers: Samples): Promise<void> => {
-    for (const database of namesOf(turn)) await operation.run(network, database, answers)
+    for (const names = namesOf(turn); names.length > 0; await network.asleep())
+      await Promise.all(names.splice(0, atOnce).map((database) => operation.run(network, database, answers)))
   }
   await operation.prepare?.(network, namesOf(0))
   await runTurn(0, new Samples())

@@ -1,15 +1,23 @@
 import { existsSync, lstatSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { createHttpHelper, eventually, rqlitedsIn, type TestCluster, type TestNode } from '@dbcluster/testkit'
+import { createHttpHelper, eventually, type TestCluster, type TestNode } from '@dbcluster/testkit'
 import { profilerOption, whileProfiled } from '../mixed/profiling.js'
 import { exitedChildrenMs, processorTimeMs, processTree, runsProgram, treeUsage } from '../processor-time.js'
 import { Samples } from '../samples.js'
 import { startOurs } from '../throughput/clusters.js'
-import { AWAKE_MS, type ProcessorTime, type Turn } from './turn.js'
+import type { ProcessorTime, Turn } from './turn.js'
 
 /** After the last replica has stopped, the nodes still exchange records and hashes. */
 const SETTLE_MS = 500
+
+const SETS = [
+  // With less, a replica may report that it is idle before the write has reached it. The next try follows after 5 s.
+  'database.hibernation_timeout=250ms',
+  'database.max_databases=60000',
+  'database.max_awake=20',
+  'limits.databases_per_app=0',
+]
 
 /** What the directory of one replica takes. */
 export interface DiskUsage {
@@ -38,8 +46,7 @@ export class Network implements AsyncDisposable {
 
   static async start({ nodes, sets, profile }: NetworkInit): Promise<Network> {
     const launcher = (): readonly string[] => ['sh', '-c', `exec "$0" ${profilerOption(profile)} "$@"`]
-    const room = ['database.max_databases=60000', 'database.max_awake=20', 'limits.databases_per_app=0']
-    const cluster = await startOurs({ nodes, gateway: false, launcher, sets: [...room, ...sets] }, undefined)
+    const cluster = await startOurs({ nodes, gateway: false, launcher, sets: [...SETS, ...sets] }, undefined)
     return new Network(cluster, profile !== undefined)
   }
 
@@ -51,15 +58,16 @@ export class Network implements AsyncDisposable {
     return body
   }
 
-  /** Puts a database to sleep after a write. */
-  async sleep(database: string): Promise<void> {
-    await pause(AWAKE_MS)
-    await eventually(`${database} sleeps`, () => this.post('hibernate', { database }), { everyMs: 100 })
+  /** Waits until no rqlited runs. */
+  async asleep(): Promise<void> {
+    const spawners = this.#spawners
+    const areAlone = (): boolean => spawners.every((pid) => processTree(pid).length === 1)
+    await eventually('all replicas have stopped', areAlone, { everyMs: 20 })
   }
 
-  /** Waits until no rqlited runs, and the nodes are at rest. */
+  /** Also waits until the nodes are at rest. */
   async settle(): Promise<void> {
-    await eventually('all replicas have stopped', () => rqlitedsIn(this.cluster.directory).length === 0)
+    await this.asleep()
     await pause(SETTLE_MS)
   }
 
@@ -100,6 +108,10 @@ export class Network implements AsyncDisposable {
     return this.cluster.nodes.filter(({ running }) => running)
   }
 
+  get #spawners(): readonly number[] {
+    return this.#running.flatMap(({ pid }) => processTree(pid)).filter((pid) => runsProgram(pid, 'spawner.js'))
+  }
+
   #directories(database: string): readonly string[] {
     return this.#running.map(({ dataDir }) => join(dataDir, `${this.cluster.app}_${database}`))
   }
@@ -108,8 +120,7 @@ export class Network implements AsyncDisposable {
   #used(): Promise<ProcessorTime> {
     return eventually('no process exits during the count', () => {
       const pids = this.#running.map(({ pid }) => pid)
-      const spawners = pids.flatMap(processTree).filter((pid) => runsProgram(pid, 'spawner.js'))
-      const [nodes, rqlited] = [sum(pids.map(processorTimeMs)), sum(spawners.map(exitedChildrenMs))]
+      const [nodes, rqlited] = [sum(pids.map(processorTimeMs)), sum(this.#spawners.map(exitedChildrenMs))]
       return { nodes, rqlited, children: sum(pids.map((pid) => treeUsage(pid).processorMs)) - nodes - rqlited }
     })
   }

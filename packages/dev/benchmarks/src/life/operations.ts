@@ -6,7 +6,7 @@ const TEMPLATE = 'template'
 const TABLE = 'CREATE TABLE users (id INTEGER PRIMARY KEY, name TEXT NOT NULL)'
 const INSERT = "INSERT INTO users (name) VALUES ('somebody')"
 
-/** Something that happens to one database, which sleeps afterwards. */
+/** Something that happens to one database. */
 export interface Operation {
   /** The name of a database of a turn. Turn 0 warms the nodes up. */
   nameOf(turn: number, index: number): string
@@ -21,8 +21,8 @@ export interface Operation {
 export const createSleepers = async (network: Network, names: readonly string[]): Promise<void> => {
   for (const database of names) {
     for (const sql of [TABLE, INSERT]) await network.post('exec', { database, sql })
-    await network.sleep(database)
   }
+  await network.asleep()
 }
 
 /** Reads sleeping databases. @throws Error unless each has so many rows */
@@ -35,10 +35,8 @@ export const checkRows = async (network: Network, names: readonly string[], expe
 
 const write =
   (sql: string): Operation['run'] =>
-  async (network, database, answers) => {
-    await timed(answers, () => network.post('exec', { database, sql }))
-    await network.sleep(database)
-  }
+  (network, database, answers) =>
+    timed(answers, () => network.post('exec', { database, sql }))
 
 /** The operations that a client requests. */
 export const OPERATIONS: Readonly<Record<Exclude<RowName, 'repair'>, Operation>> = {

@@ -8,6 +8,7 @@ const DEFAULT_COUNT = 10
 export const LIFE_OPTIONS = {
   rows: { type: 'string' },
   count: { type: 'string' },
+  'at-once': { type: 'string' },
   profile: { type: 'string' },
 } as const
 
@@ -15,6 +16,7 @@ export const LIFE_OPTIONS = {
 export const LIFE_USAGE = `Of life, which exits with 1 when a measurement fails:
   --rows ${ROW_NAMES.join(',')}
   --count N         databases in each turn (${DEFAULT_COUNT})
+  --at-once N       requests at the same moment (1). More share the nodes' heartbeats, and take longer
   --profile DIR     writes a CPU profile of each measured turn there, for each node`
 
 /** The options as they were given. */
@@ -28,6 +30,7 @@ export interface LifeConfig {
   readonly rows: readonly RowName[]
   readonly rounds: number
   readonly count: number
+  readonly atOnce: number
   readonly profile: string | undefined
 }
 
@@ -38,6 +41,7 @@ export const lifeConfig = (rounds: number, values: LifeValues): LifeConfig => {
     rows: chosen('rows', ROW_NAMES, values.rows),
     rounds,
     count: positiveInteger('count', values.count ?? DEFAULT_COUNT),
+    atOnce: positiveInteger('at-once', values['at-once'] ?? 1),
     // pnpm runs the command in the directory of this package.
     profile: values.profile ? resolve(process.env.INIT_CWD ?? '', values.profile) : undefined,
   }

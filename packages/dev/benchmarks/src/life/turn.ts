@@ -11,8 +11,5 @@ export interface Turn {
   readonly answers: Samples
 }
 
-/** Between a write and the stop of its database. Followers learn of the commit within 100 ms. */
-export const AWAKE_MS = 150
-
 /** The processor time of all processes for each operation. */
 export const totalMs = ({ used }: Turn): number => used.nodes + used.children + used.rqlited
