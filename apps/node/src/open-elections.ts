@@ -23,6 +23,7 @@ export const openElections = (init: ElectionsInit, { network, logger, later }: P
         .coordinator.nodes()
         .some((node) => node.peerId === peerId && node.info.value.draining === true),
     hasOperations: (name) => later().gates.activity(name).inFlight > 0,
+    fallsAsleep: (name) => later().coordinator.ownReplica(name).isStopping === true,
     hasJob: (name) => later().query.jobs.worksOn(name),
     whenQuiet: (name, work) => later().gates.whenQuiet(name, work),
   })

@@ -241,44 +241,21 @@ describe('a database wakes', () => {
     expect(statuses()).toEqual(['active 2', 'active 2', 'active 2'])
   })
 
-  describe('with the replica last that it can do without', () => {
-    const starts = (node: LocalNode): number => node.all('startReplica').length
-    /** Nobody's rqlited comes up. */
-    const beginWake = (): LocalNode => {
-      sleep()
-      for (const node of nodes) node.rqlited = 'hangs'
-      query('NodeC')
-      cluster.pass(1_000)
-      const last = nodes.filter((node) => starts(node) === 1)
-      expect(last).toHaveLength(1)
-      return last[0] as LocalNode
-    }
+  const spares = (): readonly boolean[] =>
+    nodes.flatMap((node) => node.all('startReplica').slice(1)).map(({ isSpare = false }) => isSpare)
 
-    test('which starts when the others serve', () => {
-      const last = beginWake()
-      for (const node of nodes) node.rqlited = 'works'
-      const { decree } = cluster.node('NodeA').core.table.database(NAME) ?? {}
-      for (const node of nodes)
-        if (node !== last) node.dispatch({ type: 'replicaReady', name: NAME, clusterId: decree?.clusterId ?? '' })
-      cluster.run()
-      expect(starts(last)).toBe(2)
-      expect(last.all('startReplica').at(-1)).toMatchObject({ isSpare: true })
-    })
+  test('with all replicas at once, of which one is spare', () => {
+    sleep()
+    for (const node of nodes) node.rqlited = 'hangs'
+    query('NodeC')
+    expect([...spares()].sort()).toEqual([false, false, true])
+  })
 
-    test('or at once when one of them is lost', () => {
-      const last = beginWake()
-      const [lost] = nodes.filter((node) => node !== last)
-      cluster.drop(lost?.peerId ?? '')
-      cluster.run()
-      expect(starts(last)).toBe(2)
-    })
-
-    test('or after a while', () => {
-      const last = beginWake()
-      cluster.pass(5_000)
-      expect(starts(last)).toBe(2)
-      expect(last.all('startReplica').at(-1)).not.toHaveProperty('isSpare')
-    })
+  test.each(NODES)('with no spare replica while %s is down', (lost) => {
+    sleep()
+    cluster.drop(lost)
+    query(lost === 'NodeC' ? 'NodeA' : 'NodeC')
+    expect(spares()).toEqual([false, false])
   })
 
   // Its rqlited may have outlived the node, as the leader or without protection, and only a start takes it over.
@@ -393,5 +370,32 @@ describe('sleep on request', () => {
       error: { code: 'CONFLICT', message: expect.stringContaining('a query woke it') },
     })
     expect(statuses()).toEqual(['active 2', 'active 2', 'active 2'])
+  })
+})
+
+describe('a replica that has stopped without its stop record', () => {
+  const recordOfC = (): unknown => cluster.node('NodeC').core.ownReplica(NAME).stopped
+  beforeEach(() => {
+    const node = cluster.node('NodeC')
+    node.rqlited = 'hangs'
+    idle()
+    cluster.pass(9_000)
+    node.rqlited = 'works'
+    for (const question of node.all('sleepReplica')) node.dispatch({ type: 'answered', question })
+    cluster.pass(30_000)
+    expect(statuses()).toEqual(['stopped 1', 'stopped 1', 'stopped 1'])
+    expect(recordOfC()).toBeUndefined()
+  })
+
+  test('wakes its database once, and then has it', () => {
+    cluster.pass(200_000)
+    expect(statuses()).toEqual(['stopped 2', 'stopped 2', 'stopped 2'])
+    expect(recordOfC()).toMatchObject({ run: 2 })
+  })
+
+  test('leaves it asleep while another node is down', () => {
+    cluster.drop('NodeB')
+    cluster.pass(40_000)
+    expect(cluster.node('NodeC').all('startReplica')).toHaveLength(1)
   })
 })

@@ -105,5 +105,6 @@ test.each<[string, () => Promise<unknown>]>([
   ['a process', () => readProcStat(process.pid)],
 ])('a lack of descriptors does not pass for the absence of %s', async (_, read) => {
   await writeMark(directory, undefined)
+  await mkdir(join(directory, 'rqlite', 'rsnapshots'), { recursive: true })
   await expect(withoutDescriptors(read)).rejects.toMatchObject({ code: 'EMFILE' })
 })

@@ -1,9 +1,9 @@
-import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import type { ReplicaSpec } from '../src/arguments/replica-spec.js'
-import { securityFiles, writeSecurityFiles } from '../src/arguments/security-files.js'
+import { removeSecurityFiles, securityFiles, writeSecurityFiles } from '../src/arguments/security-files.js'
 import { testSecurity } from './support/test-security.js'
 
 let directory: string
@@ -16,13 +16,10 @@ const specOf = (...keys: readonly string[]): ReplicaSpec =>
   ({ directory, clusterId: 'c'.repeat(32), security: testSecurity(...keys) }) as unknown as ReplicaSpec
 
 describe('the files that protect a replica', () => {
-  test('are written once for many starts in one run of the node', async () => {
-    const spec = specOf('key')
-    const { auth } = securityFiles(directory)
-    await writeSecurityFiles(spec, Date.now())
-    const { ino } = await stat(auth)
-    await writeSecurityFiles(spec, Date.now())
-    expect((await stat(auth)).ino).toBe(ino)
+  test('leave nothing behind when they are removed', async () => {
+    await writeSecurityFiles(specOf('key'), Date.now())
+    await removeSecurityFiles(directory)
+    expect(await readdir(directory)).toEqual([])
   })
 
   test('are written again by the next run of the node, which has other keys', async () => {

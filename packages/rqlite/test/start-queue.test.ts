@@ -1,25 +1,20 @@
-import { setTimeout as pause, setImmediate as turn } from 'node:timers/promises'
+import { setImmediate as turn } from 'node:timers/promises'
 import { describe, expect, test } from '@jest/globals'
 import { StartQueue } from '../src/host/start/start-queue.js'
 import { TaskQueues } from '../src/host/task-queues.js'
 
 const never = new AbortController().signal
-/** Longer than the pause between two looks of a start that waits for the machine. */
-const aLook = (): Promise<void> => pause(400)
 
 /** A queue whose starts note when they go; `leave` ends the turn of one. */
 const bench = (limit: number) => {
-  let [nowMs, hasTime] = [0, false]
-  const queue = new StartQueue({ limit, nowMs: () => nowMs, hasTime: () => hasTime })
+  let nowMs = 0
+  const queue = new StartQueue({ limit, nowMs: () => nowMs })
   const went: string[] = []
   const leavers = new Map<string, () => void>()
   return {
     went,
     at: (ms: number) => {
       nowMs = ms
-    },
-    rest: () => {
-      hasTime = true
     },
     enter: (name: string, isSpare = false, signal: AbortSignal = never) => {
       void queue.enter({ name, isSpare }, signal).then((leave) => {
@@ -68,26 +63,16 @@ describe('starts that wait in a queue', () => {
     expect(went).toEqual(['a_1', 'a_2', 'b_1', 'late_1', 'a_3', 'b_2', 'a_4', 'b_3', 'b_4'])
   })
 
-  test('of replicas that their databases can do without wait until everybody else has gone, and the machine has time', async () => {
-    const { enter, leave, went, rest } = bench(2)
-    enter('first')
-    enter('last', true)
-    rest()
-    await aLook()
-    expect(went).toEqual(['first'])
-    await leave('first')
-    await aLook()
-    expect(went).toEqual(['first', 'last'])
-  })
-
-  test('of such replicas go all the same when the machine stays busy', async () => {
-    const { enter, went, at } = bench(1)
-    enter('last', true)
-    await aLook()
-    expect(went).toEqual([])
-    at(5_000)
-    await aLook()
-    expect(went).toEqual(['last'])
+  test('of replicas that their databases can do without let others go first, but not for ever', async () => {
+    const { enter, leave, went, at } = bench(1)
+    enter('a_alone', true)
+    enter('a_spare', true)
+    at(2_000)
+    enter('a_urgent')
+    at(6_000)
+    enter('a_late')
+    for (const name of ['a_alone', 'a_urgent', 'a_spare']) await leave(name)
+    expect(went).toEqual(['a_alone', 'a_urgent', 'a_spare', 'a_late'])
   })
 
   test('end their turn once, however often they say so', async () => {

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto'
-import { chmod, mkdir, readFile } from 'node:fs/promises'
+import { readFile, rmdir, unlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { replaceFile } from '../internals/replica-files.js'
+import { makePrivateDirectory, namesIn } from '../internals/replica-files.js'
 import { CERTIFICATE_LIFETIME_MS } from '../security/raft-authority.js'
 import type { ReplicaSpec } from './replica-spec.js'
 
@@ -27,23 +27,31 @@ export const securityFiles = (replicaDirectory: string): SecurityFiles => {
   }
 }
 
-/** Writes the security files before rqlited starts, unless they are up to date. Does nothing for a spec without security. */
+/** Writes the security files before rqlited starts. Does nothing for a spec without security. */
 export const writeSecurityFiles = async (spec: ReplicaSpec, nowMs: number): Promise<void> => {
   const { security, clusterId, certificateLifetimeMs = CERTIFICATE_LIFETIME_MS } = spec
   if (security === undefined) return
   const files = securityFiles(spec.directory)
   const raft = security.certificates(spec, nowMs, certificateLifetimeMs)
-  // If the certificate is up to date, so are the other files, because the certificate is written last.
-  if ((await readFile(files.certificate, 'utf8').catch(() => '')) === raft.certificate) return
   const users = security.credentials(clusterId).map((credential) => ({ ...credential, perms: ['all'] }))
-  await mkdir(files.directory, { recursive: true, mode: 0o700 })
-  await chmod(files.directory, 0o700)
+  // An existing file would keep its mode.
+  await removeSecurityFiles(spec.directory)
+  await makePrivateDirectory(files.directory)
+  const options = { mode: 0o600 }
   await Promise.all([
-    replaceFile(files.auth, `${JSON.stringify(users)}\n`),
-    replaceFile(files.privateKey, raft.privateKey),
-    replaceFile(files.authorities, raft.authorities),
+    writeFile(files.auth, `${JSON.stringify(users)}\n`, options),
+    writeFile(files.privateKey, raft.privateKey, options),
+    writeFile(files.authorities, raft.authorities, options),
+    writeFile(files.certificate, raft.certificate, options),
   ])
-  await replaceFile(files.certificate, raft.certificate)
+}
+
+/** Removes the security files of a replica without a process. */
+export const removeSecurityFiles = async (replicaDirectory: string): Promise<void> => {
+  const { directory } = securityFiles(replicaDirectory)
+  const names = namesIn(directory)
+  await Promise.all(names.map((name) => unlink(join(directory, name))))
+  if (names.length > 0) await rmdir(directory)
 }
 
 /** The expiry time of a replica's certificate, as Unix time in milliseconds. Undefined if the certificate is missing or unreadable. */

@@ -18,6 +18,9 @@ export const raftTls = (spec: ReplicaSpec): RaftTls | undefined => {
   return { cert: raft.certificate, key: raft.privateKey, ca: raft.authorities, servername: raftServerName(spec) }
 }
 
+/** The curves that rqlited prefers. OpenSSL may begin with P-384, for which each new rqlited first computes a table. */
+const CURVES = 'X25519:P-256'
+
 const contexts = new WeakMap<ReplicaSpec, { readonly cert: string; readonly secureContext: SecureContext }>()
 
 /** Like {@link raftTls}, for frequent connections. It caches the parsed certificates, because parsing costs more than a handshake. */
@@ -26,7 +29,7 @@ export const raftClientTls = (spec: ReplicaSpec): ConnectionOptions | undefined 
   if (tls === undefined) return undefined
   const { cert, servername } = tls
   const kept = contexts.get(spec)
-  const secureContext = kept?.cert === cert ? kept.secureContext : createSecureContext(tls)
+  const secureContext = kept?.cert === cert ? kept.secureContext : createSecureContext({ ecdhCurve: CURVES, ...tls })
   contexts.set(spec, { cert, secureContext })
   return { secureContext, servername }
 }

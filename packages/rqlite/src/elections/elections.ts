@@ -10,7 +10,8 @@ import { Handovers, type Member } from './handovers.js'
 import { isSameReport, PeerReports } from './peer-reports.js'
 import { ReplicaActions, type Task } from './replica-actions.js'
 import { timesOf } from './situation.js'
-import { type WatchedComponents, type WatchedInit, WatchedReplica } from './watched-replica.js'
+import type { WatchedComponents, WatchedInit } from './watched-parts.js'
+import { WatchedReplica } from './watched-replica.js'
 
 /** Settings of {@link Elections}. */
 export interface ElectionsInit {
@@ -39,6 +40,8 @@ export interface ElectionsComponents {
   hasOperations(name: string): boolean
   /** @internal Whether a job of this node works on a database. Its leader then stays. @default always false */
   hasJob?(name: string): boolean
+  /** @internal Whether the replica here only waits for the others to stop. @default always false */
+  fallsAsleep?(name: string): boolean
   /** Holds new operations on a database during the work. Rejects if some stay in progress. */
   whenQuiet(name: string, work: () => Promise<void>): Promise<void>
 }
@@ -84,7 +87,7 @@ export class Elections {
     const { logger, nodeOf, hasOperations } = components
     const times = timesOf(periodMs)
     const nowMs = clockWithoutStalls((2 * times.silenceMs) / TICKS_PER_SILENCE)
-    const onChanged = ({ init }: WatchedReplica): void => this.#decideSoon([init.key])
+    const onChanged: WatchedComponents['onChanged'] = ({ init }) => this.#decideSoon([init.key])
     this.#components = components
     this.#isEnabled = () => components.isEnabled?.() ?? true
     this.#node = { peerId, times, quiet, logger, nodeOf, hasOperations, nowMs, onChanged }
@@ -185,6 +188,7 @@ export class Elections {
 
   #report(entry: Entry): void {
     const { init, report, voters, others, isReady } = entry.replica
+    if (init.wakes && entry.sent === undefined && report.role === 'down') return
     const siblings = isReady ? [] : init.startsWith.map(this.#node.nodeOf)
     // The voters here may be out of date, so each node that reports on the database gets a report too.
     const senders = others.flatMap(({ peerId, contact }) => (contact === 'gone' ? [] : peerId))
@@ -200,6 +204,8 @@ export class Elections {
 
   #start({ actions, replica: { init } }: Entry, task: Task | undefined): void {
     if (task === undefined) return
+    // The followers stop first, so their leader is bound to lose its majority.
+    if (task === 'probe' && this.#components.fallsAsleep?.(init.name)) return
     const count = (): number => this.#running.get(task) ?? 0
     if (count() >= AT_ONCE[task]) return void this.#changed.add(init.key)
     this.#running.set(task, count() + 1)

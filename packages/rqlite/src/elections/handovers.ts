@@ -2,7 +2,8 @@ import type { Logger } from '@dbcluster/protocol'
 import { WINDOWS_TO_FOLLOW } from './load-history.js'
 import { type Move, nextMove } from './next-move.js'
 import type { ReplicaActions } from './replica-actions.js'
-import type { WatchedComponents, WatchedReplica } from './watched-replica.js'
+import type { WatchedComponents } from './watched-parts.js'
+import type { WatchedReplica } from './watched-replica.js'
 
 /** A running replica of this node. */
 export interface Member {

@@ -2,7 +2,8 @@ import { backoffMs } from '@dbcluster/base'
 import type { Logger } from '@dbcluster/protocol'
 import { Leading } from './leading.js'
 import type { Action, Other } from './situation.js'
-import type { WatchedComponents, WatchedReplica } from './watched-replica.js'
+import type { WatchedComponents } from './watched-parts.js'
+import type { WatchedReplica } from './watched-replica.js'
 
 /**
  * - `reelect`: the leader stands again. That ends Raft's back-off, in which it sends nothing to a returning follower for up to 10 s

@@ -2,41 +2,13 @@ import type { RaftReport } from '@dbcluster/protocol'
 import type { RqliteClient } from '../client/rqlite-client.js'
 import type { CallOptions } from '../client/types.js'
 import type { RaftView } from '../internals/raft-view.js'
-import type { ReplicaProcessState } from '../process/replica-process.js'
 import { Following, hearsLeader } from './following.js'
 import type { Leadership } from './leadership.js'
 import { Leading, pauseAfterMs } from './leading.js'
 import { LoadHistory } from './load-history.js'
-import type { RaftPort } from './raft-port.js'
 import { RequestGuard } from './request-guard.js'
-import { type Action, type Decision, type Other, QUIET_TIMEOUT_MS, type Times } from './situation.js'
-
-/** A replica as its host hands it to the elections. */
-export interface WatchedInit {
-  readonly name: string
-  /** Its cluster id and recovery. */
-  readonly key: string
-  /** Raft ids of the replicas that it starts with. Their nodes get reports until it is ready. */
-  readonly startsWith: readonly string[]
-  readonly client: RqliteClient
-  readonly port: RaftPort
-  /** Derives the status from the files and from an earlier poll with the same key, or else polls. @internal */
-  readonly derive?: ((key: string, poll: () => Promise<RaftView>) => Promise<RaftView>) | undefined
-  state(): Pick<ReplicaProcessState, 'phase' | 'answered' | 'launches' | 'pid'>
-  signal(name: 'SIGSTOP' | 'SIGCONT'): void
-}
-
-/** What a replica needs of its node. */
-export interface WatchedComponents {
-  readonly peerId: string
-  readonly times: Times
-  readonly quiet: boolean
-  nowMs(): number
-  nodeOf(raftId: string): string
-  hasOperations(name: string): boolean
-  /** The node calls `decide` soon. */
-  onChanged(replica: WatchedReplica): void
-}
+import { type Action, type Decision, type Other, QUIET_TIMEOUT_MS } from './situation.js'
+import type { WatchedComponents, WatchedInit } from './watched-parts.js'
 
 const NEVER = Number.NEGATIVE_INFINITY
 /** The requests that have waited for an election go on within this time. */
@@ -62,6 +34,7 @@ export class WatchedReplica implements Leadership {
   rests = false
   readonly #node: WatchedComponents
   readonly #forwards = new Set<{ readonly peerId: string; readonly call: () => void }>()
+  #onDecided: (() => void) | undefined
   #launch = { count: 0, upAtMs: 0 }
   #viewAtMs = NEVER
   #polledAtMs = NEVER
@@ -87,6 +60,11 @@ export class WatchedReplica implements Leadership {
 
   get term(): number {
     return this.view?.term ?? 0
+  }
+
+  /** @internal */
+  get periodMs(): number {
+    return this.#node.times.periodMs
   }
 
   get lostLeader(): string | undefined {
@@ -172,7 +150,21 @@ export class WatchedReplica implements Leadership {
     this.#rest(pauses && !this.isPaused && !this.#mayPause() ? {} : decision)
     for (const forward of this.#forwards)
       if (this.#isSilent(forward.peerId) && this.#hasLeader() && this.#forwards.delete(forward)) forward.call()
+    this.#onDecided?.()
     return this.#isDoubted && this.role instanceof Leading ? (action ?? 'poll') : action
+  }
+
+  /** Checks a condition after each decision, for one caller at a time. @returns false if it has not held within the limit @internal */
+  until(holds: () => boolean, limitMs: number): Promise<boolean> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, limitMs, false).unref()
+      this.#onDecided = () => {
+        if (!holds()) return
+        this.#onDecided = undefined
+        clearTimeout(timer)
+        resolve(true)
+      }
+    })
   }
 
   /** Requests the status, also while other requests are held. @throws DbClusterError as the client does */

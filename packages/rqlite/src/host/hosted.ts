@@ -4,8 +4,7 @@ import type { RaftView } from '../internals/raft-view.js'
 import type { ReplicaProcess } from '../process/replica-process.js'
 import type { ReplicaProof } from '../proof/replica-proof.js'
 import type { HostedReplica, HostedReplicaListener } from './replica-host.js'
-import type { RoomWatch } from './room-watch.js'
-import type { SnapshotSubject, Snapshots } from './snapshots/snapshots.js'
+import { isChangeOfMembersPending, type SnapshotSubject } from './snapshots/snapshots.js'
 import { VIEW_LIMIT_MS, viewOf } from './view-of.js'
 
 /** Up to where the log of a replica is known to name no other voters than its newest snapshot. */
@@ -34,8 +33,10 @@ export interface Hosted {
   readonly stillLeads: (term: number) => Promise<boolean>
   readonly writeRunningMs: () => number
   readonly proof: ReplicaProof
-  /** Whether its file has all that it has applied. If not, it is rebuilt. It never rejects. */
-  readonly prove: () => Promise<boolean>
+  /** Whether its file has all that it has applied. If not, it is rebuilt. It never rejects. @param known as for `findMiss` */
+  readonly prove: (known?: RaftView) => Promise<boolean>
+  /** Starts its process, and the first election if this replica is to stand. */
+  readonly launch: () => void
   /** Which of all that this host has run. */
   readonly ordinal: number
   /** The voters that its newest snapshot names, as far as this host has seen to it. */
@@ -44,12 +45,13 @@ export interface Hosted {
   awaitsVotersCheck?: boolean
 }
 
-/** What a snapshot needs of it. */
-export const subjectOf = ({ spec, process, watched, prove }: Hosted): SnapshotSubject => ({
+/** What a snapshot needs of it. @param view a status in which it had applied its whole log */
+export const subjectOf = ({ spec, process, watched, prove }: Hosted, view?: RaftView): SnapshotSubject => ({
   name: spec.database,
   directory: spec.directory,
   client: process.client,
-  prove,
+  view,
+  prove: () => prove(view),
   restsAt: () => watched?.restingView?.lastLogIndex,
 })
 
@@ -85,12 +87,14 @@ export const replicaOf = ({
 export const routineViewOf = ({ watched, process }: Hosted): Promise<RaftView | undefined> =>
   watched?.refresh({ timeoutMs: VIEW_LIMIT_MS }).catch(() => undefined) ?? viewOf(process.client)
 
-/** Takes a snapshot of a replica that is about to stop. @returns its status then; undefined without a snapshot */
-export const lastViewOf = async (
-  hosted: Hosted,
-  snapshots: Snapshots,
-  room: RoomWatch,
-): Promise<RaftView | undefined> => {
-  const isKept = !(await room.look()) && (await snapshots.take(subjectOf(hosted)))
-  return isKept ? viewOf(hosted.process.client) : undefined
+/**
+ * Its present status; undefined when it does not answer. Raft refuses a snapshot while a change of voters is the last entry. So a
+ * leader first reads through Raft then, and its database can sleep where this status ends.
+ */
+export const presentViewOf = async ({ process: { client }, spec }: Hosted): Promise<RaftView | undefined> => {
+  const view = await viewOf(client)
+  const isIdleLeader = view?.isLeader === true && view.commitIndex === view.lastLogIndex
+  if (!isIdleLeader || !(await isChangeOfMembersPending(spec.directory, view))) return view
+  await client.readThroughRaft({ forward: false, timeoutMs: VIEW_LIMIT_MS }).catch(() => undefined)
+  return viewOf(client)
 }

@@ -1,5 +1,6 @@
 import { freeBytes } from '@dbcluster/base'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
+import type { RaftView } from '../internals/raft-view.js'
 import { bytesOf } from '../internals/replica-files.js'
 import type { Verdict } from '../proof/verdict.js'
 import { tellFailure } from './host-errors.js'
@@ -83,8 +84,8 @@ export class Rebuilds {
   }
 
   /** Whether the file of a replica has all that it has applied. If its proof fails, it is rebuilt. Never rejects. */
-  async prove(replica: Hosted): Promise<boolean> {
-    const miss = await replica.proof.findMiss().catch(() => null)
+  async prove(replica: Hosted, known?: RaftView): Promise<boolean> {
+    const miss = await replica.proof.findMiss(known).catch(() => null)
     if (miss && this.#isFinal(replica, miss)) this.onUnproved(replica, miss)
     if (miss !== undefined || replica.condemned.signal.aborted) return false
     if (!replica.end.signal.aborted && replica.process.state.phase === 'ready')
@@ -104,7 +105,7 @@ export class Rebuilds {
   async mayAccept(replica: Hosted, { doubts }: Verdict): Promise<boolean> {
     const { dataDir, logger, roomFloorBytes = FLOOR_BYTES } = this.#components
     if (this.#isEnding(replica) || this.#suspects.get(replica.spec.database)?.yieldedFor !== doubts[0]) return false
-    const needed_bytes = 2 * roomFloorBytes + Math.min(AMPLE_BYTES, await bytesOf(replica.file))
+    const needed_bytes = 2 * roomFloorBytes + Math.min(AMPLE_BYTES, bytesOf(replica.file))
     const free_bytes = await freeBytes(dataDir)
     if (free_bytes >= needed_bytes) return true
     const about = { database: replica.spec.database, data_dir: dataDir, free_bytes, needed_bytes }

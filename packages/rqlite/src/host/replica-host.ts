@@ -99,7 +99,7 @@ export interface HostedReplicaRequest {
    * majority is up.
    */
   readonly rank?: number
-  /** The others serve without it: it starts when this machine has time. */
+  /** The others are a majority without it, so it lets other waiting starts go first. */
   readonly isSpare?: boolean
 }
 

@@ -1,14 +1,17 @@
-import { rm } from 'node:fs/promises'
+import { syncPath } from '@dbcluster/base'
 import type { StopRecord } from '@dbcluster/protocol'
-import { raftLogEnd } from '../internals/raft-log.js'
+import { removeSecurityFiles } from '../arguments/security-files.js'
+import { removeLeftovers } from '../internals/leftovers.js'
+import { LiveRaftLog } from '../internals/live-raft-log.js'
 import type { RaftView } from '../internals/raft-view.js'
-import { replicaFiles } from '../internals/replica-files.js'
-import { syncToDisk } from '../internals/sync-to-disk.js'
+import { removeIfPresent, replicaFiles } from '../internals/replica-files.js'
+import { snapshotIndexByName } from '../internals/snapshot-files.js'
+import { syncReceived } from '../power/unsynced-snapshot.js'
 import { readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
 
 /**
  * Leaves the record of a replica whose process is gone, if it may leave one; on disk when this resolves, with the database.
- * @param view of Raft, from after its last snapshot
+ * @param view of Raft, which its last snapshot holds. The whole log was committed and applied then
  */
 export const leaveStopRecord = async (
   directory: string,
@@ -16,9 +19,14 @@ export const leaveStopRecord = async (
   view: RaftView | undefined,
 ): Promise<StopRecord | undefined> => {
   const record = view && stopRecordOf(about, view)
-  // What came between that look and the end of the process may have been acknowledged, and not be applied here.
-  if (record === undefined || (await raftLogEnd(directory)) > record.lastIndex) return undefined
-  await syncToDisk(directory)
+  if (record === undefined) return undefined
+  // What came between that status and the end of the process may have been acknowledged, and not be applied here.
+  const logEnd = await LiveRaftLog.read(directory, (log) => log.indexAt(-1))
+  if (Math.max(logEnd, await snapshotIndexByName(directory)) > record.lastIndex) return undefined
+  const { database, data } = replicaFiles(directory)
+  await Promise.all([removeLeftovers(directory), removeSecurityFiles(directory)])
+  // rqlited never syncs the SQLite file, because each start rebuilds it. But the file of a sleeping replica is read.
+  await Promise.all([syncPath(database), syncPath(data), syncReceived(directory)])
   await writeMarkedFile(replicaFiles(directory).stopped, record)
   return record
 }
@@ -27,8 +35,7 @@ const stopRecordOf = (
   about: { readonly clusterId: string; readonly run: number },
   view: RaftView,
 ): StopRecord | undefined => {
-  const { lastLogIndex, lastLogTerm, commitIndex, appliedIndex, voters } = view
-  if (lastLogIndex === 0 || lastLogIndex !== commitIndex || lastLogIndex !== appliedIndex) return undefined
+  const { lastLogIndex, lastLogTerm, voters } = view
   if (!voters.some((voter) => voter.id === view.raftId)) return undefined
   const sorted = [...voters].sort((a, b) => (a.id < b.id ? -1 : 1))
   return {
@@ -40,8 +47,8 @@ const stopRecordOf = (
 }
 
 /** Removes the record. The directory must be synced before the replica runs. */
-export const removeStopRecord = (directory: string): Promise<void> =>
-  rm(replicaFiles(directory).stopped, { force: true })
+export const removeStopRecord = (directory: string): Promise<unknown> =>
+  removeIfPresent(replicaFiles(directory).stopped)
 
 /** Undefined when there is none, or what is there isn't one. */
 export const readStopRecord = async (directory: string): Promise<StopRecord | undefined> => {

@@ -1,4 +1,4 @@
-import { join } from 'node:path'
+import { sep } from 'node:path'
 
 /** With this file in its directory, rqlited 9.2 and newer keep the SQLite file of the last run. */
 export const KEEP_FILE_MARK = 'clean_snapshot'
@@ -10,17 +10,22 @@ export const FULL_NEEDED = 'FULL_NEEDED'
 export interface RqliteFiles {
   readonly database: string
   readonly wal: string
+  readonly walIndex: string
   readonly raftLog: string
   readonly keepFileMark: string
   /** The directory of snapshots in versions 8 and 9, then that of version 10. */
   readonly snapshots: readonly [string, string]
+  /** Directories that each start creates, for features that dbcluster does not use. */
+  readonly emptyFolders: readonly string[]
 }
 
 /** @param data the directory that rqlited is started with */
 export const rqliteFiles = (data: string): RqliteFiles => ({
-  database: join(data, 'db.sqlite'),
-  wal: join(data, 'db.sqlite-wal'),
-  raftLog: join(data, 'raft.db'),
-  keepFileMark: join(data, KEEP_FILE_MARK),
-  snapshots: [join(data, 'rsnapshots'), join(data, 'wsnapshots')],
+  database: `${data}${sep}db.sqlite`,
+  wal: `${data}${sep}db.sqlite-wal`,
+  walIndex: `${data}${sep}db.sqlite-shm`,
+  raftLog: `${data}${sep}raft.db`,
+  keepFileMark: `${data}${sep}${KEEP_FILE_MARK}`,
+  snapshots: [`${data}${sep}rsnapshots`, `${data}${sep}wsnapshots`],
+  emptyFolders: [`${data}${sep}raft`, `${data}${sep}extensions`],
 })

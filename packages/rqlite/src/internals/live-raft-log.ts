@@ -56,6 +56,13 @@ export class LiveRaftLog {
   }
 }
 
+/** Whether a write or a read follows this index, and not only entries of Raft's own. @throws as {@link LiveRaftLog.read} */
+export const hasCommandAfter = (directory: string, index: number): Promise<boolean> =>
+  LiveRaftLog.read(directory, async (log) => {
+    for await (const { isCommand } of log.entries(index + 1)) if (isCommand) return true
+    return false
+  })
+
 const entryOf = (index: number, value: Buffer): RaftEntry => {
   const { Index, Term, Type, Data, AppendedAt } = new Unpacker(value).nextMap()
   if (Index !== index || typeof Term !== 'number' || typeof Type !== 'number')

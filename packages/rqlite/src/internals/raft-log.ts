@@ -1,4 +1,4 @@
-import { access } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
 import { type BoltEntry, BoltFile } from './bolt-file.js'
 import { rqliteFiles } from './data-directory.js'
 import { replicaFiles } from './replica-files.js'
@@ -16,11 +16,7 @@ const CONFIGURATION = Buffer.from('\xa4Type\x05', 'latin1')
 export const raftLogFile = (directory: string): string => rqliteFiles(replicaFiles(directory).data).raftLog
 
 /** rqlited takes a replica without this file for a new one (store.IsNewNode). */
-export const hasRaftLog = (directory: string): Promise<boolean> =>
-  access(raftLogFile(directory)).then(
-    () => true,
-    () => false,
-  )
+export const hasRaftLog = (directory: string): boolean => existsSync(raftLogFile(directory))
 
 /** The key of the entry with this index. */
 export const keyOf = (index: number): Buffer => {

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs'
-import { chmod, copyFile, link, mkdir, open, rename, rm, stat, truncate, unlink, writeFile } from 'node:fs/promises'
+import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs'
+import { chmod, copyFile, link, mkdir, open, rename, truncate, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { replaceDurably, syncPath } from '@dbcluster/base'
 import { absent } from './absent.js'
@@ -66,8 +66,15 @@ export const replicaFiles = (directory: string): ReplicaFiles => {
 
 /** Creates the replica's directories with mode 0700, and sets that mode on existing ones. */
 export const makeReplicaDirectories = async (files: ReplicaFiles): Promise<void> => {
-  await mkdir(files.data, { recursive: true, mode: 0o700 })
-  await Promise.all([chmod(dirname(files.data), 0o700), chmod(files.data, 0o700)])
+  await makePrivateDirectory(dirname(files.data))
+  await makePrivateDirectory(files.data)
+}
+
+/** Creates a directory with mode 0700, or sets that mode. */
+export const makePrivateDirectory = async (path: string): Promise<void> => {
+  const found = statOf(path)
+  if (found?.isDirectory() !== true) await mkdir(path, { recursive: true, mode: 0o700 })
+  else if ((found.mode & 0o777) !== 0o700) await chmod(path, 0o700)
 }
 
 /** Replaces a JSON file atomically and durably, so that a crash leaves either the old or the new content. */
@@ -77,20 +84,50 @@ export const writeJsonFile = (path: string, value: unknown): Promise<void> =>
 /** Replaces a file atomically, but without a sync. The caller must be able to cope with the old text coming back after a power cut. */
 export const replaceFile = async (path: string, text: string): Promise<void> => {
   const draft = `${path}.new`
-  await rm(draft, { force: true }) // an existing file would keep its old mode
+  await removeIfPresent(draft) // an existing file would keep its old mode
   await writeFile(draft, text, { mode: 0o600 })
   await rename(draft, path)
 }
 
-/** Removes a file and syncs its directory, so that the file does not reappear after a crash. Ignores a missing file. */
-export const removeFile = async (path: string): Promise<void> => {
+/** Removes a file without a sync. @returns false if it was missing */
+export const removeIfPresent = async (path: string): Promise<boolean> => {
   try {
+    if (statSync(path, { throwIfNoEntry: false }) === undefined) return false
     await unlink(path)
+    return true
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false
     throw error
   }
-  await syncPath(dirname(path))
+}
+
+/** Removes a file and syncs its directory, so that the file does not reappear after a crash. Ignores a missing file. */
+export const removeFile = async (path: string): Promise<void> => {
+  if (await removeIfPresent(path)) await syncPath(dirname(path))
+}
+
+/*
+ * Small reads are synchronous. A wake and a sleep need over a hundred, and a turn of the thread pool costs more than the read.
+ * So does the error for a missing file.
+ */
+
+/** Undefined if the file is missing. @throws as {@link absent} does */
+export const statOf = (path: string): Stats | undefined => {
+  try {
+    return statSync(path, { throwIfNoEntry: false })
+  } catch (error) {
+    return absent(error)
+  }
+}
+
+/** The names in a small directory; none if it is missing. @throws Error if it cannot be read */
+export const namesIn = (path: string): readonly string[] => {
+  try {
+    return statSync(path, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(path) : []
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return []
+    throw error
+  }
 }
 
 /**
@@ -99,7 +136,6 @@ export const removeFile = async (path: string): Promise<void> => {
  */
 export const readJsonFile = async (path: string): Promise<unknown> => {
   try {
-    // Read synchronously to bypass the thread pool, which is congested when many replicas start. Each of them reads a dozen such files.
     return JSON.parse(readFileSync(path, 'utf8'))
   } catch (error) {
     return absent(error)
@@ -110,16 +146,16 @@ export const readJsonFile = async (path: string): Promise<unknown> => {
 export const linkOrCopy = (from: string, to: string): Promise<void> => link(from, to).catch(() => copyFile(from, to))
 
 /** The size of a file; 0 if it is missing. */
-export const bytesOf = async (path: string): Promise<number> => (await stat(path).catch(() => undefined))?.size ?? 0
+export const bytesOf = (path: string): number => statOf(path)?.size ?? 0
 
 /** Renames the log of the previous rqlited process to `rqlited.log.1`, so that the next process starts a new log. */
 export const rotateLog = async (files: ReplicaFiles): Promise<void> => {
-  await rename(files.log, files.previousLog).catch(() => undefined)
+  if (bytesOf(files.log) > 0) await rename(files.log, files.previousLog).catch(() => undefined)
 }
 
 /** Empties a log that exceeds `maxBytes`. This is safe while rqlited runs, because rqlited writes in append mode. */
 export const boundLog = async (files: ReplicaFiles, maxBytes: number): Promise<void> => {
-  if ((await bytesOf(files.log)) > maxBytes) await truncate(files.log, 0).catch(() => undefined)
+  if (bytesOf(files.log) > maxBytes) await truncate(files.log, 0).catch(() => undefined)
 }
 
 const TAIL_BYTES = 8 * 1024

@@ -1,10 +1,10 @@
 /** Reads and marks the files in a replica's directories of snapshots. */
-import { existsSync } from 'node:fs'
-import { open, readdir, rm, writeFile } from 'node:fs/promises'
+import { closeSync, existsSync, openSync, readSync, writeSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { absent } from './absent.js'
+import { syncPath } from '@dbcluster/base'
 import { FULL_NEEDED, type RqliteFiles, rqliteFiles } from './data-directory.js'
-import { replicaFiles } from './replica-files.js'
+import { namesIn, removeIfPresent, replicaFiles } from './replica-files.js'
 
 /** The write and read versions in a SQLite file's header (https://sqlite.org/fileformat2.html#file_format_version_numbers). */
 const VERSIONS_AT = 18
@@ -22,10 +22,8 @@ export interface SnapshotName {
 }
 
 /** The newest snapshot of a replica; undefined if it has none. */
-export const newestSnapshotName = async (directory: string): Promise<SnapshotName | undefined> => {
-  const names = await Promise.all(filesOf(directory).snapshots.map((path) => readdir(path).catch(absent)))
-  return snapshotNamesAmong(names.flatMap((some) => some ?? []))[0]
-}
+export const newestSnapshotName = async (directory: string): Promise<SnapshotName | undefined> =>
+  snapshotNamesAmong(filesOf(directory).snapshots.flatMap(namesIn))[0]
 
 /** Those of these file names that name a snapshot, the newest first. */
 export const snapshotNamesAmong = (names: readonly string[]): readonly SnapshotName[] =>
@@ -53,7 +51,7 @@ export const requireWholeSnapshot = async (directory: string): Promise<void> => 
  */
 export const requireStartFromSnapshot = async (directory: string): Promise<void> => {
   const { keepFileMark, snapshots } = filesOf(directory)
-  await rm(keepFileMark, { force: true })
+  await removeIfPresent(keepFileMark)
   await setToWalMode(snapshots[0])
 }
 
@@ -62,16 +60,16 @@ export const requireStartFromSnapshot = async (directory: string): Promise<void>
  * another mode, and then cannot start any more. This also repairs such a replica.
  */
 const setToWalMode = async (folder: string): Promise<void> => {
-  const names = (await readdir(folder).catch(absent)) ?? []
-  for (const name of names.filter((one) => one.endsWith('.db'))) {
-    const file = await open(join(folder, name), 'r+')
+  for (const name of namesIn(folder).filter((one) => one.endsWith('.db'))) {
+    const [path, versions] = [join(folder, name), Buffer.alloc(WAL.length)]
+    const file = openSync(path, 'r+')
     try {
-      const { buffer } = await file.read(Buffer.alloc(WAL.length), 0, WAL.length, VERSIONS_AT)
-      if (!buffer.equals(ROLLBACK_JOURNAL)) continue
-      await file.write(WAL, 0, WAL.length, VERSIONS_AT)
-      await file.sync()
+      readSync(file, versions, 0, WAL.length, VERSIONS_AT)
+      if (!versions.equals(ROLLBACK_JOURNAL)) continue
+      writeSync(file, WAL, 0, WAL.length, VERSIONS_AT)
     } finally {
-      await file.close()
+      closeSync(file)
     }
+    await syncPath(path)
   }
 }

@@ -1,10 +1,10 @@
 /** The directory of snapshots of rqlite 8 and 9. A snapshot is a SQLite file `ID.db`, and `ID/meta.json`. */
 import { mkdirSync, watch } from 'node:fs'
-import { copyFile, link, mkdir, readdir, rm } from 'node:fs/promises'
+import { copyFile, link, mkdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
 import { rqliteFiles } from './data-directory.js'
-import { bytesOf, readJsonFile, replicaFiles, writeJsonFile } from './replica-files.js'
+import { bytesOf, namesIn, readJsonFile, replicaFiles, writeJsonFile } from './replica-files.js'
 import { type SnapshotName, snapshotNamesAmong } from './snapshot-files.js'
 import { syncSnapshots } from './sync-to-disk.js'
 
@@ -19,17 +19,10 @@ export interface SnapshotPosition {
 
 const storeOf = (directory: string): string => rqliteFiles(replicaFiles(directory).data).snapshots[0]
 
-const namesIn = async (directory: string): Promise<readonly SnapshotName[]> =>
-  snapshotNamesAmong(await readdir(storeOf(directory)).catch(unlessMissing))
-
-const unlessMissing = (error: NodeJS.ErrnoException): readonly string[] => {
-  if (error.code === 'ENOENT') return []
-  throw error
-}
+const snapshotsOf = (directory: string): readonly SnapshotName[] => snapshotNamesAmong(namesIn(storeOf(directory)))
 
 /** The snapshot that rqlited would start from; undefined if there is none. */
-export const storedSnapshot = async (directory: string): Promise<SnapshotName | undefined> =>
-  (await namesIn(directory))[0]
+export const storedSnapshot = async (directory: string): Promise<SnapshotName | undefined> => snapshotsOf(directory)[0]
 
 /** The SQLite file of a snapshot. */
 export const snapshotFile = (directory: string, id: string): string => join(storeOf(directory), `${id}.db`)
@@ -42,10 +35,10 @@ export const snapshotMeta = async (directory: string, id: string): Promise<Snaps
 
 /** Whether rqlited ended in the middle of a snapshot. Its next start would complete that, in place and without a sync. */
 export const isSnapshotHalfDone = async (directory: string): Promise<boolean> => {
-  const [newest, older] = await namesIn(directory)
+  const [newest, older] = snapshotsOf(directory)
   if (newest === undefined) return false
   if (older !== undefined || (await snapshotMeta(directory, newest.id)) === undefined) return true
-  return (await bytesOf(`${snapshotFile(directory, newest.id)}-wal`)) > 0
+  return bytesOf(`${snapshotFile(directory, newest.id)}-wal`) > 0
 }
 
 /**
@@ -59,13 +52,13 @@ export const replaceSnapshots = async (
   const store = storeOf(directory)
   // The directory stays, because the host may be watching it.
   await mkdir(store, { recursive: true, mode: 0o700 })
-  for (const name of await readdir(store)) await rm(join(store, name), { recursive: true, force: true })
+  for (const name of namesIn(store)) await rm(join(store, name), { recursive: true, force: true })
   if (snapshot !== undefined) {
     const { file, meta } = snapshot
     const target = snapshotFile(directory, meta.ID)
     await link(file, target).catch(() => copyFile(file, target))
     await mkdir(join(store, meta.ID), { mode: 0o700 })
-    await writeJsonFile(join(store, meta.ID, 'meta.json'), { ...meta, Size: await bytesOf(target) })
+    await writeJsonFile(join(store, meta.ID, 'meta.json'), { ...meta, Size: bytesOf(target) })
   }
   await Promise.all([syncPath(store), syncSnapshots(directory)])
 }

@@ -1,11 +1,9 @@
-import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DbClusterError } from '@dbcluster/protocol'
-import { absent } from './absent.js'
 import { rqliteFiles } from './data-directory.js'
 import { hasConfigurationAfter } from './raft-log.js'
 import type { RaftPeer } from './raft-peer.js'
-import { readJsonFile, replicaFiles, writeJsonFile } from './replica-files.js'
+import { namesIn, readJsonFile, replicaFiles, writeJsonFile } from './replica-files.js'
 import { keepVoterInLog, membersInLog } from './voters-in-log.js'
 
 /** What rqlited notes with a snapshot, as far as it is of use here. */
@@ -115,10 +113,9 @@ const newestSnapshot = async (directory: string): Promise<Snapshot | undefined> 
 }
 
 const snapshotsIn = async (path: string): Promise<readonly Snapshot[]> => {
-  const names = (await readdir(path).catch(absent)) ?? []
-  const found = names.map(async (name): Promise<readonly Snapshot[]> => {
+  const found = namesIn(path).map(async (name): Promise<readonly Snapshot[]> => {
     const file = join(path, name, 'meta.json')
-    const meta = name.endsWith('.tmp') ? undefined : await readJsonFile(file)
+    const meta = /\.(tmp|db)$/.test(name) ? undefined : await readJsonFile(file)
     if (meta === undefined) return []
     if (!isMeta(meta)) throw unknownFormat(file)
     return [{ path: file, meta }]

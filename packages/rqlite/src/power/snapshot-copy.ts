@@ -1,9 +1,9 @@
 /** The file of a way back: a synced copy of a snapshot, in the replica's directory. Its name holds the id of that snapshot. */
 import { constants, createReadStream } from 'node:fs'
-import { copyFile, link, open, readdir, rename, rm, stat } from 'node:fs/promises'
+import { copyFile, link, open, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { freeBytes, syncPath } from '@dbcluster/base'
-import { bytesOf, replicaFiles } from '../internals/replica-files.js'
+import { bytesOf, namesIn, removeIfPresent, replicaFiles, statOf } from '../internals/replica-files.js'
 import { type SnapshotName, snapshotNamesAmong } from '../internals/snapshot-files.js'
 import { snapshotFile } from '../internals/snapshot-store.js'
 import { isMarked } from './snapshot-records.js'
@@ -20,20 +20,21 @@ const SYNC_EVERY_PIECES = 8
 /** Where the copy of a snapshot is kept. */
 export const copyPath = (directory: string, id: string): string => join(directory, `${PREFIX}${id}`)
 
-const copiesIn = async (directory: string): Promise<readonly string[]> =>
-  (await readdir(directory)).filter((name) => name.startsWith(PREFIX)).map((name) => name.slice(PREFIX.length))
+const copiesIn = (directory: string): readonly string[] =>
+  namesIn(directory)
+    .filter((name) => name.startsWith(PREFIX))
+    .map((name) => name.slice(PREFIX.length))
 
 /** The snapshot that a replica has a copy of. A file with a second name does not count: rqlited may write it under that name. */
 export const copiedSnapshot = async (directory: string): Promise<SnapshotName | undefined> => {
-  const [name] = snapshotNamesAmong(await copiesIn(directory))
-  const found = name && (await stat(copyPath(directory, name.id)).catch(() => undefined))
+  const [name] = snapshotNamesAmong(copiesIn(directory))
+  const found = name && statOf(copyPath(directory, name.id))
   return found?.nlink === 1 ? name : undefined
 }
 
 /** Deletes the copy, and the draft of one. It stays while the snapshot is marked as unsynced. */
 export const dropCopy = async (directory: string): Promise<void> => {
-  for (const id of await copiesIn(directory))
-    if (!isMarked(directory)) await rm(copyPath(directory, id), { force: true })
+  for (const id of copiesIn(directory)) if (!isMarked(directory)) await removeIfPresent(copyPath(directory, id))
 }
 
 /**
@@ -44,7 +45,7 @@ export const dropCopy = async (directory: string): Promise<void> => {
 export const copySnapshot = async (directory: string, id: string): Promise<boolean> => {
   const [from, draft] = [snapshotFile(directory, id), copyPath(directory, 'new')]
   await dropCopy(directory)
-  if (!(await hasRoomFor(directory, await bytesOf(from)))) return false
+  if (!(await hasRoomFor(directory, bytesOf(from)))) return false
   try {
     await copyFile(from, draft, constants.COPYFILE_FICLONE_FORCE).catch(() => copyInPieces(from, draft))
     await syncPath(draft)
@@ -61,12 +62,12 @@ export const copySnapshot = async (directory: string, id: string): Promise<boole
 export const keepDatabaseAsCopy = async (directory: string, id: string): Promise<void> => {
   const { database } = replicaFiles(directory)
   await dropCopy(directory)
-  if (await hasRoomFor(directory, await bytesOf(database))) await link(database, copyPath(directory, id))
+  if (await hasRoomFor(directory, bytesOf(database))) await link(database, copyPath(directory, id))
 }
 
 /** A snapshot writes the WAL once more, and may add as much to the SQLite file and to the snapshot. */
 const hasRoomFor = async (directory: string, bytes: number): Promise<boolean> => {
-  const needed = bytes + 3 * (await bytesOf(replicaFiles(directory).wal)) + SPARE_BYTES
+  const needed = bytes + 3 * bytesOf(replicaFiles(directory).wal) + SPARE_BYTES
   return (await freeBytes(directory).catch(() => needed)) >= needed
 }
 

@@ -63,7 +63,7 @@ export const isOfThisBoot = ({ boot }: { readonly boot?: string }): boolean => b
 /** Differs after each start of the machine. Without /proc, it is the minute of that start. */
 const bootId = (): string => {
   try {
-    return readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim()
+    return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
   } catch (error) {
     return absent(error) ?? String(Math.round((Date.now() / 1_000 - uptime()) / 60))
   }

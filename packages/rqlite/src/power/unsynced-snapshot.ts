@@ -33,7 +33,7 @@ export const withSync = async (
   const wasMarked = isMarked(directory)
   const fromIndex = (await storedSnapshot(directory))?.index ?? 0
   const earlierBytes = wayBack?.index === fromIndex ? 0 : ((await readSynced(directory))?.changedBytes ?? 0)
-  const walBytes = await bytesOf(replicaFiles(directory).wal)
+  const walBytes = bytesOf(replicaFiles(directory).wal)
   if (!wasMarked) await writeMark(directory, wayBack)
   await request()
   // The name comes first: a name that is read after the sync could be that of a snapshot from the leader.

@@ -1,6 +1,6 @@
 /** Decides which earlier state a replica keeps for a power cut, and how much of the log goes with it. */
-import { stat } from 'node:fs/promises'
-import { LiveRaftLog } from '../internals/live-raft-log.js'
+import { statSync } from 'node:fs'
+import { hasCommandAfter, LiveRaftLog } from '../internals/live-raft-log.js'
 import { bytesOf, replicaFiles } from '../internals/replica-files.js'
 import type { SnapshotName } from '../internals/snapshot-files.js'
 import { snapshotFile, snapshotMeta, storedSnapshot } from '../internals/snapshot-store.js'
@@ -10,9 +10,6 @@ import { syncReceived } from './unsynced-snapshot.js'
 
 /** More trailing entries than any log has. */
 export const WHOLE_LOG = Number.MAX_SAFE_INTEGER
-
-/** A smaller file is copied when a snapshot needs it, so that its wake has less to do. */
-const KEEP_AT_WAKE_FROM_BYTES = 1024 * 1024
 
 /**
  * Gives a running replica a way back for its next snapshot. A copy serves until the snapshots since then have changed as many bytes as
@@ -47,7 +44,7 @@ export const prepareWayBack = async (directory: string, isLogDue = false): Promi
 
 const isWorthKeeping = async (directory: string, copy: SnapshotName, newest: SnapshotName): Promise<boolean> => {
   const { changedBytes = 0 } = (await readSynced(directory)) ?? {}
-  if (changedBytes >= (await bytesOf(snapshotFile(directory, newest.id)))) return false
+  if (changedBytes >= bytesOf(snapshotFile(directory, newest.id))) return false
   return (await LiveRaftLog.read(directory, (log) => log.indexAt(0))) <= copy.index + 1
 }
 
@@ -72,15 +69,11 @@ export const trailingEntriesFor = async (directory: string, wayBack: WayBack, wa
  */
 export const keepSleepingFile = async (directory: string, lastIndex: number): Promise<void> => {
   const { database, wal, stopped } = replicaFiles(directory)
-  const file = await stat(database)
-  const newest = file.size < KEEP_AT_WAKE_FROM_BYTES ? undefined : await storedSnapshot(directory)
+  const file = statSync(database)
+  const newest = await storedSnapshot(directory)
   // Before the first wake, the file is a second name of the snapshot, which rqlited changes in place.
   if (newest === undefined || newest.index > lastIndex || file.nlink > 1) return
-  const isUntouched = file.mtimeMs <= (await stat(stopped)).mtimeMs && (await bytesOf(wal)) === 0
-  if (!isUntouched || file.size !== (await bytesOf(snapshotFile(directory, newest.id)))) return
-  const hasLaterCommand = await LiveRaftLog.read(directory, async (log) => {
-    for await (const { isCommand } of log.entries(newest.index + 1)) if (isCommand) return true
-    return false
-  })
-  if (!hasLaterCommand) await keepDatabaseAsCopy(directory, newest.id)
+  const isUntouched = file.mtimeMs <= statSync(stopped).mtimeMs && bytesOf(wal) === 0
+  if (!isUntouched || file.size !== bytesOf(snapshotFile(directory, newest.id))) return
+  if (!(await hasCommandAfter(directory, newest.index))) await keepDatabaseAsCopy(directory, newest.id)
 }

@@ -9,7 +9,7 @@ import { launch } from './launch.js'
 import { createNodeProcessHost } from './node-process-host.js'
 import type { ProcessExit, ProcessHost, RunningProcess } from './process-host.js'
 import { recordMembership } from './raft-state.js'
-import { waitUntilReady, waitUntilUp } from './readiness.js'
+import { type ReadyInit, waitUntilReady, waitUntilUp } from './readiness.js'
 import { type ReplicaProcess, type ReplicaProcessState, type StopOptions, untilPhase } from './replica-process.js'
 import { startError } from './start-error.js'
 import {
@@ -31,6 +31,8 @@ export interface ReplicaProcessInit extends Pick<RqliteClientInit, 'onFault' | '
   readonly logMaxBytes?: number
   /** Gives the client that everybody uses, also the check of readiness. @default the plain one */
   readonly wrapClient?: (client: RqliteClient) => RqliteClient
+  /** Set if the replica had its stop record until now. It holds for the first process only. @internal */
+  readonly wake?: Pick<ReadyInit, 'shortcut'> | undefined
 }
 
 export interface ReplicaProcessComponents {
@@ -63,6 +65,7 @@ class SupervisedReplica implements ReplicaProcess {
   readonly #clock: Clock
   readonly #listeners = new Set<(state: ReplicaProcessState) => void>()
   #spec: ReplicaSpec
+  #wake: ReplicaProcessInit['wake']
   #machine = INITIAL_SUPERVISOR_STATE
   #process: RunningProcess | undefined
   #adopted = false
@@ -76,6 +79,7 @@ class SupervisedReplica implements ReplicaProcess {
 
   constructor(init: ReplicaProcessInit, components: ReplicaProcessComponents) {
     this.#spec = init.spec
+    this.#wake = init.wake
     this.#binary = init.binary
     this.#policy = { ...DEFAULT_RESTART_POLICY, ...init.restart }
     this.#logMaxBytes = init.logMaxBytes ?? 4 * 1024 * 1024
@@ -200,6 +204,7 @@ class SupervisedReplica implements ReplicaProcess {
 
   async #launch(incarnation: number): Promise<void> {
     this.#answered = false
+    if (incarnation > 1) this.#wake = undefined
     try {
       const context = {
         spec: this.#spec,
@@ -208,6 +213,7 @@ class SupervisedReplica implements ReplicaProcess {
         host: this.#host,
         clock: this.#clock,
         logger: this.#logger,
+        hasSlept: this.#wake !== undefined,
       }
       const { process, adopted } = await launch(context)
       this.#process = process
@@ -215,7 +221,7 @@ class SupervisedReplica implements ReplicaProcess {
       if (this.#machine.phase === 'detached') return this.#release()
       this.#watchLog()
       this.#cancelRenewal()
-      this.#cancelRenewal = watchRenewal(this.#spec, this.#clock, () => this.#renew())
+      this.#cancelRenewal = watchRenewal(this.#spec, { clock: this.#clock, isAdopted: adopted }, () => this.#renew())
       void process.exited.then((exit) => this.#onExited(incarnation, exit))
       this.#dispatch({ type: 'launched', incarnation })
     } catch (error) {
@@ -233,7 +239,7 @@ class SupervisedReplica implements ReplicaProcess {
     const joins = start.kind === 'join' || start.kind === 'rejoin' ? timingOf(timing) : {}
     const ready = isWarm
       ? waitUntilUp(this.client, probe.signal)
-      : waitUntilReady(this.client, probe.signal, { onAnswer: () => this.#onAnswer(), ...joins })
+      : waitUntilReady(this.client, probe.signal, { onAnswer: () => this.#onAnswer(), ...joins, ...this.#wake })
     if (!(await ready) || probe.signal.aborted) return
     if (isWarm) return this.#dispatch({ type: 'becameReady', incarnation })
     try {

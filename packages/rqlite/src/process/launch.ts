@@ -26,6 +26,8 @@ export interface LaunchContext {
   readonly host: ProcessHost
   readonly clock: Clock
   readonly logger: Logger
+  /** The replica had its stop record until this start, so no process can be left. */
+  readonly hasSlept?: boolean
 }
 
 export interface Launched {
@@ -42,7 +44,7 @@ export const launch = async (context: LaunchContext): Promise<Launched> => {
   const { spec, binary, files, host, logger } = context
   await makeReplicaDirectories(files)
   const record = await readProcessRecord(files)
-  const adopted = await adopt(context, record)
+  const adopted = context.hasSlept ? undefined : await adopt(context, record)
   if (adopted !== undefined) return { process: adopted, adopted: true }
 
   await checkStart(spec, record?.startKind)

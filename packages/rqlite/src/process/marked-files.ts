@@ -3,7 +3,7 @@
  * refuses a newer form instead of taking the file for missing. At the first level there are no marks: release 0.1.0 would send the mark
  * of `stopped.json` to its peers, which refuse unknown fields.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { FIRST_LEVEL, LEVEL, versionTooOld } from '@dbcluster/protocol'
 import { replaceFile, writeJsonFile } from '../internals/replica-files.js'
@@ -50,10 +50,10 @@ const readWithLevel = (path: string): { readonly level: number; readonly content
   return { level, content }
 }
 
-/** Synchronous for the reason that `readJsonFile` gives. */
+/** Synchronous, like the small reads of `replica-files.ts`. */
 const readIfPresent = (path: string): unknown => {
   try {
-    return JSON.parse(readFileSync(path, 'utf8'))
+    return statSync(path, { throwIfNoEntry: false }) && JSON.parse(readFileSync(path, 'utf8'))
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException
     if (code === undefined || code === 'ENOENT' || code === 'ENOTDIR') return undefined

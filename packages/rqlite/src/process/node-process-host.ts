@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
-import { open } from 'node:fs/promises'
+import { closeSync, openSync } from 'node:fs'
 import { isRqlitedOn, pidsByLastArgument, readProcArguments, readProcStat } from './proc-files.js'
 import type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess, Signal } from './process-host.js'
 
@@ -25,16 +25,16 @@ export const createNodeProcessHost = (init: NodeProcessHostInit = {}): ProcessHo
 
   return {
     async spawn(command) {
-      const log = await open(command.logFile, 'a', 0o600)
+      const log = openSync(command.logFile, 'a', 0o600)
       try {
         const child = spawn(command.path, [...command.args], {
           env: { ...command.environment },
-          stdio: ['ignore', log.fd, log.fd],
+          stdio: ['ignore', log, log],
           detached: init.sharesSession !== true,
         })
         return await runningChild(child)
       } finally {
-        await log.close()
+        closeSync(log)
       }
     },
     find,

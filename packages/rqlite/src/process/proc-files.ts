@@ -1,4 +1,4 @@
-import type { BigIntStats } from 'node:fs'
+import { type BigIntStats, readFileSync } from 'node:fs'
 import { readdir, readFile, readlink, stat } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import { absent } from '../internals/absent.js'
@@ -14,7 +14,7 @@ export interface ProcStat {
 /** Reads /proc/<pid>/stat (proc(5)); undefined when there is no such process, or no /proc. @throws as {@link absent} does */
 export const readProcStat = async (pid: number): Promise<ProcStat | undefined> => {
   try {
-    const text = await readFile(`/proc/${pid}/stat`, 'latin1')
+    const text = readFileSync(`/proc/${pid}/stat`, 'utf8')
     // The name, in parentheses, may hold spaces and parentheses itself; fields count from after the last one.
     const fields = text.slice(text.lastIndexOf(')') + 2).split(' ')
     const [state = 'X'] = fields

@@ -14,7 +14,7 @@ export type RaftStateOnDisk = 'absent' | 'unfinished' | 'member'
 
 /** Looks at a replica's directory, the one of {@link ReplicaSpec}. */
 export const raftStateOf = async (directory: string): Promise<RaftStateOnDisk> => {
-  if (!(await hasRaftLog(directory))) return 'absent'
+  if (!hasRaftLog(directory)) return 'absent'
   return (await readMember(directory)) === undefined ? 'unfinished' : 'member'
 }
 

@@ -4,6 +4,8 @@ import { lookAgainMs } from './look-again.js'
 
 /** Creation and waking wait for what is found. */
 const LOOKS = { shortestMs: 20, longestMs: 250 } as const
+/** A new process listens after about this time. */
+const START_MS = 30
 /** A look that takes longer is given up and repeated: the majority may have changed meanwhile. */
 const LOOK_LIMIT_MS = 3_000
 
@@ -16,6 +18,8 @@ export interface ReadyInit {
    * still asks once more. So it has to be ready for longer than that. If a leader removed it earlier, that request would add it again.
    */
   readonly joinIntervalMs?: number
+  /** Called once, when rqlited answers. If it finds the replica ready, no more polls follow. */
+  readonly shortcut?: ((signal: AbortSignal) => Promise<boolean>) | undefined
 }
 
 /** Waits until rqlited answers at all, member of a cluster or not. Ends early, with false, when the signal is aborted. */
@@ -32,17 +36,24 @@ export const waitUntilUp = (client: RqliteClient, signal: AbortSignal): Promise<
 export const waitUntilReady = async (
   client: RqliteClient,
   signal: AbortSignal,
-  { onAnswer, joinIntervalMs }: ReadyInit = {},
+  { onAnswer, joinIntervalMs, shortcut }: ReadyInit = {},
 ): Promise<boolean> => {
-  const isReady = async (): Promise<boolean> => {
-    const options = { signal, timeoutMs: LOOK_LIMIT_MS }
-    const knowsLeader = await client.knowsLeader(options).catch((error: unknown) => {
+  const options = { signal, timeoutMs: LOOK_LIMIT_MS }
+  const knowsLeader = async (): Promise<boolean> => {
+    const knows = await client.knowsLeader(options).catch((error: unknown) => {
       // rqlited waits for a leader that it knows, and cannot reach.
       if (isDbClusterError(error) && error.code === 'TIMEOUT') return false
       throw error
     })
     onAnswer?.()
-    if (!knowsLeader) return false
+    return knows
+  }
+  if (shortcut !== undefined) {
+    await pause(START_MS, signal)
+    if ((await waitUntil(signal, () => knowsLeader().then(() => true))) && (await shortcut(signal))) return true
+  }
+  const isReady = async (): Promise<boolean> => {
+    if (!(await knowsLeader())) return false
     await client.readThroughRaft(options)
     // Asked before that read, a follower would often miss the end of the log, and rqlited looks for it every 50 ms only.
     if (!(await client.ready(options))) return false

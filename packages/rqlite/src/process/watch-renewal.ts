@@ -15,7 +15,11 @@ const LOOK_EVERY_MS = 3_600_000
  * Calls `renew` when the certificate of a running replica is due for renewal, and then every hour until it is renewed.
  * @returns a function that stops watching
  */
-export const watchRenewal = (spec: ReplicaSpec, clock: Clock, renew: () => void): (() => void) => {
+export const watchRenewal = (
+  spec: ReplicaSpec,
+  { clock, isAdopted }: { readonly clock: Clock; readonly isAdopted: boolean },
+  renew: () => void,
+): (() => void) => {
   if (spec.security === undefined) return () => undefined
   const lifetimeMs = spec.certificateLifetimeMs ?? CERTIFICATE_LIFETIME_MS
   const { first, last } = RENEWAL_SHARES
@@ -32,7 +36,9 @@ export const watchRenewal = (spec: ReplicaSpec, clock: Clock, renew: () => void)
     if (ended) return
     cancel = clock.after(waitMs <= 0 ? LOOK_EVERY_MS : Math.min(waitMs, LOOK_EVERY_MS), () => void look(), true)
   }
-  void look()
+  if (isAdopted) void look()
+  // A new process has a new certificate, and most processes end before the first check.
+  else cancel = clock.after(Math.min(first * lifetimeMs, LOOK_EVERY_MS), () => void look(), true)
   return () => {
     ended = true
     cancel()

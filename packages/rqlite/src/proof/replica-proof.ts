@@ -87,10 +87,11 @@ export class ReplicaProof implements Proof {
 
   /**
    * Proves all entries that are applied now. It waits a moment for the leader's claim on those that have failed.
+   * @param known a status in which the whole log was applied. It saves a poll unless the log has grown
    * @returns the verdict against the replica; undefined if it is proved
    * @throws DbClusterError why rqlited did not answer. Error when the log cannot be read
    */
-  async findMiss(): Promise<Verdict | undefined> {
+  async findMiss(known?: RaftView): Promise<Verdict | undefined> {
     const { client, directory, launch } = this.#components
     const launched = launch()
     const end = await LiveRaftLog.read(directory, (log) => log.indexAt(-1))
@@ -99,7 +100,8 @@ export class ReplicaProof implements Proof {
     let first: { readonly index: number; readonly untilMs: number; last?: number } | undefined
     for (let isLate = false; ; await pause(POLL_MS)) {
       const status = (first === undefined && this.#files?.refresh) || client.status
-      const view = await status({ timeoutMs: PROOF_LIMIT_MS })
+      const view =
+        first === undefined && known?.lastLogIndex === end ? known : await status({ timeoutMs: PROOF_LIMIT_MS })
       // The status has waited for a write that was running.
       first ??= { index: view.fsmIndex, untilMs: performance.now() + CLAIM_LIMIT_MS }
       if (await this.#prover.hasSeenAll(view)) break

@@ -1,8 +1,7 @@
 import { EventEmitter, once } from 'node:events'
 import { readdirSync, readFileSync, readlinkSync, watch } from 'node:fs'
-import { type FileHandle, open, rm } from 'node:fs/promises'
+import { type FileHandle, open } from 'node:fs/promises'
 import { join } from 'node:path'
-import { securityFiles } from '../../src/arguments/security-files.js'
 import { eventually } from './eventually.js'
 import { NAME, type TestHost } from './host-bench.js'
 import type { PowerDisk } from './power-disk.js'
@@ -69,8 +68,6 @@ export const cutDuring = async (
     watcher?.close()
     endGate()
     await disk.restorePower()
-    // The next run of a node would write these files again. This host runs on.
-    await rm(securityFiles(directoryOf(test)).directory, { recursive: true, force: true })
   }
 }
 

@@ -12,8 +12,8 @@ const PLAN_EVERY_MS = 100
 const ANSWER_MS = 3_000
 /** Pause after a request without an answer, and after a drain that failed. The database serves undisturbed meanwhile. */
 const ASK_AGAIN_MS = 3_000
-/** The other nodes learn the number of awake replicas at most this often. */
-const PUBLISH_EVERY_MS = 1_000
+/** Each node stores the published number of awake replicas. It is urgent only near the limit, where it explains a wait. */
+const PUBLISH_EVERY_MS = { nearLimit: 1_000, otherwise: 5_000 } as const
 
 /** The places of a node, for metrics. */
 export interface PlaceCounts {
@@ -100,7 +100,9 @@ export class Places extends Part implements AwakePlaces {
   tick(): void {
     const { context } = this
     if (this.#waiting > 0 && context.isDue(this.#planAtMs)) this.#plan()
-    if (this.#published.awake !== this.#used && context.isDue(this.#published.atMs + PUBLISH_EVERY_MS))
+    const isNearLimit = Math.max(this.#used, this.#published.awake) >= this.#limits.max - 1
+    const everyMs = PUBLISH_EVERY_MS[isNearLimit ? 'nearLimit' : 'otherwise']
+    if (this.#published.awake !== this.#used && context.isDue(this.#published.atMs + everyMs))
       this.#published = { awake: this.#used, atMs: context.nowMs }
   }
 

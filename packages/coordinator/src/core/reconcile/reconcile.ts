@@ -5,6 +5,7 @@ import { continueRepair } from '../repair/replacing.js'
 import { pollRaft } from '../repair/watching.js'
 import { abandon } from '../replica/abandoning.js'
 import { reportWait } from '../replica/bootstrapping.js'
+import { catchUp } from '../replica/catching-up.js'
 import { compare, hashedMsAtStart } from '../replica/comparing.js'
 import { disownedBy } from '../replica/disowned.js'
 import { form, resumeForming } from '../replica/forming.js'
@@ -65,6 +66,7 @@ const RULES: readonly Rule[] = [
   yieldPorts,
   noteWake,
   keepAwake,
+  catchUp,
   seekPlace,
   reportWait,
   start,

@@ -18,6 +18,8 @@ export interface OwnReplica {
   readonly leaderless: boolean
   /** Whether the replica was the leader at the last poll, a few seconds ago at most. For display only: no read may rely on it. */
   readonly leads?: boolean
+  /** Whether its run is over, and its rqlited is about to stop. @internal */
+  readonly isStopping?: boolean
   /** The stop record of a sleeping replica. Set only if the file has all writes that the replica knew when it stopped. */
   readonly stopped?: StopRecord | undefined
 }
@@ -32,6 +34,7 @@ export const ownReplica = (hosting: Pick<Hosting, 'context' | 'health' | 'replic
     },
     leaderless: replica?.watch.isUnavailable === true,
     leads: replica?.watch.leads === true,
+    isStopping: replica?.phase === 'stopping',
     stopped: replica?.phase === 'asleep' && stopped?.run === run ? stopped : undefined,
   }
 }

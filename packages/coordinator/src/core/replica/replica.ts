@@ -98,6 +98,8 @@ export interface Replica {
   readonly claim?: AddressClaim | undefined
   /** How often the replica was woken to release its pinned ports, without success. */
   readonly unpinWakes: number
+  /** Set if its last stop left no stop record: how often this node has since tried to wake it for one. */
+  readonly catchUpTries?: number | undefined
   /** Whether the other replicas may have an old address of this one. If they are serving, this replica must rejoin. */
   readonly hasMoved: boolean
   /** The number of the recovery for which rqlited was started. Cleared if the start fails. */

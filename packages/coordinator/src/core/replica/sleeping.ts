@@ -162,11 +162,13 @@ export const onSlept = (
   const { run } = question
   if (error !== undefined) pass.log('error', 'A replica could not be put to sleep', { error: error.message })
   if (pass.replica.phase !== 'stopping') return
-  pass.log('info', 'Database hibernated successfully', { run, recorded: record !== undefined })
+  pass.log('info', 'Database hibernated successfully', { run, recorded: record?.run === run })
   pass.become({ phase: 'asleep', process: 'down', processSinceMs: pass.nowMs, hasPlace: false, ...NEW_RUN })
   // The database woke meanwhile.
   if (pass.saved.run > run) return bringUp(pass)
-  pass.save({ asleep: true, ...(record?.run === run ? { stopped: record } : {}) })
+  const isRecorded = record?.run === run
+  pass.become({ catchUpTries: isRecorded ? undefined : (pass.replica.catchUpTries ?? 0) })
+  pass.save({ asleep: true, ...(isRecorded ? { stopped: record } : {}) })
   pass.report({ status: 'stopped' })
 }
 

@@ -18,8 +18,6 @@ const SEEK_WITH_MAJORITY_MS = 2_500
 const STRANDED_MS = 6_000
 /** Replaces `STRANDED_MS` if the replica's address has never changed. Its machine is then probably overloaded, and a restart adds load. */
 const STRANDED_UNMOVED_MS = 60_000
-/** A replica that the majority does not need waits this long for the others to serve. They start faster without it. */
-const SPARE_WAITS_MS = 5_000
 /** Pauses after starts that failed. */
 const START_PAUSES_MS = { firstMs: 500, maxMs: 15_000 } as const
 
@@ -43,12 +41,11 @@ export const start = (pass: ReconcileContext): boolean => {
   const bootstraps = decree.replicas[0]?.raftId === assignment.raftId
   const voters = standingsOf(pass.hosting, known)
   // The replica with rank 0 stands for election, so rank only replicas that stay. A repair needs all replicas, and the creator of a
-  // database waits for all. So none delays its start then.
+  // database waits for all. So none is spare then.
   const staying = voters.filter(({ condition }) => condition === 'sound' || condition === 'away')
   const raftIds = (staying.length > 0 ? staying : voters).map(({ raftId }) => raftId)
   const rank = established && how.kind === 'restart' ? startRank(name, raftIds, assignment.raftId) : undefined
-  const maySpare = rank !== undefined && staying.length === voters.length && saved.run > 1
-  if (maySpare && letsOthersFirst(pass, rank)) return false
+  const isSpare = rank !== undefined && staying.length === voters.length && canDoWithout(pass, rank)
   // Report the address without the claim, because Raft's configuration may list it from now on.
   if (saved.role === 'joining' && pass.stateOf(context.self.peerId)?.claim) pass.report({ status: 'starting' })
   const recovery = replica.recovering ?? Math.max(saved.recovery ?? 0, placement?.recovery ?? 0)
@@ -62,7 +59,7 @@ export const start = (pass: ReconcileContext): boolean => {
     ...(recovery === 0 ? {} : { recovery }),
     ...(bootstraps && !established ? { gather: decree.replicas.length } : {}),
     ...(rank === undefined ? {} : { rank }),
-    ...(maySpare && replica.hasSlept && pass.isServedWithout && pass.hosting.places.hasPlenty ? { isSpare: true } : {}),
+    ...(isSpare && { isSpare }),
   })
   // This node has restarted during a creation from a file, so the caller of that creation is gone.
   const hasLostCaller = bootstraps && saved.spawned && decree.seed !== undefined
@@ -81,15 +78,15 @@ export const start = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Whether this replica delays its start, because the other replicas are a majority and about to serve. */
-const letsOthersFirst = (pass: ReconcileContext, rank: number): boolean => {
+/** Whether the other replicas are a majority that starts before this one. */
+const canDoWithout = (pass: ReconcileContext, rank: number): boolean => {
   const { replica, others, majority, context } = pass
-  if (rank < majority || !replica.hasSlept || pass.isServedWithout || replica.takesName) return false
+  if (rank < majority || !replica.hasSlept || replica.takesName) return false
   // Count only replicas that have reported their address. The rest may still wait for a place, and the cluster starts without them.
   const coming = others.filter(
     ({ peerId }) => context.isLive(peerId) && pass.stateOf(peerId)?.status !== 'lost' && hasReported(pass, peerId),
   )
-  return coming.length >= majority && !pass.isDue((replica.wakingSinceMs ?? Number.NEGATIVE_INFINITY) + SPARE_WAITS_MS)
+  return coming.length >= majority
 }
 
 /**

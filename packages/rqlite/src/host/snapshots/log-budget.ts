@@ -1,9 +1,8 @@
-import { stat } from 'node:fs/promises'
 import { freeBytes } from '@dbcluster/base'
 import { readCommitted } from '../../history/read-committed.js'
 import { LiveRaftLog } from '../../internals/live-raft-log.js'
 import { raftLogFile, raftLogSize } from '../../internals/raft-log.js'
-import { replicaFiles } from '../../internals/replica-files.js'
+import { bytesOf, replicaFiles } from '../../internals/replica-files.js'
 import { rewriteRaftLog } from '../../internals/rewrite-raft-log.js'
 import { snapshotIndexOnDisk } from '../../internals/voters-on-disk.js'
 
@@ -14,7 +13,7 @@ import { snapshotIndexOnDisk } from '../../internals/voters-on-disk.js'
 export const TRAILING_ENTRIES = 10_240
 
 /** The size above which `freeLog` shrinks a log file. The file must also be larger than the database. */
-const ASLEEP_BYTES = 1024 * 1024
+const ASLEEP_BYTES = 128 * 1024
 
 /** `freeLog` scans unarchived entries for writes before it shrinks a log. It skips a log with more unarchived entries than this limit. */
 const ASLEEP_READS_MAX = 500
@@ -43,9 +42,12 @@ export interface LogBudget {
  * If the newest entries are larger than average, the kept entries exceed the limits until a later snapshot.
  */
 export const logBudget = async (directory: string, limits: LogLimits): Promise<LogBudget> => {
+  const allowed = allowedBytes(directory, limits.logBytes)
+  // The size takes a dozen reads, and a small file cannot exceed its limit.
+  const isSmall = bytesOf(raftLogFile(directory)) <= allowed
   // Ignore read errors, because a log that changes during the read may seem damaged. The next poll reads the log again.
-  const size = await raftLogSize(directory).catch(() => undefined)
-  const allowed = await allowedBytes(directory, limits.logBytes)
+  const size =
+    isSmall && limits.heldAfter === undefined ? undefined : await raftLogSize(directory).catch(() => undefined)
   const entryBytes = size === undefined || size.entries === 0 ? 0 : size.bytes / size.entries
   const heldEntries = await heldEntriesOf(directory, limits, entryBytes)
   if (size === undefined || size.bytes <= allowed)
@@ -74,7 +76,7 @@ const heldEntriesOf = async (directory: string, limits: LogLimits, entryBytes: n
  * @throws Error if the log cannot be read or written. The log is then unchanged
  */
 export const freeLog = async (directory: string, heldAfter: number | undefined): Promise<void> => {
-  if ((await stat(raftLogFile(directory))).size <= (await allowedBytes(directory, ASLEEP_BYTES))) return
+  if (bytesOf(raftLogFile(directory)) <= allowedBytes(directory, ASLEEP_BYTES)) return
   const index = await snapshotIndexOnDisk(directory)
   if (index === undefined) return
   if (heldAfter === undefined || heldAfter >= index) return rewriteRaftLog(directory, index)
@@ -84,7 +86,5 @@ export const freeLog = async (directory: string, heldAfter: number | undefined):
 }
 
 /** Returns the log's size limit: max(database size, `atLeast`). If the log outgrows the database, a snapshot is the cheaper way to catch up. */
-const allowedBytes = async (directory: string, atLeast: number): Promise<number> => {
-  const database = await stat(replicaFiles(directory).database).catch(() => undefined)
-  return Math.max(atLeast, database?.size ?? 0)
-}
+const allowedBytes = (directory: string, atLeast: number): number =>
+  Math.max(atLeast, bytesOf(replicaFiles(directory).database))

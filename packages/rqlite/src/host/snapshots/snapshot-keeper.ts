@@ -82,7 +82,7 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
     checked = state
     if (!(await isDue(init))) continue
     checked = undefined
-    const isLarge = (await bytesOf(replicaFiles(init.directory).wal)) >= POSTPONED_MAX.walTimes * init.walBytes
+    const isLarge = bytesOf(replicaFiles(init.directory).wal) >= POSTPONED_MAX.walTimes * init.walBytes
     const outcome = await take(isLarge || postponed >= POSTPONED_MAX.looks)
     postponed = outcome === 'postponed' ? postponed + 1 : 0
     failures = outcome === false ? failures + 1 : 0
@@ -95,9 +95,9 @@ const isDue = async (init: SnapshotKeeperInit): Promise<boolean> => {
   // A leftover marker file means that rqlited may still be working on the previous snapshot.
   // Request a new snapshot, whose success proves that the previous one has ended.
   if (isMarked(directory)) return true
-  if ((await bytesOf(replicaFiles(directory).wal)) >= walBytes) return true
+  if (bytesOf(replicaFiles(directory).wal) >= walBytes) return true
   // The budget takes a dozen reads, and a small file cannot exceed it.
-  const isLarge = (await bytesOf(raftLogFile(directory))) > 2 * logBytes
+  const isLarge = bytesOf(raftLogFile(directory)) > 2 * logBytes
   if (isLarge && (await logBudget(directory, { logBytes, heldBytes, heldAfter: heldAfter?.() })).isExceeded) return true
   try {
     const lastIndex = await LiveRaftLog.read(directory, (log) => log.indexAt(-1))

@@ -49,6 +49,8 @@ export interface SnapshotSubject {
   readonly name: string
   readonly directory: string
   readonly client: RqliteClient
+  /** Its present status. @default it is polled */
+  readonly view?: RaftView | undefined
   /** Returns the index of the last Raft log entry if the replica is known to be idle. Otherwise returns undefined. */
   readonly restsAt?: () => number | undefined
   /** Checks that the file has every applied write. A snapshot of a faulty file would make the fault permanent. @default no check */
@@ -70,7 +72,7 @@ const READ_GRACE_MS = 1_000
 export const isChangeOfMembersLast = ({ fsmIndex, commitIndex }: RaftView): boolean => fsmIndex < commitIndex
 
 /** Reads the log to find out whether a membership change follows the last applied command. {@link isChangeOfMembersLast} only guesses. */
-const isChangeOfMembersPending = async (directory: string, view: RaftView): Promise<boolean> =>
+export const isChangeOfMembersPending = async (directory: string, view: RaftView): Promise<boolean> =>
   view.fsmIndex < view.lastLogIndex && hasConfigurationAfter(directory, view.fsmIndex).catch(() => true)
 
 /** Takes and schedules the snapshots of a host's replicas. */
@@ -141,13 +143,13 @@ export class Snapshots {
   }
 
   async #take(
-    { name, directory, client, prove }: SnapshotSubject,
+    { name, directory, client, prove, view: known }: SnapshotSubject,
     entriesMax: number,
     mustWait: (view: RaftView) => boolean | Promise<boolean>,
   ): Promise<boolean> {
     const { capabilities, logger, onStuck, roomFloorBytes = FLOOR_BYTES } = this.#init
     try {
-      const view = await client.status({ timeoutMs: STATUS_LIMIT_MS })
+      const view = known ?? (await client.status({ timeoutMs: STATUS_LIMIT_MS }))
       if (await mustWait(view)) return false
       const budget = await this.#budget(name, directory)
       const trailingEntries = budget.heldEntries + Math.min(budget.trailingEntries, entriesMax)

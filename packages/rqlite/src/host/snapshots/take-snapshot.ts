@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
-import { rm, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { freeBytes } from '@dbcluster/base'
 import type { RqliteCapabilities } from '../../binary/capabilities.js'
 import type { RqliteClient } from '../../client/rqlite-client.js'
-import { bytesOf, replicaFiles } from '../../internals/replica-files.js'
+import { bytesOf, removeIfPresent, replicaFiles } from '../../internals/replica-files.js'
 import { newestSnapshotName, requireWholeSnapshot } from '../../internals/snapshot-files.js'
 import { syncSnapshots } from '../../internals/sync-to-disk.js'
 import { withSync } from '../../power/unsynced-snapshot.js'
@@ -42,7 +42,7 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
   const { snapshotOpen, database, wal } = replicaFiles(directory)
   const request = async (trailingEntries: number, isWhole: boolean): Promise<void> => {
     if (isWhole) await requireWholeSnapshot(directory)
-    const timeoutMs = SNAPSHOT_LIMIT_MS + Math.floor(((await bytesOf(database)) + (await bytesOf(wal))) / BYTES_PER_MS)
+    const timeoutMs = SNAPSHOT_LIMIT_MS + Math.floor((bytesOf(database) + bytesOf(wal)) / BYTES_PER_MS)
     await client.snapshot({ timeoutMs, trailingEntries })
   }
   // rqlite 10 needs neither the fallback snapshot nor the marker file below. It has another snapshot format, and makes and syncs snapshots itself.
@@ -63,7 +63,7 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
     await request(isWhole ? WHOLE_LOG : await trailingEntriesFor(directory, wayBack, wanted), isWhole)
     await requireProof()
   })
-  await rm(snapshotOpen, { force: true })
+  await removeIfPresent(snapshotOpen)
   // Without a fallback, check the proof only after the sync. The new snapshot is the only one, so it must reach the disk even if the check throws.
   if (wayBack === undefined) await requireProof()
 }
@@ -74,7 +74,7 @@ export const checkRoomForSnapshot = async (directory: string, floorBytes: number
   const isWhole = hasOpenSnapshot(directory) || (await newestSnapshotName(directory)) === undefined
   // Full snapshot: wal (growth of the SQLite file) + database + wal (a copy of the grown file).
   // Incremental snapshot: wal (growth of the SQLite file) + wal (a copy of the WAL) + wal (merging that copy into the previous snapshot).
-  const neededBytes = 2 * (await bytesOf(wal)) + (await bytesOf(isWhole ? database : wal))
+  const neededBytes = 2 * bytesOf(wal) + bytesOf(isWhole ? database : wal)
   const free = await freeBytes(directory)
   if (free < neededBytes + floorBytes) throw new Error(`it takes ${neededBytes} bytes, and the disk has ${free} free`)
 }

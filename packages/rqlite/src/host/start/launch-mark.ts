@@ -1,6 +1,5 @@
-import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { removeFile, replicaFiles } from '../../internals/replica-files.js'
+import { makePrivateDirectory, removeFile, replicaFiles } from '../../internals/replica-files.js'
 import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from '../../process/marked-files.js'
 import { readMember } from '../../process/raft-state.js'
 
@@ -48,8 +47,8 @@ export class LaunchMarks {
     const outside = asMark(await readMarkedFile(this.#outside(name)))
     const same = outside?.clusterId === clusterId && outside.raftId === raftId
     const mark: LaunchMark = { clusterId, raftId, launch: (same ? outside.launch : 0) + 1 }
-    await mkdir(join(this.#dataDir, MARKS), { recursive: true, mode: 0o700 })
-    await mkdir(join(this.#dataDir, name), { recursive: true, mode: 0o700 })
+    await makePrivateDirectory(join(this.#dataDir, MARKS))
+    await makePrivateDirectory(join(this.#dataDir, name))
     await writeMarkedFile(this.#inside(name), mark)
     await replaceMarkedFile(this.#outside(name), mark)
   }

@@ -1,4 +1,4 @@
-import type { Logger } from '@dbcluster/protocol'
+import type { Logger, StopRecord } from '@dbcluster/protocol'
 import { beginLog, FIRST_SNAPSHOT } from '../../internals/first-snapshot.js'
 import { hostAndPort } from '../../internals/raft-peer.js'
 import { checkAfterPowerCut, settleSnapshot } from '../../power/go-back.js'
@@ -24,13 +24,13 @@ export interface Preparation {
 
 /**
  * Prepares a replica's directory for a start.
- * @returns how to start the replica, or `{ lost: reason }` if its data is lost. The directory of a lost replica stays unchanged
+ * @returns how to start the replica and the stop record that it had, or `{ lost: reason }` if its data is lost. The directory of a lost replica stays unchanged
  * @throws DbClusterError `RQLITED_REFUSED` if a power cut may have damaged the snapshot, and there is no fallback copy
  */
 export const prepareStart = async (
   request: HostedReplicaRequest,
   { directory, marks, logger, reservePorts, stopStrays }: Preparation,
-): Promise<Launch | { readonly lost: string }> => {
+): Promise<(Launch & { readonly stopped: StopRecord | undefined }) | { readonly lost: string }> => {
   const { name, decree, assignment } = request
   const member = { clusterId: decree.clusterId, raftId: assignment.raftId }
   const start = await startOf(request, directory)
@@ -54,5 +54,5 @@ export const prepareStart = async (
   if (start.kind === 'recover') await stopStrays().then(() => settleSnapshot(directory, logger))
   const self = { id: assignment.raftId, address: hostAndPort(assignment.host, assignment.raftPort) }
   const recovery = await prepareLineage(directory, { start, recovery: request.recovery ?? 0, self, stopStrays })
-  return { start, recovery }
+  return { start, recovery, stopped }
 }

@@ -1,6 +1,4 @@
 import { availableParallelism } from 'node:os'
-import { setTimeout as pause } from 'node:timers/promises'
-import { MachineLoad } from '@dbcluster/base'
 
 /** The floor for the default limit on concurrent starts. Even on one processor, one replica can compute while another waits for the disk. */
 const LEAST_AT_ONCE = 2
@@ -8,7 +6,7 @@ const LEAST_AT_ONCE = 2
 /** A request to start a replica. */
 export interface StartTicket {
   readonly name: string
-  /** True if the other replicas already serve the database. Such a start is not urgent, and waits a while for the machine to become idle. */
+  /** True if the other replicas are a majority without this one. Such a start lets others go first. */
   readonly isSpare: boolean
 }
 
@@ -24,47 +22,31 @@ export interface StartQueueInit {
   /** How many starts run at once. @default the number of processors, and at least two */
   readonly limit?: number | undefined
   readonly nowMs?: () => number
-  /** Returns whether the processors of this machine have idle time. */
-  readonly hasTime?: () => boolean
 }
 
 /** The queue rounds arrival times down to a multiple of this, so that starts requested at nearly the same time count as simultaneous. */
 const TOGETHER_MS = 500
-/** The longest time that a non-urgent start (`isSpare`) waits for the machine to become idle. */
+/** A spare start counts as if it had arrived this much later. */
 const SPARE_MS = 5_000
-const LOOK_MS = 250
 
 /** Limits how many replicas start at once, because starts are CPU-heavy. Apps take turns, so a busy app delays another by only one start. */
 export class StartQueue {
   readonly #limit: number
   readonly #nowMs: () => number
-  readonly #hasTime: () => boolean
   /** The queued starts. The set needs no size limit, because each local replica has at most one start at a time. */
   readonly #waiting = new Set<Waiting>()
   /** The apps that have started a replica since the queue was last empty, least recent first. This order lets the apps take turns. */
   #served: readonly string[] = []
   #going = 0
 
-  constructor({ limit, nowMs, hasTime }: StartQueueInit = {}) {
+  constructor({ limit, nowMs }: StartQueueInit = {}) {
     this.#limit = limit ?? Math.max(LEAST_AT_ONCE, availableParallelism())
     this.#nowMs = nowMs ?? (() => performance.now())
-    const load = new MachineLoad()
-    this.#hasTime = hasTime ?? (() => load.state === 'spare')
   }
 
   /** Waits for a free slot. Returns an idempotent function that frees the slot, or undefined if `signal` aborted the wait. */
   async enter({ name, isSpare }: StartTicket, signal: AbortSignal): Promise<(() => void) | undefined> {
-    const untilMs = this.#nowMs() + SPARE_MS
-    while (isSpare && !signal.aborted && this.#nowMs() < untilMs && !this.#isIdle())
-      await pause(LOOK_MS, undefined, { signal }).catch(() => undefined)
-    return signal.aborted ? undefined : this.#enter(name, signal)
-  }
-
-  #isIdle(): boolean {
-    return this.#hasTime() && this.#going === 0 && this.#waiting.size === 0
-  }
-
-  #enter(name: string, signal: AbortSignal): Promise<(() => void) | undefined> {
+    if (signal.aborted) return undefined
     return new Promise((resolve) => {
       const onAbort = (): void => {
         this.#waiting.delete(waiting)
@@ -75,7 +57,7 @@ export class StartQueue {
         resolve(this.#leaver())
       }
       const [app = name] = name.split('_')
-      const waiting: Waiting = { name, app, arrivedMs: this.#nowMs(), go }
+      const waiting: Waiting = { name, app, arrivedMs: this.#nowMs() + (isSpare ? SPARE_MS : 0), go }
       signal.addEventListener('abort', onAbort, { once: true })
       this.#waiting.add(waiting)
       this.#admit()

@@ -1,0 +1,115 @@
+import { join } from 'node:path'
+import type { ReplicaSpec } from '../arguments/replica-spec.js'
+import type { ReplicaProcess } from '../process/replica-process.js'
+import { createHosted, type HostedInit } from './create-hosted.js'
+import { type Hosted, subjectOf } from './hosted.js'
+import { listenTo } from './listen-to.js'
+import type { HostedLogs } from './logs/hosted-logs.js'
+import type { Rebuilds } from './rebuilds.js'
+import type { HostComponents, HostedReplicaListener, HostedReplicaRequest, ReplicaHostInit } from './replica-host.js'
+import { noRoom, type RoomWatch } from './room-watch.js'
+import type { SeedPreparation, Seeds } from './seeds/seeds.js'
+import type { Snapshots } from './snapshots/snapshots.js'
+import type { LaunchMarks } from './start/launch-mark.js'
+import { prepareStart } from './start/prepare-start.js'
+import { replicaSpecOf } from './start/replica-spec-of.js'
+import { isOfMember } from './start/start-of.js'
+import { StartQueue } from './start/start-queue.js'
+import { whenUp } from './start/when-up.js'
+import { makeRoom, type Owner } from './take-name.js'
+import type { TaskQueues } from './task-queues.js'
+
+/** The parts of a host that a start uses. */
+interface HostParts {
+  readonly hosted: Map<string, Hosted>
+  readonly tasks: TaskQueues
+  readonly marks: LaunchMarks
+  readonly room: RoomWatch
+  readonly rebuilds: Rebuilds
+  readonly snapshots: Snapshots
+  readonly seeds: Seeds
+  readonly logs: HostedLogs
+  isStopping(): boolean
+  /** Ends the process that this host runs under a name. */
+  end(name: string): Promise<void>
+  /** Ends what an earlier run of this node has left behind. */
+  stopStrays(name: string): Promise<void>
+  /** Ends both. */
+  stop(name: string): Promise<void>
+  takeName(name: string, owner: Owner): Promise<void>
+}
+
+/** Starts the replicas of a host: each waits for its turn, gets its directory prepared, and is launched. */
+export class ReplicaStarter {
+  readonly #init: ReplicaHostInit
+  readonly #components: HostComponents
+  readonly #host: HostParts
+  readonly #queue: StartQueue
+  #launches = 0
+
+  constructor(init: ReplicaHostInit, components: HostComponents, host: HostParts) {
+    this.#init = init
+    this.#components = components
+    this.#host = host
+    this.#queue = new StartQueue({ limit: init.startsAtOnce })
+  }
+
+  /** Ends what runs under the name, and starts the replica in its turn. */
+  async start(request: HostedReplicaRequest, listener: HostedReplicaListener, superseded: AbortSignal): Promise<void> {
+    const { name, isSpare = false } = request
+    await this.#host.end(name)
+    // Nothing on disk has changed yet: what is called off while it waits was never begun.
+    const leave = await this.#queue.enter({ name, isSpare }, superseded)
+    if (leave === undefined) return
+    let process: ReplicaProcess | undefined
+    try {
+      process = await this.#bring(request, listener, { signal: superseded, onWait: leave })
+    } finally {
+      if (process === undefined) leave()
+      else void whenUp(process).then(leave)
+    }
+  }
+
+  /** @returns undefined when the replica is lost, or its start was called off */
+  async #bring(
+    request: HostedReplicaRequest,
+    listener: HostedReplicaListener,
+    slot: Pick<SeedPreparation, 'signal' | 'onWait'>,
+  ): Promise<ReplicaProcess | undefined> {
+    const { name, decree, assignment } = request
+    const [directory, stopStrays] = [join(this.#init.dataDir, name), (): Promise<void> => this.#host.stopStrays(name)]
+    this.#host.room.start()
+    if (await this.#host.room.look()) {
+      await stopStrays()
+      throw noRoom(this.#init.dataDir)
+    }
+    const owner = { clusterId: decree.clusterId, raftId: assignment.raftId, isNewcomer: request.start.kind === 'warm' }
+    if (isOfMember(request.start)) await this.#host.takeName(name, owner)
+    else await makeRoom(this.#init.dataDir, name, owner, () => this.#host.stop(name))
+    const reservePorts = (): void => void this.#components.ports.reserve(name, assignment)
+    const { security, logger } = this.#components
+    const launch = await prepareStart(request, { directory, marks: this.#host.marks, logger, reservePorts, stopStrays })
+    if ('lost' in launch) return void listener({ type: 'replicaLost', reason: launch.lost })
+    const { stopped, ...how } = launch
+    const spec = replicaSpecOf(request, { directory, ...how, timing: this.#init.timing, security })
+    const start = await this.#host.seeds.prepareReplica(spec, request.decree, { stopStrays, ...slot })
+    // A replica that started now would outlive this node: those that run are stopped already.
+    if (start === undefined || this.#host.isStopping()) return undefined
+    return this.#launch({ ...spec, start }, { request, listener, stopped })
+  }
+
+  #launch(spec: ReplicaSpec, start: Pick<HostedInit, 'request' | 'listener' | 'stopped'>): ReplicaProcess {
+    const { request, listener } = start
+    const [{ name }, { logger }, { rebuilds }] = [request, this.#components, this.#host]
+    const own = { binary: this.#init.binary, rebuilds, ordinal: ++this.#launches }
+    const hosted = createHosted(spec, { ...this.#components, ...start, ...own })
+    const { process, end } = hosted
+    this.#host.hosted.set(name, hosted)
+    this.#host.logs.holds.onLaunch(name, spec.start)
+    const prove = rebuilds.isSuspect(name) ? hosted.prove : undefined
+    listenTo(process, request, { listener, logger, prove, signal: end.signal, recovery: spec.recovery ?? 0 })
+    this.#host.snapshots.keep(subjectOf(hosted), end.signal, (work) => this.#host.tasks.queue(name, work))
+    hosted.launch()
+    return process
+  }
+}
