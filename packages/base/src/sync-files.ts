@@ -1,4 +1,4 @@
-import { closeSync, fsync, openSync } from 'node:fs'
+import fs, { closeSync, openSync } from 'node:fs'
 import { open, rename, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
@@ -27,10 +27,8 @@ export const syncPath = async (path: string): Promise<void> => {
 /** Like {@link syncPath}, for a local disk. Only the sync goes through the thread pool, which costs more than opening a cached file. */
 export const syncLocalPath = async (path: string): Promise<void> => {
   const file = openSync(path, 'r')
-  await syncFile(file).finally(() => closeSync(file))
+  await promisify(fs.fsync)(file).finally(() => closeSync(file))
 }
-
-const syncFile = promisify(fsync)
 
 /**
  * Replaces a file: writes a draft, syncs it and renames it. A reader finds the old content or the new, never a part. The new content

@@ -1,4 +1,4 @@
-import { syncPath } from '@dbcluster/base'
+import { syncLocalPath } from '@dbcluster/base'
 import type { StopRecord } from '@dbcluster/protocol'
 import { removeSecurityFiles } from '../arguments/security-files.js'
 import { removeLeftovers } from '../internals/leftovers.js'
@@ -26,7 +26,7 @@ export const leaveStopRecord = async (
   const { database, data } = replicaFiles(directory)
   await Promise.all([removeLeftovers(directory), removeSecurityFiles(directory)])
   // rqlited never syncs the SQLite file, because each start rebuilds it. But the file of a sleeping replica is read.
-  await Promise.all([syncPath(database), syncPath(data), syncReceived(directory)])
+  await Promise.all([syncLocalPath(database), syncLocalPath(data), syncReceived(directory)])
   await writeMarkedFile(replicaFiles(directory).stopped, record)
   return record
 }

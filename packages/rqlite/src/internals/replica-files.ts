@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, type Stats, statSync } from 'node:fs'
 import { chmod, copyFile, link, mkdir, open, rename, truncate, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { replaceDurably, syncPath } from '@dbcluster/base'
+import { replaceDurably, syncLocalPath } from '@dbcluster/base'
 import { absent } from './absent.js'
 import { rqliteFiles } from './data-directory.js'
 
@@ -103,7 +103,7 @@ export const removeIfPresent = async (path: string): Promise<boolean> => {
 
 /** Removes a file and syncs its directory, so that the file does not reappear after a crash. Ignores a missing file. */
 export const removeFile = async (path: string): Promise<void> => {
-  if (await removeIfPresent(path)) await syncPath(dirname(path))
+  if (await removeIfPresent(path)) await syncLocalPath(dirname(path))
 }
 
 /*

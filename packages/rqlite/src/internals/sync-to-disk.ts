@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path'
-import { syncPath } from '@dbcluster/base'
+import { syncLocalPath } from '@dbcluster/base'
 import { rqliteFiles } from './data-directory.js'
 import { namesIn, replicaFiles, statOf } from './replica-files.js'
 
@@ -12,7 +12,7 @@ export const syncSnapshots = async (directory: string): Promise<void> => {
 
 /** rqlited removes the files of a snapshot when it installs the next one. */
 const syncUnlessGone = (path: string): Promise<void> =>
-  syncPath(path).catch((error: NodeJS.ErrnoException) => {
+  syncLocalPath(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error
   })
 

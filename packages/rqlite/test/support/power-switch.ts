@@ -1,7 +1,8 @@
 import { EventEmitter, once } from 'node:events'
-import { readdirSync, readFileSync, readlinkSync, watch } from 'node:fs'
+import fs, { readdirSync, readFileSync, readlinkSync, watch } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
 import { join } from 'node:path'
+import { callbackify, promisify } from 'node:util'
 import { eventually } from './eventually.js'
 import { NAME, type TestHost } from './host-bench.js'
 import type { PowerDisk } from './power-disk.js'
@@ -102,6 +103,7 @@ const watchNames = (test: TestHost, onName: (name: string) => void): { close(): 
 type Gate = (path: string, sync: () => Promise<void>) => Promise<void>
 
 const gates = new Map<string, Gate>()
+const { fsync } = fs
 let ungated: FileHandle['sync'] | undefined
 
 /** Sends each sync that this process makes below a directory through a gate. @returns a function that ends this */
@@ -113,12 +115,19 @@ const gateSyncs = async (directory: string, gate: Gate): Promise<() => void> => 
   ungated = sync
   gates.set(directory, gate)
   handles.sync = function (this: FileHandle) {
-    const path = readlinkSync(`/proc/self/fd/${this.fd}`)
-    const [, found] = [...gates].find(([below]) => path.startsWith(below)) ?? []
-    return found === undefined ? sync.call(this) : found(path, () => sync.call(this))
+    return throughGate(this.fd, () => sync.call(this))
   }
+  Object.assign(fs, { fsync: callbackify((file: number) => throughGate(file, () => promisify(fsync)(file))) })
   return () => {
     gates.delete(directory)
-    if (gates.size === 0) handles.sync = sync
+    if (gates.size > 0) return
+    handles.sync = sync
+    fs.fsync = fsync
   }
+}
+
+const throughGate = (file: number, sync: () => Promise<void>): Promise<void> => {
+  const path = readlinkSync(`/proc/self/fd/${file}`)
+  const [, gate] = [...gates].find(([below]) => path.startsWith(below)) ?? []
+  return gate === undefined ? sync() : gate(path, sync)
 }
