@@ -129,3 +129,18 @@ test('at level 4, a database is woken for its repair', () => {
   drain(cluster, 'NodeC')
   expect([cluster.node('NodeA').all('checkCopy'), savedAt(cluster, 'NodeA')?.run]).toEqual([[], 2])
 })
+
+test('replicas that have reported different content are not copied', () => {
+  const contentOf = (digit: string) => ({ content: { lastIndex: 9, hash: digit.repeat(64), madeBy: 'test' } })
+  const cluster = startWith('ABCD', [sleeper(NAME, 'ABC', { NodeA: contentOf('1'), NodeB: contentOf('2') })], CONFIG)
+  drain(cluster, 'NodeC')
+  expect([cluster.node('NodeA').all('checkCopy'), savedAt(cluster, 'NodeA')?.run]).toEqual([[], 2])
+})
+
+test('a deletion before the next wake ranks the replicas by the voters of the copy', () => {
+  const cluster = copyUntil(() => false)
+  cluster.node('NodeB').dispatch({ type: 'asked', askId: 'delete', request: { kind: 'delete', name: NAME } })
+  cluster.pass(1_000)
+  const [removal] = cluster.node('NodeD').all('removeReplica')
+  expect(removal?.voters?.map(({ id }) => id[4])).toEqual(['A', 'B', 'D'])
+})

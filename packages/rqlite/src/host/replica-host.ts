@@ -127,6 +127,8 @@ export interface RemovalReason {
   readonly ended?: number | undefined
   /** The settings of the generation that has ended. They are kept with its files. */
   readonly settings?: SettingValues | undefined
+  /** Its voters after a copy, which its stop record on disk lacks. @internal */
+  readonly voters?: CopiedVoters['voters']
   /** A majority of its cluster holds all that it held: what is kept of it goes first when the disk is full. */
   readonly replaced?: boolean | undefined
 }

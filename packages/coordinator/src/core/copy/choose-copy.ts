@@ -25,6 +25,7 @@ export const chooseCopy = (view: NetworkView, record: DatabaseRecord): CopyChoic
   if (leaver === undefined || voters.length < VOTERS_MIN || voters.length !== wantedReplicas(record)) return undefined
   const participants = voters.filter((voter) => voter !== leaver || voter.condition !== 'dead')
   if (participants.some(({ condition }) => condition === 'dead' || condition === 'away')) return undefined
+  if (areKnownToDiffer(record, participants)) return undefined
 
   const isAble = (peerId: string): boolean =>
     context.table.node(peerId)?.info.value.rqliteMajor === context.config.rqliteMajor &&
@@ -45,4 +46,12 @@ export const chooseCopy = (view: NetworkView, record: DatabaseRecord): CopyChoic
     newcomer: { peerId: member.peerId, raftId, host: target.host, ...NO_PORTS },
     participants: participants.map((voter) => voter.raftId),
   }
+}
+
+/** Whether the last comparison has found other rows on one of these nodes. A copy of that replica would outvote a sound one. */
+const areKnownToDiffer = ({ replicas }: DatabaseRecord, nodes: readonly { readonly peerId: string }[]): boolean => {
+  const contents = nodes.flatMap(({ peerId }) => replicas[peerId]?.value.content ?? [])
+  return contents.some((a) =>
+    contents.some((b) => a.madeBy === b.madeBy && a.lastIndex === b.lastIndex && a.hash !== b.hash),
+  )
 }

@@ -49,7 +49,8 @@ export const clear = (pass: ReconcileContext): boolean => {
   const { phase, removal, actAtMs, saved } = pass.replica
   if (phase !== 'removing' || removal === undefined || !pass.isDue(actAtMs)) return false
   pass.become({ actAtMs: NEVER })
-  pass.emit({ type: 'removeReplica', name: saved.name, clusterId: saved.clusterId, ...removal })
+  const { name, clusterId, copied } = saved
+  pass.emit({ type: 'removeReplica', name, clusterId, ...removal, ...(copied && { voters: copied.voters }) })
   return true
 }
 

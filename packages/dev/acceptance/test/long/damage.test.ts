@@ -54,6 +54,8 @@ describe("a replica's SQLite file", () => {
     file.exec('INSERT INTO rows VALUES (99)')
     file.close()
     await hibernate(cluster, 0, database)
+    await eventually('it is copied', () => cluster.nodes.some(({ output }) => /was copied.*demo_forged/.test(output)))
+    await cluster.ask(0, { op: 'wake', database })
     await isAddedAnew(database, before, [1])
   })
 

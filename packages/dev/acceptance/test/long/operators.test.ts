@@ -71,6 +71,9 @@ describe('an operator', () => {
     await settledOn(cluster, 'users', { nodes: [leaving, other, third].sort(), ask: other })
     await hibernate(cluster, other, 'users')
     const credential = operatorCredential()
+    // Otherwise the copy could end before the status is read.
+    const targets = cluster.nodes.filter(({ index }) => ![leaving, other, third].includes(index))
+    for (const target of targets) target.signal('SIGSTOP')
     await cluster.ask(other, { op: 'drainNode', peerId, on: true }, { credential })
     const seenBy = async (who: { readonly credential?: string }) => {
       const { nodes } = await cluster.ask(other, { op: 'networkStatus' }, who)
@@ -82,12 +85,13 @@ describe('an operator', () => {
     })
     expect(told).toMatchObject({ databases: 1, leaving: [`${cluster.app}_users`] })
     expect(await seenBy({})).not.toHaveProperty('leaving')
+    for (const target of targets) target.signal('SIGCONT')
     await settledOn(cluster, 'users', { nodes: after, ask: other })
     await eventually('nothing is left', async () => {
       const node = await seenBy({ credential })
       return node?.databases === 0 && node.leaving?.length === 0 && nodeAt(cluster, leaving).rqliteds().length === 0
     })
-    // Usually it sleeps again by now. Its new members must outlast that.
+    // Its new members must outlast a sleep.
     await hibernate(cluster, other, 'users')
     await settledOn(cluster, 'users', { nodes: after, ask: other })
     expect(await rowsAt(cluster, other, 'users', 'strong')).toEqual([0])

@@ -32,13 +32,13 @@ const LAST_RANK = 15
 export const lastStateOf = async (
   directory: string,
   hosted: Hosted | undefined,
-  { ended: generation, settings }: Pick<RemovalReason, 'ended' | 'settings'>,
+  { ended: generation, settings, voters }: Pick<RemovalReason, 'ended' | 'settings' | 'voters'>,
 ): Promise<LastState | undefined> => {
   if (generation === undefined) return undefined
   const view = hosted && (await viewOf(hosted.process.client))
   if (hosted !== undefined && view !== undefined && !(await hosted.prove()))
     return { generation, rank: LAST_RANK, ...(settings && { settings }) }
-  const order = hosted === undefined ? await orderAsleep(directory) : orderAwake(view)
+  const order = hosted === undefined ? await orderAsleep(directory, voters) : orderAwake(view)
   const own = hosted?.raftId ?? (await readMember(directory))?.raftId
   const at = own === undefined ? -1 : order.indexOf(own)
   // Record the applied index, not the log's last index. The SQLite file can lag behind the log, because a restart resets the file to a snapshot.
@@ -53,8 +53,10 @@ const orderAwake = (view: RaftView | undefined): readonly string[] => {
 }
 
 /** Returns the Raft ids of a sleeping database's voters. A voter's index becomes its `rank`. Any order works, since all have the same data. */
-const orderAsleep = async (directory: string): Promise<readonly string[]> =>
-  (await readStopRecord(directory))?.voters.map(({ id }) => id) ?? []
+const orderAsleep = async (directory: string, copied: RemovalReason['voters']): Promise<readonly string[]> => {
+  const stopped = await readStopRecord(directory)
+  return stopped === undefined ? [] : (copied ?? stopped.voters).map(({ id }) => id)
+}
 
 /** Writes the state into the replica's directory. Errors are ignored, because a full disk must not prevent the removal. */
 export const leaveLastState = async (directory: string, state: LastState | Replaced): Promise<void> => {
