@@ -11,14 +11,13 @@ import type { RaftView } from '../internals/raft-view.js'
 import type { ProcessHost } from '../process/process-host.js'
 import type { Proof } from '../proof/replica-proof.js'
 import type { ReplicaSecurity } from '../security/replica-security.js'
-import type { ReplicaCopies } from './copies/replica-copies.js'
 import type { ReplicaDirectory } from './inspect.js'
 import type { FetchFile, Seeds } from './seeds/seeds.js'
 import type { SeedPace } from './seeds/send-seed.js'
 import type { NewReplica } from './seeds/write-replica.js'
+import type { CopiedVoters, SleeperCopies } from './sleeper-copies.js'
 import type { SnapshotPolicy } from './snapshots/snapshot-keeper.js'
 import type { BetweenViews } from './snapshots/snapshots.js'
-import type { CopiedVoters } from './start/copied-voters.js'
 
 /** Settings of a host. */
 export interface ReplicaHostInit {
@@ -177,7 +176,7 @@ export interface NewReplicas {
   write(replica: NewReplica): Promise<StopRecord>
   /** Gives the directory of a successor the name of its database. It can be repeated. */
   rename(replica: { readonly name: string; readonly clusterId: string }): Promise<void>
-  readonly copies: Pick<ReplicaCopies, 'check' | 'fetch'>
+  readonly copies: SleeperCopies
   /** Answers the `fetchFile` of another host. */
   serveFile(request: FileRequest): Promise<Uint8Array>
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { freePorts } from '@dbcluster/ports/free-ports'
 import type { Decree, ReplicaAssignment } from '@dbcluster/protocol'
-import type { CopiedVoters } from '../../src/host/start/copied-voters.js'
+import type { CopiedVoters } from '../../src/host/sleeper-copies.js'
 import {
   createReplicaHost,
   type HostedReplicaListener,

@@ -1,14 +1,7 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
-import {
-  createChecker,
-  DbClusterError,
-  type Decree,
-  decodeMessage,
-  encodeMessage,
-  type StopRecord,
-} from '@dbcluster/protocol'
+import { createChecker, DbClusterError, decodeMessage, encodeMessage } from '@dbcluster/protocol'
 import { type CopyPiece, CopyPieceSchema, type PieceRequest } from '@dbcluster/protocol/internal'
 import { currentTerm, raftLogSize } from '../../internals/raft-log.js'
 import { replicaFiles } from '../../internals/replica-files.js'
@@ -20,6 +13,7 @@ import { readMember } from '../../process/raft-state.js'
 import { originOf } from '../removal/origin.js'
 import { setAside } from '../removal/quarantine.js'
 import type { FetchFile } from '../seeds/seeds.js'
+import type { Newcomer, Sleeper, SleeperCopies } from '../sleeper-copies.js'
 import { LaunchMarks } from '../start/launch-mark.js'
 import { readStopRecord } from '../stop-record.js'
 import type { TaskQueues } from '../task-queues.js'
@@ -27,19 +21,6 @@ import { filesIn, readPiece, receiveFiles, totalBytes } from './copy-files.js'
 
 /** A replica with more in its SQLite file, snapshot and log moves through Raft. A wake then costs less than the transfer over libp2p. */
 const COPY_MAX_BYTES = 32 * 1024 * 1024
-
-/** A replica that sleeps since the end of a run. */
-interface Sleeper extends Omit<PieceRequest, 'offset'> {
-  readonly raftId: string
-}
-
-/** A new replica, and the node whose sleeping replica it copies. */
-interface Newcomer extends Sleeper {
-  readonly source: string
-  readonly decree: Decree
-  readonly stopped: StopRecord
-  readonly recovery: number
-}
 
 interface Components {
   readonly tasks: TaskQueues
@@ -49,7 +30,7 @@ interface Components {
 }
 
 /** Copies sleeping replicas between hosts. A copy has the old voters in its files until its first start (`start/copied-voters.ts`). */
-export class ReplicaCopies {
+export class ReplicaCopies implements SleeperCopies {
   readonly #dataDir: string
   readonly #components: Components
   readonly #pieces = createChecker(CopyPieceSchema)
@@ -59,11 +40,6 @@ export class ReplicaCopies {
     this.#components = components
   }
 
-  /**
-   * Checks that a replica can be copied, and that its next start can change its voters.
-   * @returns the Raft term in its files
-   * @throws DbClusterError `CONFLICT` with the obstacle
-   */
   check(sleeper: Sleeper): Promise<number> {
     return this.#whileAsleep(sleeper, async (directory) => {
       const { data, database } = replicaFiles(directory)
@@ -87,7 +63,6 @@ export class ReplicaCopies {
     )
   }
 
-  /** Makes a sleeping replica from that of another node. It gets the log too, with the term and with the history that is not shipped yet. */
   fetch({ name, clusterId, run, raftId, source, decree, stopped, recovery }: Newcomer): Promise<true> {
     const { tasks, fetchFile, stop } = this.#components
     const directory = join(this.#dataDir, name)

@@ -1,17 +1,8 @@
 import { currentTerm } from '../../internals/raft-log.js'
-import type { RaftPeer } from '../../internals/raft-peer.js'
 import { writeCurrentTerm } from '../../internals/rewrite-raft-log.js'
 import { replaceVoters } from '../../internals/voters-on-disk.js'
+import type { CopiedVoters } from '../sleeper-copies.js'
 import { recoveryOnDisk } from './lineage.js'
-
-/** The voters of a database after a copy has replaced one of them. */
-export interface CopiedVoters {
-  /** A Raft term above that of any leader of the old voters. */
-  readonly term: number
-  /** The lineage in which the copy was made. */
-  readonly recovery: number
-  readonly voters: readonly RaftPeer[]
-}
 
 /**
  * Writes the voters and the term of a copy into the files of a replica that has not run since. With that term, the replica refuses a
