@@ -39,8 +39,7 @@ export class Census {
     if (before !== undefined) count(before, name, -1)
     if (before?.names.size === 0) this.#groups.delete(before.key)
     if (record.deleted || !record.established) return void this.#groupOf.delete(name)
-    const conditions = effectiveReplicas(record).map(({ peerId }) => `${peerId} ${toldCondition(record, peerId)}`)
-    const key = `${wantedReplicas(record)} ${conditions.sort().join()}`
+    const key = keyOf(record)
     const group = this.#groups.get(key) ?? { key, sample: record, names: new Set(), sizes: new Map() }
     group.names.add(name)
     count(group, name, 1)
@@ -50,6 +49,11 @@ export class Census {
 
   groups(): readonly Group[] {
     return [...this.#groups.values()]
+  }
+
+  /** The size of the group that a record belongs to. */
+  countLike(record: DatabaseRecord): number {
+    return this.#groups.get(keyOf(record))?.names.size ?? 0
   }
 
   /** The groups, each with only the databases that a request may see. */
@@ -82,6 +86,11 @@ export class Census {
     const isAwake = ({ sample }: Group): boolean => !['stopped', 'lost'].includes(toldCondition(sample, peerId))
     return namesOf(this.groupsOn(peerId).filter(isAwake))
   }
+}
+
+const keyOf = (record: DatabaseRecord): string => {
+  const conditions = effectiveReplicas(record).map(({ peerId }) => `${peerId} ${toldCondition(record, peerId)}`)
+  return `${wantedReplicas(record)} ${conditions.sort().join()}`
 }
 
 const count = ({ sizes }: OpenGroup, name: string, change: number): void => {

@@ -242,12 +242,14 @@ export class Coordinator extends DeprecatedMethods {
   }
 
   #tell(news: Notification): void {
-    const { messenger, logger } = this.#components
+    const { messenger, logger, clock } = this.#components
     switch (news.type) {
       case 'send': {
         const { to, message } = news
-        if (to === messenger.peerId) return this.#dispatch({ type: 'messageReceived', from: to, message })
-        return messenger.notify(to, NODE_PROTOCOL, encodeMessage(message))
+        if (to !== messenger.peerId) return messenger.notify(to, NODE_PROTOCOL, encodeMessage(message))
+        const deliver = (): void => this.#dispatch({ type: 'messageReceived', from: to, message })
+        // Each page of a copy causes the next, so all of them would run without a turn of the event loop.
+        return 'last' in message && !message.last ? void clock.callAfter(0, deliver) : deliver()
       }
       case 'publish':
         return void messenger.publish(METADATA_TOPIC, encodeMessage(news.message)).catch((error: unknown) => {

@@ -12,7 +12,7 @@ import { type FillInit, fill } from './fill.js'
 import { nodeLoss } from './node-loss.js'
 import { PLANNED_SHARE, planFor } from './plan.js'
 import { type Member, membersOf, takesReplicas } from './pools.js'
-import type { CapacityFacts, PlacedDatabase } from './report.js'
+import { type CapacityFacts, countOf, type PlacedDatabase } from './report.js'
 import { measuredRequests, plannedRequests } from './store-requests.js'
 import { counted } from './words.js'
 import { zoneLoss } from './zone-loss.js'
@@ -55,7 +55,7 @@ export const calculateCapacity = (facts: CapacityFacts, wish?: CapacityWish): Ca
   const planned = { name: 'most that a plan uses of a resource', value: PLANNED_SHARE, unit: 'share' } as const
   return {
     summary: obstacle ?? `${moreFit(room.fits)} ${ENDS_FIRST[room.first_limit]}`,
-    databases: databases.length,
+    databases: countOf(databases),
     replication_factor: replicationFactor,
     network,
     nodes,
@@ -109,7 +109,7 @@ const networkRoom = (init: FillInit): Omit<Headroom, 'disk_full_at'> => {
 const lackingOf = ({ databases, reports }: CapacityFacts): readonly PlacedDatabase[] => {
   const stays = (peerId: string): boolean => reports.get(peerId)?.draining === false
   return databases
-    .map(({ holders, wanted }) => ({ holders: holders.filter(stays), wanted }))
+    .map((placed) => ({ ...placed, holders: placed.holders.filter(stays) }))
     .filter(({ holders, wanted }) => holders.length < wanted)
 }
 

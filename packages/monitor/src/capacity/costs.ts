@@ -1,5 +1,5 @@
 import { type CapacityBasis, RESOURCES, type Resource } from '@dbcluster/protocol'
-import type { CapacityFacts, CapacityReport, ProcessesUse } from './report.js'
+import { type CapacityFacts, type CapacityReport, countOf, type ProcessesUse } from './report.js'
 
 const MIB = 1024 * 1024
 
@@ -93,7 +93,7 @@ const measure = ({ reports, databases }: CapacityFacts): { [K in keyof Figures]?
   const ofReplicas = (use: ProcessesUse | null) => use && ([use.ofReplicas, use.replicas] as const)
   const ofNode = (use: ProcessesUse | null, less = 0) => use && ([use.total - use.ofReplicas - less, 1] as const)
   const forRecords = (replicas: number): number =>
-    replicas * FIGURES.replicaMemory.value + databases.length * FIGURES.databaseMemory.value
+    replicas * FIGURES.replicaMemory.value + countOf(databases) * FIGURES.databaseMemory.value
   return {
     awakeShare: ratio(({ awake, awakePeak = 0, replicas }) => [
       Math.min(Math.max(awake, awakePeak), replicas),

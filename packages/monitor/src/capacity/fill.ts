@@ -64,12 +64,10 @@ export const fill = (init: FillInit): Filled => {
   const queue = hosts.filter((host) => declines(host) === undefined).sort(byLoad)
   // The network replaces missing replicas by itself, so their room is not free for new databases.
   const sites = init.members.map((member) => siteOf(member, init))
-  for (const { holders, wanted } of init.lacking)
-    place(
-      queue,
-      wanted - holders.length,
-      sites.filter(({ peerId }) => holders.includes(peerId)),
-    )
+  for (const { holders, wanted, count = 1 } of init.lacking) {
+    const staying = sites.filter(({ peerId }) => holders.includes(peerId))
+    for (let left = count; left > 0; left -= 1) if (place(queue, wanted - holders.length, staying).length === 0) break
+  }
   const alone = byResource((resource) => estimate(hosts, resource, replicationFactor))
   let [most, limit]: [number, Resource] = [Number.POSITIVE_INFINITY, 'places']
   const watch = ({ accounts }: Host): void => {

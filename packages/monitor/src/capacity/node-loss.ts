@@ -1,6 +1,6 @@
 import { type CapacityResult, type NodeCapacity, nodeLabel } from '@dbcluster/protocol'
 import { sumOf } from './costs.js'
-import type { PlacedDatabase } from './report.js'
+import { countOf, type PlacedDatabase } from './report.js'
 import { counted } from './words.js'
 
 type Node = Pick<NodeCapacity, 'peer_id' | 'name' | 'replicas' | 'fits'>
@@ -28,7 +28,9 @@ export const nodeLoss = (
 
   const room = new Map(nodes.filter((node) => node !== largest).map(({ peer_id, fits }) => [peer_id, fits]))
   const ifLost = `If ${nodeLabel(largest.peer_id, largest.name)} is lost,`
-  const stopped = hit.filter(({ holders }) => 2 * holders.filter((id) => room.has(id)).length <= holders.length).length
+  const stopped = countOf(
+    hit.filter(({ holders }) => 2 * holders.filter((id) => room.has(id)).length <= holders.length),
+  )
   if (stopped > 0) {
     const advice = 'A database needs three replicas on running nodes to survive the loss of one.'
     return verdict(false, `${ifLost} ${counted(stopped, 'database')} will have no majority and stop. ${advice}`)
@@ -36,21 +38,21 @@ export const nodeLoss = (
   const groups = groupsOf(hit, [...room.keys()])
   const homeless = sumOf(groups, ({ targets, left }) => (targets.length === 0 ? left : 0))
   const takers = new Set(groups.flatMap(({ targets }) => targets).filter((id) => room.get(id) !== 0)).size
-  const pace = atOnce === undefined ? '' : `, up to ${Math.min(takers * atOnce, hit.length)} at a time`
+  const pace = atOnce === undefined ? '' : `, up to ${Math.min(takers * atOnce, countOf(hit))} at a time`
   const left = unplaced(groups, room)
-  const replicas = counted(hit.length, 'replica')
+  const replicas = counted(countOf(hit), 'replica')
   if (left === 0) return verdict(true, `${ifLost} the other nodes can take its ${replicas}${pace}.`)
-  const part = left === hit.length ? `its ${replicas}` : `${left.toLocaleString('en')} of its ${replicas}`
+  const part = left === countOf(hit) ? `its ${replicas}` : `${left.toLocaleString('en')} of its ${replicas}`
   const need = left === homeless ? 'A further node is needed' : 'More room or a further node is needed'
   return verdict(false, `${ifLost} the databases keep working. ${need} to replace ${part}.`)
 }
 
 const groupsOf = (databases: readonly PlacedDatabase[], peerIds: readonly string[]): readonly Group[] => {
   const groups = new Map<string, Group>()
-  for (const { holders } of databases) {
+  for (const { holders, count = 1 } of databases) {
     const key = [...holders].sort().join()
     const group = groups.get(key) ?? { targets: peerIds.filter((id) => !holders.includes(id)), left: 0 }
-    group.left += 1
+    group.left += count
     groups.set(key, group)
   }
   return [...groups.values()]

@@ -1,6 +1,6 @@
 import { compareText, nearlyFullBelow, type Resource } from '@dbcluster/protocol'
 import { byResource, costsOf, type Figures, sumOf } from './costs.js'
-import type { CapacityFacts, CapacityReport } from './report.js'
+import { type CapacityFacts, type CapacityReport, countOf } from './report.js'
 
 /** One resource of one node, or of several nodes on one machine. */
 export interface Pool {
@@ -28,7 +28,7 @@ export interface Member {
 export const membersOf = (facts: CapacityFacts, figures: Figures): readonly Member[] => {
   const nodes = [...facts.reports]
     .sort(([a], [b]) => compareText(a, b))
-    .map(([peerId, report]) => ({ peerId, report, used: usedBy(report, figures, facts.databases.length) }))
+    .map(([peerId, report]) => ({ peerId, report, used: usedBy(report, figures, countOf(facts.databases)) }))
   const known = new Map<string, Pool>()
   return nodes.map((node) => ({
     ...node,

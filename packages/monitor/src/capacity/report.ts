@@ -53,7 +53,12 @@ export interface PlacedDatabase {
   readonly holders: readonly string[]
   /** Its replication factor. */
   readonly wanted: number
+  /** @internal How many databases are placed like this. @default 1 */
+  readonly count?: number
 }
+
+export const countOf = (databases: readonly PlacedDatabase[]): number =>
+  databases.reduce((sum, { count = 1 }) => sum + count, 0)
 
 /** The settings of the answering node that the calculation needs. */
 export interface CapacitySettings {

@@ -1,5 +1,5 @@
 import type { CapacityResult } from '@dbcluster/protocol'
-import type { CapacityFacts } from './report.js'
+import { type CapacityFacts, countOf } from './report.js'
 import { counted } from './words.js'
 
 /** Whether each database keeps a majority after the loss of any one zone. Undefined unless the nodes that answered are in several. */
@@ -10,7 +10,7 @@ export const zoneLoss = ({ reports, databases }: CapacityFacts): CapacityResult[
     const outlives = (peerId: string): boolean => reports.has(peerId) && reports.get(peerId)?.zone !== zone
     return {
       zone,
-      stopped: databases.filter(({ holders }) => 2 * holders.filter(outlives).length <= holders.length).length,
+      stopped: countOf(databases.filter(({ holders }) => 2 * holders.filter(outlives).length <= holders.length)),
     }
   })
   const { zone, stopped } = losses.reduce((worst, loss) => (loss.stopped > worst.stopped ? loss : worst))

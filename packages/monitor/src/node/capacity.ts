@@ -61,7 +61,8 @@ export const watchCapacity = (watched: Watched, census: Census): MonitorPart<'ca
     answers: answerCapacity(settings, {
       reports,
       measure,
-      databases: () => coordinator.databases(''),
+      databases: () => census.groups().map(({ sample }) => sample),
+      countLike: (record) => census.countLike(record),
       nowMs: Date.now,
     }),
     start: () => {

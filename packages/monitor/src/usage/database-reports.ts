@@ -9,7 +9,8 @@ import type { Totals } from './tallies.js'
 
 /** Replicas whose files are measured at the same time. */
 const MEASURED_AT_ONCE = 64
-const MEASURED_IN_TURN = 16 * MEASURED_AT_ONCE
+/** The longest time for which a measurement of all replicas keeps the event loop. */
+const TURN_MS = 5
 
 /** An order that needs a figure from the nodes. */
 export type RankedSort = Exclude<DatabaseSort, 'name'>
@@ -83,7 +84,7 @@ export const defineDatabaseReports = (components: UsageComponents): DatabaseRepo
         const records = components.databases(prefix)
         if (sort === 'size') {
           const names = records.filter(isHere).map(({ name }) => name)
-          return { names: names.join(' '), figures: await inGroups(names, (name) => own.dataBytes(name)) }
+          return { names: names.join(' '), figures: await inTurns(names, (name) => own.dataBytes(name)) }
         }
         await components.flush()
         const [names, figures]: [string[], number[]] = [[], []]
@@ -112,10 +113,20 @@ export const defineDatabaseReports = (components: UsageComponents): DatabaseRepo
 
 const inGroups = async <T, R>(items: readonly T[], measure: (item: T) => Promise<R>): Promise<R[]> => {
   const results: R[] = []
-  for (let at = 0; at < items.length; at += MEASURED_AT_ONCE) {
-    // Known sizes need no I/O, so nothing else would let the event loop run.
-    if (at > 0 && at % MEASURED_IN_TURN === 0) await nextTurn()
+  for (let at = 0; at < items.length; at += MEASURED_AT_ONCE)
     results.push(...(await Promise.all(items.slice(at, at + MEASURED_AT_ONCE).map(measure))))
-  }
   return results
+}
+
+/** The size of a sleeping replica comes without a wait, so nothing else would let the event loop run. */
+const inTurns = async (names: readonly string[], measure: (name: string) => Promise<number>): Promise<number[]> => {
+  const sizes: number[] = []
+  let sinceMs = performance.now()
+  for (const name of names) {
+    sizes.push(await measure(name))
+    if (performance.now() - sinceMs < TURN_MS) continue
+    await nextTurn()
+    sinceMs = performance.now()
+  }
+  return sizes
 }

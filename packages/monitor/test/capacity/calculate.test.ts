@@ -184,3 +184,12 @@ describe('the loss of the largest node', () => {
     expect(loss).toEqual({ peer_id: 'a', fits, summary: expect.stringContaining(text) })
   })
 })
+
+test('a group of databases counts as its members do one by one', () => {
+  const facts = factsOf(
+    ['a', 'a', 'b', 'c'].map((zone, at) => ({ zone, replicas: at < 3 ? 7 : 0, draining: at === 2 })),
+  )
+  const placed = { holders: [...facts.reports.keys()].slice(0, 3), wanted: 3 }
+  const single = calculateCapacity({ ...facts, databases: Array.from({ length: 7 }, () => placed) })
+  expect(calculateCapacity({ ...facts, databases: [{ ...placed, count: 7 }] })).toEqual(single)
+})

@@ -1,3 +1,4 @@
+import { lstatSync } from 'node:fs'
 import { lstat, open, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { LruMap } from '@dbcluster/base'
@@ -88,11 +89,16 @@ const bytesIn = async (directory: string): Promise<number> => {
 
 /** New pages stay in the write-ahead log until rqlited takes a snapshot, so the main file alone may be far too small. */
 const dataBytes = async ({ database, wal }: ReplicaFiles): Promise<number> =>
-  (await bytesAfterLastCommit(wal).catch(() => 0)) ||
-  lstat(database).then(
-    ({ size }) => size,
-    () => 0,
-  )
+  (await bytesAfterLastCommit(wal).catch(() => 0)) || sizeOf(database)
+
+/** 0 for a file that cannot be read. An order by size measures all replicas, and the thread pool would cost ten times the call itself. */
+const sizeOf = (path: string): number => {
+  try {
+    return lstatSync(path, { throwIfNoEntry: false })?.size ?? 0
+  } catch {
+    return 0
+  }
+}
 
 const [WAL_HEADER_BYTES, FRAME_HEADER_BYTES] = [32, 24]
 
@@ -101,7 +107,7 @@ const [WAL_HEADER_BYTES, FRAME_HEADER_BYTES] = [32, 24]
  * 0 if that frame is no commit. SQLite holds no lock on this file, so closing it releases none of this process.
  */
 const bytesAfterLastCommit = async (path: string): Promise<number> => {
-  const { size } = await lstat(path)
+  const size = sizeOf(path)
   if (size <= WAL_HEADER_BYTES) return 0
   const file = await open(path)
   try {

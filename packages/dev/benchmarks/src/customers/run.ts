@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { mkdtempSync, realpathSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, realpathSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { startReaper, type TestNode } from '@dbcluster/testkit'
@@ -73,7 +73,9 @@ export const resumable =
     const names = chosen('steps', steps, values.steps)
     const directory = directoryOf(values)
     const journal = new Journal(join(directory, 'journal.json'))
-    const sets = hasStore ? [`backup.directory=${join(directory, 'store')}`] : []
+    const store = join(directory, 'store')
+    if (hasStore) mkdirSync(store, { recursive: true })
+    const sets = hasStore ? [`backup.directory=${store}`] : []
     let present: { readonly at: string; readonly network: Network } | undefined
     const switchTo = async (at = 'network'): Promise<Network> => {
       if (present?.at === at) return present.network
