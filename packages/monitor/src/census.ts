@@ -6,6 +6,11 @@ import type { View } from './view.js'
 export interface Group {
   /** A record that is, or was, one of them. */
   readonly sample: DatabaseRecord
+  readonly names: ReadonlySet<string>
+}
+
+/** The databases of a group that one request may see. */
+export interface GroupPart extends Pick<Group, 'sample'> {
   readonly names: Pick<ReadonlySet<string>, 'size' | 'has'> & Iterable<string>
 }
 
@@ -51,15 +56,15 @@ export class Census {
     return [...this.#groups.values()]
   }
 
-  /** The size of the group that a record belongs to. */
+  /** @internal The size of the group that a record belongs to. */
   countLike(record: DatabaseRecord): number {
     return this.#groups.get(keyOf(record))?.names.size ?? 0
   }
 
-  /** The groups, each with only the databases that a request may see. */
-  groupsIn({ prefix, names: only, sees }: View): readonly Group[] {
+  /** @internal The groups, each with only the databases that a request may see. */
+  groupsIn({ prefix, names: only, sees }: View): readonly GroupPart[] {
     if (prefix === '' && only === undefined) return this.groups()
-    return [...this.#groups.values()].map(({ sample, names, sizes }): Group => {
+    return [...this.#groups.values()].map(({ sample, names, sizes }): GroupPart => {
       if (only !== undefined) return { sample, names: new Set(only.filter((name) => names.has(name))) }
       const has = (name: string): boolean => sees(name) && names.has(name)
       return {
@@ -69,7 +74,7 @@ export class Census {
     })
   }
 
-  /** The databases whose health passes a test; undefined if they are many, or all. */
+  /** @internal The databases whose health passes a test; undefined if they are many, or all. */
   fewWith(passes: (sample: DatabaseRecord) => boolean): readonly string[] | undefined {
     const groups = this.groups().filter(({ sample }) => passes(sample))
     const size = groups.reduce((sum, { names }) => sum + names.size, 0)

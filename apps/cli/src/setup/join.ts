@@ -18,6 +18,7 @@ export interface JoinOptions extends SetupOptions {
 
 /** A new member first copies the votes on all names, which takes longest. */
 const ADMITTED_WITHIN_MS = 120_000
+const MORE_MS_PER_REPLICA = 2
 const POLL_MS = 250
 
 /**
@@ -81,7 +82,8 @@ const untilAdmitted = (from: SetupEnvironment & { readonly dataDir: string }): P
     for (; ; await pause(POLL_MS)) {
       const { waiting, nodes } = await line.ask({ op: 'networkStatus' })
       if (waiting === undefined) return void process.stdout.write(`Joined. The network has ${nodes.length} nodes.\n`)
-      if (performance.now() > untilMs)
+      const replicas = nodes.reduce((sum, { databases }) => sum + databases, 0)
+      if (performance.now() > untilMs + MORE_MS_PER_REPLICA * replicas)
         throw new DbClusterError('NOT_ADMITTED', `this node runs, but is not a member yet: ${waiting.reason}`, {
           hint: `${waiting.advice}. The node keeps trying, and \`dbcluster node list\` shows when it is admitted`,
         })

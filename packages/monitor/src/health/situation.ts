@@ -1,6 +1,6 @@
 import { databaseHealth, effectiveReplicas, type ReplicaCondition, toldCondition } from '@dbcluster/metadata'
 import { type DatabaseRecord, type NodeRecord, nodeLabel } from '@dbcluster/protocol'
-import type { Group } from '../census.js'
+import type { GroupPart } from '../census.js'
 import type { RequestCounts } from './request-window.js'
 import type { Room } from './room.js'
 
@@ -126,7 +126,7 @@ export const stuckNodesOf = (reports: ReadonlyMap<string, Vitals>): StuckNodes =
 
 /** The states of these databases. Only those with a problem are listed. */
 export const statesOf = (
-  groups: readonly Group[],
+  groups: readonly GroupPart[],
   up: ReadonlySet<string>,
   stuck: StuckNodes,
 ): Pick<Situation, 'databases' | 'healthy'> => {

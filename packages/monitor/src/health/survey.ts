@@ -1,6 +1,6 @@
 import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import { type Static, Type } from '@sinclair/typebox'
-import type { Group } from '../census.js'
+import type { GroupPart } from '../census.js'
 import { type Alerts, type CallerState, NOTICES_MAX, type Notice, NoticeSchema } from './alerts.js'
 import type { HealthComponents } from './components.js'
 import { RequestWindow } from './request-window.js'
@@ -124,7 +124,7 @@ export class Survey {
   }
 
   /** The situation of the network and of these databases. */
-  situation(reports: HealthReports, databases: readonly Group[]): Situation {
+  situation(reports: HealthReports, databases: readonly GroupPart[]): Situation {
     const { coordinator, network, admissionWait, replicationFactor = 3 } = this.#components
     const { members } = this
     const nodes = coordinator.nodes()

@@ -30,6 +30,7 @@ export const admissionWait = (
     }
   return {
     reason: 'the members have not agreed yet',
-    advice: 'wait some seconds; if this stays, look for warnings in the logs of the members',
+    advice:
+      'wait some seconds, or minutes with very many databases; if this stays, look for warnings in the logs of the members',
   }
 }
