@@ -23,7 +23,14 @@ const wake = async (isFirst: boolean, reports: readonly Report[], status: Partia
       readThroughRaft: async () => steps.add('read'),
       status: async () => {
         steps.add('status')
-        replica.view = { isLeader: steps.has('stand'), leaderId: 'a', term: 4, lastLogIndex: 12, ...status }
+        replica.view = {
+          isLeader: steps.has('stand'),
+          leaderId: 'a',
+          term: 4,
+          lastLogTerm: 4,
+          lastLogIndex: 12,
+          ...status,
+        }
         return replica.view
       },
     },
@@ -58,7 +65,8 @@ describe('another replica', () => {
   test.each<[string, Partial<RaftView>, string]>([
     ['is ready when the leader has reached it', {}, 'status ready'],
     ['is not before that', { lastLogIndex: 10 }, 'status'],
-    ['needs the usual checks if it has missed a run', { term: 5 }, 'status'],
+    ['nor with only the entry that its host has written', { lastLogIndex: 11, lastLogTerm: 3 }, 'status'],
+    ['needs the usual checks if it has missed a run', { term: 5, lastLogTerm: 5 }, 'status'],
     ['and if the leader may be far ahead', { lastLogIndex: 74 }, 'status'],
   ])('%s', async (_, status, steps) => {
     expect(await wake(false, [LEADER], status)).toBe(steps)

@@ -60,7 +60,7 @@ const canWin = ({ others, init, view }: WatchedReplica): boolean => {
 }
 
 const hasHeardLeader = (view: RaftView, { stopped }: Wake): boolean =>
-  view.leaderId !== undefined && view.lastLogIndex > stopped.lastIndex
+  view.leaderId !== undefined && view.lastLogTerm === view.term && view.lastLogIndex > stopped.lastIndex
 
 /** Whether a follower has missed no run, and the leader has only just begun. */
 const isLevel = (view: RaftView | undefined, { stopped }: Wake): boolean =>
