@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import type { OperationResults } from '@dbcluster/protocol'
 import { processesIn, signalProcess } from '@dbcluster/testkit'
 import { check, checkAllReplicas, nameOf, signUpAll, write, writeToSome } from './customers/databases.js'
@@ -8,9 +10,12 @@ const [LOST, SPARE] = [2, 3]
 /** A prime. Its multiples visit the customers in another order than a repair does. */
 const STRIDE = 7_919
 
-/** Waits until the store has each database, and all writes. */
+/** Waits until the store has a record of the network, each database, and all writes. */
 const stored = async (run: Run): Promise<void> => {
-  const { network, signal } = run
+  const { directory, network, signal } = run
+  await untilNone(run, 'records of the network to store', async () =>
+    Number(!existsSync(join(directory, 'store', 'networks'))),
+  )
   await untilNone(run, 'databases without a backup', async () => {
     const { databases } = JSON.parse(await network.command('backup list --json', signal)) as OperationResults['backups']
     return databases.filter(({ last }) => last === null).length
