@@ -131,6 +131,16 @@ describe('a network with many records', () => {
     expect(votesIn(cluster, 'NODE_ACCEPTOR_PAGE')).toBeLessThanOrEqual((2 * NAMES.length) / PAGES)
   })
 
+  test('gives a newcomer the revoked keys before its admission', () => {
+    const cluster = alike('AB')
+    cluster.node('NodeA').dispatch({ type: 'asked', askId: 'revoke', request: { kind: 'putKey', id: 'old' } })
+    cluster.run()
+    cluster.hold = isA('METADATA_DIGEST')
+    const { core } = cluster.add('NodeD', EMPTY_MEMORY)
+    cluster.pass(1_000)
+    expect([core.admitted, core.table.key('old')?.revoked]).toEqual([true, true])
+  })
+
   test('sends the remaining members only the pages that differ before it forgets a node', () => {
     const cluster = alike('ABC')
     const [node, other, last] = [cluster.node('NodeA'), cluster.node('NodeB').core, 'app_db999']

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals'
-import { isA, LocalCluster, type LocalNode } from './support/local-cluster.js'
+import { INFO, isA, LocalCluster, type LocalNode } from './support/local-cluster.js'
 
 const NODES = ['NodeA', 'NodeB', 'NodeC']
 const NAME = 'app_users'
@@ -390,6 +390,15 @@ describe('a replica that has stopped without its stop record', () => {
   test('wakes its database once, and then has it', () => {
     cluster.pass(200_000)
     expect(statuses()).toEqual(['stopped 2', 'stopped 2', 'stopped 2'])
+    expect(recordOfC()).toMatchObject({ run: 2 })
+  })
+
+  test('leaves it asleep while a disk is nearly full, and wakes it afterwards', () => {
+    cluster.node('NodeC').dispatch({ type: 'selfChanged', info: { ...INFO, diskLow: true } })
+    cluster.pass(100_000)
+    expect(statuses()).toEqual(['stopped 1', 'stopped 1', 'stopped 1'])
+    cluster.node('NodeC').dispatch({ type: 'selfChanged', info: INFO })
+    cluster.pass(75_000)
     expect(recordOfC()).toMatchObject({ run: 2 })
   })
 

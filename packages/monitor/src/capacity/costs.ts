@@ -15,7 +15,7 @@ const FIGURES = {
   awakeShare:     { name: 'most replicas awake in a day',       unit: 'share', value: 0.1 },
   awakeMemory:    { name: 'memory of an awake replica',         unit: 'bytes', value: 9 * MIB },
   awakeCores:     { name: 'processor of an awake replica',      unit: 'cores', value: 0.002 },
-  replicaDisk:    { name: 'disk of a replica',                  unit: 'bytes', value: 147_000 },
+  replicaDisk:    { name: 'disk of a replica',                  unit: 'bytes', value: 119_000 },
   dataBytes:      { name: 'size of a database',                 unit: 'bytes', value: 0 },
   nodeMemory:     { name: 'peak memory of a node itself',       unit: 'bytes', value: 280 * MIB },
   nodeCores:      { name: 'processor of a node itself',         unit: 'cores', value: 0.05 },

@@ -103,8 +103,11 @@ export class ProcessReplicaHost implements ReplicaHost {
       const hosted = this.#hosted.get(name)
       if (hosted === undefined) return (await this.stopRecord(name)) ?? void (await this.#stopStrays(name))
       hosted.watched?.retire()
+      const { launches } = hosted.process.state
       const view = (await this.#room.look()) ? undefined : await takeLastSnapshot(hosted, this.#snapshots, lastIndex)
       await this.#end(name)
+      // A process that the supervisor has restarted meanwhile has built another file than the status describes.
+      if (hosted.process.state.launches > Math.max(1, launches)) return undefined
       const record = await leaveStopRecord(this.#directory(name), { clusterId: hosted.clusterId, run }, view)
       if (record !== undefined) await this.#snapshots.freeLog(name, this.#directory(name))
       return record

@@ -16,8 +16,12 @@ export const catchUp = (pass: ReconcileContext): boolean => {
   const tries = replica.catchUpTries
   if (replica.phase !== 'asleep' || tries === undefined || tries >= TRIES_MAX) return false
   if (!pass.isDue(replica.processSinceMs + backoffMs(tries, PAUSES_MS))) return false
-  pass.become({ catchUpTries: tries + 1, processSinceMs: pass.nowMs })
-  const willSleepAgain = pass.hibernationTimeoutMs > 0 && placed.every(({ peerId }) => context.isLive(peerId))
-  if (pass.record !== undefined && willSleepAgain && hosting.places.hasPlenty) wake(pass)
+  // A replica that cannot start would keep the others awake.
+  const canAllRun = placed.every(
+    ({ peerId }) => context.isLive(peerId) && !context.table.node(peerId)?.info.value.diskLow,
+  )
+  const wakes = pass.record !== undefined && canAllRun && pass.hibernationTimeoutMs > 0 && hosting.places.hasPlenty
+  pass.become({ catchUpTries: tries + Number(wakes), processSinceMs: pass.nowMs })
+  if (wakes) wake(pass)
   return true
 }

@@ -124,6 +124,8 @@ export class MemoryReader {
     this.#storing.set(to, after)
     const page = pageAfter(this.#context, this.#entries, after)
     const [confirmed, lastName] = [this.#confirmed.get(to), lastNameOf(page)]
+    // A newcomer serves clients from its admission on, so it must know by then which keys are revoked.
+    if (page.last && !this.#context.isMember(to)) this.#context.sendRecords(to, this.#context.table.keys())
     // The last name stays, because the learner answers with it.
     const isNeeded = (item: { readonly name: string }): boolean =>
       item.name === lastName || confirmed?.has(item) !== true
