@@ -39,7 +39,7 @@ describe('how many more databases fit', () => {
   })
 
   test('a node that is alone in its zone, or on its host, gets a replica of every database', () => {
-    const disk = { pool: 'a', totalBytes: 100 * GB, freeBytes: 2 * 2 ** 30 + 10 * 147_000 }
+    const disk = { pool: 'a', totalBytes: 100 * GB, freeBytes: 2 * 2 ** 30 + 10 * 119_000 }
     expect(summaryOf([{ disk }, ...times(5, {})])).toBe('20 more databases fit. The disk ends first.')
     expect(summaryOf([{ disk, zone: 'x' }, ...times(5, {})])).toMatch(/^10 more/)
     expect(summaryOf([{ disk }, ...times(5, { host: 'one' })])).toMatch(/^10 more/)
