@@ -3,12 +3,12 @@ import { progress } from '../many/progress.js'
 import { Samples } from '../samples.js'
 import type { BareCycle } from './bare-cycle.js'
 import { type DiskUsage, Network } from './network.js'
-import { checkRows, createSleepers, type Operation } from './operations.js'
+import { CHEAP_FACTOR, checkRows, createCustomers, type Operation } from './operations.js'
 import type { LifeConfig } from './options.js'
 import { type Turn, totalMs } from './turn.js'
 
 /** Far more than the repair of one database should take. */
-const REPAIR_LIMIT_MS = 15_000
+const REPAIR_LIMIT_MS = 1_000
 
 /** A turn of the nodes, and the turn of bare rqlited next to it. */
 export type Round = Readonly<Record<'ours' | 'bare', Turn>>
@@ -26,8 +26,9 @@ export interface Measurement {
 export const measureOperation = async (
   operation: Operation,
   bare: BareCycle,
-  { count, atOnce, profile, ...config }: LifeConfig,
+  { atOnce, profile, ...config }: LifeConfig,
 ): Promise<Measurement> => {
+  const count = config.count * (operation.factor ?? 1)
   // The default. Test clusters check more often, which costs idle time.
   await using network = await Network.start({ nodes: 3, sets: ['discovery.health_check_interval=10s'], profile })
   const namesOf = (turn: number): string[] => Array.from({ length: count }, (_, at) => operation.nameOf(turn, at))
@@ -57,9 +58,9 @@ export const measureRepair = async (bare: BareCycle, { count, rounds, profile }:
   const { cluster } = network
   const [, , lost, spare] = cluster.nodes
   if (lost === undefined || spare === undefined) throw new Error('the cluster lacks nodes')
-  const names = Array.from({ length: count * rounds }, (_, at) => `sleeper-${at}`)
+  const names = Array.from({ length: count * rounds * CHEAP_FACTOR }, (_, at) => `sleeper-${at}`)
   await spare.kill('SIGKILL')
-  await createSleepers(network, names)
+  await createCustomers(network, names)
   await spare.start()
   await cluster.settled()
   await network.settle()
@@ -70,7 +71,7 @@ export const measureRepair = async (bare: BareCycle, { count, rounds, profile }:
   }
   const before = await bare.turn()
   await lost.kill('SIGKILL')
-  const wait = { limitMs: (names.length + 1) * REPAIR_LIMIT_MS, everyMs: 1_000 }
+  const wait = { limitMs: 60_000 + names.length * REPAIR_LIMIT_MS, everyMs: 1_000 }
   const ours = await network.measure(names.length, () => eventually('all databases are whole', isRepaired, wait))
   const turns = [before, await bare.turn()]
   const disk = network.diskUsage('sleeper-0')

@@ -6,8 +6,13 @@ const TEMPLATE = 'template'
 const TABLE = 'CREATE TABLE users (id INTEGER PRIMARY KEY, name TEXT NOT NULL)'
 const INSERT = "INSERT INTO users (name) VALUES ('somebody')"
 
+/** Operations without a process are repeated this much more. Otherwise the idle work and the compiler would be most of their cost. */
+export const CHEAP_FACTOR = 20
+
 /** Something that happens to one database. */
 export interface Operation {
+  /** Multiplies the databases of a turn. @default 1 */
+  readonly factor?: number
   /** The name of a database of a turn. Turn 0 warms the nodes up. */
   nameOf(turn: number, index: number): string
   /** Creates the databases that it needs. @param names those of turn 0 */
@@ -23,6 +28,13 @@ export const createSleepers = async (network: Network, names: readonly string[])
     for (const sql of [TABLE, INSERT]) await network.post('exec', { database, sql })
   }
   await network.asleep()
+}
+
+/** Creates sleeping databases with one row each. Few of them were written to, and the others are copies of the first. */
+export const createCustomers = async (network: Network, names: readonly string[]): Promise<void> => {
+  const written = Math.ceil(names.length / CHEAP_FACTOR)
+  await createSleepers(network, names.slice(0, written))
+  for (const database of names.slice(written)) await network.post('create', { database, from: names[0], wake: false })
 }
 
 /** Reads sleeping databases. @throws Error unless each has so many rows */
@@ -41,6 +53,7 @@ const write =
 /** The operations that a client requests. */
 export const OPERATIONS: Readonly<Record<Exclude<RowName, 'repair'>, Operation>> = {
   signup: {
+    factor: CHEAP_FACTOR,
     nameOf: (turn, index) => `customer-${turn}-${index}`,
     prepare: (network) => createSleepers(network, [TEMPLATE]),
     run: (network, database, answers) =>

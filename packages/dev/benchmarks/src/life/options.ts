@@ -15,7 +15,7 @@ export const LIFE_OPTIONS = {
 /** Their section of `--help`. */
 export const LIFE_USAGE = `Of life, which exits with 1 when a measurement fails:
   --rows ${ROW_NAMES.join(',')}
-  --count N         databases in each turn (${DEFAULT_COUNT})
+  --count N         databases in each turn (${DEFAULT_COUNT}); signup and repair take 20 times as many
   --at-once N       requests at the same moment (1). More share the nodes' heartbeats, and take longer
   --profile DIR     writes a CPU profile of each measured turn there, for each node`
 
