@@ -122,7 +122,9 @@ export class Balancer extends Part {
     const hasFailed = record !== undefined && effectiveReplicas(record).some(({ peerId }) => peerId === self.peerId)
     this.#move = undefined
     // A move without a wake has disturbed nobody, so the next one needs no pause.
-    if (!hasFailed && this.#sleptInRun !== undefined && record?.replicas[self.peerId]?.value.run === this.#sleptInRun) {
+    const hasSlept = this.#sleptInRun !== undefined && record?.replicas[self.peerId]?.value.run === this.#sleptInRun
+    // But with few replicas, one more move could be the share of another node, and the balancer undoes no move.
+    if (!hasFailed && hasSlept && this.#view.replicas.size * TOLERANCE >= 1) {
       this.#checkAtMs = nowMs
       this.#failures = 0
       return
