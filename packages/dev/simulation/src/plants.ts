@@ -218,8 +218,14 @@ export const PLANTS: readonly Plant[] = [
     name: 'ports are taken from a sleeper whose snapshot lacks its voters',
     breaks: 'I8 ports',
     scenario: 'few-ports',
-    seed: 1,
+    // This seed bootstraps its databases, so their voters are in the log.
+    seed: 4,
     sabotage: {
+      // A later snapshot would hide the fault.
+      effects: (node, effects) => {
+        if (node.peerId === 'NodeB') node.machine.temper.snapshotFailure = 1
+        return effects
+      },
       events: (_node, event) =>
         event.type === 'answered' && event.question.type === 'checkSnapshot'
           ? [{ type: 'answered', question: event.question, answer: true }]

@@ -87,7 +87,7 @@ test('the overview and the map follow a database, and every node has each event 
       const found = (await overview(node)).events.filter(({ database }) => database === 'users').map(({ kind }) => kind)
       return found[0] === 'woke' && found
     })
-    expect(kinds).toEqual(['woke', 'slept', 'created'])
+    expect(kinds).toEqual(['woke', 'slept', 'woke', 'created'])
   }
 })
 

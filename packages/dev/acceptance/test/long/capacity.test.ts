@@ -75,6 +75,15 @@ const create = async (number: number): Promise<unknown> => {
   return undefined
 }
 
+/** Waits until each replica of a new database runs or has failed. @returns the first that has failed */
+const failedReplica = async (number: number): Promise<unknown> => {
+  const settled = await eventually('no replica still starts', async () => {
+    const { replicas } = await cluster.ask(0, { op: 'status', database: `db${number}` })
+    return replicas.every(({ status }) => status === 'active' || status === 'failed') && replicas
+  })
+  return settled.find(({ status }) => status === 'failed')
+}
+
 const PRESENT = 2
 
 /** Creates a few databases. @returns what capacity says once it has measured all their replicas */
@@ -88,9 +97,11 @@ const begin = async (): Promise<CapacityResult> => {
 }
 
 /** @returns also the most memory that it saw: the heap of a node shrinks at unforeseeable moments */
-const fillUp = async (): Promise<{ readonly created: number; readonly refusal: unknown; readonly memory: number }> => {
+const fillUp = async (
+  add = create,
+): Promise<{ readonly created: number; readonly refusal: unknown; readonly memory: number }> => {
   for (let created = 0, memory = 0; ; created += 1) {
-    const refusal = await create(PRESENT + created + 1)
+    const refusal = await add(PRESENT + created + 1)
     memory = Math.max(memory, realMemory())
     if (refusal !== undefined) return { created, refusal, memory }
   }
@@ -151,8 +162,9 @@ describe('a network that is filled until it refuses', () => {
     expect(before.node_loss.summary).toContain('the databases keep working. A further node is needed')
     const { plan } = await capacity('--databases', '12', '--awake', '100%')
 
-    const { created, refusal, memory } = await fillUp()
-    expect(refusal).toMatchObject({ code: 'INSUFFICIENT_NODES', hint: expect.stringContaining('no free ports') })
+    // A creation needs no ports, so the shortage shows at the first wake.
+    const { created, refusal, memory } = await fillUp(async (number) => (await create(number)) ?? failedReplica(number))
+    expect(refusal).toMatchObject({ peer_id: nodeAt(cluster, 1).peerId, raft_port: 0 })
     expect(created).toBe(before.network.fits)
     expectMemory((plan?.nodes ?? 0) * (plan?.per_node.memory.used ?? 0), memory)
 
