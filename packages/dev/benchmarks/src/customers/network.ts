@@ -86,7 +86,7 @@ export class Network implements AsyncDisposable {
   /** Starts all nodes, or founds the network. Resolves when they are members and connected. */
   async start(): Promise<void> {
     const known = this.#nodes.filter(({ index }) => existsSync(this.#configFile(index)))
-    await Promise.all(known.map((node) => node.running || node.start()))
+    await Promise.all(known.filter(({ running }) => !running).map((node) => node.start()))
     if (known.length === 0) for (let index = 0; index < FIRST_NODES; index += 1) await this.add(index)
     const { running } = this
     for (const node of running) {

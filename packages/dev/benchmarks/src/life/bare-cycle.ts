@@ -103,7 +103,7 @@ export class BareCycle implements AsyncDisposable {
   }
 
   async #stop(signal: NodeJS.Signals): Promise<void> {
-    await Promise.all([...this.#running].map((child) => child.kill(signal) && once(child, 'exit')))
+    await Promise.all([...this.#running].filter((child) => child.kill(signal)).map((child) => once(child, 'exit')))
   }
 
   #raftPort(member: number): number {
