@@ -18,7 +18,7 @@ const CopyPlanSchema = Type.Object(
   {
     /** Where all participants sleep, with the old voters. */
     stopped: StopRecordSchema,
-    /** The old voters that vote on the copy: all but a dead one that it replaces. */
+    /** The old voters that vote on the copy: all survivors, and the replaced voter unless it is dead. */
     participants: Type.Array(RaftId, { minItems: 2, maxItems: LIMITS.replicationFactor }),
     /** The placement with the newcomer. */
     placement: Type.Object({ ...PlacementSchema.properties, copyTerm: Type.Integer({ minimum: 1 }) }, closed),

@@ -42,7 +42,7 @@ const settledViewOf = async (hosted: Hosted, lastIndex: number): Promise<RaftVie
     if (await isFinal(view)) return view
     const isComing =
       process.state.phase === 'launching' || (process.state.phase === 'starting' && !process.state.answered)
-    // Only a leader can commit the rest. One that has announced its last index waits for this replica.
+    // Only a leader can commit the rest. A leader that has announced its last index waits for this replica.
     if (lastIndex === 0 ? view?.leaderId === undefined : view === undefined && !isComing) break
     await pause(POLLS.everyMs)
   }

@@ -18,7 +18,7 @@ export interface ReadyInit {
    * still asks once more. So it has to be ready for longer than that. If a leader removed it earlier, that request would add it again.
    */
   readonly joinIntervalMs?: number
-  /** Called once, when rqlited answers. If it finds the replica ready, no more polls follow. */
+  /** Called once, when rqlited answers. If this function finds the replica ready, the polling ends. */
   readonly shortcut?: ((signal: AbortSignal) => Promise<boolean>) | undefined
 }
 

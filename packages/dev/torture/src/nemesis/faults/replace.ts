@@ -71,7 +71,7 @@ const replaced = async (field: Field, database: string, gone: Member): Promise<v
   else field.note(`${database} whole again without ${gone.name} after ${Math.round(performance.now() - startedMs)} ms`)
 }
 
-/** Gives the nodes time to repair the sleeping databases. One that lacked a replica before needs the lost node back. */
+/** Gives the nodes time to repair the sleeping databases. A database that already lacked a replica needs the lost node back. */
 const crowdReplaced = async (field: Field, gone: Member): Promise<void> => {
   const untilMs = performance.now() + CROWD_LIMIT_MS
   const left = new Set(field.crowd)
