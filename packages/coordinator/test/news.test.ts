@@ -1,5 +1,7 @@
+import type { NodeMessage } from '@dbcluster/protocol'
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { INFO, LocalCluster } from './support/local-cluster.js'
+import { sleeper, startWith } from './support/sleepers.js'
 
 let cluster: LocalCluster
 beforeEach(() => {
@@ -30,5 +32,44 @@ describe('a change of the metadata', () => {
   test('also travels by gossip while a member is not connected: others may reach it', () => {
     cluster.drop('NodeC')
     expect(tellNews()).toEqual({ NodeB: 1, NodeC: 0, gossip: 1 })
+  })
+})
+
+describe('the report of another replica', () => {
+  const asleep = sleeper('app_users', 'AB')
+  const { name, decree } = asleep
+  const clock = { 'NodeZ/1': 2 }
+  const NodeB = { value: { clusterId: decree.clusterId, status: 'starting', run: 2 }, clock } as const
+  const record = { ...asleep, replicas: { ...asleep.replicas, NodeB }, clock }
+  const stored = { type: 'persist', writes: [{ key: 'record/database/app_users', value: record }] }
+  const receive = (message: NodeMessage) =>
+    cluster.node('NodeC').dispatch({ type: 'messageReceived', from: 'NodeB', message })
+
+  beforeEach(() => {
+    cluster = startWith('ABC', [asleep])
+    cluster.pass(5_000)
+    expect(receive({ type: 'METADATA_UPDATE', records: [record] })).toEqual([{ type: 'recordChanged', record }])
+  })
+
+  test('is stored after a second', () => {
+    cluster.pass(1_000)
+    expect(cluster.node('NodeC').effects).toContainEqual(stored)
+  })
+
+  test('is stored before the node confirms a claim in it', () => {
+    const effects = receive({ type: 'DATABASE_ADDRESS_CLAIM', name, clusterId: decree.clusterId, question: 1, record })
+    expect(effects).toMatchObject([stored, { type: 'send', message: { type: 'DATABASE_ADDRESS_NOTED' } }])
+  })
+
+  test('does not overwrite a deletion, which is stored at once', () => {
+    const last = () =>
+      cluster
+        .node('NodeC')
+        .all('persist')
+        .findLast(({ writes }) => writes[0]?.key === stored.writes[0]?.key)?.writes[0]?.value
+    receive({ type: 'METADATA_UPDATE', records: [{ ...record, deleted: true }] })
+    expect(last()).toMatchObject({ deleted: true })
+    cluster.pass(1_000)
+    expect(last()).toMatchObject({ deleted: true })
   })
 })

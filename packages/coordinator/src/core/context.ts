@@ -16,6 +16,7 @@ import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import type { CoordinatorConfig } from './config.js'
 import type { CoordinatorEffect, LogEffect } from './events.js'
 import { AcceptorTable } from './network/consensus/acceptor-table.js'
+import { UnstoredReports } from './unstored-reports.js'
 
 /** Records in one gossip or direct message. */
 const RECORDS_PER_MESSAGE = 100
@@ -58,6 +59,7 @@ export abstract class CoreContext {
   /** The effects of the current step so far. */
   protected effects: CoordinatorEffect[] = []
   protected freshIds = 0
+  readonly #unstored = new UnstoredReports()
 
   constructor({ config, self, host }: ContextInit) {
     this.config = config
@@ -88,6 +90,20 @@ export abstract class CoreContext {
   }
 
   persist(key: string, value: unknown): void {
+    this.#storeReports()
+    this.#write(key, value)
+  }
+
+  /** @internal Stores the reports of other nodes that have waited long enough. */
+  protected storeDueReports(): void {
+    if (this.isDue(this.#unstored.dueMs)) this.#storeReports()
+  }
+
+  #storeReports(): void {
+    for (const record of this.#unstored.take()) this.#write(`record/${recordKey(record)}`, record)
+  }
+
+  #write(key: string, value: unknown): void {
     if (!key.startsWith('count/')) this.hasChanged = true
     this.emit({ type: 'persist', writes: [{ key, value }] })
   }
@@ -188,9 +204,18 @@ export abstract class CoreContext {
     this.persist(`acceptor/${entry.name}`, entry)
   }
 
-  /** Merges records from another node, and stores those that changed. */
+  /** Merges records from another node. All that they say is on disk before the next message leaves. */
   merge(records: readonly MetadataRecord[]): void {
+    this.#storeReports()
     this.#keep(this.table.merge(records).changed)
+  }
+
+  /** @internal Like {@link merge}, for an update whose sender expects no response. */
+  mergeUpdate(records: readonly MetadataRecord[]): void {
+    const before = new Map(records.map(recordKey).map((key) => [key, this.table.get(key)]))
+    const mayWait = (record: MetadataRecord): boolean =>
+      this.#unstored.defer(before.get(recordKey(record)), record, this.nowMs)
+    this.#keep(this.table.merge(records).changed, undefined, mayWait)
   }
 
   /** Stores a record that this node has changed, and sends it to all other nodes. */
@@ -206,9 +231,9 @@ export abstract class CoreContext {
   }
 
   /** Stores changed records, and then notifies the shell, the other nodes and the other parts of the core. */
-  #keep(changed: readonly MetadataRecord[], news?: NodeMessage): void {
+  #keep(changed: readonly MetadataRecord[], news?: NodeMessage, mayWait?: (record: MetadataRecord) => boolean): void {
     for (const record of changed) {
-      this.persist(`record/${recordKey(record)}`, record)
+      if (!mayWait?.(record)) this.persist(`record/${recordKey(record)}`, record)
       this.emit({ type: 'recordChanged', record })
     }
     if (news !== undefined) {

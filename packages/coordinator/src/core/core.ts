@@ -1,4 +1,4 @@
-import type { DatabaseRecord } from '@dbcluster/protocol'
+import type { DatabaseRecord, NodeInfo } from '@dbcluster/protocol'
 import { type ContextInit, CoreContext } from './context.js'
 import { DORMANT_PARTS, dormantInfo } from './dormancy.js'
 import type { CoordinatorEffect, CoordinatorEvent, Memory } from './events.js'
@@ -18,6 +18,7 @@ export class CoordinatorCore extends CoreContext {
   /** @internal */
   readonly parts: Parts
   readonly #receivers: Receivers
+  readonly #ticking: readonly { tick(): void }[]
   readonly #replicaCount = new ReplicaCount()
 
   constructor({ memory, ...init }: ContextInit & { readonly memory: Memory }) {
@@ -28,6 +29,7 @@ export class CoordinatorCore extends CoreContext {
     this.isDraining = memory.draining === true
     this.level = memory.level ?? this.level
     this.parts = createParts(this, memory)
+    this.#ticking = Object.values(this.parts).filter((part) => 'tick' in part)
     this.#receivers = { context: this, ...this.parts }
   }
 
@@ -74,8 +76,9 @@ export class CoordinatorCore extends CoreContext {
   #tick(): void {
     for (let rounds = 0; rounds < MAX_ROUNDS; rounds += 1) {
       this.nextMs = Number.POSITIVE_INFINITY
-      const parts = this.isDormant ? DORMANT_PARTS.map((name) => this.parts[name]) : Object.values(this.parts)
-      for (const part of parts) if ('tick' in part) part.tick()
+      const parts = this.isDormant ? DORMANT_PARTS.map((name) => this.parts[name]) : this.#ticking
+      for (const part of parts) part.tick()
+      this.storeDueReports()
       if (this.nextMs > this.nowMs) return
     }
   }
@@ -86,12 +89,12 @@ export class CoordinatorCore extends CoreContext {
     if (info === undefined) return
     const { missed } = parts.health
     const [repairs, balancer] = [parts.repairs.progress, parts.balancer.state]
-    const own = this.isDormant
-      ? dormantInfo(info, this.admitted)
-      : { ...info, ...parts.places.info, ...(repairs && { repairs }), ...(balancer && { balancer }) }
-    const draining = isDraining ? { draining: true } : {}
-    const misses = missed.length > 0 ? { misses: missed } : {}
     const databases = this.#replicaCount.toPublish(this, parts.replicas.size)
-    this.share(table.putNodeInfo({ ...own, databases, ...draining, ...misses }))
+    // This runs in each step. In Node.js 20, a literal that begins with a spread would make a hidden class each time.
+    const own: NodeInfo = this.isDormant
+      ? dormantInfo(info, this.admitted)
+      : Object.assign({}, info, parts.places.info, repairs && { repairs }, balancer && { balancer })
+    const state = { databases, ...(isDraining && { draining: true }), ...(missed.length > 0 && { misses: missed }) }
+    this.share(table.putNodeInfo(Object.assign({}, own, state)))
   }
 }

@@ -85,15 +85,21 @@ export class LevelStore implements KeyValueStore {
 
   async #commit(writes: readonly EncodedWrite[]): Promise<void> {
     if (writes.length === 0) return
-    for (const { key, stored } of writes) {
-      if (stored === undefined) this.#total.delete(key)
-      else this.#total.set(key, stored.checksum)
+    const write = async (): Promise<void> => {
+      // For a batch that is an array, the library copies the options into each operation.
+      const batch = this.#level.batch()
+      for (const { key, stored } of writes) {
+        if (stored === undefined) {
+          this.#total.delete(key)
+          batch.del(key)
+        } else {
+          this.#total.set(key, stored.checksum)
+          batch.put(key, stored.bytes)
+        }
+      }
+      await batch.put(TOTAL_KEY, encodeStored(TOTAL_KEY, this.#total.total).bytes).write({ sync: true })
     }
-    const batch = writes.map(({ key, stored }) =>
-      stored === undefined ? ({ type: 'del', key } as const) : put(key, stored.bytes),
-    )
-    const total = put(TOTAL_KEY, encodeStored(TOTAL_KEY, this.#total.total).bytes)
-    await this.#level.batch([...batch, total], { sync: true }).catch((cause: unknown) => {
+    await write().catch((cause: unknown) => {
       throw new DbClusterError(
         'STORE_WRITE_FAILED',
         `${writes.length} changes could not be written: ${reasonOf(cause)}`,
