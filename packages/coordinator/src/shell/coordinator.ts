@@ -4,7 +4,6 @@ import {
   createNodeMessageChecker,
   type DatabaseRecord,
   type DbClusterError,
-  encodeMessage,
   FIRST_LEVEL,
   type KeyRecord,
   METADATA_TOPIC,
@@ -28,6 +27,7 @@ import type { OwnReplica } from '../core/replica/awake-because.js'
 import { DeprecatedMethods } from '../deprecated.js'
 import type { CoordinatorComponents, EffectOf } from './components.js'
 import { EffectPerformer, type Notification } from './effects.js'
+import { createEncoder } from './encoder.js'
 import { interrupted, isStopping } from './interrupted.js'
 import { loadMemory } from './memory.js'
 import { ValuePool } from './value-pool.js'
@@ -54,6 +54,7 @@ export class Coordinator extends DeprecatedMethods {
   readonly #listeners = new Set<ChangeListener>()
   readonly #checker = createNodeMessageChecker()
   readonly #pool = new ValuePool()
+  readonly #encode = createEncoder()
   #backupStore: string | undefined
   #core: CoordinatorCore | undefined
   #unsubscribe: (() => void)[] = []
@@ -246,13 +247,13 @@ export class Coordinator extends DeprecatedMethods {
     switch (news.type) {
       case 'send': {
         const { to, message } = news
-        if (to !== messenger.peerId) return messenger.notify(to, NODE_PROTOCOL, encodeMessage(message))
+        if (to !== messenger.peerId) return messenger.notify(to, NODE_PROTOCOL, this.#encode(message))
         const deliver = (): void => this.#dispatch({ type: 'messageReceived', from: to, message })
         // Each page of a copy causes the next, so all of them would run without a turn of the event loop.
         return 'last' in message && !message.last ? void clock.callAfter(0, deliver) : deliver()
       }
       case 'publish':
-        return void messenger.publish(METADATA_TOPIC, encodeMessage(news.message)).catch((error: unknown) => {
+        return void messenger.publish(METADATA_TOPIC, this.#encode(news.message)).catch((error: unknown) => {
           logger.debug('Gossip was not published', { error: String(error) })
         })
       case 'answer':

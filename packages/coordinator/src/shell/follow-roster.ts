@@ -20,7 +20,10 @@ export const followRoster = (
     for (const peerId of members) wanted.add(peerId)
   }
   const stop = coordinator.onChanged((change) => {
-    if (change.type === 'rosterChanged' || change.record.kind === 'node') update()
+    if (change.type === 'rosterChanged') return update()
+    // Each call costs a health check.
+    const { record } = change
+    if (record.kind === 'node' && wanted.has(record.peerId)) network.want(record.peerId, record.info.value.multiaddrs)
   })
   update()
   return stop

@@ -128,7 +128,9 @@ export class Elections {
       replica.resume()
       if (this.#entries.get(init.key) !== entry) return
       this.#entries.delete(init.key)
-      this.#peers.set(init.key, replica.report, [], true)
+      // No other replica waits for the end of a follower that falls asleep.
+      const mayWait = replica.report.role === 'follower' && this.#components.fallsAsleep?.(init.name) === true
+      this.#peers.set(init.key, replica.report, [], !mayWait)
       this.#decideSoon([])
     })
     return replica
