@@ -8,6 +8,9 @@ const folder = mkdtempSync(join(tmpdir(), 'dbcluster-small-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 const CONTENT = Buffer.concat([Buffer.from('SQLite format 3\0'), Buffer.alloc(4_080, 2)])
+// Four pages of 1 KiB.
+CONTENT.writeUInt16BE(1_024, 16)
+CONTENT.writeUInt32BE(4, 28)
 
 const newFile = () => {
   const path = join(mkdtempSync(join(folder, 'replica-')), 'db.sqlite')
@@ -28,6 +31,7 @@ test.each<[string, (path: string) => void]>([
   ['has a log', (path) => writeFileSync(`${path}-wal`, 'frames')],
   ['is large', (path) => truncateSync(path, 17 * 1024 * 1024)],
   ['has no header', (path) => truncateSync(path, 0)],
+  ['lacks its last page', (path) => truncateSync(path, 3_072)],
   ['changes meanwhile', (path) => queueMicrotask(() => utimesSync(path, 1, 1))],
 ])('a file that %s leaves no copy', async (_, change) => {
   const { path, to } = newFile()

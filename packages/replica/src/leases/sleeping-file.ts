@@ -1,9 +1,13 @@
+import { statSync } from 'node:fs'
 import { monotonicMs } from '@dbcluster/base'
 import { type Consistency, type StopRecord, splitInternalName } from '@dbcluster/protocol'
 import type { DatabaseComponents } from '../components.js'
 import { LEASE_MS, type ReadLease } from './read-lease.js'
 
 type Components = Pick<DatabaseComponents, 'coordinator' | 'replicas'>
+
+/** Every page size of SQLite is a multiple of this. */
+const PAGE_MIN_BYTES = 512
 
 /** A lease on the file of a sleeping replica, with the record that was written when the replica stopped. */
 export interface SleepingLease extends ReadLease {
@@ -48,7 +52,17 @@ export const leaseOnStopped = async (
     tenant: splitInternalName(name).app,
     ...(stopped.run === 0 && { isImmutable: true }),
   }
-  return { role: 'asleep', file, term: stopped.lastTerm, untilMs, stopped }
+  return hasWholePages(file.path) ? { role: 'asleep', file, term: stopped.lastTerm, untilMs, stopped } : undefined
+}
+
+/** SQLite takes an empty file for a database without tables, and fills a partial page with zeros. It reports missing pages by itself. */
+const hasWholePages = (path: string): boolean => {
+  try {
+    const { size } = statSync(path)
+    return size > 0 && size % PAGE_MIN_BYTES === 0
+  } catch {
+    return false
+  }
 }
 
 /** Whether two records describe the same shutdown. A mismatch can mean that the replica's directory was emptied or replaced by an older copy. */
