@@ -12,6 +12,7 @@ import { withinLimit } from './within-limit.js'
 const INCOMING = '.incoming'
 /** What a process that was killed left there goes after this time: no upload lasts so long. */
 const ABANDONED_MS = 86_400_000
+const SWEEP_EVERY_MS = 3_600_000
 const MOVE_ATTEMPTS = 5
 /** Most entries are small, and large buffers make V8 collect garbage often. */
 const READ_BYTES = { first: 16 * 1024, later: 1024 * 1024 } as const
@@ -25,6 +26,7 @@ const SYNC_EVERY_BYTES = 16 * 1024 * 1024
 export class DirectoryStore implements BackupStore {
   readonly place: string
   readonly #calls = new OneAtATime()
+  #sweptAtMs = Number.NEGATIVE_INFINITY
 
   /** @param directory absolute; it must exist, because a share that is not mounted looks like a missing directory */
   constructor(directory: string) {
@@ -129,11 +131,16 @@ export class DirectoryStore implements BackupStore {
     await this.#checkPresent()
     const incoming = dirname(temporary)
     await mkdir(incoming, { recursive: true, mode: 0o700 })
+    if (performance.now() - this.#sweptAtMs >= SWEEP_EVERY_MS) await this.#sweep(incoming)
+    return open(temporary, 'wx', 0o600)
+  }
+
+  async #sweep(incoming: string): Promise<void> {
     for (const name of await readdir(incoming)) {
       const { mtimeMs } = await stat(join(incoming, name)).catch(() => ({ mtimeMs: Date.now() }))
       if (Date.now() - mtimeMs > ABANDONED_MS) await rm(join(incoming, name), { force: true })
     }
-    return open(temporary, 'wx', 0o600)
+    this.#sweptAtMs = performance.now()
   }
 
   async #checkPresent(): Promise<void> {
