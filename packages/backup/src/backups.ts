@@ -104,7 +104,7 @@ export class Backups {
   }
 
   async stop(): Promise<void> {
-    this.#ending.abort(new Error('the node stops'))
+    this.#ending.abort(new DbClusterError('SHUTTING_DOWN', 'the node stops'))
     await Promise.all([this.#keeper.stop(), this.#writer?.stop(), this.#firstImages.settled(), this.#upkeep])
   }
 
