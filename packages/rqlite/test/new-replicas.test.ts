@@ -1,4 +1,4 @@
-import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
@@ -66,6 +66,16 @@ test.each([
     // rqlited changes this file in place, so neither the database nor a way back may share it.
     expect((await stat(join(directoryOf(test), 'rqlite/rsnapshots/1-1-0.db'))).nlink).toBe(1)
   }
+})
+
+test('a truncated replica is not the source of a copy', async () => {
+  const [one] = await hostsOf(1)
+  await seedOn(one, 10)
+  await writeAll([one], { seed: SEED })
+  const sleeper = { name: NAME, clusterId: one.decree.clusterId, run: 0, raftId: one.assignment.raftId }
+  await one.host.newReplicas.copies.check(sleeper)
+  await truncate(one.host.file(NAME), 4_096)
+  await expect(one.host.newReplicas.copies.check(sleeper)).rejects.toThrow('incomplete')
 })
 
 test('a first leader that was stopped before it sent an entry follows the next leader', async () => {

@@ -15,6 +15,7 @@ export interface SnapshotPosition {
   readonly Term: number
   /** The entry that set the voters of this snapshot. */
   readonly ConfigurationIndex: number
+  readonly Size?: number
 }
 
 const storeOf = (directory: string): string => rqliteFiles(replicaFiles(directory).data).snapshots[0]

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, statSync } from 'node:fs'
 import { appendFile, open } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { syncPath } from '@dbcluster/base'
+import { syncLocalPath } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import { COPY_PIECE_BYTES, type CopyPiece } from '@dbcluster/protocol/internal'
 import { linkOrCopy } from '../../internals/replica-files.js'
@@ -60,7 +60,7 @@ export const receiveFiles = async (data: string, fetchPiece: (offset: number) =>
     names: [name = '', ...links],
   } of files)
     for (const link of links) await linkOrCopy(join(data, name), join(data, link))
-  await Promise.all([...paths, ...folders].map(syncPath))
+  await Promise.all([...paths, ...folders].map(syncLocalPath))
 }
 
 /** Splits a piece into the parts of its files. An empty file has an empty part. */

@@ -1,11 +1,13 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { syncPath } from '@dbcluster/base'
+import { syncLocalPath } from '@dbcluster/base'
 import { createChecker, DbClusterError, decodeMessage, encodeMessage } from '@dbcluster/protocol'
 import { type CopyPiece, CopyPieceSchema, type PieceRequest } from '@dbcluster/protocol/internal'
+import { FIRST_SNAPSHOT_ID } from '../../internals/first-snapshot.js'
 import { currentTerm, raftLogSize } from '../../internals/raft-log.js'
-import { replicaFiles } from '../../internals/replica-files.js'
+import { bytesOf, replicaFiles } from '../../internals/replica-files.js'
 import { WHOLE_LOG_MAX } from '../../internals/rewrite-raft-log.js'
+import { snapshotFile, snapshotMeta, storedSnapshot } from '../../internals/snapshot-store.js'
 import { votersOnDisk } from '../../internals/voters-on-disk.js'
 import { isMarked } from '../../power/snapshot-records.js'
 import { createMarkedFile } from '../../process/marked-files.js'
@@ -42,10 +44,10 @@ export class ReplicaCopies implements SleeperCopies {
 
   check(sleeper: Sleeper): Promise<number> {
     return this.#whileAsleep(sleeper, async (directory) => {
-      const { data, database } = replicaFiles(directory)
+      const { data } = replicaFiles(directory)
       const mismatch = await new LaunchMarks(this.#dataDir).mismatch(sleeper.name, sleeper)
       if (mismatch !== undefined) throw obstacle(mismatch)
-      if ((await readMember(directory))?.raftId !== sleeper.raftId || !existsSync(database))
+      if ((await readMember(directory))?.raftId !== sleeper.raftId || (await isTruncated(directory)))
         throw obstacle('its directory is incomplete')
       // A way back, or a configuration in the log, would bring the old voters back.
       if (isMarked(directory) || (await votersOnDisk(directory)) === undefined)
@@ -78,7 +80,7 @@ export class ReplicaCopies implements SleeperCopies {
       const lineage = recovery === 0 ? [] : [files.history]
       for (const path of lineage) createMarkedFile(path, { recovery })
       createMarkedFile(files.stopped, stopped)
-      await Promise.all([files.member, ...lineage, files.stopped, directory, this.#dataDir].map(syncPath))
+      await Promise.all([files.member, ...lineage, files.stopped, directory, this.#dataDir].map(syncLocalPath))
       return true
     })
   }
@@ -95,6 +97,14 @@ export class ReplicaCopies implements SleeperCopies {
       return work(directory)
     })
   }
+}
+
+/** Whether the SQLite file is empty, or the first snapshot is shorter than when it was written. */
+const isTruncated = async (directory: string): Promise<boolean> => {
+  const { id = '' } = (await storedSnapshot(directory)) ?? {}
+  // Later snapshots may record the size of their changes.
+  const { Size = 0 } = (id === FIRST_SNAPSHOT_ID && (await snapshotMeta(directory, id))) || {}
+  return bytesOf(replicaFiles(directory).database) === 0 || bytesOf(snapshotFile(directory, id)) < Size
 }
 
 const obstacle = (reason: string): DbClusterError =>
