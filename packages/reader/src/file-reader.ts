@@ -2,6 +2,7 @@ import type { JsonRows } from '@dbcluster/protocol'
 import { simpleTableOf } from './cheap-reads.js'
 import { openTrial, type Trial } from './deprecated-copy.js'
 import { Lookups } from './lookups.js'
+import { PageChecks } from './page-checks.js'
 import { ReaderPool, type ReaderPoolInit } from './process/reader-pool.js'
 import { ReadFailure } from './read-failure.js'
 import type { Times } from './times.js'
@@ -26,6 +27,7 @@ export class FileReader {
   /** Runs statements on these files without changing them. */
   readonly views: PrivateViews
   readonly #lookups = new Lookups()
+  readonly #pages = new PageChecks(this.#lookups)
   readonly #pool: ReaderPool
   /** Cheap reads that run at the end of this turn of the event loop. */
   #waiting: Waiting[] = []
@@ -81,6 +83,16 @@ export class FileReader {
   /** The rows of a query on a small table of the node, which holds only numbers; none if the table is missing. @throws ReadFailure */
   hiddenRows(file: DatabaseFile, sql: string): readonly (readonly number[])[] {
     return this.#lookups.hiddenRows(file, sql)
+  }
+
+  /** Whether a small file has a malformed page. @internal */
+  isDamaged(file: DatabaseFile): boolean {
+    return this.#pages.isDamaged(file)
+  }
+
+  /** Call this after this process has opened and closed the file by other means. That drops SQLite's lock on it. @internal */
+  reopen(path: string): void {
+    this.#lookups.release(path)
   }
 
   /** Closes the file, as rqlited requires before it stops. Reads in progress fail with `moved`. */

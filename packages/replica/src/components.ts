@@ -1,6 +1,6 @@
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Copies } from '@dbcluster/copies'
-import type { Caller, FileReader, ReadOutcome, ReadsJob } from '@dbcluster/reader'
+import type { Caller, DatabaseFile, FileReader, ReadOutcome, ReadsJob } from '@dbcluster/reader'
 import type { ReplicaHost } from '@dbcluster/rqlite'
 import type { SqlPlanner } from '@dbcluster/sql'
 import type { QueryGates } from './gates.js'
@@ -57,6 +57,10 @@ export interface DatabaseComponents {
     FileReader,
     'read' | 'readCheap' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'
   > & {
+    /** Whether a small file has a malformed page. */
+    isDamaged(file: DatabaseFile): boolean
+    /** Restores SQLite's lock at the next read, after this process has copied the file. */
+    reopen(path: string): void
     /** Runs several reads in one call. Returns undefined if the reader cannot run them. The caller must then ask rqlited. */
     readTogether(job: ReadsJob, caller: Caller, times?: number[]): Promise<readonly ReadOutcome[] | undefined>
     /** Provides private views of databases. If undefined, writes get no trial run, and open transactions run in rqlited. */

@@ -25,6 +25,8 @@ interface Entry {
 /** The {@link LocalDatabase} of each name. There is never more than one for a name. */
 export class LocalDatabases {
   readonly leases: StandingLeases
+  /** For callers that copy the bytes of a leased file. */
+  readonly files: Pick<DatabaseComponents['reader'], 'isDamaged' | 'reopen'>
   readonly #components: DatabaseComponents
   readonly #entries = new Map<string, Entry>()
   readonly #byPath = new Map<string, LocalDatabase>()
@@ -34,6 +36,7 @@ export class LocalDatabases {
 
   constructor(components: DatabaseComponents) {
     this.#components = components
+    this.files = components.reader
     // For each commit that it leads, a machine also works on commits of other leaders.
     this.#commits = new CommitQueue(Math.ceil(availableParallelism() / 2), components.isMachineBusy)
     this.leases = components.createLeases({

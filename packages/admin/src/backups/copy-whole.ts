@@ -76,9 +76,10 @@ const copyAsleep = async (
   options: CopyOptions,
 ): Promise<Copied | undefined> => {
   if (coordinator.ownReplica(name).stopped === undefined) return undefined
-  return databases.get(name).whileAsleep('strong', async ({ file: { path }, stopped }, ending) => {
-    // No rqlited has written the file before the first run, so no copy process needs to open and check it.
-    const isCopied = stopped.run === 0 && (await copyInProcess(path, options))
+  return databases.get(name).whileAsleep('strong', async ({ file, stopped }, ending) => {
+    const { path } = file
+    // No rqlited has written the file before the first run, so a sound one needs no copy process.
+    const isCopied = stopped.run === 0 && !databases.files.isDamaged(file) && (await copyInProcess(path, options))
     if (!isCopied) await copyFile(copies, { path, ending }, options)
     return { asleepSinceRun: stopped.run, index: stopped.lastIndex }
   })

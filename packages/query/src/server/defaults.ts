@@ -26,7 +26,7 @@ interface GivenCoordinator
 
 interface GivenReader
   extends WithOptional<
-    Omit<NodeComponents['reader'], 'readCheap'>,
+    Omit<NodeComponents['reader'], 'readCheap' | 'isDamaged' | 'reopen'>,
     'readTogether' | 'applicationId' | 'hiddenRows' | 'views'
   > {}
 
@@ -72,6 +72,8 @@ export const withDefaults = (given: QueryComponents): NodeComponents => ({
   reader: completed<NodeComponents['reader']>(given.reader, {
     readCheap: async () => undefined,
     readTogether: async () => undefined,
+    isDamaged: () => false,
+    reopen: () => undefined,
     applicationId: refuse('cannot read the version of the data'),
     hiddenRows: () => [],
   }),

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Client } from '@dbcluster/client'
@@ -64,6 +64,17 @@ test.each<[string, (name: string) => Promise<unknown>]>([
   }
   await hasImage(cluster, name)
   expect(awake().filter((one) => one !== 'demo_template')).toEqual([])
+})
+
+test('a damaged replica of a template is not the source of a sign-up', async () => {
+  await hasImage(cluster, 'customer1')
+  const path = join(nodeAt(cluster, 0).dataDir, 'demo_customer1', 'rqlite', 'db.sqlite')
+  const sound = readFileSync(path)
+  writeFileSync(path, Buffer.from(sound).fill(0xff, 4_096))
+  await cluster.ask(0, { op: 'create', database: 'spared', from: 'customer1', wake: false })
+  writeFileSync(path, sound)
+  await eventually('the node knows it', () => cluster.ask(0, { op: 'settings', database: 'spared' }))
+  expect(await rowsAt(cluster, 0, 'spared')).toEqual([1, 2])
 })
 
 test('the history goes on from the first file', async () => {

@@ -23,6 +23,7 @@ import {
   checkFreeSpace,
   hasLineage,
   lineageOf,
+  type ReadLease,
   type RequestContext,
   sizeOf,
 } from '@dbcluster/replica'
@@ -65,6 +66,7 @@ export const fromPresent = async <T>(
   if (first === undefined) throw notFound(database, 'list shows the databases; a branch of a deleted one needs a time')
   const here = async (): Promise<T> => {
     const lease = isTemplate ? await leaseOnTemplate(node, name) : undefined
+    if (lease !== undefined) requireSound(node, name, lease)
     const isHere = lease === undefined ? await isComplete(node, context, name) : lease.role !== 'follower'
     if (isHere) return begin(copyPresent(node, first, isTemplate))
     throw new DbClusterError('NOT_REPLICA', `the replica of ${name} on this node neither leads nor sleeps`)
@@ -90,7 +92,15 @@ const isComplete = async (node: PresentComponents, { deadline }: RequestContext,
   const running = node.databases.running(name)
   if (running !== undefined) return (await running.viewNow(deadline))?.raft.isLeader === true
   if (node.coordinator.ownReplica(name).stopped === undefined) return false
-  return (await node.databases.get(name).whileAsleep('strong', async () => true)) === true
+  return (
+    (await node.databases.get(name).whileAsleep('strong', async (lease) => requireSound(node, name, lease))) === true
+  )
+}
+
+/** A damaged page would reach all replicas of the new database, so another node must make the copy. */
+const requireSound = ({ databases }: PresentComponents, name: string, { file }: Pick<ReadLease, 'file'>): true => {
+  if (!databases.files.isDamaged(file)) return true
+  throw new DbClusterError('NOT_REPLICA', `the file of ${name} on this node is damaged`)
 }
 
 /** Copies the local replica. The copy is the exact state at one index of the Raft log. */
