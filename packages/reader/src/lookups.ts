@@ -1,6 +1,7 @@
 import { LruMap } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { Connection } from './connection.js'
+import { FirstOpens } from './first-opens.js'
 import { openFilesMax } from './open-files-max.js'
 import { ReadFailure } from './read-failure.js'
 import { readTogether } from './read-together.js'
@@ -27,6 +28,7 @@ interface Opened {
 export class Lookups {
   /** The least recently used file is closed first. */
   readonly #connections = new LruMap<Opened>(openFilesMax(), { onEvict: (opened) => this.#close(opened) })
+  readonly #firstOpens = new FirstOpens((path) => this.release(path))
   /** Connections with an open transaction, while reads run together. */
   #together: Set<Connection> | undefined
   /** Connections with an open transaction on a fixed file. */
@@ -147,6 +149,7 @@ export class Lookups {
     const connection = new Connection(file, LOOKUP_MAX_BYTES)
     this.#connections.set(file.path, { connection, file })
     if (this.#connections.size > LARGE_CACHES) connection.limitCache(SMALL_CACHE_KIB)
+    this.#firstOpens.onOpened(file.path)
     return connection
   }
 

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { readdirSync, readlinkSync } from 'node:fs'
+import { copyFileSync, existsSync, readdirSync, readlinkSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { RowsResult } from '@dbcluster/protocol'
 import { valuesOf } from '@dbcluster/protocol'
@@ -420,4 +420,16 @@ describe('no read takes what others need', () => {
       other.remove()
     },
   )
+})
+
+it('keeps few files open after one read of many, and all after the second', async () => {
+  written.write('PRAGMA wal_checkpoint(TRUNCATE)')
+  const paths = Array.from({ length: 150 }, (_, at) => `${written.file.path}.${at}`)
+  for (const path of paths) copyFileSync(written.file.path, path)
+  const countAfterReads = async (): Promise<number> => {
+    for (const path of paths) await read('SELECT name FROM t WHERE id = 1', undefined, { path, run: '1' })
+    const links = readdirSync('/proc/self/fd').map((fd) => `/proc/self/fd/${fd}`)
+    return links.filter((link) => existsSync(link) && paths.includes(readlinkSync(link))).length
+  }
+  expect([await countAfterReads(), await countAfterReads()]).toEqual([100, 150])
 })

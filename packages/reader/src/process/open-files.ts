@@ -1,4 +1,5 @@
 import { Connection } from '../connection.js'
+import { FirstOpens } from '../first-opens.js'
 import type { DatabaseFile } from '../types.js'
 
 /** The longest value that a result can hold; SQLite's own bound is larger. */
@@ -9,6 +10,7 @@ const CACHE_KIB = { current: 2_000, other: 32 } as const
 /** The files that a reader process has open. Opening one costs ten times as much as a short read. The pool limits their number. */
 export class OpenFiles {
   readonly #byPath = new Map<string, Connection>()
+  readonly #firstOpens = new FirstOpens((path) => this.close(path))
   #current: Connection | undefined
 
   /** @throws ReadFailure `moved` */
@@ -18,6 +20,7 @@ export class OpenFiles {
       this.close(file.path)
       connection = new Connection(file, VALUE_MAX_BYTES)
       this.#byPath.set(file.path, connection)
+      this.#firstOpens.onOpened(file.path)
     }
     if (connection !== this.#current) {
       if (this.#current !== undefined) this.#shrink(this.#current)
