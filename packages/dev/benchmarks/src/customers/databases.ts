@@ -8,7 +8,7 @@ import type { Run } from './run.js'
 export const TEMPLATE = 'template'
 /** One of so many customers writes. */
 const WRITERS_EVERY = 100
-const LANES = { signUp: 12, write: 6, read: 18 }
+const LANES = { signUp: 48, write: 6, read: 48 }
 const PROGRESS_EVERY_MS = 15_000
 /** After so many failures in a row, a step gives up. */
 const FAILURES_MAX = 100
