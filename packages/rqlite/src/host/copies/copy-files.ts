@@ -1,13 +1,19 @@
 import { createHash } from 'node:crypto'
-import { mkdirSync, readdirSync, statSync } from 'node:fs'
-import { appendFile, open } from 'node:fs/promises'
+import { appendFileSync, closeSync, mkdirSync, openSync, read, readdirSync, statSync } from 'node:fs'
+import { appendFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { promisify } from 'node:util'
 import { syncLocalPath } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import { COPY_PIECE_BYTES, type CopyPiece } from '@dbcluster/protocol/internal'
 import { linkOrCopy } from '../../internals/replica-files.js'
 
 /* Brings rqlited's directory to another node. The contents of its files travel as one series of bytes, in pieces with a checksum each. */
+
+const SMALL_PART_BYTES = 64 * 1024
+
+/** Only the read takes a turn of the thread pool, which costs more than opening the file. */
+const readAt = promisify(read)
 
 type CopiedFile = CopyPiece['files'][number]
 
@@ -32,8 +38,9 @@ export const readPiece = async (data: string, offset: number): Promise<CopyPiece
   const files = filesIn(data)
   const content = Buffer.alloc(pieceBytes(files, offset))
   for (const { name, position, part } of partsOf({ files, content }, offset)) {
-    const file = await open(join(data, name))
-    const { bytesRead } = await file.read(part, 0, part.length, position).finally(() => file.close())
+    if (part.length === 0) continue
+    const file = openSync(join(data, name), 'r')
+    const { bytesRead } = await readAt(file, part, 0, part.length, position).finally(() => closeSync(file))
     if (bytesRead < part.length) throw failure(`${name} has changed`)
   }
   return { files, content, sha256: hashOf(content) }
@@ -54,7 +61,7 @@ export const receiveFiles = async (data: string, fetchPiece: (offset: number) =>
     if (JSON.stringify(piece.files) !== JSON.stringify(files)) throw failure('the files of its source have changed')
     if (piece.content.length !== pieceBytes(files, offset) || hashOf(piece.content) !== piece.sha256)
       throw failure(`the piece at byte ${offset} does not match its checksum`)
-    for (const { name, part } of partsOf(piece, offset)) await appendFile(join(data, name), part, { mode: 0o600 })
+    for (const { name, part } of partsOf(piece, offset)) await append(join(data, name), part)
   }
   for (const {
     names: [name = '', ...links],
@@ -62,6 +69,10 @@ export const receiveFiles = async (data: string, fetchPiece: (offset: number) =>
     for (const link of links) await linkOrCopy(join(data, name), join(data, link))
   await Promise.all([...paths, ...folders].map(syncLocalPath))
 }
+
+/** A small part goes to the page cache faster than to the thread pool. */
+const append = (path: string, part: Uint8Array): Promise<void> | void =>
+  (part.length > SMALL_PART_BYTES ? appendFile : appendFileSync)(path, part, { mode: 0o600 })
 
 /** Splits a piece into the parts of its files. An empty file has an empty part. */
 function* partsOf({ files, content }: Pick<CopyPiece, 'files' | 'content'>, offset: number) {
