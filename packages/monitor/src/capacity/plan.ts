@@ -17,7 +17,7 @@ const AWAKE_MAX = WIDE_RANGES.size / PORTS_PER_AWAKE
 const AWAKE_MIN = 4
 /** The largest `max_databases` of a plan. A node that is so full needs over a minute to start. */
 const REPLICAS_MAX = 200_000
-const TESTED_REPLICAS = 10_000
+const TESTED_REPLICAS = 100_000
 /** `max_databases` is rounded up to a multiple of this. */
 const REPLICAS_STEP = 100
 const TESTED_SIZE_BYTES = 2_000_000_000
