@@ -92,7 +92,7 @@ const Nodes = ({ map, nodes, isWhole }: NodesProps): JSX.Element => {
               pointed={index}
               onPoint={setPointed}
             />
-            <footer>{describeStates(replicas.states)}</footer>
+            <footer>{describeStates(replicas.states, isWhole)}</footer>
           </section>
         ))}
       </div>
@@ -127,10 +127,10 @@ const acrossFor = (count: number): number => Math.ceil(count / Math.ceil(count /
 
 const NO_REPLICAS: NodeReplicas = { peer_id: '', databases: [], states: '' }
 
-const describeStates = (states: string): string => {
+const describeStates = (states: string, isWhole: boolean): string => {
   const counts = { awake: countOf(states, 'L', 'a'), starting: countOf(states, 'w'), down: countOf(states, 'x') }
   const parts = Object.entries(counts).flatMap(([word, count]) => (count > 0 ? [`${formatNumber(count)} ${word}`] : []))
-  return [formatCount(states.length, 'replica'), ...parts].join(' · ')
+  return [...(isWhole ? [formatCount(states.length, 'replica')] : []), ...parts].join(' · ') || 'none awake'
 }
 
 interface NodeCellsProps {
