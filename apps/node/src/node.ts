@@ -126,7 +126,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     onRequest: metrics.rqlitedRequest,
     readRows: (file, sql) => reader.hiddenRows(file, sql),
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
-    betweenViews: (path, isRequired, take) => reader.views.checkpoint(path, isRequired, take),
+    betweenViews: (path, isRequired, take) =>
+      reader.views.checkpoint(path, isRequired, () => query.pageLogs.duringCheckpoint(path, take)),
     beforeVotersChange: (name, committed) => query.leases.beforeVotersChange(name, committed),
     fetchFile: fileFetcher(network),
     pace: () => {
@@ -203,6 +204,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     },
   )
   const load = new MachineLoad(LOAD_PERIOD_MS)
+  const { pageLogs } = config.database
   const query: QueryService = new QueryService({
     coordinator,
     network,
@@ -219,6 +221,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     gates,
     leaseMemory,
     countTraffic: metrics.traffic,
+    ...(pageLogs && { sync: { ...pageLogs, count: metrics.watchSync(() => query.pageLogs.totals) } }),
     isMachineBusy: () => load.state === 'busy',
     backups,
     keepsHistory,
@@ -261,7 +264,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => coordinator.stopOffering())
   onStop(followRoster(coordinator, network))
   const { peerId } = network
-  const eraser = new Eraser({ coordinator, network, remains, backups, jobs: query.jobs, peerId, logger })
+  const files = { remains, backups, jobs: query.jobs, pageLogs: query.pageLogs }
+  const eraser = new Eraser({ coordinator, network, peerId, logger, ...files })
   const startUpkeep = async (): Promise<() => Promise<void>> => {
     await backups?.start()
     eraser.start()

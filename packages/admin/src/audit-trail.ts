@@ -71,6 +71,7 @@ export class AuditTrail {
 
 /** Returns the action under which an operation appears in the audit log, or undefined if it is not logged. */
 const actionOf = (operation: Operation): AuditAction | undefined => {
+  if (operation.op === 'sync' && operation.step === 'export' && operation.from === 0) return OPERATIONS.export.audit
   if (operation.op !== 'reservations') return OPERATIONS[operation.op].audit
   // A `reservations` request that releases no names is only a poll or a step of a restore.
   return operation.release?.length ? 'releaseNames' : undefined

@@ -488,6 +488,23 @@ export interface ReplicaStatus {
   readonly raftPort: number
   /** @deprecated Use `raftPort`. */ readonly raft_port: number
   readonly leader: boolean
+  /** Present if its node has the log of pages from which embedded replicas sync. */
+  readonly pageLog?: {
+    readonly generation: number
+    readonly sizeBytes: number
+    /** @deprecated Use `sizeBytes`. */ readonly size_bytes: number
+    /** RFC 3339. */
+    readonly lastSync: string
+    /** @deprecated Use `lastSync`. */ readonly last_sync: string
+  }
+  /** @deprecated Use `pageLog`. */ readonly page_log?: {
+    readonly generation: number
+    readonly sizeBytes: number
+    /** @deprecated Use `sizeBytes`. */ readonly size_bytes: number
+    /** RFC 3339. */
+    readonly lastSync: string
+    /** @deprecated Use `lastSync`. */ readonly last_sync: string
+  }
 }
 
 /** A replica that moves. */

@@ -79,6 +79,8 @@ export interface NodeConfig {
     readonly balanceIntervalMs: number
     /** @internal */
     readonly followLoadAfterMs?: number
+    /** @internal */
+    readonly pageLogs?: { readonly maxBytes: number; readonly retentionMs: number }
     readonly quarantineRetentionMs: number
   }
   readonly discovery: {
@@ -191,6 +193,10 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
       balance: database.balance,
       balanceIntervalMs: toMilliseconds(database.balance_interval),
       followLoadAfterMs: toMilliseconds(database.follow_load_after),
+      pageLogs: {
+        maxBytes: toBytes(database.page_logs_max_size),
+        retentionMs: toMilliseconds(database.page_logs_retention),
+      },
       quarantineRetentionMs: toMilliseconds(database.quarantine_retention),
     },
     discovery: {

@@ -42,6 +42,8 @@ const SHARED = [
     'balance',
     'balance_interval',
     'follow_load_after',
+    'page_logs_max_size',
+    'page_logs_retention',
     'quarantine_retention',
   ]),
   ...keysOf('discovery', ['discovery_interval', 'health_check_interval', 'anti_entropy_interval']),

@@ -1,4 +1,5 @@
 import { settingValuesOf } from '@dbcluster/metadata'
+import type { DatabaseRecord } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import type { CallerRequest, CallerResult } from '../src/core/caller-requests.js'
 import { EMPTY_MEMORY, LocalCluster, rosterOf } from './support/local-cluster.js'
@@ -209,5 +210,34 @@ describe('the next database of a name', () => {
       expect(answer()).toMatchObject({ ok: true })
     }
     expect(valuesAt(cluster)).toEqual(everywhere(values))
+  })
+})
+
+describe('a generation for embedded replicas', () => {
+  const claimOf = (digit: string) =>
+    ({ kind: 'confirmSync', name, claim: { log: digit.repeat(16), seed: 50 } }) as const
+  const syncOf = (result: CallerResult | undefined) => (result as { record: DatabaseRecord }).record.sync
+
+  test('goes to neither of two logs that claim it at once, and is not used again', () => {
+    const cluster = networkOf()
+    cluster.node('NodeA').dispatch({ type: 'asked', askId: 'first', request: claimOf('a') })
+    const second = ask(cluster, 'NodeB', claimOf('b'))
+    const answers = [cluster.node('NodeA').answers.get('first'), second()]
+    expect(answers.map(syncOf)).toEqual(Array(2).fill({ lineage: 0, life: 1, first: 102, generation: 102 }))
+    expect(syncOf(ask(cluster, 'NodeC', claimOf('c'))())).toMatchObject({
+      first: 102,
+      generation: 104,
+      source: { peerId: 'NodeC' },
+    })
+  })
+
+  test('of the next owner of a name is above those of the deleted database', () => {
+    const cluster = networkOf()
+    ask(cluster, 'NodeA', claimOf('a'))
+    ask(cluster, 'NodeA', { kind: 'delete', name })
+    cluster.pass(3_000)
+    cluster.ensure('NodeB', name, 'again')
+    cluster.pass(3_000)
+    expect(syncOf(ask(cluster, 'NodeB', claimOf('b'))())).toMatchObject({ life: 2, first: 104, generation: 104 })
   })
 })

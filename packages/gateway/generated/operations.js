@@ -61,6 +61,12 @@ const ReplicaStatus = {
   http_port: { type: "integer", description: "Both ports are 0 for a replica that has never run." },
   raft_port: { type: "integer" },
   leader: { type: "boolean" },
+  page_log: {
+    type: "object",
+    properties: { generation: { type: "integer" }, size_bytes: { type: "integer" }, last_sync: { type: "string", format: "date-time", description: "RFC 3339." } },
+    required: ["generation", "size_bytes", "last_sync"],
+    description: "Present if its node has the log of pages from which embedded replicas sync.",
+  },
 }
 
 const MoveStatus = { from: { type: "string", description: "The peer id of the node that the replica leaves." }, to: { type: "string", description: "The peer id of the node that gets it." } }

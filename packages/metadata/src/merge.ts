@@ -13,6 +13,7 @@ import { joinErasures } from './erasure.js'
 import { compareGrants, joinWithout, roundOf } from './key-changes.js'
 import { joinSettings } from './settings.js'
 import { compareStamped } from './stamped.js'
+import { joinSyncClaims } from './sync-claim.js'
 
 /** The join of two records, and which of them was missing something. */
 export interface RecordJoin<R extends MetadataRecord> {
@@ -76,6 +77,7 @@ const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoi
   )
   const settings = tally.joined(first.settings, second.settings, joinSettings)
   const erasure = tally.joined(first.erasure, second.erasure, joinErasures)
+  const sync = tally.joined(first.sync, second.sync, joinSyncClaims)
   const replicas = tally.replicas(first.replicas, second.replicas)
   const clock = tally.clocks(first.clock, second.clock)
   return tally.result(first, second, () => ({
@@ -87,6 +89,7 @@ const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoi
     ...(placement === undefined ? {} : { placement }),
     ...(settings === undefined ? {} : { settings }),
     ...(erasure === undefined ? {} : { erasure }),
+    ...(sync === undefined ? {} : { sync }),
     replicas,
     clock,
   }))

@@ -28,6 +28,7 @@ import { withGrant, withoutDatabase, withRevocation } from './key-changes.js'
 import { joinRecords } from './merge.js'
 import { withSettings, withSettingsKept } from './settings.js'
 import { SortedKeys } from './sorted-keys.js'
+import { type Claimant, withSyncClaim } from './sync-claim.js'
 
 export interface MetadataTableInit {
   /** Who writes through this table, from `actorOf`. */
@@ -188,6 +189,11 @@ export class MetadataTable {
   /** {@link withErasure}; nothing for an unknown name. */
   putErasure(name: string, erasure: Erasure): DatabaseRecord | undefined {
     return this.#change(name, (record) => withErasure(record, this.actor, erasure))
+  }
+
+  /** {@link withSyncClaim}; nothing for an unknown name. @internal */
+  claimSync(name: string, claimant: Claimant): DatabaseRecord | undefined {
+    return this.#change(name, (record) => withSyncClaim(record, this.actor, claimant))
   }
 
   /** {@link withNodeInfo}, of the actor's own node. */

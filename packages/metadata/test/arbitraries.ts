@@ -70,9 +70,23 @@ const erasure = fc.option(
   { nil: undefined, freq: 2 },
 )
 
+const sync = fc.option(
+  fc.record(
+    {
+      lineage: fc.integer({ min: 0, max: 1 }),
+      life: fc.integer({ min: 1, max: 2 }),
+      first: fc.constantFrom(2, 4),
+      generation: fc.constantFrom(4, 6),
+      source: fc.constantFrom(...['a', 'b'].map((digit) => ({ peerId: '12D3A', log: digit.repeat(16) }))),
+    },
+    { requiredKeys: ['lineage', 'life', 'first', 'generation'] },
+  ),
+  { nil: undefined },
+)
+
 /** Records as nodes write them: a placement only where the cluster is established. */
 export const validDatabase = (name = 'app_db'): fc.Arbitrary<DatabaseRecord> =>
-  fc.record({ decided, replicas, erasure, clock }).map((part) => ({
+  fc.record({ decided, replicas, erasure, sync, clock }).map((part) => ({
     kind: 'database',
     name,
     decree: decreeOf(part.decided.cluster),
@@ -80,6 +94,7 @@ export const validDatabase = (name = 'app_db'): fc.Arbitrary<DatabaseRecord> =>
     deleted: part.decided.deleted,
     ...(part.decided.established && part.decided.placement !== undefined ? { placement: part.decided.placement } : {}),
     ...(part.erasure && { erasure: { ...part.erasure } }),
+    ...(part.sync && { sync: { ...part.sync } }),
     replicas: part.replicas,
     clock: part.clock,
   }))

@@ -44,6 +44,7 @@ export const TRAITS = {
   readPart: { scope: "read", repeatable: true, http: "GET /v1/transfers/{transfer}/{at}" },
   import: { scope: "write", creates: true, repeatable: true, http: "POST /v1/transfers/import" },
   writePart: { scope: "write", repeatable: true, http: "POST /v1/transfers/{transfer}/{at}" },
+  sync: { scope: "read", repeatable: true, long: true, level: 5 },
   backups: { scope: "admin", repeatable: true, http: "GET /v1/backups" },
   backupsOf: { scope: "admin", repeatable: true, http: "GET /v1/backups/{database}" },
   backup: { scope: "admin", repeatable: true, http: "POST /v1/transfers/backup" },
@@ -199,6 +200,7 @@ export const FIELDS = {
     decimal: { option: true, level: 3 },
   },
   writePart: { at: { form: "offset" } },
+  sync: { database: { form: "name" } },
   backups: {
     prefix: { option: true, level: 3 },
     pattern: { option: true, level: 3 },

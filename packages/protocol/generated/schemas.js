@@ -245,6 +245,15 @@ export const SCHEMAS = {
     decimal: Type.Optional(Type.Union([Type.Literal("."), Type.Literal(",")])),
   }, { additionalProperties: false }),
   writePart: Type.Object({ op: Type.Literal("writePart"), transfer: Type.String({ pattern: "^[A-Za-z0-9]{4,80}-[0-9a-f]{32}$" }), at: Type.Integer({ minimum: 0 }), bytes: Type.Unknown() }, { additionalProperties: false }),
+  sync: Type.Object({
+    op: Type.Literal("sync"),
+    database: Type.String({ maxLength: 256 }),
+    step: Type.Union([Type.Literal("info"), Type.Literal("export"), Type.Literal("frames")]),
+    generation: Type.Integer({ minimum: 0 }),
+    from: Type.Integer({ minimum: 0 }),
+    source: Type.Optional(Type.String({ maxLength: 80 })),
+    replaces: Type.Optional(Type.String({ maxLength: 80 })),
+  }, { additionalProperties: false }),
   backups: Type.Object({
     op: Type.Literal("backups"),
     prefix: Type.Optional(Type.String({ maxLength: 256 })),

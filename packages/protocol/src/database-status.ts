@@ -49,6 +49,12 @@ export interface ReplicaStatus extends ReplicaActivity {
   readonly http_port: number
   readonly raft_port: number
   readonly leader: boolean
+  /** Present if its node has the log of pages from which embedded replicas sync. */
+  readonly page_log?: {
+    readonly generation: number
+    readonly size_bytes: number
+    readonly last_sync: Timestamp
+  }
 }
 
 export interface DatabaseStatusResult extends DatabaseOverview {

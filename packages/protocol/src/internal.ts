@@ -32,3 +32,4 @@ export {
 export { type Heir, type NamedSetting, SETTING_ROWS, SETTINGS, type Setting } from './settings.js'
 export { effectOf, SETTING_KINDS, writtenSetting } from './settings-forms.js'
 export { SETTINGS_FIELDS } from './settings-schema.js'
+export { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES, type SyncClaim } from './sync.js'

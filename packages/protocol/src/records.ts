@@ -7,6 +7,7 @@ import { LIMITS } from './limits.js'
 import { NODE_NAME_PATTERN } from './names.js'
 import { RepairProgressSchema, ReplicaMoveSchema } from './placement-records.js'
 import { SettingsRecordSchema, SettingValuesSchema } from './settings-record.js'
+import { SyncClaimSchema } from './sync.js'
 
 const closed = { additionalProperties: false } as const
 /** From level 5, a replica that has never run may have 0 for both ports. */
@@ -232,6 +233,8 @@ export const DatabaseRecordSchema = Type.Object(
         closed,
       ),
     ),
+    /** Absent until an embedded replica first syncs. */
+    sync: Type.Optional(SyncClaimSchema),
     replicas: Type.Record(PeerIdSchema, Type.Object({ value: ReplicaStateSchema, clock: VectorClockSchema }, closed)),
     clock: VectorClockSchema,
   },

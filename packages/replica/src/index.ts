@@ -1,3 +1,4 @@
+export { hasCaughtUp } from './catch-up.js'
 export { Changes } from './changes.js'
 export { type CheckedOperation, type CheckedStatement, checkStatements } from './check-statements.js'
 export type { DatabaseComponents, LocalReplicas, QueryLimits, QueryNetwork } from './components.js'
@@ -36,3 +37,4 @@ export { answerRead, consistencyOf, type ReadOperation } from './reads/answer-re
 export { fileInUse, type ReadContext, read, readOne } from './reads/read.js'
 export { readStatement } from './reads/read-statement.js'
 export { checkUnprotected, checkWritable, sizeLimitOf } from './restrictions.js'
+export { OWN_LIMITS } from './trials/open-view.js'

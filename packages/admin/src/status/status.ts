@@ -38,6 +38,7 @@ import { nodesUp, selectionFor } from '../lists.js'
 interface StatusComponents
   extends Pick<AdminComponents, 'coordinator' | 'gates' | 'maxSizeBytes' | 'network' | 'sizes'> {
   readonly databases: LocalDatabases
+  readonly pageLogs: { statusOf(name: string): Pick<ReplicaStatus, 'page_log'> }
 }
 
 /** After a wake, the status stays `waking` while slower replicas start. These values limit the polling that waits for them. */
@@ -68,7 +69,8 @@ export const databaseStatus = async (
   const replicas = placed.map((replica): ReplicaStatus => {
     const { peerId } = replica
     const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
-    if (peerId === network.peerId) return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)) }
+    if (peerId === network.peerId)
+      return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)), ...node.pageLogs.statusOf(record.name) }
     const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
     // If a peer answers but omits its replica, show the status from our metadata instead of "unreachable". The replica was just removed.
     const known = answers.has(peerId) ? { status: toldCondition(record, peerId) } : {}

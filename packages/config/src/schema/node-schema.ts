@@ -121,6 +121,16 @@ const DatabaseSection = section('The databases that this node creates and hosts.
     description:
       "A leader on this node moves to another node that has received most of its database's requests for at least this long. 0 = never.",
   }),
+  page_logs_max_size: bytes(0, 1024 ** 5, {
+    default: '32GiB',
+    description:
+      'Disk space on this node for the logs of pages from which embedded replicas sync. An app gets half of what the others leave. 0 = no embedded replicas.',
+  }),
+  page_logs_retention: duration(1_000, {
+    default: '24h',
+    description:
+      'How long a log of pages keeps changes, and how long it stays without a sync. A client that was away for longer gets the whole file.',
+  }),
   quarantine_retention: duration(0, {
     default: '168h',
     description: 'How long data_dir/quarantine keeps the directories of deleted and replaced replicas. 0 = forever.',

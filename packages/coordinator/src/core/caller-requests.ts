@@ -119,6 +119,13 @@ export interface CallerRequests {
   changeSettings(about: Named & { readonly change: SettingValues<SettingValue | null>; readonly life?: number }): {
     readonly record: DatabaseRecord
   }
+  /**
+   * Exchanges a database's record with a majority. Its `sync` then has each claim that was confirmed before. Errors as for `changeSettings`.
+   * @param about.claim first claims the next generation for this log of pages
+   */
+  confirmSync(about: Named & { readonly claim?: { readonly log: string; readonly seed: number } | undefined }): {
+    readonly record: DatabaseRecord
+  }
   /** Starts or ends the drain of this node. During a drain, its replicas move away and it gets no new ones. */
   drain(about: { readonly on: boolean }): OperatorAnswer
   /** Removes a member from the roster. */

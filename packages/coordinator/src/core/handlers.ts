@@ -235,6 +235,7 @@ const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   putKey,
   putErasure,
   changeSettings: ({ settings }, askId, request) => settings.change(askId, request),
+  confirmSync: ({ settings }, askId, request) => settings.confirmSync(askId, request),
   drain: onDrain,
   forget: inSteps(forgetting),
   recoverNetwork: inSteps(recoveringNetwork),

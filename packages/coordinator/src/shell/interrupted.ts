@@ -16,6 +16,7 @@ const MAY_GO_ON: Readonly<Record<CallerRequest['kind'], boolean>> = {
   putKey: false,
   putErasure: false,
   changeSettings: true,
+  confirmSync: false,
   drain: false,
   forget: true,
   recoverNetwork: true,

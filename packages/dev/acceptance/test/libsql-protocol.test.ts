@@ -1,9 +1,8 @@
-import { execFile } from 'node:child_process'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
-import { REPOSITORY, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { createClient } from '@libsql/client/web'
+import { EmbeddedClient } from './support/embedded-client.js'
 
 /**
  * What any client of the protocol may rely on, asked as plain HTTP. The cases are those that Turso checks its own servers with
@@ -352,17 +351,43 @@ describe('@libsql/client', () => {
     }
   })
 
-  test.each(['', '/db/main/'])('is refused an embedded replica of "%s"', async (path) => {
-    const config = {
-      url: `file:${join(cluster.directory, `replica-${path.length}.db`)}`,
+  const embedded = (file: string, path: string, more = {}): EmbeddedClient =>
+    new EmbeddedClient({
+      url: `file:${join(cluster.directory, file)}`,
       syncUrl: `${cluster.nodes[0]?.url}${path}`,
-      authToken: cluster.keys.one,
-    }
-    // The native library blocks its thread while it waits.
-    const program = `require('@libsql/client').createClient(${JSON.stringify(config)}).sync()`
-    const cwd = join(REPOSITORY, 'packages/dev/acceptance')
-    await expect(promisify(execFile)(process.execPath, ['-e', program], { cwd })).rejects.toMatchObject({
-      stderr: expect.stringContaining('does not support embedded replicas'),
+      authToken: cluster.keys.one ?? '',
+      ...more,
     })
+
+  test.each(['', '/db/main/'])('keeps an embedded replica of "%s"', async (path) => {
+    await using replica = embedded(`replica-${path.length}.db`, path)
+    await run('DROP TABLE IF EXISTS synced')
+    await run('CREATE TABLE synced (a CHECK (iif(a < 1_000, 1)))')
+    await replica.execute('INSERT INTO synced VALUES (1)')
+    await run('INSERT INTO synced VALUES (2)')
+    expect(await replica.execute('SELECT a FROM synced')).toEqual([[1]])
+    await replica.sync()
+    expect(await replica.execute('SELECT a FROM synced')).toEqual([[1], [2]])
+  })
+
+  test.each([
+    ['a wrong token', '', { authToken: 'wrong' }, /Unauthorized/],
+    ['the database of another', '/db/other/', {}, /403.*other/],
+    ['offline writes', '', { offline: true }, /does not support offline writes/],
+  ])('learns why it gets no embedded replica with %s', async (what, path, more, reason) => {
+    await using replica = embedded(what.replaceAll(' ', '-'), path, more)
+    await expect(replica.execute('CREATE TABLE local (a)').then(() => replica.sync())).rejects.toThrow(reason)
+  })
+
+  test.each([
+    ['GET', '/sync/2/1/2', 'too old'],
+    ['GET', '/sync/2/0/129', 'count from 1'],
+    ['GET', '/export/x', 'no number'],
+    ['POST', '/pull-updates', '@tursodatabase/sync'],
+    ['POST', '/wal_log.ReplicationLog/Hello', 'gRPC'],
+  ])('is refused %s %s', async (method, path, reason) => {
+    const headers = { authorization: `Bearer ${cluster.keys.one}` }
+    const response = await fetch(`${cluster.nodes[0]?.url}${path}`, { method, headers })
+    expect([response.status, await response.text()]).toEqual([409, expect.stringContaining(reason)])
   })
 })

@@ -20,7 +20,7 @@ import { parseJson } from '../request/json.js'
 import type { GuardedRoute, PublicRoute, Route } from '../request/route.js'
 import { databaseOfHost } from './database-of-host.js'
 import { NodeExecutor } from './executor.js'
-import { SYNC_ROUTES } from './sync-routes.js'
+import { createSyncRoutes } from './sync-routes.js'
 
 /** The prefix that selects a database, for a credential that allows several. */
 const DATABASE_PREFIX = '/db/:database'
@@ -82,7 +82,7 @@ export const createLibsqlRoutes = (components: GuardComponents & CallComponents)
     { path: '/health', ...plainText('ok\n') },
     { path: '/version', ...plainText(`dbcluster ${config.version}\n`) },
     // These clients append their paths to the URL as it is, so its last slash is doubled.
-    ...SYNC_ROUTES.flatMap((route) => [route, { ...route, path: `/${route.path}` }]),
+    ...createSyncRoutes(components).flatMap((route) => [route, { ...route, path: `/${route.path}` }]),
   ]
   return [
     ...WITHOUT_SLASH.map((path) => ({ method: 'POST', path, handle: refuseWithoutSlash })),

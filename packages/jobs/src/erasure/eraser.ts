@@ -24,6 +24,8 @@ export interface EraserComponents {
   readonly remains: Remains
   readonly backups: Pick<Backups, 'purge'> | undefined
   readonly jobs: Pick<JobRunner, 'erase'>
+  /** Deletes the log of pages of a database that has ended. @internal */
+  readonly pageLogs?: { settle(name: string): Promise<void> }
   readonly peerId: string
   readonly logger: Logger
 }
@@ -108,9 +110,10 @@ export class Eraser {
   }
 
   async #erase(name: string): Promise<void> {
-    const { coordinator, remains, backups, jobs, peerId, logger } = this.#components
+    const { coordinator, remains, backups, jobs, pageLogs, peerId, logger } = this.#components
     const { generation = 0, pending = [] } = coordinator.record(name)?.erasure ?? {}
     await jobs.erase({ ...splitInternalName(name), generation })
+    await pageLogs?.settle(name)
     for (const one of [successorName(name), name]) {
       const present = await remains.present(one)
       if (present !== undefined && this.#isErased(present)) throw new Error(`the directory ${one} is still in use`)

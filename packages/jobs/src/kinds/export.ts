@@ -1,30 +1,16 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { setTimeout as pause } from 'node:timers/promises'
 import { type AdminComponents, type CopyComponents, copyWhole, existing, notKnownYet } from '@dbcluster/admin'
 import {
   type DatabaseRecord,
   DbClusterError,
   internalName,
-  type OperationResults,
-  splitInternalName,
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import {
-  checkStatements,
-  forward,
-  hasLineage,
-  type LocalWork,
-  nodeOf,
-  type RequestContext,
-  type Routing,
-} from '@dbcluster/replica'
+import { checkStatements, hasCaughtUp, type LocalWork, type RequestContext, type Routing } from '@dbcluster/replica'
 import type { JobOrder } from '../work.js'
 
-/** How long to wait for the local follower to catch up. After this time, the leader's node does the export instead. */
-const CATCH_UP_MAX_MS = 1_000
-const POLL_MS = 20
 /** The errors after which a follower's failed export is not retried on the leader's node, because it would fail there too. */
 const CERTAIN: ReadonlySet<string> = new Set(['CANCELLED', 'CONCURRENCY_LIMITED', 'TABLE_NOT_FOUND'])
 
@@ -133,31 +119,4 @@ const exportAtFollower = async (
     context.deadline.check()
     return undefined
   }
-}
-
-/** Waits briefly for the local follower to apply all writes acknowledged before this call. Returns false if it still lags, or is not a follower. */
-const hasCaughtUp = async (
-  { network, databases }: Components,
-  context: RequestContext,
-  record: DatabaseRecord,
-): Promise<boolean> => {
-  const replica = databases.running(record.name)
-  const leader = nodeOf(record, await replica?.leaderId(context.deadline))
-  if (replica === undefined || leader === undefined || leader === network.peerId) return false
-  const untilMs = performance.now() + CATCH_UP_MAX_MS
-  const { database } = splitInternalName(record.name)
-  const { result } = await forward(network, leader, context, {
-    readOnly: true,
-    operation: { op: 'locate', database },
-    timeoutMs: CATCH_UP_MAX_MS,
-  })
-  const { applied } = result as OperationResults['locate']
-  // Give up unless the leader's log index is from the same Raft cluster as ours. The database may have been replaced meanwhile.
-  if (applied === undefined || !hasLineage(record, applied)) return false
-  while (performance.now() < untilMs) {
-    context.deadline.check()
-    if ((await replica.client.status({ timeoutMs: CATCH_UP_MAX_MS })).fsmIndex >= applied.index) return true
-    await pause(POLL_MS)
-  }
-  return false
 }

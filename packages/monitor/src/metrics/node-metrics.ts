@@ -3,6 +3,7 @@ import { countLog, type LogCounters } from './count-log.js'
 import { DatabaseLabels } from './database-labels.js'
 import type { LogTap } from './log-tap.js'
 import { type NodeGauges, registerGauges } from './register-gauges.js'
+import { type CountSync, registerSyncMetrics, type SyncTotals } from './sync-metrics.js'
 
 const WAKE_SECONDS = [0.1, 0.2, 0.3, 0.5, 0.75, 1, 1.5, 2, 3, 5, 8, 15, 30]
 const REPLACE_SECONDS = [0.5, 1, 2, 5, 10, 20, 30, 60, 120, 300]
@@ -18,6 +19,8 @@ export interface NodeMetrics extends LogCounters {
   rqlitedRequest(kind: (typeof RQLITED_KINDS)[number]): void
   /** @internal */
   traffic(kind: (typeof MESSAGE_KINDS)[number] | 'forwardedRequest', count: number): void
+  /** @internal */
+  watchSync(totals: SyncTotals): CountSync
   watch(gauges: NodeGauges): void
 }
 
@@ -118,6 +121,7 @@ export const createNodeMetrics = (logTap: LogTap, nowMs: () => number = Date.now
     replacementFailed: () => failed.inc(),
     orphaned: () => orphans.inc(),
     leaderMoved: (reason) => leaderMoves.inc({ reason }),
+    watchSync: (totals) => registerSyncMetrics(registry, totals),
     watch: (gauges) => registerGauges(registry, gauges, labels),
   }
   countLog(logTap, metrics)

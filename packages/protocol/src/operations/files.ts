@@ -1,5 +1,5 @@
 import type { TransferStatus } from '../transfer.js'
-import type { Count, Flag, TableName, Wake } from './fields.js'
+import type { Count, Flag, OnDatabase, TableName, Wake } from './fields.js'
 import type { JobInput, OnJob } from './jobs.js'
 
 /** The operations on a database as a file. The file travels in parts, so each request is short and can be retried. */
@@ -54,6 +54,32 @@ export interface FileOperations {
     traits: { scope: 'write'; repeatable: true; http: 'POST /v1/transfers/{transfer}/{at}' }
     input: OnJob & { at: FirstByte; bytes: Uint8Array }
     output: { readonly received: true }
+  }
+
+  /** One request of an embedded replica, which a gateway passes on. */
+  sync: {
+    traits: { scope: 'read'; repeatable: true; long: true; level: 5 }
+    input: OnDatabase & {
+      /** `info` asks for the newest generation, `export` for the file at the beginning of one, and `frames` for its changes. */
+      step: 'info' | 'export' | 'frames'
+      generation: Count
+      /** How many pages or frames the caller has. */
+      from: Count
+      /** Continues a response of this node. @maxLength 80 */
+      source?: string
+      /** Between nodes: the receiver takes over from this source, which has failed. @maxLength 80 */
+      replaces?: string
+    }
+    output: {
+      /** The newest generation. */
+      readonly generation: number
+      /** The node that has the log of pages. */
+      readonly source: string
+      /** How many pages or frames the caller has after the last part. */
+      readonly end: number
+      /** The first part. */
+      readonly bytes: Uint8Array
+    }
   }
 }
 

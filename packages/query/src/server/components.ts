@@ -6,12 +6,14 @@ import type { LocalDatabases, Operations } from '@dbcluster/replica'
 import type { Dialect } from '@dbcluster/sql'
 import type { LiveQueries } from '../live/live-queries.js'
 import type { Router } from '../routing/router.js'
+import type { PageLogs, SyncInit } from '../sync/page-logs.js'
 
 /** Everything that the query path works with. */
 export interface NodeComponents extends AdminComponents {
   /** Counts the statements that clients send to this node. */
   readonly usage: Pick<UsageCounter, 'count' | 'countRequest'>
   readonly audit: AuditLog
+  readonly sync: SyncInit
   /** The directory for the job records. Without it, a restart forgets all jobs. */
   readonly jobsDirectory: string | undefined
   /** The file for the names that are reserved for a network's restore. Without it, a restart forgets them. */
@@ -27,6 +29,7 @@ export interface QueryNode extends NodeComponents {
   readonly jobs: JobRunner
   readonly creations: CreationQueue
   readonly live: LiveQueries
+  readonly pageLogs: PageLogs
   readonly reserved: ReservedNames
   readonly trail: AuditTrail
 }

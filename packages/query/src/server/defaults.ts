@@ -33,7 +33,7 @@ interface GivenReader
 /** Everything that the query path works with. README.md says what a node lacks without each optional component. */
 export interface QueryComponents
   extends WithOptional<
-    Omit<NodeComponents, 'coordinator' | 'reader' | 'createLeases' | 'countTraffic' | 'isMachineBusy'>,
+    Omit<NodeComponents, 'coordinator' | 'reader' | 'createLeases' | 'countTraffic' | 'isMachineBusy' | 'sync'>,
     Added | 'backups'
   > {
   readonly coordinator: GivenCoordinator
@@ -44,6 +44,8 @@ export interface QueryComponents
   readonly countTraffic?: NodeComponents['countTraffic']
   /** @internal */
   readonly isMachineBusy?: NodeComponents['isMachineBusy']
+  /** @internal */
+  readonly sync?: NodeComponents['sync']
 }
 
 /** Supplies defaults for the components that applications written for earlier releases omit. All other code can rely on complete components. */
@@ -58,6 +60,7 @@ export const withDefaults = (given: QueryComponents): NodeComponents => ({
   createLeases: nodeLeases(given.network, given.leaseMemory, given.countTraffic ?? ignore),
   countTraffic: given.countTraffic ?? ignore,
   isMachineBusy: given.isMachineBusy ?? (() => false),
+  sync: given.sync ?? { maxBytes: 0, retentionMs: 0, count: ignore },
   keepsHistory: given.keepsHistory ?? false,
   maxSizeBytes: given.maxSizeBytes ?? 0,
   inviter: given.inviter ?? { invite: refuse('makes no invitations') },

@@ -46,6 +46,7 @@ import {
 } from '@dbcluster/protocol'
 import { FILES_LEVEL, levelFor, OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
+import { routeSync } from '../sync/route-sync.js'
 import type { QueryNode } from './components.js'
 import { type Handled, handleData } from './handle-data.js'
 import { schemaDiff } from './schema-diff.js'
@@ -98,7 +99,7 @@ const checkOwner = ({ coordinator, reserved }: QueryNode, { principal, hops }: R
 
 /** Whether an operation creates its database, or reads or writes what it holds now. */
 const usesRows = (operation: Operation): operation is Operation & { readonly database: string } =>
-  isDataOperation(operation) || ['open', 'branch', 'promote', 'watch'].includes(operation.op)
+  isDataOperation(operation) || ['open', 'branch', 'promote', 'watch', 'sync'].includes(operation.op)
 
 /** Wraps a handler that observes the deadline itself, or that must finish to report whether it has changed something. */
 const untimed =
@@ -125,6 +126,12 @@ const job: Handler<JobKind> = async (node, context, operation) => {
 const open: Handler<'open', unknown> = async (node, context, { database }) => {
   const { record, created } = await ensureDatabase(node, context, database)
   return { created, clusterId: record.decree.clusterId }
+}
+
+/** An embedded replica that opens creates its database, as a query does. */
+const sync: Handler<'sync', unknown> = async (node, context, operation) => {
+  if (operation.step === 'info' && context.hops === 0) await ensureDatabase(node, context, operation.database)
+  return routeSync(node, context, operation)
 }
 
 /** A database that is still being created has a status too. */
@@ -183,6 +190,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   // Files and backups.
   export: job,
   import: job,
+  sync: untimed(sync),
   jobs: untimed(listJobs),
   transfer: timed<'transfer'>(serveJob),
   readPart: timed<'readPart'>(serveJob),

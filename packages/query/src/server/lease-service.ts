@@ -29,7 +29,7 @@ export interface LeaseService {
 }
 
 export const createLeaseService = (
-  { coordinator, databases, logger }: Pick<QueryNode, 'coordinator' | 'databases' | 'logger'>,
+  { coordinator, databases, logger, pageLogs }: Pick<QueryNode, 'coordinator' | 'databases' | 'logger' | 'pageLogs'>,
   processes: ProcessLeases,
 ): LeaseService => {
   const packets = createChecker(LeasePacketSchema)
@@ -44,7 +44,10 @@ export const createLeaseService = (
       databases.leases.receive(from, packet)
     },
     onRecordChanged: (record) => {
-      if (record.kind === 'database') databases.onRecordChanged(record)
+      if (record.kind === 'database') {
+        databases.onRecordChanged(record)
+        pageLogs.review(record.name)
+      }
       if (record.kind === 'key' && (record.revoked || record.without || record.grant?.reuse))
         processes.onKeyRevoked(record.id)
     },

@@ -39,6 +39,7 @@ import {
 } from '@dbcluster/replica'
 import { LiveQueries } from '../live/live-queries.js'
 import { Router } from '../routing/router.js'
+import { PageLogs } from '../sync/page-logs.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
 import type { QueryNode } from './components.js'
 import { deadlineOf } from './deadline-of.js'
@@ -49,6 +50,7 @@ import { type GrantedLease, type LeaseRequest, ProcessLeases } from './grant-lea
 import { handleData } from './handle-data.js'
 import { handle } from './handlers.js'
 import { createLeaseService, type LeaseService } from './lease-service.js'
+import { logAnswer } from './log-answer.js'
 import { withDatabase } from './only-database.js'
 import { dialectOfNetwork, plannerOfNetwork } from './planner-of-network.js'
 import { presentReplicas } from './present-replicas.js'
@@ -78,6 +80,8 @@ export class QueryService {
   readonly live: LiveQueries
   /** @internal */
   readonly remote: RemoteReads
+  /** @internal */
+  readonly pageLogs: PageLogs
   readonly #node: QueryNode
   readonly #processes: ProcessLeases
   readonly #admission: Admission
@@ -96,6 +100,7 @@ export class QueryService {
     const databases = new LocalDatabases(components)
     const dialect = dialectOfNetwork(components)
     this.live = new LiveQueries(components, databases, (context, read) => handleData(this.#node, context, read))
+    this.pageLogs = new PageLogs(components)
     this.#node = {
       ...components,
       databases,
@@ -105,6 +110,7 @@ export class QueryService {
       jobs: new JobRunner({ ...components, peerId: network.peerId, quietMs: () => gates.quietMs() }),
       creations: new CreationQueue(),
       live: this.live,
+      pageLogs: this.pageLogs,
       reserved: new ReservedNames(components),
       trail: new AuditTrail(components.audit, components.nowMs),
     }
@@ -211,6 +217,7 @@ export class QueryService {
 
   /** Ends all jobs, and deletes their files. Nothing is served afterwards. */
   close(): Promise<void> {
+    this.pageLogs.close()
     return this.#node.jobs.close()
   }
 
@@ -261,7 +268,7 @@ export class QueryService {
       if (this.#inFlight === 0) for (const resolve of this.#onIdle.splice(0)) resolve()
     }
     this.#node.trail.answered(served, response)
-    this.#log(served, response, performance.now() - startedMs)
+    logAnswer(this.#node.logger, served, { response, durationMs: performance.now() - startedMs })
     return response
   }
 
@@ -276,19 +283,5 @@ export class QueryService {
         hint: 'send it again in a moment, or to another node',
       },
     )
-  }
-
-  /** Logs neither the credential nor the statement: both belong to the tenant. */
-  #log({ request, principal, hops }: Call, response: ClientResponse, durationMs: number): void {
-    const operation = request?.operation
-    this.#node.logger.debug('Request answered', {
-      op: operation?.op,
-      app: principal?.app,
-      ...(operation !== undefined && 'database' in operation ? { database: operation.database } : {}),
-      request_id: request?.requestId,
-      hops,
-      code: response.ok ? 'ok' : response.error.code,
-      duration_ms: Math.round(durationMs * 10) / 10,
-    })
   }
 }

@@ -89,7 +89,14 @@ export interface WorldInit {
   /** Components that a node may lack. */
   readonly optional?: Pick<
     QueryComponents,
-    'usage' | 'maxSizeBytes' | 'keepsHistory' | 'backups' | 'reservationsFile' | 'jobsDirectory'
+    | 'usage'
+    | 'maxSizeBytes'
+    | 'keepsHistory'
+    | 'backups'
+    | 'reservationsFile'
+    | 'jobsDirectory'
+    | 'sync'
+    | 'transfersDirectory'
   >
   /** `alone`: each replica reports this node as its only voter, so a lease needs no other node. @default 'alone' */
   readonly leases?: 'alone' | 'withVoters' | 'unconnected'

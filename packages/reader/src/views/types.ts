@@ -1,5 +1,6 @@
 import type { RowsResult, SqlArgument } from '@dbcluster/protocol'
 import type { ResultLimits } from '../types.js'
+import type { Captured, CaptureJob } from './capture/capture-pages.js'
 
 /** The database that a view shows. */
 export interface ViewSource {
@@ -38,6 +39,8 @@ export interface ViewJob {
   /** For the rows of all steps together. */
   readonly limits: ResultLimits
   readonly timeLimitMs: number
+  /** Follows the steps, unless one has failed. @internal */
+  readonly capture?: CaptureJob
 }
 
 /** The rows of a step, and what SQLite counted after its statement. */
@@ -60,4 +63,6 @@ export interface ViewResult {
   readonly isInTransaction: boolean
   /** The view lacks something that a step needs, such as FTS4. The job shows what the rest costs, but its outcomes may be wrong. */
   readonly isEstimate: boolean
+  /** @internal */
+  readonly captured?: Captured
 }

@@ -30,3 +30,13 @@ export const sqliteImage = (path: string, scratch: string): Buffer => {
   rmSync(scratch)
   return bytes
 }
+
+/** Runs one statement on a file, with a connection of its own. */
+export const rowsOfFile = (path: string, sql: string): unknown[][] => {
+  const database = new DatabaseSync(path, { timeout: 5_000 })
+  try {
+    return Array.from(database.prepare(sql).all(), (row) => Object.values(row as object))
+  } finally {
+    database.close()
+  }
+}

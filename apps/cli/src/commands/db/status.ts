@@ -5,7 +5,7 @@ import { askForLabels, type LabelOf } from '../../connection/find-node.js'
 import { withOperatorLine } from '../../connection/operator-line.js'
 import { nodeOption } from '../../terminal/options.js'
 import { table } from '../../terminal/table.js'
-import { formatAge } from '../../terminal/units.js'
+import { formatAge, formatBytes } from '../../terminal/units.js'
 import { settingPairs } from './set.js'
 
 const COMMANDS = [
@@ -52,7 +52,12 @@ export const describeStatus = (
   const pairs = settings === undefined ? [] : settingPairs(settings)
   const move =
     moving === undefined ? '' : `\nA replica is moving from ${labelOf(moving.from)} to ${labelOf(moving.to)}.`
-  return `${name} is ${status}: ${summary}, rqlite ${rqlite_version}, cluster ${cluster_id}${pairs.length === 0 ? '' : `\nSettings: ${pairs.join(', ')}`}${move}
+  const logs = replicas.map(({ peer_id, page_log: log }) =>
+    log === undefined
+      ? ''
+      : `\nEmbedded replicas sync from ${labelOf(peer_id)}, last ${formatAge(nowMs - Date.parse(log.last_sync))}. Their log of pages takes ${formatBytes(log.size_bytes)}.`,
+  )
+  return `${name} is ${status}: ${summary}, rqlite ${rqlite_version}, cluster ${cluster_id}${pairs.length === 0 ? '' : `\nSettings: ${pairs.join(', ')}`}${move}${logs.join('')}
 
 ${table([['NODE', 'REPLICA', 'HTTP PORT', 'RAFT PORT', 'LAST QUERY'], ...rows])}`
 }

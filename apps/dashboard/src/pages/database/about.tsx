@@ -86,6 +86,15 @@ const Replicas = ({ of, status }: { readonly of: DatabaseRef; readonly status: D
         {status.moving &&
           ` A replica is moving from ${nodeName(status.moving.from, nodes)} to ${nodeName(status.moving.to, nodes)}.`}
       </p>
+      {rows.map(
+        ({ name, page_log: log }) =>
+          log && (
+            <p key={name}>
+              Embedded replicas sync from {name}, last at {formatTime(log.last_sync)}. Their log of pages takes{' '}
+              {formatBytes(log.size_bytes)}.
+            </p>
+          ),
+      )}
       <Table
         label="Replicas"
         rows={rows.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))}

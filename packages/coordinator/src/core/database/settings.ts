@@ -2,6 +2,7 @@ import { effectiveReplicas, LABEL_PREFIX, settingsOf, settingValuesOf } from '@d
 import { type DatabaseRecord, DbClusterError, LIMITS, lifeOf, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CallerRequest, CallerResult } from '../caller-requests.js'
 import { type CoreContext, Part } from '../context.js'
+import { lineageOf } from '../network/roster/next-roster.js'
 import type { Creations } from './creation/creations.js'
 import type { Endings } from './creation/endings.js'
 import { refusalToReplace } from './creation/seeding.js'
@@ -26,6 +27,8 @@ interface Exchange {
   readonly beganAtMs: number
   /** The change was written a second time. */
   readonly isRepeat: boolean
+  /** Whether it ends without waiting for the members beyond a majority. */
+  readonly endsAtMajority?: true
   /** The cluster for which the change was written. Another cluster may take the name meanwhile. */
   readonly clusterId: string | undefined
   readonly confirmed: Set<string>
@@ -58,6 +61,20 @@ export class Settings extends Part {
   /** Gives the record once it has every change that was confirmed before this call. */
   read(name: string, answer: Exchange['answer']): void {
     this.#begin({ kind: 'changeSettings', name, change: {} }, answer)
+  }
+
+  /** Claims for embedded replicas need the same exchange. A sync waits for it, so a silent member must not delay it. */
+  confirmSync(askId: string, { name, claim }: CallerRequest<'confirmSync'>): void {
+    const { context } = this
+    const answer: Exchange['answer'] = (result) => context.emit({ type: 'answer', askId, result })
+    const request = { kind: 'changeSettings', name, change: {} } as const
+    const before = this.#check(request)
+    if (before instanceof DbClusterError) return answer({ ok: false, error: before })
+    if (claim !== undefined) {
+      const [source, lineage] = [{ peerId: context.self.peerId, log: claim.log }, lineageOf(context.roster?.epoch ?? 0)]
+      context.share(context.table.claimSync(name, { source, lineage, seed: claim.seed }))
+    }
+    this.#write({ answer, request, before, isRepeat: false, endsAtMajority: true })
   }
 
   onRequest(from: string, { exchangeId, record: theirs }: NodeMessageOf<'DATABASE_SETTINGS_REQUEST'>): void {
@@ -107,12 +124,13 @@ export class Settings extends Part {
     else this.#write({ answer, request, before, isRepeat: false })
   }
 
-  #write({ answer, request, before, isRepeat }: Pick<Exchange, 'answer' | 'request' | 'before' | 'isRepeat'>): void {
+  #write(exchange: Pick<Exchange, 'answer' | 'request' | 'before' | 'isRepeat' | 'endsAtMajority'>): void {
+    const { request } = exchange
     const { table, nowMs, self } = this.context
     this.context.share(table.putSettings(request.name, request.change))
     const clusterId = table.database(request.name)?.decree.clusterId
     const progress = { clusterId, beganAtMs: nowMs, confirmed: new Set([self.peerId]), againMs: 0 }
-    this.#exchanges.set(this.context.freshId(), { answer, request, before, isRepeat, ...progress })
+    this.#exchanges.set(this.context.freshId(), { ...exchange, ...progress })
   }
 
   /** @returns undefined while the exchange goes on */
@@ -122,6 +140,7 @@ export class Settings extends Part {
     const record = context.usable(request.name)
     if (record === undefined || lifeOf(record) !== (request.life ?? lifeOf(record)))
       return { ok: false, error: notFound(request.name) }
+    if (exchange.endsAtMajority && context.isMajorityWithUs(confirmed)) return { ok: true, record }
     const silent = context.liveMembers().filter((peerId) => !confirmed.has(peerId))
     const holders = effectiveReplicas(record).map(({ peerId }) => peerId)
     const isInForce = context.isMajorityWithUs(confirmed) && !silent.some((peerId) => holders.includes(peerId))

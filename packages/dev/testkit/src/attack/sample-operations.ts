@@ -33,6 +33,7 @@ export const sampleOperations = (
   networkStatus: { op: 'networkStatus' },
   inventory: { op: 'inventory' },
   locate: { op: 'locate', database },
+  sync: { op: 'sync', database, step: 'info', generation: 0, from: 0 },
   setReplication: { op: 'setReplication', database, replicationFactor: 1 },
   recover: { op: 'recover', database },
   backup: { op: 'backup', database },

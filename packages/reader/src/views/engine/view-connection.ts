@@ -1,4 +1,5 @@
 import { type Times, timed } from '../../times.js'
+import { capturePages } from '../capture/capture-pages.js'
 import type { FilePages } from '../pages/file-pages.js'
 import { PrivateFile } from '../pages/private-file.js'
 import type { ViewJob, ViewOutcome, ViewResult, ViewSource, ViewStep } from '../types.js'
@@ -28,6 +29,8 @@ export class ViewConnection implements ViewCallbacks {
   readonly #file: ReturnType<FilePages['describe']>
   readonly #database: Pointer
   readonly #statements: ViewStatements
+  /** The database with the view's writes, once SQLite has opened it. */
+  #private: PrivateFile | undefined
   /** The first error that SQLite saw only as an interrupt or an I/O error. */
   #failure: unknown
   #untilMs = Number.POSITIVE_INFINITY
@@ -85,7 +88,16 @@ export class ViewConnection implements ViewCallbacks {
     }
     this.#checkPages()
     const { applicationId } = this.#file
-    return { outcomes, times, applicationId, isInTransaction: this.#isInTransaction(), isEstimate: this.#isEstimate }
+    const result = {
+      outcomes,
+      times,
+      applicationId,
+      isInTransaction: this.#isInTransaction(),
+      isEstimate: this.#isEstimate,
+    }
+    const file = this.#private
+    if (job.capture === undefined || file === undefined || outcomes.some((one) => 'failure' in one)) return result
+    return { captured: capturePages({ path: this.#source.path, pages: this.pages, file }, job.capture), ...result }
   }
 
   close(): void {
@@ -104,7 +116,13 @@ export class ViewConnection implements ViewCallbacks {
       this.pages.read(block + 1, target)
       if (block === 0) target.fill(FORMAT.withJournal, FORMAT.from, FORMAT.to)
     }
-    return new PrivateFile({ blockBytes: this.pages.pageBytes, spillDirectory, maxBytes, base: { bytes, read } })
+    this.#private = new PrivateFile({
+      blockBytes: this.pages.pageBytes,
+      spillDirectory,
+      maxBytes,
+      base: { bytes, read },
+    })
+    return this.#private
   }
 
   get hasFailed(): boolean {

@@ -34,6 +34,11 @@ export class PrivateFile {
     return this.#bytes
   }
 
+  /** The blocks that may differ from the base. */
+  writtenBlocks(): readonly number[] {
+    return [...this.#inMemory.keys(), ...this.#spilled]
+  }
+
   /** Fills `target`, with zeros beyond the end. @returns whether the file had all bytes */
   read(target: Uint8Array, at: number): boolean {
     const length = Math.max(0, Math.min(target.length, this.#bytes - at))

@@ -29,7 +29,7 @@ const EPOCHS = 2 ** 32
 const ROUNDS = 1_000_000
 
 /** How often an operator had recovered the network when this epoch began. */
-const lineageOf = (epoch: number): number => Math.floor(epoch / EPOCHS)
+export const lineageOf = (epoch: number): number => Math.floor(epoch / EPOCHS)
 
 /**
  * The roster after an operator has recovered the network: only the survivor, in a new lineage. Its epoch is above all epochs of

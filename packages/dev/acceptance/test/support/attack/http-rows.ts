@@ -17,14 +17,20 @@ const PUBLIC_PAGES: readonly string[] = [
 ]
 /** What libSQL clients ask before they show a token, of any database. */
 const isPublic = (path: string): boolean =>
-  PUBLIC_PAGES.includes(path) || /^(\/db\/:database)?\/(v[123]|health|version|\/?info)$/.test(path)
+  PUBLIC_PAGES.includes(path) || /^(\/db\/:database)?\/(v[123]|health|version)$/.test(path)
 
-/**
- * A libSQL client asks here when its URL lacks the last slash, or for an embedded replica. The gateway explains that to everybody,
- * and tells nothing else.
- */
-const isMistyped = (path: string): boolean =>
-  /^\/db\/v[123]\/(pipeline|execute|batch)$|^(\/db\/:database)?\/\/?(export|sync)\//.test(path)
+/** A libSQL client asks here when its URL lacks the last slash. The gateway explains that to everybody, and tells nothing else. */
+const isMistyped = (path: string): boolean => /^\/db\/v[123]\/(pipeline|execute|batch)$/.test(path)
+
+/** The same holds for the protocols of replication that it lacks. */
+const isUnsupported = (route: string): boolean => /^POST .*\/(sync\/\*|pull-updates|wal_log.*)$/.test(route)
+
+/** No log has generation 2, so a reader gets no page either. */
+const syncRequest = (route: string, database: string): SampleRequest | undefined => {
+  if (!/^GET .*\/(info|:generation|:end)$/.test(route)) return undefined
+  const path = route.slice(4).replace(':database', database).replace(':generation', '2').replace(':start/:end', '1/129')
+  return { endpoint: route, op: 'sync', method: 'GET', path }
+}
 
 /** Its database does not exist, and a reader cannot create it. The other routes of libSQL have that error within a 200. */
 const FAILS_FOR_READERS = '/v1/execute'
@@ -62,8 +68,9 @@ export const httpRows = (baseUrl: string, database: string): readonly AttackRow[
   const samples = new Map(sampleRequests(database).map((sample) => [sample.endpoint, sample]))
   return routesOfGateway().map((route) => {
     const [method = '', path = ''] = route.split(' ')
-    const sample = samples.get(route) ?? libsqlRequest(route, database)
-    if (sample === undefined && !isPublic(path) && !isMistyped(path)) throw new Error(`${route} is attacked by nobody`)
+    const sample = samples.get(route) ?? libsqlRequest(route, database) ?? syncRequest(route, database)
+    if (sample === undefined && !isPublic(path) && !isMistyped(path) && !isUnsupported(route))
+      throw new Error(`${route} is attacked by nobody`)
     const url = `${baseUrl}${sample?.path ?? path}`
     const json = sample?.json === undefined ? undefined : JSON.stringify(sample.json)
     return {
@@ -83,6 +90,8 @@ export const httpRows = (baseUrl: string, database: string): readonly AttackRow[
       outcome: ({ outcome, status }) => String(status ?? outcome),
       // The path of the dashboard's files has its placeholder here, and no file has that name.
       held: ({ reads }) => {
+        if (isUnsupported(route)) return ['409']
+        if (reads && path.includes(':generation')) return [path.startsWith('/db/') ? '409' : '400']
         if (isMistyped(path) || (reads && path === FAILS_FOR_READERS)) return ['400']
         return path.startsWith('/assets/') ? ['404'] : heldStatus(sample?.op, reads)
       },

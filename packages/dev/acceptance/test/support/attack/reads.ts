@@ -14,6 +14,7 @@ export const READS: readonly OperationName[] = [
   'wake',
   'networkStatus',
   'export',
+  'sync',
   'locate',
   'usage',
   'databases',

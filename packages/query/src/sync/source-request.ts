@@ -1,0 +1,162 @@
+import { hash } from 'node:crypto'
+import { type DatabaseRecord, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
+import { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES } from '@dbcluster/protocol/internal'
+import { fileInUse, lineageKeyOf, type RequestContext, sizeOf } from '@dbcluster/replica'
+import { type Capture, capture } from './capture.js'
+import type { SyncComponents, SyncOperation, SyncResult } from './components.js'
+import { explain, exportGone, foreignFile, noMajority, notSource, switchedOff } from './errors.js'
+import { type FreshFile, freshFile } from './fresh-file.js'
+import type { PageLog, Part } from './page-log.js'
+
+const NO_BYTES = new Uint8Array()
+
+/** Answers a request from this node's log of pages, which it begins if need be. SPEC.md has the rules. */
+export const answerAtSource = async (
+  node: SyncComponents,
+  context: RequestContext,
+  { record, operation }: { readonly record: DatabaseRecord; readonly operation: SyncOperation },
+): Promise<SyncResult> => {
+  const { pageLogs, network, logger } = node
+  const { name } = record
+  if (node.sync.maxBytes === 0) throw switchedOff()
+  const fresh = operation.source === undefined ? await freshFile(node, context, record) : undefined
+  const answering = pageLogs.use(name, async (log) => {
+    context.deadline.check()
+    if (log.lineage !== lineageKeyOf(record)) throw notSource()
+    const request = new SourceRequest(node, name, log)
+    try {
+      const part = await (fresh === undefined ? request.continue(operation) : request.begin(operation, fresh))
+      return { generation: log.generation, source: network.peerId, ...part }
+    } catch (thrown) {
+      const { error, endsLog } = explain(thrown)
+      if (endsLog) pageLogs.drop(name)
+      if (endsLog && log.generation > 0)
+        logger.warn('A log of pages was given up', { database: name, error: error.message })
+      throw error
+    }
+  })
+  return context.deadline.wait(answering)
+}
+
+/** One request, while it has the log for itself. */
+class SourceRequest {
+  readonly #node: SyncComponents
+  readonly #name: string
+  readonly #log: PageLog
+
+  constructor(node: SyncComponents, name: string, log: PageLog) {
+    this.#node = node
+    this.#name = name
+    this.#log = log
+  }
+
+  /** Brings the log up to date, and gives the first part of the response. */
+  async begin(operation: SyncOperation, fresh: FreshFile): Promise<Part> {
+    const { step, generation, from } = operation
+    const log = this.#log
+    if (log.version === undefined) await this.#refresh(fresh)
+    // A client that has just entered the newest generation must be able to finish there.
+    const mayAdvance = log.generation === 0 || step === 'info' || (generation === log.generation && from > 0)
+    if (mayAdvance && log.isDue) await this.#advance()
+    await this.#trim()
+    if (step === 'info') return { end: 0, bytes: NO_BYTES }
+    if (step === 'export') return (await this.#read(operation)) ?? Promise.reject(exportGone(generation))
+
+    // A newer source may have sent the client here, with a file that these frames do not fit (S4).
+    if (generation > log.generation || (from === 0 && log.has(generation))) await this.#confirm()
+    const first = this.#node.coordinator.database(this.#name)?.sync?.first ?? log.generation
+    if (generation < first || generation > log.generation) throw foreignFile(generation)
+    // The sender answers for an end mark itself, once it has heard of this generation.
+    if (from % 2 === 1) throw notSource()
+    if (generation === log.generation) await this.#refresh(fresh)
+    const part = (await this.#read(operation)) ?? { end: from, bytes: NO_BYTES }
+    if (part.end < from) throw foreignFile(generation)
+    return part
+  }
+
+  /** Gives a later part of a response. */
+  async continue(operation: SyncOperation): Promise<Part> {
+    return (await this.#read(operation)) ?? Promise.reject(notSource())
+  }
+
+  async #read({ step, generation, from }: SyncOperation): Promise<Part | undefined> {
+    const [log, { sync }] = [this.#log, this.#node]
+    const part = await (step === 'export' ? log.export(generation, from) : log.frames(generation, from))
+    const { length = 0 } = part?.bytes ?? {}
+    if (step === 'export') sync.count('export', length / SYNC_PAGE_BYTES)
+    else sync.count(log.has(generation) ? 'changes' : 'bridge', length / SYNC_FRAME_BYTES)
+    return part
+  }
+
+  /** Appends what has changed in the file, as one transaction. */
+  async #refresh(fresh: FreshFile): Promise<void> {
+    const { replicas, sync } = this.#node
+    const result = await this.#capture(fresh)
+    if (fresh.needsProof) await replicas.readFile(this.#name, async () => undefined)
+    checkHeld(fresh)
+    if (result === undefined) return
+    if (result.captured.isComparison) sync.count('comparison', 1)
+    this.#log.onCaptured(result.captured, { run: fresh.file.run, version: result.version })
+  }
+
+  /** @returns undefined if nothing was written since the last capture */
+  async #capture(fresh: FreshFile): Promise<Capture | undefined> {
+    const { reader, pageLogs, transfersDirectory: spillDirectory } = this.#node
+    const [{ path, run }, name] = [fresh.file, this.#name]
+    if (this.#versionOf(fresh) === this.#log.version) return undefined
+    if (reader.views === undefined) throw switchedOff()
+    await reader.views.pendingCheckpoint(path)
+    const job = await this.#log.nextCapture(run, pageLogs.roomFor(name, await sizeOf(path)))
+    checkHeld(fresh)
+    const view = reader.views.open({ path, foreignKeys: false, spillDirectory, tenant: splitInternalName(name).app })
+    return capture(view, job).finally(() => view.close())
+  }
+
+  #versionOf(fresh: FreshFile): number {
+    checkHeld(fresh)
+    try {
+      // With a new object, the reader checks whether the file has changed.
+      return this.#node.reader.applicationId({ ...fresh.file })
+    } catch (error) {
+      throw fileInUse(String(error))
+    }
+  }
+
+  /** Begins the next generation, once a majority has given it to this log. */
+  async #advance(): Promise<void> {
+    const [{ coordinator, pageLogs }, name, log] = [this.#node, this.#name, this.#log]
+    const known = coordinator.database(name)?.sync
+    // An earlier claim may have lacked only its confirmation.
+    const isClaimed = known?.source?.log === log.id && known.generation > log.generation
+    // Each name counts from another number, so that the replica of another database is refused.
+    const seed = hash('sha256', `${coordinator.roster?.networkId} ${name}`, 'buffer').readUInt32BE()
+    const generation = await this.#confirm(isClaimed ? undefined : { log: log.id, seed })
+    if (log.generation === 0 || generation === log.generation + 2) return log.begin(generation)
+    pageLogs.drop(name)
+    throw notSource()
+  }
+
+  /** @returns the newest generation that a majority knows. @throws DbClusterError unless this log has it */
+  async #confirm(claim?: { readonly log: string; readonly seed: number }): Promise<number> {
+    const [{ coordinator, pageLogs }, name, log] = [this.#node, this.#name, this.#log]
+    const { record } = await coordinator.ask({ kind: 'confirmSync', name, claim }).catch((cause: unknown) => {
+      const { code } = toDbClusterError(cause)
+      throw code === 'INSUFFICIENT_NODES' || code === 'OUTCOME_UNKNOWN' ? noMajority(cause) : cause
+    })
+    if (record.sync?.source?.log === log.id && lineageKeyOf(record) === log.lineage) return record.sync.generation
+    pageLogs.drop(name)
+    throw notSource()
+  }
+
+  /** After any error, the base may be half changed. */
+  #trim(): Promise<void> {
+    return this.#log.trim().catch((error: unknown) => {
+      this.#node.pageLogs.drop(this.#name)
+      throw error
+    })
+  }
+}
+
+const checkHeld = ({ released }: FreshFile): void => {
+  if (released.aborted) throw fileInUse('rqlited needs the file')
+}

@@ -1,0 +1,4 @@
+// Names that only dbcluster's own packages use. Any release may change them.
+
+export type { Captured, CaptureJob } from './views/capture/capture-pages.js'
+export { followWal, type WalTrail } from './views/capture/wal-trail.js'

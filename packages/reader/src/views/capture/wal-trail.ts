@@ -1,0 +1,84 @@
+import { closeSync, openSync, readSync, statSync } from 'node:fs'
+import { SYNC_FRAME_BYTES } from '@dbcluster/protocol/internal'
+import type { Mark } from '../pages/file-pages.js'
+
+/** https://sqlite.org/fileformat2.html#wal_file_format */
+const LOG_HEADER_BYTES = 32
+/** Beyond so many frames or pages, a trail ends. Comparing the whole file costs little more then. */
+const LENGTH_MAX = 20_000
+
+/** The pages that commits have written since a capture. SQLite counts its commits, which shows whether the trail has all of them. */
+export interface WalTrail {
+  /** The main file at the capture: which one it was, and the stamp of its content. */
+  readonly identity: string
+  readonly stamp: string
+  /** How far the write-ahead log was read. */
+  readonly salts: string
+  readonly frames: number
+  readonly commits: number
+  readonly pages: readonly number[]
+}
+
+/** Begins a trail at a mark. Undefined if the log may still have frames from before the mark, which would be counted twice. */
+export const beginTrail = (path: string, { stamp, log: { salts, frames, commits } }: Mark): WalTrail | undefined => {
+  if (frames === 0 && (statSync(`${path}-wal`, { throwIfNoEntry: false })?.size ?? 0) > 0) return undefined
+  return { identity: identityOf(path), stamp, salts, frames, commits, pages: [] }
+}
+
+/** The pages that were written between the beginning of a trail and a mark. Undefined if a checkpoint has taken unread frames. */
+export const pagesSince = (path: string, trail: WalTrail, { stamp, log }: Mark): readonly number[] | undefined => {
+  // A new file counts its commits from 0 too.
+  if (identityOf(path) !== trail.identity || (stamp !== trail.stamp && trail.commits === 0)) return undefined
+  const followed = followWal(path, trail, log.frames)
+  return followed?.commits === log.commits ? followed.pages : undefined
+}
+
+/**
+ * Adds the new commits of the write-ahead log to a trail. Any process may call it, because SQLite has no locks on that file.
+ * @returns undefined if the trail has become too long, or the log cannot be read
+ */
+export const followWal = (
+  path: string,
+  trail: WalTrail,
+  framesMax = Number.POSITIVE_INFINITY,
+): WalTrail | undefined => {
+  let log: number | undefined
+  try {
+    log = openSync(`${path}-wal`, 'r')
+    return follow(log, trail, framesMax)
+  } catch {
+    return undefined
+  } finally {
+    if (log !== undefined) closeSync(log)
+  }
+}
+
+const follow = (log: number, trail: WalTrail, framesMax: number): WalTrail | undefined => {
+  const header = Buffer.alloc(LOG_HEADER_BYTES)
+  const read = (at: number): boolean => readSync(log, header, 0, header.length, at) === header.length
+  if (!read(0)) return trail
+  const salts = header.toString('hex', 16, 24)
+  const readFrame = (frame: number): boolean =>
+    read(LOG_HEADER_BYTES + frame * SYNC_FRAME_BYTES) && header.toString('hex', 8, 16) === salts
+  const first = salts === trail.salts ? trail.frames : 0
+  let frames = first
+  for (let frame = first; frame < framesMax && readFrame(frame); frame += 1) {
+    if (trail.pages.length + frame - first > LENGTH_MAX) return undefined
+    if (header.readUInt32BE(4) > 0) frames = frame + 1
+  }
+  if (frames === first) return trail
+  // Only frames before a commit are final. The first pass may have seen those of a transaction that was rolled back.
+  const pages = new Set(trail.pages)
+  let { commits } = trail
+  for (let frame = first; frame < frames; frame += 1) {
+    if (!readFrame(frame)) return trail
+    pages.add(header.readUInt32BE(0))
+    if (header.readUInt32BE(4) > 0) commits += 1
+  }
+  return { ...trail, salts, frames, commits, pages: [...pages] }
+}
+
+const identityOf = (path: string): string => {
+  const file = statSync(path, { throwIfNoEntry: false })
+  return `${file?.ino} ${file?.birthtimeMs}`
+}

@@ -1,0 +1,37 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { type DatabaseRecord, type OperationResults, splitInternalName } from '@dbcluster/protocol'
+import type { QueryNetwork } from './components.js'
+import { forward } from './forwarding/forwarder.js'
+import type { RequestContext } from './forwarding/request-context.js'
+import type { LocalDatabases } from './local-databases.js'
+import { hasLineage, nodeOf } from './placement.js'
+
+const CATCH_UP_MAX_MS = 1_000
+const POLL_MS = 20
+
+/** Waits briefly for the local follower to apply all writes acknowledged before this call. Returns false if it still lags, or is not a follower. */
+export const hasCaughtUp = async (
+  { network, databases }: { readonly network: QueryNetwork; readonly databases: LocalDatabases },
+  context: RequestContext,
+  record: DatabaseRecord,
+): Promise<boolean> => {
+  const replica = databases.running(record.name)
+  const leader = nodeOf(record, await replica?.leaderId(context.deadline))
+  if (replica === undefined || leader === undefined || leader === network.peerId) return false
+  const untilMs = performance.now() + CATCH_UP_MAX_MS
+  const { database } = splitInternalName(record.name)
+  const { result } = await forward(network, leader, context, {
+    readOnly: true,
+    operation: { op: 'locate', database },
+    timeoutMs: CATCH_UP_MAX_MS,
+  })
+  const { applied } = result as OperationResults['locate']
+  // Give up unless the leader's log index is from the same Raft cluster as ours. The database may have been replaced meanwhile.
+  if (applied === undefined || !hasLineage(record, applied)) return false
+  while (performance.now() < untilMs) {
+    context.deadline.check()
+    if ((await replica.client.status({ timeoutMs: CATCH_UP_MAX_MS })).fsmIndex >= applied.index) return true
+    await pause(POLL_MS)
+  }
+  return false
+}
