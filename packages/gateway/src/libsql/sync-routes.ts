@@ -60,6 +60,7 @@ export const createSyncRoutes = (components: GuardComponents & CallComponents): 
     served('/info', info),
     served('/export/:generation', exportFile),
     served('/sync/:generation/:start/:end', frames),
+    { ...refused('/sync/*', 'this path', 'request /sync/GENERATION/START/END'), method: 'GET' },
     refused(
       '/sync/*',
       'offline writes, because pages cannot go through Raft',

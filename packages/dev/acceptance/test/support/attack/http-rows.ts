@@ -23,7 +23,7 @@ const isPublic = (path: string): boolean =>
 const isMistyped = (path: string): boolean => /^\/db\/v[123]\/(pipeline|execute|batch)$/.test(path)
 
 /** The same holds for the protocols of replication that it lacks. */
-const isUnsupported = (route: string): boolean => /^POST .*\/(sync\/\*|pull-updates|wal_log.*)$/.test(route)
+const isUnsupported = (route: string): boolean => /\/(sync\/\*|pull-updates|wal_log.*)$/.test(route)
 
 /** No log has generation 2, so a reader gets no page either. */
 const syncRequest = (route: string, database: string): SampleRequest | undefined => {
