@@ -158,3 +158,15 @@ tests:
         eval_time: 22m
         exp_samples:
           - { labels: '{alertname="DbclusterNetworkFull"}', value: 1 }
+
+  - name: a migration ends in time, and a restored database stays behind
+    interval: 1m
+    input_series:
+      - { series: 'dbcluster_node_databases_behind{job="dbcluster", instance="db1"}', values: "500-10x50 1x70" }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 100m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 115m
+        exp_samples:
+          - { labels: '{alertname="DbclusterDatabasesBehind"}', value: 1 }

@@ -120,6 +120,18 @@ groups:
             Existing databases keep working. Raise `database.max_databases`, add nodes, or delete databases.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#the-network-is-full
 
+      - alert: DbclusterDatabasesBehind
+        expr: max by (job) (dbcluster_node_databases_behind) > 0
+        for: 60m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} databases lack a migration of their template"
+          description: >-
+            A migration has stopped, or a database was restored to an earlier schema. Run `dbcluster db behind` to see
+            them, and `dbcluster migrate` to bring them up to date.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#databases-are-behind
+
       - alert: DbclusterNetworkAlmostFull
         expr: (min by (job) (dbcluster_node_database_room_ratio) > 0) <= 0.1
         for: 5m

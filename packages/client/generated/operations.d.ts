@@ -42,6 +42,27 @@ export interface Options {
     readonly peek?: boolean | undefined
   }
   readonly diff: {}
+  readonly behind: {
+    /** The beginning of the name. At most 256 characters. */
+    readonly prefix?: string | undefined
+    /** The whole name, with `*` for any characters and `?` for one: `tenant-*`. At most 256 characters. */
+    readonly pattern?: string | undefined
+    /** Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app. At most 32. */
+    readonly match?: ReadonlyArray<string> | undefined
+    /** Names or patterns, of which none may match. At most 32. */
+    readonly exclude?: ReadonlyArray<string> | undefined
+    /** Whether the patterns of `match` select restored copies too. @default false */
+    readonly copies?: boolean | undefined
+    /** A part of the name. At most 256 characters. */
+    readonly search?: string | undefined
+    /** Labels that the database has, with these values. */
+    readonly labels?: Readonly<Record<string, string>> | undefined
+    readonly status?: "active" | "hibernating" | "waking" | "unavailable" | undefined
+    /** The database to compare all with. @default for each database, the template of its sign-up */
+    readonly template?: string | undefined
+    /** The most names in each group. At most 1000. @default all */
+    readonly limit?: number | undefined
+  }
   readonly createTable: {}
   readonly dropTable: {}
   readonly open: {}
@@ -101,7 +122,10 @@ export interface Options {
     readonly from?: string | undefined
   }
   readonly delete: {}
-  readonly erase: {}
+  readonly erase: {
+    /** Also erases its branches and restored copies, and theirs. @default false */
+    readonly withCopies?: boolean | undefined
+  }
   readonly usage: {
     /** Which statements are the top ones. @default 'own' */
     readonly sort?: "own" | "mean" | "total" | "p99" | "count" | "rows" | "errors" | undefined
@@ -303,6 +327,7 @@ export interface Results {
     readonly tables: ReadonlyArray<TableSchema>
   }
   readonly diff: SchemaDiff
+  readonly behind: BehindResult
   readonly create: CreateResult
   readonly list: {
     readonly databases: ReadonlyArray<string>
@@ -421,6 +446,38 @@ export interface SchemaChange {
 export interface SchemaDiff {
   /** The differences, with tables first, and then sorted by name. Empty if the schemas are the same. */
   readonly changes: ReadonlyArray<SchemaChange>
+}
+
+/** Databases that differ from one template in the same way. */
+export interface SchemaGroup {
+  /** `behind`: they lack a migration. `ahead`: they have all, and more. `different`: they have the same migrations, and other definitions. `unknown`: no node has read their schema, or that of the template, yet. */
+  readonly state: "behind" | "different" | "ahead" | "unknown"
+  readonly template: string
+  /** The first 100 migrations that they lack. Null if the names could not be read now. */
+  readonly missing: ReadonlyArray<string> | null
+  readonly count: number
+  /** Sorted. */
+  readonly databases: ReadonlyArray<string>
+}
+
+/** How the selected databases stand to their templates. Branches and restored copies count only with `copies`, or if `match` names them. */
+export interface BehindResult {
+  /** Each database is in one of these. `without_template` includes the templates themselves. */
+  readonly counts: {
+    readonly upToDate: number
+    /** @deprecated Use `upToDate`. */ readonly up_to_date: number
+    readonly behind: number
+    readonly different: number
+    readonly ahead: number
+    readonly unknown: number
+    readonly withoutTemplate: number
+    /** @deprecated Use `withoutTemplate`. */ readonly without_template: number
+  }
+  /** How many of those that are up to date became so in the last minute: the pace of a running migration. */
+  readonly migratedLastMinute: number
+  /** @deprecated Use `migratedLastMinute`. */ readonly migrated_last_minute: number
+  /** The databases that are not up to date: the 1,000 largest groups. */
+  readonly groups: ReadonlyArray<SchemaGroup>
 }
 
 /** An API key as its administrators see it, without the secret and the hash. */
@@ -671,6 +728,9 @@ export interface ErasureReport {
     /** It was deleted, so only its backups and its replicas in quarantine have the rows. */
     readonly deleted: boolean
   }>
+  /** With `with_copies`: the first 1,000 copies that it has erased too. The other lists then cover them as well. */
+  readonly erasedCopies?: ReadonlyArray<string>
+  /** @deprecated Use `erasedCopies`. */ readonly erased_copies?: ReadonlyArray<string>
   /** Ids of other networks that have backups of this name in the store. */
   readonly otherNetworks: ReadonlyArray<string>
   /** @deprecated Use `otherNetworks`. */ readonly other_networks: ReadonlyArray<string>
@@ -713,6 +773,9 @@ export interface JobStatus {
   /** @deprecated Use `leftOut`. */ readonly left_out?: ReadonlyArray<string>
   /** The import has kept these rows, as SQLite does. */
   readonly orphans?: ReadonlyArray<OrphanRows>
+  /** Present if the new database lacks a migration of its template. `notes` says so too. */
+  readonly isBehind?: true
+  /** @deprecated Use `isBehind`. */ readonly is_behind?: true
   /** One line for each guess about a text file, and for each kind of value that may surprise. */
   readonly notes?: ReadonlyArray<string>
   /** Names the job and its node, for requests that poll or cancel it. */

@@ -8,6 +8,7 @@ import {
 } from '@dbcluster/protocol/client'
 import type {
   ActivityResult,
+  BehindResult,
   DatabasePage,
   NodeStatus,
   OverviewResult,
@@ -60,6 +61,8 @@ export interface Client extends AsyncDisposable {
     create(name: string, options?: CreateOptions): Promise<CreatedDatabase>
     /** One page of this app's databases, with health, size and usage. It wakes none of them. */
     page(request?: DatabasePageRequest, options?: CallOptions): Promise<DatabasePage>
+    /** Which databases lack a migration of their template, or have another schema. It wakes none of them. */
+    behind(options?: OptionsOf<'behind'> & CallOptions): Promise<BehindResult>
     /**
      * Runs one read in each selected database, and gives the results in the order of the names. A database that fails has an `error`,
      * and the others go on. It wakes none and creates none.
@@ -114,6 +117,9 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
       query: (filters, statement, options) => queryAcross({ caller, list }, { filters, statement }, options),
       create: (name, options) => signUp(caller, name, options),
       page: (request, options) => caller.sendAsIs({ ...request, op: 'databases' }, options),
+      // A query string cannot have an empty list, and without the list all would be selected.
+      behind: (options) =>
+        caller.send({ op: 'behind' }, options?.match?.length === 0 ? { ...options, exclude: ['*'] } : options),
       import: async (name, source, options = {}) => {
         checkOptions('import', options, IMPORT_OPTIONS)
         const { requestId, bytes, job, onProgress, signal } = options

@@ -3,6 +3,7 @@ import type { DeleteResult, ErasureReport } from '../generated/operations.js'
 import type { Caller, CallOptions } from './caller.js'
 import type { OptionNames } from './check-options.js'
 import { type BackupOptions, follow } from './jobs/run-job.js'
+import type { OptionsOf } from './options.js'
 import { withCamelCase } from './spelling.js'
 
 /** The result of an erasure. */
@@ -22,7 +23,7 @@ export interface DatabaseDeletion {
    * it afterwards. It takes an `admin` key for the whole app.
    * @throws DbClusterError `DATABASE_NOT_FOUND` if the name never had a database, `DATABASE_PROTECTED`; after `OUTCOME_UNKNOWN`, call it again
    */
-  erase(name: string, options?: BackupOptions): Promise<EraseResult & ErasureReport>
+  erase(name: string, options?: BackupOptions & OptionsOf<'erase'>): Promise<EraseResult & ErasureReport>
 }
 
 const DELETE_HINTS: OptionNames = { 'databases.erase()': 'erase' }

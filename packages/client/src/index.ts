@@ -55,7 +55,7 @@ export {
   type UsageResult,
   type WhoamiResult,
 } from '@dbcluster/protocol/client'
-export type { JobStatus, SettingsChange } from '../generated/operations.js'
+export type { BehindResult, JobStatus, SettingsChange } from '../generated/operations.js'
 export type { CallOptions } from './caller.js'
 export { type Client, createClientOver, type ImportOptions, type OpenOptions } from './client.js'
 export {

@@ -88,6 +88,7 @@ const CALLS = {
   'db.dropTable': (options) => db.dropTable('x', options),
   'db.schema': (options) => db.schema(options),
   'db.diff': (options) => db.diff('a', options),
+  'databases.behind': (options) => client.databases.behind(options),
   'db.status': (options) => db.status(options),
   'db.settings': (options) => db.settings(options),
   'db.changeSettings': (options) => db.changeSettings({}, options),

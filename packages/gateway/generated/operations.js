@@ -24,6 +24,33 @@ const SchemaDiff = {
   },
 }
 
+const SchemaGroup = {
+  state: {
+    type: "string",
+    enum: ["behind", "different", "ahead", "unknown"],
+    description: "`behind`: they lack a migration. `ahead`: they have all, and more. `different`: they have the same migrations, and other definitions. `unknown`: no node has read their schema, or that of the template, yet.",
+  },
+  template: { type: "string" },
+  missing: { type: ["array", "null"], items: { type: "string" }, description: "The first 100 migrations that they lack. Null if the names could not be read now." },
+  count: { type: "integer" },
+  databases: { type: "array", items: { type: "string" }, description: "Sorted." },
+}
+
+const BehindResult = {
+  counts: {
+    type: "object",
+    properties: { up_to_date: { type: "integer" }, behind: { type: "integer" }, different: { type: "integer" }, ahead: { type: "integer" }, unknown: { type: "integer" }, without_template: { type: "integer" } },
+    required: ["up_to_date", "behind", "different", "ahead", "unknown", "without_template"],
+    description: "Each database is in one of these. `without_template` includes the templates themselves.",
+  },
+  migrated_last_minute: { type: "integer", description: "How many of those that are up to date became so in the last minute: the pace of a running migration." },
+  groups: {
+    type: "array",
+    items: { type: "object", properties: SchemaGroup, required: ["state", "template", "missing", "count", "databases"] },
+    description: "The databases that are not up to date: the 1,000 largest groups.",
+  },
+}
+
 const KeyInfo = {
   id: { type: "string", description: "The key's id. In the full API key, the id stands between `dbc_` and the secret." },
   name: { type: "string", description: "The key's label, if it has a label." },
@@ -172,6 +199,7 @@ const ErasureReport = {
     },
     description: "Branches, restored copies and their copies, sorted by name: the first 1,000. They still have rows of the database.",
   },
+  erased_copies: { type: "array", items: { type: "string" }, description: "With `with_copies`: the first 1,000 copies that it has erased too. The other lists then cover them as well." },
   other_networks: { type: "array", items: { type: "string" }, description: "Ids of other networks that have backups of this name in the store." },
   pending_nodes: {
     type: "array",
@@ -187,6 +215,7 @@ const BackupFailure = { peer_id: { type: "string" }, node: { type: "string", des
 const TransferStatus = {
   left_out: { type: "array", items: { type: "string" }, description: "Internal tables of the file that the import left out, such as `_cf_KV`." },
   orphans: { type: "array", items: { type: "object", properties: OrphanRows, required: ["table", "parent", "rows"] }, description: "The import has kept these rows, as SQLite does." },
+  is_behind: { type: "boolean", description: "Present if the new database lacks a migration of its template. `notes` says so too." },
   notes: { type: "array", items: { type: "string" }, description: "One line for each guess about a text file, and for each kind of value that may surprise." },
   transfer: { type: "string", description: "Names the job and its node, for requests that poll or cancel it." },
   job: { type: "string", description: "The id of its job. Absent: the node runs a release before 0.4.0." },
@@ -687,6 +716,32 @@ export const DECLARED = {
     },
     output: { type: "object", properties: SchemaDiff, required: ["changes"] },
   },
+  behind: {
+    summary: "Shows which databases lack a migration of their template, or have another schema",
+    description: "It wakes none.",
+    input: {
+      type: "object",
+      properties: {
+        prefix: { type: "string", maxLength: 256, description: "The beginning of the name." },
+        pattern: { type: "string", maxLength: 256, description: "The whole name, with `*` for any characters and `?` for one: `tenant-*`." },
+        match: {
+          type: "array",
+          items: { type: "string", maxLength: 256 },
+          maxItems: 32,
+          description: "Names or patterns, of which one must match. Here a pattern leaves out the copies that restores have made under other names, which have the label `restored_from`, unless it matches no other database of their app.",
+        },
+        exclude: { type: "array", items: { type: "string", maxLength: 256 }, maxItems: 32, description: "Names or patterns, of which none may match." },
+        copies: { type: "boolean", default: false, description: "Whether the patterns of `match` select restored copies too." },
+        search: { type: "string", maxLength: 256, description: "A part of the name." },
+        labels: { type: "object", patternProperties: { "^(.*)$": { type: "string", maxLength: 256 } }, maxProperties: 16, description: "Labels that the database has, with these values." },
+        status: { type: "string", enum: ["active", "hibernating", "waking", "unavailable"] },
+        template: { type: "string", maxLength: 256, description: "The database to compare all with. Default: for each database, the template of its sign-up." },
+        limit: { type: "integer", minimum: 1, maximum: 1000, description: "The most names in each group. Default: all." },
+      },
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: BehindResult, required: ["counts", "migrated_last_minute", "groups"] },
+  },
   createTable: {
     summary: "Creates a table",
     input: {
@@ -937,6 +992,7 @@ export const DECLARED = {
         database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
         job: { type: "string", pattern: "^[0-9a-f]{32}$", title: "32 random hex digits", description: "The same id gives the same job, so the request can be retried. Default: the node chooses one." },
         repeated: { type: "boolean", description: "An earlier request with this id may have begun the job. While a node is silent, a failure is then `OUTCOME_UNKNOWN`." },
+        withCopies: { type: "boolean", default: false, description: "Also erases its branches and restored copies, and theirs." },
       },
       required: ["database"],
       additionalProperties: false,

@@ -94,6 +94,7 @@ describe('the description of the API', () => {
         'POST /v1/transfers/branch',
         'POST /v1/transfers/promote',
         'GET /v1/database/diff',
+        'GET /v1/databases/behind',
         'GET /v1/jobs',
         'POST /v1/execute',
         'POST /v1/batch',

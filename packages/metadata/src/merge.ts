@@ -11,6 +11,7 @@ import { joinClocks } from './clock.js'
 import { compareCores, type DatabaseCore } from './database-core.js'
 import { joinErasures } from './erasure.js'
 import { compareGrants, joinWithout, roundOf } from './key-changes.js'
+import { joinStamps } from './schema-stamp.js'
 import { joinSettings } from './settings.js'
 import { compareStamped } from './stamped.js'
 import { joinSyncClaims } from './sync-claim.js'
@@ -77,6 +78,7 @@ const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoi
   )
   const settings = tally.joined(first.settings, second.settings, joinSettings)
   const erasure = tally.joined(first.erasure, second.erasure, joinErasures)
+  const schema = tally.joined(first.schema, second.schema, joinStamps)
   const sync = tally.joined(first.sync, second.sync, joinSyncClaims)
   const replicas = tally.replicas(first.replicas, second.replicas)
   const clock = tally.clocks(first.clock, second.clock)
@@ -89,6 +91,7 @@ const joinDatabases = (first: DatabaseRecord, second: DatabaseRecord): RecordJoi
     ...(placement === undefined ? {} : { placement }),
     ...(settings === undefined ? {} : { settings }),
     ...(erasure === undefined ? {} : { erasure }),
+    ...(schema === undefined ? {} : { schema }),
     ...(sync === undefined ? {} : { sync }),
     replicas,
     clock,

@@ -11,6 +11,7 @@ import {
   type SettingValue,
   type SettingValues,
 } from '@dbcluster/protocol'
+import type { StampRecord } from '@dbcluster/protocol/internal'
 import { peerOfActor } from './actor.js'
 import { canonicalText } from './canonical.js'
 import {
@@ -26,6 +27,7 @@ import { type Digest, type DigestEntry, DigestIndex } from './digest-index.js'
 import { type Erasure, withErasure } from './erasure.js'
 import { withGrant, withoutDatabase, withRevocation } from './key-changes.js'
 import { joinRecords } from './merge.js'
+import { withStamp } from './schema-stamp.js'
 import { withSettings, withSettingsKept } from './settings.js'
 import { SortedKeys } from './sorted-keys.js'
 import { type Claimant, withSyncClaim } from './sync-claim.js'
@@ -189,6 +191,11 @@ export class MetadataTable {
   /** {@link withErasure}; nothing for an unknown name. */
   putErasure(name: string, erasure: Erasure): DatabaseRecord | undefined {
     return this.#change(name, (record) => withErasure(record, this.actor, erasure))
+  }
+
+  /** {@link withStamp}; nothing for an unknown name. @internal */
+  putStamp(name: string, read: Omit<StampRecord, 'count'>): DatabaseRecord | undefined {
+    return this.#change(name, (record) => withStamp(record, this.actor, read))
   }
 
   /** {@link withSyncClaim}; nothing for an unknown name. @internal */

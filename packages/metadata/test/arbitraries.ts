@@ -70,6 +70,16 @@ const erasure = fc.option(
   { nil: undefined, freq: 2 },
 )
 
+const schema = fc.option(
+  fc.record({
+    generation: fc.integer({ min: 1, max: 2 }),
+    count: fc.integer({ min: 1, max: 2 }),
+    stamp: fc.constantFrom(...['a', 'b'].map((digit) => `${digit.repeat(16)}.1.${digit.repeat(16)}`)),
+    atMs: fc.nat(1),
+  }),
+  { nil: undefined },
+)
+
 const sync = fc.option(
   fc.record(
     {
@@ -86,7 +96,7 @@ const sync = fc.option(
 
 /** Records as nodes write them: a placement only where the cluster is established. */
 export const validDatabase = (name = 'app_db'): fc.Arbitrary<DatabaseRecord> =>
-  fc.record({ decided, replicas, erasure, sync, clock }).map((part) => ({
+  fc.record({ decided, replicas, erasure, schema, sync, clock }).map((part) => ({
     kind: 'database',
     name,
     decree: decreeOf(part.decided.cluster),
@@ -94,6 +104,7 @@ export const validDatabase = (name = 'app_db'): fc.Arbitrary<DatabaseRecord> =>
     deleted: part.decided.deleted,
     ...(part.decided.established && part.decided.placement !== undefined ? { placement: part.decided.placement } : {}),
     ...(part.erasure && { erasure: { ...part.erasure } }),
+    ...(part.schema && { schema: { ...part.schema } }),
     ...(part.sync && { sync: { ...part.sync } }),
     replicas: part.replicas,
     clock: part.clock,

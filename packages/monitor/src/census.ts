@@ -1,5 +1,6 @@
 import { effectiveReplicas, toldCondition, wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
+import { StampCensus } from './stamp-census.js'
 import type { View } from './view.js'
 
 /** Databases that want the same number of replicas, have them on the same nodes, and in the same conditions. So their health is the same. */
@@ -29,6 +30,8 @@ interface OpenGroup extends Group {
  * there are. Gauges and checks for problems evaluate each group once.
  */
 export class Census {
+  /** @internal */
+  readonly stamps = new StampCensus()
   readonly #groups = new Map<string, OpenGroup>()
   readonly #groupOf = new Map<string, OpenGroup>()
 
@@ -38,6 +41,7 @@ export class Census {
 
   /** Call it for each record at the start, and for each change of a record. */
   observe(record: DatabaseRecord): void {
+    this.stamps.observe(record)
     const { name } = record
     const before = this.#groupOf.get(name)
     before?.names.delete(name)

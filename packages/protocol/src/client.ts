@@ -43,7 +43,7 @@ export type { ExportFormat, ImportSettings } from './operations/files.js'
 export type { JobFilter } from './operations/jobs.js'
 export type { KeyInfo, Scope, TokenInfo, WhoamiResult } from './operations/keys.js'
 export type { CapacityWish, DatabasePageRequest } from './operations/monitor.js'
-export type { SchemaChange, SchemaDiff, TableSchema } from './operations/schemas.js'
+export type { BehindResult, SchemaChange, SchemaDiff, SchemaGroup, TableSchema } from './operations/schemas.js'
 export type { StatementResult, WriteResult } from './operations/sql.js'
 export {
   hasSelector,

@@ -8,6 +8,8 @@ export interface ErasureReport {
     /** It was deleted, so only its backups and its replicas in quarantine have the rows. */
     readonly deleted: boolean
   }[]
+  /** With `with_copies`: the first 1,000 copies that it has erased too. The other lists then cover them as well. */
+  readonly erased_copies?: readonly string[]
   /** Ids of other networks that have backups of this name in the store. */
   readonly other_networks: readonly string[]
   /** The nodes that have not erased it yet. Each does so by itself when it can. */

@@ -212,7 +212,7 @@ export type { JobFilter } from './operations/jobs.js'
 export type { KeyInfo, Scope, TokenInfo, WhoamiResult } from './operations/keys.js'
 export type { CapacityWish, DatabasePageRequest } from './operations/monitor.js'
 export type { InviteResult, JoinRole } from './operations/network.js'
-export type { SchemaChange, SchemaDiff, TableSchema } from './operations/schemas.js'
+export type { BehindResult, SchemaChange, SchemaDiff, SchemaGroup, TableSchema } from './operations/schemas.js'
 export type {
   InteractResult,
   JsonForm,

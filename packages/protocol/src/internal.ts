@@ -16,6 +16,7 @@ export {
   PAGE_HASH_LEVEL,
   QUARANTINE_LEVEL,
   REMOTE_READ_LEVEL,
+  STAMP_LEVEL,
   UPGRADE_ADVICE,
 } from './levels.js'
 export type { CopyPlan } from './messages/copy.js'
@@ -29,6 +30,7 @@ export {
   type RemoteRead,
   RemoteReadsSchema,
 } from './remote-reads.js'
+export { EMPTY_HASH, lacksMigration, readStamp, type StampRecord } from './schema-stamp.js'
 export { type Heir, type NamedSetting, SETTING_ROWS, SETTINGS, type Setting } from './settings.js'
 export { effectOf, SETTING_KINDS, writtenSetting } from './settings-forms.js'
 export { SETTINGS_FIELDS } from './settings-schema.js'

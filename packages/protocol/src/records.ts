@@ -6,6 +6,7 @@ import { KeyRecordSchema } from './key-record.js'
 import { LIMITS } from './limits.js'
 import { NODE_NAME_PATTERN } from './names.js'
 import { RepairProgressSchema, ReplicaMoveSchema } from './placement-records.js'
+import { StampRecordSchema, StampSchema } from './schema-stamp.js'
 import { SettingsRecordSchema, SettingValuesSchema } from './settings-record.js'
 import { SyncClaimSchema } from './sync.js'
 
@@ -64,6 +65,9 @@ export const DecreeSchema = Type.Object(
         { minItems: 1, maxItems: LIMITS.earlierSources },
       ),
     ),
+    /** Level 5. The stamp of the seed's schema, and the template of the database that it copies or replaces. */
+    stamp: Type.Optional(StampSchema),
+    template: Type.Optional(Type.String({ maxLength: 256 })),
     /** The sign-up that made it: a hash of its arguments, and the id of its call. */
     signUp: Type.Optional(Type.Object({ digest: Hex128, call: Hex128 }, closed)),
   },
@@ -233,6 +237,8 @@ export const DatabaseRecordSchema = Type.Object(
         closed,
       ),
     ),
+    /** Absent until the schema differs from that of the decree. */
+    schema: Type.Optional(StampRecordSchema),
     /** Absent until an embedded replica first syncs. */
     sync: Type.Optional(SyncClaimSchema),
     replicas: Type.Record(PeerIdSchema, Type.Object({ value: ReplicaStateSchema, clock: VectorClockSchema }, closed)),

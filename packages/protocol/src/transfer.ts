@@ -16,6 +16,8 @@ export interface ImportReport {
   readonly left_out?: readonly string[]
   /** The import has kept these rows, as SQLite does. */
   readonly orphans?: readonly OrphanRows[]
+  /** Present if the new database lacks a migration of its template. `notes` says so too. @schema { type: 'boolean' } */
+  readonly is_behind?: true
   /** One line for each guess about a text file, and for each kind of value that may surprise. */
   readonly notes?: readonly string[]
 }

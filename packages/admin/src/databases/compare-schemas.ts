@@ -1,6 +1,16 @@
 import type { SchemaChange } from '@dbcluster/protocol'
 import { significantTokens, type Token } from '@dbcluster/sql'
 
+/**
+ * Reads the schema without the internal tables of SQLite and the nodes, such as the shadow tables of a full-text index. SQLite also reports
+ * an app's own `NAME_content` as a shadow table. The query tells them apart by the single quotes that full-text modules put around the name.
+ */
+export const DEFINITIONS = `SELECT type, name, sql FROM sqlite_schema
+  WHERE sql IS NOT NULL AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND tbl_name NOT GLOB '_dbcluster_*'
+  AND name NOT GLOB '_dbcluster_*'
+  AND NOT (type = 'table' AND name IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')
+    AND (name NOT LIKE '%\\_content' ESCAPE '\\' OR sql GLOB 'CREATE TABLE ''*'))`
+
 /** One row of `sqlite_schema`. */
 export interface Definition extends Pick<SchemaChange, 'type' | 'name'> {
   readonly sql: string
@@ -30,6 +40,18 @@ export const compareSchemas = (
     changes.push({ type, name, change: old === undefined ? 'added' : present ? 'changed' : 'removed', lines })
   }
   return changes.sort((a, b) => TYPES.indexOf(a.type) - TYPES.indexOf(b.type) || (a.name < b.name ? -1 : 1))
+}
+
+/** A schema as a sorted list, which is equal for two schemas in which {@link compareSchemas} finds no difference. */
+export const normalizedSchema = (definitions: readonly Definition[]): readonly string[] => {
+  const names = new Set(definitions.flatMap(namesIn))
+  return definitions
+    .map((one) =>
+      linesOf(one, names)
+        .map(({ key }) => key)
+        .join(),
+    )
+    .sort()
 }
 
 /** Converts only ASCII letters to lower case, because SQLite ignores the case of only those letters. */

@@ -24,7 +24,7 @@ export interface SendImportOptions extends JobOptions {
 export const SEND_IMPORT_OPTIONS: OptionNames<SendImportOptions> = { ...JOB_OPTIONS, bytes: '' }
 
 /** The result of an import. */
-export interface ImportResult extends Pick<JobStatus, 'leftOut' | 'left_out' | 'orphans' | 'notes'> {
+export interface ImportResult extends Pick<JobStatus, 'leftOut' | 'left_out' | 'orphans' | 'notes' | 'isBehind'> {
   readonly tables: number
   readonly rows: number
 }
@@ -49,12 +49,13 @@ export const sendImport = async (
     { ...operation, ...(bytes === undefined ? {} : { bytes }) },
     { job, onProgress, signal, send },
   )
-  const { tables = 0, rows = 0, left_out, orphans, notes } = done
+  const { tables = 0, rows = 0, left_out, orphans, notes, is_behind } = done
   return withCamelCase({
     tables,
     rows,
     ...(left_out && { left_out }),
     ...(orphans && { orphans }),
+    ...(is_behind && { is_behind }),
     ...(notes && { notes }),
   })
 }

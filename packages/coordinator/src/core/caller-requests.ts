@@ -59,7 +59,7 @@ export interface CallerRequests {
    * @param about.replacesUpTo the last generation that may be replaced, or 0 for none. A later one gives `CONFLICT`. Default: any
    * @param about.foreignKeys default: the configuration of this node
    * @param about.settings the initial settings of the database
-   * @param about.signUp is copied into the decree
+   * @param about.signUp is copied into the decree, as are `stamp` and `template`
    * @param about.wake as for `ensure`
    * @param about.isChecked rqlited is known to open the file, so no process checks it first
    */
@@ -70,7 +70,7 @@ export interface CallerRequests {
       readonly replacesUpTo?: number
       readonly wake?: boolean | undefined
       readonly isChecked?: boolean | undefined
-    } & Partial<Pick<Decree, 'foreignKeys' | 'settings' | 'ifEmpty' | 'signUp'>>,
+    } & Partial<Pick<Decree, 'foreignKeys' | 'settings' | 'ifEmpty' | 'signUp' | 'stamp' | 'template'>>,
   ): EnsuredDatabase
   /**
    * Waits until a `seed` request with `ifEmpty` needs the existing database sealed. The caller then seals the database and
@@ -111,6 +111,8 @@ export interface CallerRequests {
   }
   /** Adds an erasure to the record of a name. Answers when this node has stored and sent the record. Error: `NOT_ADMITTED`. */
   putErasure(about: Named & NonNullable<DatabaseRecord['erasure']>): object
+  /** Writes the stamp of a database's schema into its record, unless that has another generation. Error: `NOT_ADMITTED`. */
+  putStamp(about: Named & Omit<NonNullable<DatabaseRecord['schema']>, 'count'>): object
   /**
    * Sets values of a database's settings, and removes those that are null. Answered when a majority and the connected nodes of its
    * replicas have them. `DATABASE_NOT_FOUND`, `INVALID_VALUE`, `INSUFFICIENT_NODES`, `OUTCOME_UNKNOWN`

@@ -10,10 +10,10 @@ import { DORMANT_REQUESTS, ignores } from './dormancy.js'
 import type { CoordinatorEvent } from './events.js'
 import type { HostAnswer, HostQuestion, ReplicaRun } from './host-questions.js'
 import { moving } from './moves/move-request.js'
-import { erasedEntry } from './network/consensus/acceptor-memory.js'
 import { withLevel } from './network/roster/levels.js'
 import type { Parts } from './parts.js'
 import { onActivity, onIdleOrEviction } from './places/evicting.js'
+import { putErasure, putKey, putStamp } from './record-writes.js'
 import { forgetting, onDrain, recoveringNetwork, resizing } from './repair/operator-requests.js'
 import { onRecover, onSurveyed, recovering } from './repair/recovery.js'
 import { onDialled, onLogShortened, onOffer } from './repair/replacing.js'
@@ -186,30 +186,6 @@ type RequestHandler<K extends CallerRequest['kind']> = (
   request: CallerRequest<K>,
 ) => void
 
-/** This node sends the key to all others at once, because each of them checks keys by itself. */
-const putKey: RequestHandler<'putKey'> = ({ context }, askId, { id, grant, without }) => {
-  if (!context.admitted)
-    return context.emit({ type: 'answer', askId, result: { ok: false, error: context.notAdmitted('change API keys') } })
-  if (without !== undefined) context.share(context.table.putWithout(id, without))
-  else context.share(grant === undefined ? context.table.putRevocation(id) : context.table.putGrant(id, grant))
-  const key = context.table.key(id)
-  if (key !== undefined) context.emit({ type: 'answer', askId, result: { ok: true, key } })
-}
-
-const putErasure: RequestHandler<'putErasure'> = ({ context }, askId, { name, generation, pending }) => {
-  if (!context.admitted)
-    return context.emit({
-      type: 'answer',
-      askId,
-      result: { ok: false, error: context.notAdmitted('erase a database') },
-    })
-  context.share(context.table.putErasure(name, { generation, pending }))
-  const votes = context.acceptors.get(name)
-  const erased = votes && erasedEntry(votes, generation)
-  if (erased !== undefined && erased !== votes) context.rememberAcceptor(erased)
-  context.emit({ type: 'answer', askId, result: { ok: true } })
-}
-
 const inSteps =
   <K extends CallerRequest['kind']>(
     stepsOf: (receivers: Receivers, request: CallerRequest<K>, askId: string) => Steps,
@@ -234,6 +210,7 @@ const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   proveAsleep: onProofAsked,
   putKey,
   putErasure,
+  putStamp,
   changeSettings: ({ settings }, askId, request) => settings.change(askId, request),
   confirmSync: ({ settings }, askId, request) => settings.confirmSync(askId, request),
   drain: onDrain,

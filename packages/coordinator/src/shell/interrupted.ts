@@ -15,6 +15,7 @@ const MAY_GO_ON: Readonly<Record<CallerRequest['kind'], boolean>> = {
   proveAsleep: false,
   putKey: false,
   putErasure: false,
+  putStamp: false,
   changeSettings: true,
   confirmSync: false,
   drain: false,

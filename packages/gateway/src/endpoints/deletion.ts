@@ -15,7 +15,7 @@ export const deletionEndpoint: Endpoint = createEndpoint('delete', {
   adjust: (deletion, { name: database, erase, ...job }, format) => {
     if (erase === true) return erasure.operation({ database, ...job }, format)
     if (Object.keys(job).length === 0) return deletion
-    throw new DbClusterError('INVALID_REQUEST', 'a plain deletion is no job, so it takes neither job nor repeated', {
+    throw new DbClusterError('INVALID_REQUEST', 'a plain deletion takes neither job, repeated nor with_copies', {
       hint: 'add erase=true, or leave them out',
     })
   },

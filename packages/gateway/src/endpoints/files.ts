@@ -47,10 +47,10 @@ const importInput = closedObject({
     }),
   ),
 })
-const { tables, rows, left_out, orphans, notes } = DECLARED.import.output.properties
+const { tables, rows, left_out, orphans, notes, is_behind } = DECLARED.import.output.properties
 const ImportOutput = Type.Unsafe({
   type: 'object',
-  properties: { tables, rows, left_out, orphans, notes },
+  properties: { tables, rows, left_out, orphans, notes, is_behind },
   required: ['tables', 'rows'],
 })
 const checkImport = createInputChecker(importInput)

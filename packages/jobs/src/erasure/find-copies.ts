@@ -1,5 +1,13 @@
 import { earlierSourcesOf, sourcesOf } from '@dbcluster/metadata'
-import { compareText, type DatabaseRecord, type ErasureReport, finalName, splitInternalName } from '@dbcluster/protocol'
+import { originalOf } from '@dbcluster/metadata/internal'
+import {
+  compareText,
+  type DatabaseRecord,
+  type ErasureReport,
+  finalName,
+  lifeOf,
+  splitInternalName,
+} from '@dbcluster/protocol'
 
 /**
  * Finds the databases that were copied from `database`, including copies of copies.
@@ -30,4 +38,34 @@ export const findCopies = (records: readonly DatabaseRecord[], database: string)
           },
     )
     .sort((a, b) => compareText(a.database, b.database))
+}
+
+/**
+ * The copies that belong to a database: its branches and restored copies, and theirs, also deleted ones. A sign-up from it, and a
+ * database that it was promoted over, have its rows too, but belong to somebody else.
+ */
+export const findOwnCopies = (records: readonly DatabaseRecord[], database: string): readonly DatabaseRecord[] => {
+  const byOriginal = new Map<string, DatabaseRecord[]>()
+  for (const record of records) {
+    const original = record.name === finalName(record.name) ? originalOf(record) : undefined
+    if (original !== undefined && byOriginal.get(original)?.push(record) === undefined)
+      byOriginal.set(original, [record])
+  }
+  const found = new Map<string, DatabaseRecord | undefined>([[database, undefined]])
+  for (const [original, parent] of found) {
+    // Copies name their original only by name. Those of a name that was used before may be another customer's.
+    if (parent !== undefined && earlierOwnersOf(parent).some((other) => !found.has(other))) continue
+    for (const record of byOriginal.get(original) ?? []) {
+      const copy = splitInternalName(record.name).database
+      if (!found.has(copy)) found.set(copy, record)
+    }
+  }
+  return [...found.values()].filter((record) => record !== undefined)
+}
+
+/** The sources of the earlier databases of a name. One without a known source counts as the empty name. */
+const earlierOwnersOf = (record: DatabaseRecord): readonly string[] => {
+  if (lifeOf(record) === 1) return []
+  const sources = record.decree.earlierSources?.map(({ database }) => database) ?? []
+  return sources.length > 0 ? sources : ['']
 }

@@ -26,11 +26,13 @@ import { checkUnreserved, type UnreservedComponents } from './check-unreserved.j
 import { hasTables, runOwn, seedDatabase, seedIfEmpty } from './empty-target.js'
 import { awaitDecision, INSTALLED, seedOf } from './outcome.js'
 import { type InstallPlan, type InstallRequest, planInstall, type Situation } from './plan.js'
+import { type SeedSchema, type SeedSchemaComponents, seedSchema } from './seed-schema.js'
 import type { Fetched, Source } from './sources/source.js'
 
 /** What an {@link Install} needs from the node. */
 export type InstallComponents = UnreservedComponents &
   JobListComponents &
+  SeedSchemaComponents &
   Pick<AdminComponents, 'admission' | 'backups' | 'copies' | 'maxSizeBytes' | 'nowMs' | 'replicas' | 'seedsDirectory'>
 
 /** No node runs more installs at once. While the quota has that much room for each node, its check need not list their jobs. */
@@ -82,13 +84,17 @@ export class Install {
     try {
       await mkdir(seedsDirectory, { recursive: true, mode: 0o700 })
       const fetched = await source(file, job)
-      const done: Stage = { phase: 'done', ...fetched.report }
+      const {
+        decreed,
+        report: { notes: remarks = [], ...report },
+      } = seedSchema(this.#node, this.#context.principal, { ...this.#request, file })
+      const done = withNotes({ phase: 'done', ...report, ...fetched.report }, remarks)
       result = done
       const intend = (notes: readonly string[]): Promise<void> => {
         result = withNotes(done, notes)
         return job.intend({ generation: coordinator.record(this.#name)?.decree.generation ?? 0, result })
       }
-      const notes = await this.#install({ ...fetched, seed, file }, job, intend)
+      const notes = await this.#install({ ...fetched, seed, file, decreed }, job, intend)
       if (fromNetwork !== undefined) await resumeKeys(this.#node, this.#name, fromNetwork)
       return withNotes(done, notes)
     } catch (error) {
@@ -106,7 +112,7 @@ export class Install {
    * @returns messages for the user about follow-up steps that failed
    */
   async #install(
-    fetched: Fetched & { readonly seed: string; readonly file: string },
+    fetched: Fetched & Pick<SeedSchema, 'decreed'> & { readonly seed: string; readonly file: string },
     job: JobContext,
     intend: (notes: readonly string[]) => Promise<void>,
   ): Promise<readonly string[]> {
@@ -125,6 +131,7 @@ export class Install {
       name: this.#name,
       seed,
       bytes,
+      ...fetched.decreed,
       ...(foreignKeys !== undefined && { foreignKeys }),
       ...(Object.keys(first).length > 0 && { settings: first }),
       ...(this.#request.signUp && { signUp: this.#request.signUp }),

@@ -11,6 +11,7 @@ import {
   runningJobsOfApp,
   type StoreComponents,
 } from '@dbcluster/admin'
+import { settingsOf } from '@dbcluster/metadata'
 import {
   DbClusterError,
   type ErasureReport,
@@ -18,11 +19,12 @@ import {
   isJobActive,
   LIMITS,
   lifeOf,
+  splitInternalName,
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { checkUnprotected, type RequestContext } from '@dbcluster/replica'
-import { findCopies } from '../erasure/find-copies.js'
+import { findCopies, findOwnCopies } from '../erasure/find-copies.js'
 import type { JobContext, JobOrder, Stage } from '../work.js'
 
 /** What an erasure needs of a node. */
@@ -33,6 +35,8 @@ interface Subject {
   readonly database: string
   /** The database's internal name, which includes the app prefix. */
   readonly name: string
+  /** Of a copy: its life, so that a later database of its name is spared. */
+  readonly life?: number
 }
 
 /** How long the job waits for the reachable nodes to erase their data. The report names the nodes that take longer. */
@@ -47,19 +51,20 @@ const POLL_MS = 100
 export const eraseDatabase = async (
   node: EraseComponents,
   context: RequestContext,
-  { database, repeated, start }: JobOrder<'erase'>,
+  { database, repeated, withCopies = false, start }: JobOrder<'erase'>,
 ): Promise<TransferStatus> => {
   const { app } = context.principal
   const subject = { app, database, name: internalName(app, database) }
   checkManagesKeys(context.principal, 'erase a database, which changes other keys')
-  await checkUnused(node, context, database)
+  const family = [subject, ...(withCopies ? copiesToErase(node, subject) : [])]
+  await checkUnused(node, context, new Set(family.map((one) => one.database)))
   checkErasable(node, subject)
   if (repeated === true) checkFirstOwner(node, subject)
   return start(async (job) => {
     // Record on disk that the erasure has begun. From here on, cancelling the job does not stop the erasure.
     await job.intend({ generation: 0, result: { phase: 'erasing', bytes: null } })
     try {
-      return await erase(node, subject, job)
+      return await erase(node, { ...subject, withCopies }, job)
     } catch (error) {
       throw incomplete(database, error)
     }
@@ -106,9 +111,13 @@ const checkFirstOwner = ({ coordinator }: EraseComponents, { name, database }: S
 }
 
 /** Refuses the erasure while a job copies from or to the database. The job could bring rows back, or make a copy that the erasure fails to report. */
-const checkUnused = async (node: EraseComponents, context: RequestContext, database: string): Promise<void> => {
+const checkUnused = async (
+  node: EraseComponents,
+  context: RequestContext,
+  names: ReadonlySet<string>,
+): Promise<void> => {
   const other = (await runningJobsOfApp(node, context)).find(
-    (job) => isJobActive(job) && (job.source === database || (job.source !== undefined && job.database === database)),
+    (job) => isJobActive(job) && job.source !== undefined && (names.has(job.source) || names.has(job.database)),
   )
   if (other === undefined) return
   throw new DbClusterError('CONFLICT', `a ${other.kind} of ${other.source} as ${other.database} is running`, {
@@ -116,29 +125,47 @@ const checkUnused = async (node: EraseComponents, context: RequestContext, datab
   })
 }
 
-const erase = async (node: EraseComponents, subject: Subject, job: JobContext): Promise<Stage> => {
+/** A protected copy stays, and the report lists it. One that an earlier call has erased everywhere needs nothing. */
+const copiesToErase = (node: EraseComponents, { app, database }: Subject): readonly Subject[] =>
+  findOwnCopies(node.coordinator.records(`${app}_`), database).flatMap((record) => {
+    const { name, deleted, erasure, decree } = record
+    const isErased = erasure?.generation === decree.generation && pendingNodes(node, [record]).length === 0
+    const stays = !deleted && settingsOf(record).protected
+    return isErased || stays ? [] : { name, life: lifeOf(record), ...splitInternalName(name) }
+  })
+
+const erase = async (
+  node: EraseComponents,
+  subject: Subject & { readonly withCopies: boolean },
+  job: JobContext,
+): Promise<Stage> => {
   const { coordinator, backups } = node
-  const { app, database, name } = subject
-  const keys = keysNaming(node, app, database)
-  const takeOut = (some: readonly KeyNaming[]) =>
-    Promise.all(some.map(({ recordId: id }) => coordinator.ask({ kind: 'putKey', id, without: database })))
-  // Start with the API keys that stay valid after a deletion: revoke their access. Otherwise their requests could recreate the database.
-  await takeOut(keys.filter(({ outlasts }) => outlasts))
-  const generation = await endGeneration(node, name)
-  const pending = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId)
-  await coordinator.ask({ kind: 'putErasure', name, generation, pending })
-  await takeOut(keys.filter(({ outlasts }) => !outlasts))
-  await awaitNodes(node, name, job)
-  await backups?.purge(name, { signal: job.stopping, through: generation })
-  const stored = (await backups?.catalog().listAll(job.stopping, name)) ?? []
+  const { app, database, name, withCopies } = subject
+  // The original goes first, so that it gets no further copy.
+  const ordered = [await order(node, subject)]
+  const own = withCopies ? copiesToErase(node, subject) : []
+  for (const [at, copy] of own.entries()) {
+    job.report({ phase: 'erasing', bytes: null, progress: at / own.length })
+    ordered.push(await order(node, copy))
+  }
+  await awaitNodes(node, ordered, job)
+  const networks = new Set<string>()
+  for (const one of ordered) {
+    await backups?.purge(one.name, { signal: job.stopping, through: one.generation })
+    for (const { network } of (await backups?.catalog().listAll(job.stopping, one.name)) ?? []) networks.add(network)
+  }
   const copies = findCopies(coordinator.records(`${app}_`), database)
   const erased: ErasureReport = {
-    keys: keys.map(({ id }) => id),
+    keys: [...new Set(ordered.flatMap(({ keys }) => keys))],
     copies: copies.slice(0, LIMITS.databasesPerPage),
-    other_networks: [...new Set(stored.map(({ network }) => network))].filter(
-      (id) => id !== coordinator.roster?.networkId,
-    ),
-    pending_nodes: pendingNodes(node, name).map((peer_id) => ({ peer_id, name: nameOfNode(node, peer_id) })),
+    ...(withCopies && {
+      erased_copies: own
+        .map((one) => one.database)
+        .sort()
+        .slice(0, LIMITS.databasesPerPage),
+    }),
+    other_networks: [...networks].filter((id) => id !== coordinator.roster?.networkId),
+    pending_nodes: pendingNodes(node, ordered).map((peer_id) => ({ peer_id, name: nameOfNode(node, peer_id) })),
   }
   const notes = notesOn(erased, {
     database,
@@ -148,20 +175,49 @@ const erase = async (node: EraseComponents, subject: Subject, job: JobContext): 
   return { phase: 'done', bytes: null, erased, ...(notes.length > 0 && { notes }) }
 }
 
-const endGeneration = async ({ coordinator }: EraseComponents, name: string): Promise<number> => {
+/** A name whose erasure is in the metadata, and the ids of the keys that have lost it. */
+interface Ordered {
+  readonly name: string
+  readonly generation: number
+  readonly keys: readonly string[]
+}
+
+/** Deletes a database, and tells all nodes to erase it. */
+const order = async (node: EraseComponents, { app, database, name, life }: Subject): Promise<Ordered> => {
+  const { coordinator } = node
+  const before = coordinator.record(name)
+  if (before !== undefined && lifeOf(before) !== (life ?? lifeOf(before)))
+    throw new DbClusterError('CONFLICT', `another database has taken the name of its copy ${database}`)
+  const keys = keysNaming(node, app, database)
+  const takeOut = (some: readonly KeyNaming[]) =>
+    Promise.all(some.map(({ recordId: id }) => coordinator.ask({ kind: 'putKey', id, without: database })))
+  // Start with the API keys that stay valid after a deletion: revoke their access. Otherwise their requests could recreate the database.
+  await takeOut(keys.filter(({ outlasts }) => outlasts))
   const known = coordinator.record(name)
-  return (known?.deleted === true ? known : (await coordinator.ask({ kind: 'delete', name })).record).decree.generation
+  const deletion = { kind: 'delete', name, ...(life !== undefined && { life }) } as const
+  const { generation } = (known?.deleted === true ? known : (await coordinator.ask(deletion)).record).decree
+  const pending = (coordinator.roster?.members ?? []).map(({ peerId }) => peerId)
+  await coordinator.ask({ kind: 'putErasure', name, generation, pending })
+  await takeOut(keys.filter(({ outlasts }) => !outlasts))
+  return { name, generation, keys: keys.map(({ id }) => id) }
 }
 
-const pendingNodes = ({ coordinator }: EraseComponents, name: string): readonly string[] => {
-  const members = new Set(coordinator.roster?.members.map(({ peerId }) => peerId))
-  return coordinator.record(name)?.erasure?.pending.filter((peerId) => members.has(peerId)) ?? []
+const pendingNodes = (
+  { coordinator }: EraseComponents,
+  erased: readonly Pick<Ordered, 'name'>[],
+): readonly string[] => {
+  const pending = new Set(erased.flatMap(({ name }) => coordinator.record(name)?.erasure?.pending ?? []))
+  return coordinator.roster?.members.flatMap(({ peerId }) => (pending.has(peerId) ? peerId : [])) ?? []
 }
 
-const awaitNodes = async (node: EraseComponents, name: string, { signal, stopping }: JobContext): Promise<void> => {
+const awaitNodes = async (
+  node: EraseComponents,
+  erased: readonly Ordered[],
+  { signal, stopping }: JobContext,
+): Promise<void> => {
   const untilMs = performance.now() + NODES_WITHIN_MS
   const isAwaited = (peerId: string): boolean => nodesUp(node.network).has(peerId)
-  while (pendingNodes(node, name).some(isAwaited) && performance.now() < untilMs && !signal.aborted)
+  while (pendingNodes(node, erased).some(isAwaited) && performance.now() < untilMs && !signal.aborted)
     await pause(POLL_MS, undefined, { signal: stopping })
 }
 

@@ -207,6 +207,24 @@ const REQUESTS_FAIL: Condition = {
   ended: () => 'Requests succeed again.',
 }
 
+const MIGRATE = 'Unless a migration is running, run `dbcluster migrate`. `dbcluster db behind` shows what they lack.'
+
+const DATABASES_BEHIND: Condition = {
+  name: 'DbclusterDatabasesBehind',
+  severity: 'warning',
+  threshold: 0,
+  forMs: 60 * MINUTE_MS,
+  appStep: MIGRATE,
+  find: ({ behind = [] }) => {
+    if (behind.length === 0) return []
+    const headline = `${counted(behind.length, 'database lacks', 'databases lack')} a migration`
+    return [
+      { databases: behind, headline, summary: `${headline} of the template: ${listed(behind)}.`, nextStep: MIGRATE },
+    ]
+  },
+  ended: () => 'All databases have the migrations of their templates.',
+}
+
 /** Everything that can be wrong, the worst first. */
 export const CONDITIONS: readonly Condition[] = [
   MAJORITY_LOST,
@@ -224,4 +242,5 @@ export const CONDITIONS: readonly Condition[] = [
   HISTORY_HAS_GAP,
   BACKUPS_LATE,
   NETWORK_ALMOST_FULL,
+  DATABASES_BEHIND,
 ]

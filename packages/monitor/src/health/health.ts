@@ -113,7 +113,7 @@ export class Health {
     const { nowMs } = this.#components
     const { signal } = this.#ending
     const reports = await this.#survey.gather()
-    const situation = this.#survey.situation(reports, this.census.groups())
+    const situation = { behind: this.census.stamps.behind(), ...this.#survey.situation(reports, this.census.groups()) }
     const found = this.#finder.findAll(situation, nowMs())
     if (this.#webhook === undefined) return
     const due = this.#alerts.due(situation, found, nowMs())
@@ -141,7 +141,8 @@ export class Health {
   async #overview(principal: Principal, app: string | undefined): Promise<OverviewResult> {
     const view = viewOf(principal, app)
     const reports = await this.#survey.recent()
-    const situation = this.#survey.situation(reports, this.census.groupsIn(view))
+    const behind = this.census.stamps.behind().filter(view.sees)
+    const situation = { behind, ...this.#survey.situation(reports, this.census.groupsIn(view)) }
     const found = this.#finder.find(situation, this.#components.nowMs())
     const overview = overviewOf(situation, principal.operator === true ? found : forApp(found))
     const warnings = principal.operator === true && warningsOf(situation)

@@ -69,6 +69,8 @@ export interface Situation {
   readonly databases: readonly DatabaseState[]
   /** Further databases, which are healthy. They are only counted. */
   readonly healthy: { readonly total: number; readonly awake: number }
+  /** The databases that lack a migration of their template. @internal */
+  readonly behind?: readonly string[]
   readonly room?: Room | undefined
   readonly names: NodeNames
 }

@@ -52,6 +52,8 @@ export interface NodeGauges {
   /** Databases that this node knows of. */
   databases(): number
   health(): DatabasesHealth
+  /** Databases that lack a migration of their template. @internal */
+  behind?(): number
   /** Replicas on this node that are stuck in a write. */
   stuckWrites?(): number
   /** The share of the network's room for databases that is free. Undefined while too few nodes take replicas. */
@@ -191,6 +193,11 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     'dbcluster_node_guests_disconnected',
     'Applications and gateways disconnected for the memory that they made this node hold, since it was started',
     gauges.guestsDisconnected,
+  )
+  gauge(
+    'dbcluster_node_databases_behind',
+    'Databases of the network that lack a migration of their template',
+    () => gauges.behind?.() ?? 0,
   )
   gauge('dbcluster_node_balancing', '1 while the balancer has replicas to move away from this node, else 0', () =>
     Number((gauges.placement?.()?.balancer ?? 'off') !== 'off'),

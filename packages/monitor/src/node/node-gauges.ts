@@ -41,6 +41,7 @@ export const nodeGauges = ({
   }
   return {
     databases: () => census.size,
+    behind: () => census.stamps.behind().length,
     health: () => healthOf({ coordinator, census, network }),
     sizes: async (used = []) =>
       new Map(await Promise.all(measured(used).map(async (name) => [name, await diskBytes(name)] as const))),

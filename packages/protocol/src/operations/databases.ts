@@ -3,7 +3,7 @@ import type { ListRequest, Paged } from '../lists.js'
 import type { MoveStatus } from '../placement-status.js'
 import type { SettingsChange, SettingsResult } from '../settings-forms.js'
 import type { TransferStatus } from '../transfer.js'
-import type { DatabaseName, ExpiryMs, FirstLabels, OnDatabase, RandomId, ShortText, Wake } from './fields.js'
+import type { DatabaseName, ExpiryMs, FirstLabels, Flag, OnDatabase, RandomId, ShortText, Wake } from './fields.js'
 import type { JobInput } from './jobs.js'
 import type { KeyHash, KeyInfo, KeyName, Scope } from './keys.js'
 
@@ -139,7 +139,10 @@ export interface DatabaseOperations {
   /** Begins to erase a database, also a deleted one: replicas, quarantine, backups, history, and its name in keys. */
   erase: {
     traits: { scope: 'admin'; level: 4; audit: 'eraseDatabase'; http: 'POST /v1/transfers/erase' }
-    input: JobInput
+    input: JobInput & {
+      /** Also erases its branches and restored copies, and theirs. @level 5 @guess copies */
+      withCopies?: Flag
+    }
     output: TransferStatus
   }
 }

@@ -1,3 +1,4 @@
+import type { ListFilters, PageSize } from '../lists.js'
 import type { DatabaseName, OnDatabase, Peek, TableName } from './fields.js'
 import type { WriteResult } from './sql.js'
 
@@ -18,6 +19,18 @@ export interface SchemaOperations {
       from: DatabaseName
     }
     output: SchemaDiff
+  }
+
+  /** Shows which databases lack a migration of their template, or have another schema. It wakes none. */
+  behind: {
+    traits: { scope: 'read'; repeatable: true; level: 5; http: 'GET /v1/databases/behind' }
+    input: ListFilters & {
+      /** The database to compare all with. @default for each database, the template of its sign-up @guess from */
+      template?: DatabaseName
+      /** The most names in each group. @default all */
+      limit?: PageSize
+    }
+    output: BehindResult
   }
 
   /** Creates a table. */
@@ -66,4 +79,36 @@ export interface SchemaChange {
   readonly change: 'added' | 'removed' | 'changed'
   /** A diff of the CREATE statement, with one line per column. A line begins with `+` (only in `database`), `-` (only in `from`), or a space. */
   readonly lines: readonly string[]
+}
+
+/** How the selected databases stand to their templates. Branches and restored copies count only with `copies`, or if `match` names them. */
+export interface BehindResult {
+  /** Each database is in one of these. `without_template` includes the templates themselves. */
+  readonly counts: {
+    readonly up_to_date: number
+    readonly behind: number
+    readonly different: number
+    readonly ahead: number
+    readonly unknown: number
+    readonly without_template: number
+  }
+  /** How many of those that are up to date became so in the last minute: the pace of a running migration. */
+  readonly migrated_last_minute: number
+  /** The databases that are not up to date: the 1,000 largest groups. */
+  readonly groups: readonly SchemaGroup[]
+}
+
+/** Databases that differ from one template in the same way. */
+export interface SchemaGroup {
+  /**
+   * `behind`: they lack a migration. `ahead`: they have all, and more. `different`: they have the same migrations, and other definitions.
+   * `unknown`: no node has read their schema, or that of the template, yet.
+   */
+  readonly state: 'behind' | 'different' | 'ahead' | 'unknown'
+  readonly template: string
+  /** The first 100 migrations that they lack. Null if the names could not be read now. */
+  readonly missing: readonly string[] | null
+  readonly count: number
+  /** Sorted. */
+  readonly databases: readonly string[]
 }

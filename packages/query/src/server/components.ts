@@ -1,4 +1,4 @@
-import type { AdminComponents, AuditTrail, CreationQueue, ReservedNames } from '@dbcluster/admin'
+import type { AdminComponents, AuditTrail, CreationQueue, ReservedNames, Stamper, Stamps } from '@dbcluster/admin'
 import type { JobRunner } from '@dbcluster/jobs'
 import type { UsageCounter } from '@dbcluster/monitor/usage'
 import type { AuditLog } from '@dbcluster/protocol'
@@ -30,6 +30,8 @@ export interface QueryNode extends NodeComponents {
   readonly creations: CreationQueue
   readonly live: LiveQueries
   readonly pageLogs: PageLogs
+  readonly stamps: Stamps
+  readonly stamper: Stamper
   readonly reserved: ReservedNames
   readonly trail: AuditTrail
 }

@@ -55,9 +55,11 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
     node.router.route(step === operation ? route : { ...route, operation: step }),
   )
   const { result, servedBy, attempts, wokeMs } = await routed.catch((error: unknown) => {
+    if (!readOnly) node.stamper.onWrite(record.name, operation, statements)
     meter?.failed(statements, toDbClusterError(error))
     throw error
   })
+  if (!readOnly) node.stamper.onWrite(record.name, operation, statements)
   meter?.answered(statements, result)
   const consistency = (operation.op === 'query' && operation.consistency) || 'weak'
   const meta = readOnly ? { servedBy, attempts, consistency } : { servedBy, attempts }

@@ -47,9 +47,9 @@ import {
 import { FILES_LEVEL, levelFor, OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { routeSync } from '../sync/route-sync.js'
+import { listBehind, schemaDiff } from './compare-databases.js'
 import type { QueryNode } from './components.js'
 import { type Handled, handleData } from './handle-data.js'
-import { schemaDiff } from './schema-diff.js'
 import { transactionOutcome } from './transaction-outcome.js'
 
 type Of<O extends OperationName> = Operation & { readonly op: O }
@@ -161,6 +161,9 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   outcome: untimed(transactionOutcome),
   schema: handleData,
   diff: untimed((node, context, operation) => schemaDiff((peek) => handle(node, peek), context, operation)),
+  behind: timed((node, context, operation) =>
+    listBehind({ node, run: (peek) => handle(node, peek) }, context, operation),
+  ),
   createTable: handleData,
   dropTable: handleData,
   watch: untimed((node, context, operation) => node.live.watch(context, operation)),

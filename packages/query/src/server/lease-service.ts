@@ -29,7 +29,13 @@ export interface LeaseService {
 }
 
 export const createLeaseService = (
-  { coordinator, databases, logger, pageLogs }: Pick<QueryNode, 'coordinator' | 'databases' | 'logger' | 'pageLogs'>,
+  {
+    coordinator,
+    databases,
+    logger,
+    pageLogs,
+    stamper,
+  }: Pick<QueryNode, 'coordinator' | 'databases' | 'logger' | 'pageLogs' | 'stamper'>,
   processes: ProcessLeases,
 ): LeaseService => {
   const packets = createChecker(LeasePacketSchema)
@@ -47,6 +53,7 @@ export const createLeaseService = (
       if (record.kind === 'database') {
         databases.onRecordChanged(record)
         pageLogs.review(record.name)
+        stamper.onRecordChanged(record)
       }
       if (record.kind === 'key' && (record.revoked || record.without || record.grant?.reuse))
         processes.onKeyRevoked(record.id)

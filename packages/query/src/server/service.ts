@@ -7,6 +7,8 @@ import {
   CreationQueue,
   copyWhole,
   ReservedNames,
+  Stamper,
+  Stamps,
 } from '@dbcluster/admin'
 import { Mutex } from '@dbcluster/base'
 import { JobRunner, withBytes } from '@dbcluster/jobs'
@@ -101,6 +103,7 @@ export class QueryService {
     const dialect = dialectOfNetwork(components)
     this.live = new LiveQueries(components, databases, (context, read) => handleData(this.#node, context, read))
     this.pageLogs = new PageLogs(components)
+    const stamps = new Stamps()
     this.#node = {
       ...components,
       databases,
@@ -111,6 +114,8 @@ export class QueryService {
       creations: new CreationQueue(),
       live: this.live,
       pageLogs: this.pageLogs,
+      stamps,
+      stamper: new Stamper({ ...components, databases, stamps }),
       reserved: new ReservedNames(components),
       trail: new AuditTrail(components.audit, components.nowMs),
     }
@@ -197,6 +202,7 @@ export class QueryService {
   drain(): Promise<void> {
     this.#draining = true
     this.#node.operations.close()
+    this.#node.stamper.stop()
     this.#node.creations.drain()
     this.#node.jobs.drain()
     this.live.close()
@@ -206,6 +212,7 @@ export class QueryService {
 
   /** Reads the jobs and reserved names of an earlier run, and concludes the interrupted jobs. Call it after the coordinator has started. */
   async loadJobs(): Promise<void> {
+    this.#node.stamper.start()
     await this.#node.reserved.load()
     return this.#node.jobs.load(this.#node.coordinator)
   }

@@ -87,16 +87,18 @@ export interface WorldInit {
   readonly planner?: SqlPlannerInit
   readonly limits?: Partial<QueryComponents['limits']>
   /** Components that a node may lack. */
-  readonly optional?: Pick<
-    QueryComponents,
-    | 'usage'
-    | 'maxSizeBytes'
-    | 'keepsHistory'
-    | 'backups'
-    | 'reservationsFile'
-    | 'jobsDirectory'
-    | 'sync'
-    | 'transfersDirectory'
+  readonly optional?: Partial<
+    Pick<
+      QueryComponents,
+      | 'usage'
+      | 'maxSizeBytes'
+      | 'keepsHistory'
+      | 'backups'
+      | 'reservationsFile'
+      | 'jobsDirectory'
+      | 'sync'
+      | 'transfersDirectory'
+    >
   >
   /** `alone`: each replica reports this node as its only voter, so a lease needs no other node. @default 'alone' */
   readonly leases?: 'alone' | 'withVoters' | 'unconnected'

@@ -2,6 +2,7 @@ import type { Command } from 'commander'
 import type { ProcessInit } from '../../connection/key-connection.js'
 import { withOperatorLine } from '../../connection/operator-line.js'
 import { integerOption, nodeOption } from '../../terminal/options.js'
+import { addBehindCommand } from './behind.js'
 import { addBranchCommand } from './branch.js'
 import { addCreateCommand } from './create.js'
 import { addDeleteCommand } from './delete.js'
@@ -41,6 +42,7 @@ export const addDbCommand = (program: Command, environment: ProcessInit): void =
   addRestoreCommand(db, environment)
   addBranchCommand(db, environment)
   addDiffCommand(db, environment)
+  addBehindCommand(db, environment)
   addPromoteCommand(db, environment)
   addDeleteCommand(db, environment)
 

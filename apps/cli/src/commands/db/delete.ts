@@ -1,4 +1,5 @@
 import type { Client } from '@dbcluster/client'
+import { DbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
 import type { AppOptions, ProcessInit } from '../../connection/key-connection.js'
@@ -11,6 +12,7 @@ import { databaseOptions } from '../../terminal/options.js'
 interface DeleteOptions extends AppOptions, SelectorOptions {
   readonly yes?: true
   readonly erase?: true
+  readonly withCopies?: true
 }
 
 /** `dbcluster db delete`. */
@@ -19,39 +21,40 @@ export const addDeleteCommand = (db: Command, init: ProcessInit): void => {
     .description('delete a database, or many, on all nodes; asks first')
     .argument('[name]', 'name of the database, such as users; none with --match or --label')
     .option('--erase', 'also remove its backups, its history and its name in keys; works for a deleted database too')
+    .option('--with-copies', 'with --erase: also erase its branches and restored copies, and theirs')
     .option('--yes', 'do not ask')
-    .action((given: string | undefined, { yes, erase, ...options }: DeleteOptions) => {
+    .action((given: string | undefined, { yes, erase, withCopies, ...options }: DeleteOptions) => {
+      if (withCopies && !erase)
+        throw new DbClusterError('INVALID_REQUEST', '--with-copies is for an erasure', { hint: 'add --erase' })
+      const forGood = `for good, with all backups${withCopies ? ', branches and restored copies' : ''}`
       if (given !== undefined && !hasFilters(options))
         return withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
           if (yes !== true)
-            await confirm(
-              name,
-              `Type the name of the database to ${erase ? 'erase it for good, with all backups' : 'delete it'}`,
-            )
-          process.stdout.write(`${await deleteOne(client, name, { given, erase })}\n`)
+            await confirm(name, `Type the name of the database to ${erase ? `erase it ${forGood}` : 'delete it'}`)
+          process.stdout.write(`${await deleteOne(client, name, { given, erase, withCopies })}\n`)
         })
       return withTargets(given === undefined ? [] : [given], { ...init, ...options }, async (client, names) => {
         if (yes !== true) {
           process.stderr.write(`${names.join('\n')}\n`)
           await confirm(
             String(names.length),
-            `Type the number of these databases to ${erase ? 'erase them for good, with all backups' : 'delete them'}`,
+            `Type the number of these databases to ${erase ? `erase them ${forGood}` : 'delete them'}`,
           )
         }
         const app = options.url === undefined && options.app === undefined ? `${(await client.whoami()).app}_` : ''
-        await changeEach(names, (name) => deleteOne(client, name, { given: app + name, erase }))
+        await changeEach(names, (name) => deleteOne(client, name, { given: app + name, erase, withCopies }))
       })
     })
 }
 
 /**
- * Deletes or erases one database, and returns the message to print. Sets the exit code to 1 if a node has not finished the erasure.
+ * Deletes or erases one database, and returns the message to print. Sets the exit code to 1 if a node has not finished the erasure, or a copy stays that should go.
  * @param given the database name as the user typed it, for the message's hint about `db restore`
  */
 const deleteOne = async (
   client: Client,
   name: string,
-  { given, erase }: { readonly given: string; readonly erase?: boolean | undefined },
+  { given, erase, withCopies }: { readonly given: string } & Record<'erase' | 'withCopies', true | undefined>,
 ): Promise<string> => {
   if (erase !== true) {
     const { keys } = await client.databases.deleteAndListKeys(name)
@@ -60,9 +63,10 @@ const deleteOne = async (
       process.stderr.write(`These keys still open the name ${name}; \`dbcluster keys revoke\` ends one: ${ids}\n`)
     return `${name} is deleted; for 7 days, \`dbcluster db restore ${given}\` brings it back (unless database.quarantine_retention sets another time)`
   }
-  const { keys, copies, pending_nodes, notes } = await client.databases.erase(name)
+  const { keys, copies, pending_nodes, notes, erasedCopies = [] } = await client.databases.erase(name, { withCopies })
   const lines = [
     pending_nodes.length === 0 ? `${name} is erased` : `${name} is deleted, and not yet erased on all nodes`,
+    ...(erasedCopies.length === 0 ? [] : [`Copies that went with it: ${erasedCopies.join(', ')}`]),
     ...(keys.length === 0 ? [] : [`Keys that have lost the name: ${keys.join(', ')}`]),
     ...copies.map(
       ({ database, deleted }) =>
@@ -70,6 +74,6 @@ const deleteOne = async (
     ),
     ...notes,
   ]
-  if (pending_nodes.length > 0) process.exitCode = 1
+  if (pending_nodes.length > 0 || (withCopies && copies.length > 0)) process.exitCode = 1
   return lines.join('\n')
 }

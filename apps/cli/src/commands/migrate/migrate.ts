@@ -22,30 +22,31 @@ import {
   statementLines,
   summaryLine,
 } from './report.js'
-import { migrateInRounds } from './rounds.js'
+import { migrateFirst, migrateInRounds } from './rounds.js'
 
 interface Options extends JsonOptions, MigrationRules, SelectorOptions {
   readonly status?: true
   readonly dryRun?: true
   readonly concurrency: number
+  readonly first?: number
   readonly maxFailures: number
   /** The time limit for one migration file in one database, in seconds. */
   readonly timeout: number
 }
 
-/** The exit code of `--status` if nothing has failed, but a database lacks a migration. */
+/** The exit code of `--status` and `--first` if nothing has failed, but a database may lack a migration. */
 const PENDING_EXIT_CODE = 2
 /** How often to print a progress line if standard error is not a terminal. */
 const LOG_EVERY_SECONDS = 10
 
 const HELP = `
-The exit code is 1 if a database has failed, and with --status 2 if one lacks a migration.
+The exit code is 1 if a database has failed, and 2 if --status finds one without a migration or --first leaves one out.
 With filters, templates go first, and databases that appear meanwhile get the files too.
 After a failure or an interruption, run the command again: no file is applied twice.
 
 Examples:
   dbcluster migrate ./migrations --match 'tenant-*' --status
-  dbcluster migrate ./migrations --label ring=canary
+  dbcluster migrate ./migrations --match 'tenant-*' --match template --first 5
   dbcluster migrate prisma/migrations shop`
 
 /** Adds the command `dbcluster migrate`, which applies the SQL files of a folder to databases. */
@@ -56,6 +57,11 @@ export const addMigrateCommand = (program: Command, init: ProcessInit): void => 
     .argument('[names...]', 'names of databases, in place of --match and --label')
     .option('--status', 'only show which databases lack which files; wakes none')
     .addOption(new Option('--dry-run', 'only show that, and the statements that would run').conflicts('status'))
+    .addOption(
+      new Option('--first <number>', 'migrate only so many databases, and templates last')
+        .argParser(integerOption(1, 10_000))
+        .conflicts(['status', 'dryRun']),
+    )
     .option('--concurrency <number>', 'databases at a time', integerOption(1, 64), 4)
     .option('--max-failures <number>', 'begin no further database after this many', integerOption(1, 10_000_000), 5)
     .option('--timeout <seconds>', 'for one file in one database', integerOption(1, 600), 60)
@@ -83,7 +89,8 @@ export const addMigrateCommand = (program: Command, init: ProcessInit): void => 
         print(process.stdout, [summaryLine(run) + (options.dryRun ? '. Nothing was changed.' : '')])
       }
       if (run.unfinished !== undefined || run.outcomes.some(({ error }) => error !== undefined)) process.exitCode = 1
-      else if (options.status === true && run.outcomes.some(isBehind)) process.exitCode = PENDING_EXIT_CODE
+      else if (run.notTried.length > 0 || (options.status === true && run.outcomes.some(isBehind)))
+        process.exitCode = PENDING_EXIT_CODE
     })
 }
 
@@ -131,8 +138,9 @@ const goThrough = async ({ names, filters }: Targets, job: Job, options: Options
   }
   process.once('exit', onExit)
   try {
-    if (filters !== undefined && !onlyReads)
-      return await migrateInRounds(names, { client: job.client, filters, migrate, note })
+    const rounds = { client: job.client, filters: filters ?? {}, migrate, note }
+    if (options.first !== undefined) return await migrateFirst(options.first, names, rounds)
+    if (filters !== undefined && !onlyReads) return await migrateInRounds(names, rounds)
     const outcomes = await migrate(names)
     return { outcomes, notTried: names.slice(outcomes.length) }
   } finally {

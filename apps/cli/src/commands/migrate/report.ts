@@ -9,7 +9,7 @@ import type { Outcome } from './each.js'
 /** The result of one `dbcluster migrate` command. */
 export interface Run {
   readonly outcomes: readonly Outcome[]
-  /** The databases that were skipped because the command stopped early, either after too many failures or for the reason in `unfinished`. */
+  /** The databases that were skipped because the command stopped early, after too many failures, after `--first`, or for the reason in `unfinished`. */
   readonly notTried: readonly string[]
   /** A message that explains why newly created databases may still be unmigrated. Absent if there is no such risk. */
   readonly unfinished?: string
@@ -75,7 +75,9 @@ export const problemLines = ({ outcomes, notTried, unfinished }: Run): readonly 
     ...(notTried.length === 0 || unfinished !== undefined
       ? []
       : [
-          `Stopped after ${formatCount(failed.length, 'failure')}. Remove their cause and run the command again; a higher --max-failures goes past them.`,
+          failed.length === 0
+            ? 'Run the command without --first for the others.'
+            : `Stopped after ${formatCount(failed.length, 'failure')}. Remove their cause and run the command again; a higher --max-failures goes past them.`,
         ]),
   ]
 }

@@ -25,7 +25,7 @@ const UNSEEN_MS = 10_000
 
 /**
  * Migrates the selected databases, templates first. Meanwhile, new databases may still be copied from a template with the old schema.
- * Further rounds migrate those new databases, until a round changes nothing.
+ * Further rounds migrate those, and databases that a restore has set back, until a round changes nothing.
  */
 export const migrateInRounds = async (names: readonly string[], rounds: Rounds): Promise<Run> => {
   const { client, filters, migrate, note } = rounds
@@ -38,7 +38,8 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
   /** Migrates a batch of databases and stores their outcomes. @returns the names of the databases that were changed */
   const work = async (batch: readonly string[]): Promise<readonly string[]> => {
     const done = await migrate(batch)
-    for (const outcome of done) outcomes.set(outcome.database, outcome)
+    for (const one of done)
+      if (hasChanged(one) || one.error || !outcomes.has(one.database)) outcomes.set(one.database, one)
     return done.filter(hasChanged).map(({ database }) => database)
   }
   const isTemplate = await findTemplates(rounds)
@@ -60,13 +61,49 @@ export const migrateInRounds = async (names: readonly string[], rounds: Rounds):
         )
         await pause(unseenUntilMs - performance.now())
       }
-      todo = (await namesOf(client, filters)).filter((name) => !outcomes.has(name))
+      const restored = await findRestored(rounds, [...outcomes.values()], isTemplate)
+      todo = (await namesOf(client, filters)).filter((name) => !outcomes.has(name) || restored.has(name))
     } catch (error) {
       return end([], `The search for new databases failed: ${toDbClusterError(error).message}`)
     }
     if (round === ROUNDS_MAX && todo.length > 0)
       return end(todo, 'New databases keep arriving without the files. Select their template too')
   }
+}
+
+/** Migrates only so many databases that lack a file. Templates wait, so that no sign-up gets the files before the whole run. */
+export const migrateFirst = async (count: number, names: readonly string[], rounds: Rounds): Promise<Run> => {
+  const isTemplate = await findTemplates(rounds)
+  const todo = [...names.filter((name) => !isTemplate(name)), ...names.filter(isTemplate)]
+  const outcomes: Outcome[] = []
+  for (let left = count; left > 0 && todo.length > 0; ) {
+    const done = await rounds.migrate(todo.slice(0, left))
+    todo.splice(0, done.length)
+    outcomes.push(...done)
+    if (done.some(({ error }) => error !== undefined)) break
+    left -= done.filter(hasChanged).length
+  }
+  return { outcomes, notTried: todo }
+}
+
+/** The databases that were up to date during this run, and lack a migration again. A restore or an import has replaced them. */
+const findRestored = async (
+  { client, filters }: Rounds,
+  outcomes: readonly Outcome[],
+  isTemplate: (name: string) => boolean,
+): Promise<ReadonlySet<string>> => {
+  const done = new Set(
+    outcomes.flatMap(({ database, error, missing }) => (error || missing.length > 0 ? [] : database)),
+  )
+  const template = [...done].find(isTemplate) ?? [...done][0]
+  if (template === undefined) return done
+  // An earlier release has no such list. Nor is there one if that database was deleted meanwhile.
+  const { groups = [] } =
+    (await client.databases.behind({ ...filters, copies: true, template }).catch(() => undefined)) ?? {}
+  const suspects = groups.flatMap(({ state, databases }) =>
+    state === 'behind' ? databases : state === 'ahead' ? template : [],
+  )
+  return new Set(suspects.filter((name) => done.has(name)))
 }
 
 /** Guesses which databases are templates, since there is no template flag. A wrong guess only costs another round of migrations. */

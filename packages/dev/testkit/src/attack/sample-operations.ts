@@ -62,6 +62,7 @@ export const sampleOperations = (
   readPart: { op: 'readPart', transfer: SAMPLE_TRANSFER, at: 0 },
   endTransfer: { op: 'endTransfer', transfer: SAMPLE_TRANSFER },
   createKey: { op: 'createKey', hash: `sha256:${'a'.repeat(64)}`, scope: 'admin' },
+  behind: { op: 'behind' },
   diff: { op: 'diff', database, from: database },
   usage: { op: 'usage', database },
   databases: { op: 'databases' },

@@ -65,6 +65,7 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
   get('settings', `/v1/database/settings?database=${database}`),
   post('changeSettings', 'settings', { database, labels: { attacked: 'yes' } }),
   get('networkStatus', '/v1/network/status'),
+  get('behind', '/v1/databases/behind'),
   get('diff', `/v1/database/diff?database=${database}&from=${database}`),
   get('usage', `/v1/database/usage?database=${database}`),
   get('databases', '/v1/databases'),

@@ -10,7 +10,10 @@ export interface Caller {
   /** Whether the caller wants the new database awake. */
   readonly wake: boolean
   /** The caller's options for a new database. A caller with a `seed` accepts only the database that is made from that file. */
-  readonly wanted: Pick<Decree, 'replicationFactor' | 'foreignKeys' | 'seed' | 'settings' | 'signUp'> & {
+  readonly wanted: Pick<
+    Decree,
+    'replicationFactor' | 'foreignKeys' | 'seed' | 'settings' | 'signUp' | 'stamp' | 'template'
+  > & {
     /** A majority of the replicas is enough while nodes are away. */
     readonly onMajority?: true
   }

@@ -6,6 +6,7 @@ export const READS: readonly OperationName[] = [
   'query',
   'watch',
   'schema',
+  'behind',
   'diff',
   'outcome',
   'list',

@@ -1,0 +1,145 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { Deadline } from '@dbcluster/base'
+import { toldCondition } from '@dbcluster/metadata'
+import { stampOf } from '@dbcluster/metadata/internal'
+import type { DatabaseRecord, DataOperation } from '@dbcluster/protocol'
+import { STAMP_LEVEL } from '@dbcluster/protocol/internal'
+import { type CheckedStatement, holdersOf, type LocalDatabases } from '@dbcluster/replica'
+import type { AdminComponents } from '../components.js'
+import type { Stamps } from './stamps.js'
+
+/** A migration has several writes in a row, which share one check. */
+const SOON_MS = 200
+/** After a new stamp, and after a failure, a database is checked again so much later. */
+const AGAIN_MS = 5_000
+const TRIES_MAX = 3
+const LEASE_WITHIN_MS = 2_000
+/** The first sweep, and each while the network's level is too low; and the later ones. */
+const SWEEP_MS = { first: 15_000, later: 10 * 60_000 } as const
+/** After a check, the node pauses for this multiple of the time for which the check has blocked it. */
+const PAUSE_FACTOR = 4
+
+interface Components extends Pick<AdminComponents, 'coordinator' | 'logger' | 'network' | 'nowMs' | 'replicas'> {
+  readonly databases: LocalDatabases
+  readonly stamps: Stamps
+}
+
+/**
+ * Keeps the stamp of each database's schema in its record. The leader's node checks it after a write that may have changed it. That node may
+ * die first, so each replica checks again when it falls asleep, and a sweep checks the databases that stay awake or have no stamp.
+ */
+export class Stamper {
+  readonly #components: Components
+  readonly #timers = new Map<string, NodeJS.Timeout>()
+  /** The databases to check, with their failed tries. Those of a sweep come last. */
+  readonly #due = new Map<string, number>()
+  #swept: string[] = []
+  /** The replicas here that are awake, and whether an open transaction has changed their schema. */
+  readonly #awake = new Map<string, boolean>()
+  #sweeper: NodeJS.Timeout | undefined
+  #isWorking = false
+  #blockedMs = 0
+
+  constructor(components: Components) {
+    this.#components = components
+  }
+
+  start(delayMs: number = SWEEP_MS.first): void {
+    this.#sweeper = setTimeout(() => {
+      if (this.#isOn) this.#sweep()
+      this.start(this.#isOn ? SWEEP_MS.later : SWEEP_MS.first)
+    }, delayMs).unref()
+  }
+
+  stop(): void {
+    for (const timer of [this.#sweeper, ...this.#timers.values()]) clearTimeout(timer)
+    this.#sweeper = undefined
+  }
+
+  /** Call it after each request that may have written, also after its failure. */
+  onWrite(name: string, operation: DataOperation, statements: readonly CheckedStatement[]): void {
+    const changes = statements.some(({ plan }) => plan.kind === 'ddl' || /dbcluster_migrations/i.test(plan.sql))
+    if (operation.op === 'interact' && operation.end !== 'commit') {
+      if (changes && this.#components.replicas.get(name) !== undefined) this.#awake.set(name, true)
+    } else if (changes || (operation.op === 'interact' && this.#awake.get(name) === true)) this.#schedule(name, SOON_MS)
+  }
+
+  onRecordChanged(record: DatabaseRecord): void {
+    const { name } = record
+    const condition = record.deleted ? 'lost' : toldCondition(record, this.#components.network.peerId)
+    if (condition === 'active') this.#awake.set(name, this.#awake.get(name) ?? false)
+    else if (this.#awake.delete(name) && condition === 'stopped') this.#schedule(name, SOON_MS)
+  }
+
+  get #isOn(): boolean {
+    return this.#sweeper !== undefined && this.#components.coordinator.level >= STAMP_LEVEL
+  }
+
+  /** Each node begins with other databases, so that few are stamped twice. */
+  #sweep(): void {
+    const { coordinator, network, replicas } = this.#components
+    this.#swept = coordinator
+      .databases('')
+      .filter((record) => stampOf(record) === undefined || replicas.get(record.name) !== undefined)
+      .map((record) => ({ name: record.name, rank: holdersOf(record).indexOf(network.peerId) }))
+      .sort((a, b) => b.rank - a.rank)
+      .map(({ name }) => name)
+    void this.#work()
+  }
+
+  #schedule(name: string, delayMs: number, tries = 0): void {
+    if (!this.#isOn || (delayMs > SOON_MS && this.#timers.has(name))) return
+    clearTimeout(this.#timers.get(name))
+    const enqueue = (): void => {
+      this.#timers.delete(name)
+      this.#due.set(name, tries)
+      void this.#work()
+    }
+    this.#timers.set(name, setTimeout(enqueue, delayMs).unref())
+  }
+
+  async #work(): Promise<void> {
+    if (this.#isWorking) return
+    this.#isWorking = true
+    while (this.#isOn && this.#due.size + this.#swept.length > 0) {
+      const [[name, tries] = [this.#swept.pop() ?? '', TRIES_MAX]] = this.#due
+      this.#due.delete(name)
+      this.#blockedMs = 0
+      await this.#check(name).catch((error: unknown) => {
+        this.#components.logger.debug('A schema could not be read', { database: name, error: String(error) })
+        if (tries < TRIES_MAX) this.#schedule(name, AGAIN_MS, tries + 1)
+      })
+      await pause(PAUSE_FACTOR * this.#blockedMs, undefined, { ref: false })
+    }
+    this.#isWorking = false
+  }
+
+  async #check(name: string): Promise<void> {
+    const { coordinator, databases, network, nowMs } = this.#components
+    const record = coordinator.database(name)
+    if (record === undefined || !holdersOf(record).includes(network.peerId) || databases.running(name)?.follows) return
+    const known = stampOf(record)
+    // The first read costs no message. Only a fresh one may change the record.
+    if (known !== undefined && known === (await this.#read(name, 'none'))) return
+    const [stamp, { generation }] = [await this.#read(name, 'weak'), record.decree]
+    if (stamp === known) return
+    await coordinator.ask({ kind: 'putStamp', name, generation, stamp, atMs: known === undefined ? 0 : nowMs() })
+    this.#schedule(name, AGAIN_MS)
+  }
+
+  async #read(name: string, consistency: 'none' | 'weak'): Promise<string> {
+    const { databases, stamps } = this.#components
+    const deadline = new Deadline(LEASE_WITHIN_MS)
+    const lease = await databases
+      .get(name)
+      .lease(consistency, deadline)
+      .finally(() => deadline.end())
+    if (lease === undefined || lease.released.aborted) throw new Error('the replica has no lease')
+    const startedMs = performance.now()
+    try {
+      return stamps.ofFile(lease.file)
+    } finally {
+      this.#blockedMs += performance.now() - startedMs
+    }
+  }
+}
