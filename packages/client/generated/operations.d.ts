@@ -473,6 +473,8 @@ export interface BehindResult {
     readonly withoutTemplate: number
     /** @deprecated Use `withoutTemplate`. */ readonly without_template: number
   }
+  /** The templates that they were compared with, sorted. */
+  readonly templates: ReadonlyArray<string>
   /** How many of those that are up to date became so in the last minute: the pace of a running migration. */
   readonly migratedLastMinute: number
   /** @deprecated Use `migratedLastMinute`. */ readonly migrated_last_minute: number

@@ -43,6 +43,7 @@ const BehindResult = {
     required: ["up_to_date", "behind", "different", "ahead", "unknown", "without_template"],
     description: "Each database is in one of these. `without_template` includes the templates themselves.",
   },
+  templates: { type: "array", items: { type: "string" }, description: "The templates that they were compared with, sorted." },
   migrated_last_minute: { type: "integer", description: "How many of those that are up to date became so in the last minute: the pace of a running migration." },
   groups: {
     type: "array",
@@ -740,7 +741,7 @@ export const DECLARED = {
       },
       additionalProperties: false,
     },
-    output: { type: "object", properties: BehindResult, required: ["counts", "migrated_last_minute", "groups"] },
+    output: { type: "object", properties: BehindResult, required: ["counts", "templates", "migrated_last_minute", "groups"] },
   },
   createTable: {
     summary: "Creates a table",

@@ -43,6 +43,7 @@ export const behind = async (node: Components, context: RequestContext, request:
   const view = viewOf(context.principal, context.principal.app)
   const counts = { up_to_date: 0, behind: 0, different: 0, ahead: 0, unknown: 0, without_template: 0 }
   const byKey = new Map<string, Group>()
+  const templates = new Set<string>()
   const sinceMs = node.nowMs() - MINUTE_MS
   let migrated = 0
 
@@ -52,6 +53,7 @@ export const behind = async (node: Components, context: RequestContext, request:
     const template = given ?? templateOf(record) ?? database
     const model = view.sees(view.prefix + template) ? coordinator.database(view.prefix + template) : undefined
     const [own, wanted] = [stampOf(record), model && stampOf(model)]
+    if (model !== undefined && template !== database) templates.add(template)
     if (model === undefined || template === database) counts.without_template += 1
     else if (own !== undefined && own === wanted) {
       counts.up_to_date += 1
@@ -78,7 +80,12 @@ export const behind = async (node: Components, context: RequestContext, request:
     databases: databases.slice(0, limit),
   }))
   for (const { state, count } of groups) counts[state] += count
-  return { counts, migrated_last_minute: migrated, groups: groups.slice(0, GROUPS_MAX) }
+  return {
+    counts,
+    templates: [...templates].sort(),
+    migrated_last_minute: migrated,
+    groups: groups.slice(0, GROUPS_MAX),
+  }
 }
 
 /** Reads one database for each unknown list. A running migration goes by name, so the last of a group is the least likely to have changed. */

@@ -92,6 +92,8 @@ export interface BehindResult {
     readonly unknown: number
     readonly without_template: number
   }
+  /** The templates that they were compared with, sorted. */
+  readonly templates: readonly string[]
   /** How many of those that are up to date became so in the last minute: the pace of a running migration. */
   readonly migrated_last_minute: number
   /** The databases that are not up to date: the 1,000 largest groups. */
