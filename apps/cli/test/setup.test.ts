@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { chooseDataDir } from '../src/connection/choose-data-dir.js'
 import { askBackups } from '../src/setup/ask-backups.js'
 import { Machine } from '../src/setup/machine.js'
+import { offerRqlite } from '../src/setup/offer-rqlite.js'
 import { machineSettings, NETWORK_SETTINGS, renderConfig } from '../src/setup/render-config.js'
 import { dropIn, requireVisible } from '../src/setup/service.js'
 import { Target } from '../src/setup/target.js'
@@ -164,4 +165,19 @@ test('a backup directory that the units hide is refused before a service gets an
     },
   )
   expect(service.handOver).not.toHaveBeenCalled()
+})
+
+test('rqlite is installed only on request, and only if the node would find none', async () => {
+  const [command, calls] = [join(directory, 'command.cjs'), join(directory, 'calls')]
+  const offer = (text: string, options = {}) => offerRqlite(text, options, { programs: { command, node: '' } })
+  jest.replaceProperty(process, 'env', { PATH: directory })
+  writeFileSync(command, 'process.exit(1)')
+  await offer('{}', { installRqlite: false })
+  await offer('rqlite: { path: /opt/rqlited }', { installRqlite: true })
+  await expect(offer('{}', { installRqlite: true })).rejects.toMatchObject({ code: 'RQLITED_NOT_FOUND' })
+  writeFileSync(command, `require('fs').appendFileSync(${JSON.stringify(calls)}, process.argv.slice(2).join(' '))`)
+  await offer('{}', { installRqlite: true })
+  writeFileSync(join(directory, 'rqlited'), 'a program', { mode: 0o755 })
+  await offer('{}', { installRqlite: true })
+  expect(readFileSync(calls, 'utf8')).toBe('rqlite install')
 })

@@ -52,5 +52,7 @@ const setupOptions = (command: Command): Command =>
     )
     .option('--config <file>', 'write the configuration there, and install no service')
     .option('--set <key=value>', 'a key for the configuration; may be repeated', listOption, [])
+    .option('--install-rqlite', 'run `dbcluster rqlite install` if this machine has no rqlited (default: ask)')
+    .option('--no-install-rqlite', 'do not ask')
     .option('--no-service', 'do not install and start the systemd service')
     .option('--no-doctor', 'do not run `dbcluster doctor`')

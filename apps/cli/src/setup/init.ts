@@ -7,6 +7,8 @@ import { onWarnings } from '../terminal/warnings.js'
 import { askBackups, BACKUP_KEY, type BackupOptions } from './ask-backups.js'
 import { foundNetwork } from './found-network.js'
 import { Machine, type SetupEnvironment } from './machine.js'
+import { nextSteps } from './next-steps.js'
+import { offerRqlite } from './offer-rqlite.js'
 import { machineSettings, NETWORK_SETTINGS, renderConfig } from './render-config.js'
 import { type SetupOptions, Target } from './target.js'
 
@@ -30,6 +32,7 @@ export const init = async (options: InitOptions, environment: SetupEnvironment):
   if (config.discovery.bootstrapPeers.length > 0)
     throw new DbClusterError('CONFIG_INVALID', 'a new network has no bootstrap peers', { hint: 'use `dbcluster join`' })
 
+  await offerRqlite(text, options, environment)
   await machine.stopService()
   await target.write(async () => {
     await createKeys(target)
@@ -40,15 +43,13 @@ export const init = async (options: InitOptions, environment: SetupEnvironment):
   const key = await foundNetwork(target, { app, asUser }, environment)
   await machine.start()
 
-  process.stderr.write(`\nThe API key of the app ${app}. Store it now: it is not shown again.\n`)
+  process.stderr.write(`\nThe API key of the app ${app}, with the scope write. Store it now: it is not shown again.\n`)
   process.stdout.write(`${key}\n`)
   if (BACKUP_KEY in backups.secrets)
     process.stderr.write(
       `Keep a copy of ${target.keyFile(BACKUP_KEY)} elsewhere: no backup can be restored without it.\n`,
     )
-  const { replicationFactor } = config.database
-  const need = replicationFactor > 1 ? ` A database needs ${replicationFactor} nodes.` : ''
-  process.stderr.write(`Next: \`dbcluster invite\` for each further machine.${need}\n`)
+  process.stderr.write(nextSteps('node', { app, missingNodes: config.database.replicationFactor - 1 }))
 }
 
 const createKeys = async (target: Target): Promise<void> => {

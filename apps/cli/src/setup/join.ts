@@ -8,6 +8,8 @@ import { askSecret } from '../terminal/ask-user.js'
 import { onWarnings } from '../terminal/warnings.js'
 import { addressTowards, requireOpenPorts } from './join-ports.js'
 import { Machine, type SetupEnvironment } from './machine.js'
+import { nextSteps } from './next-steps.js'
+import { offerRqlite } from './offer-rqlite.js'
 import { machineSettings, renderConfig, setting } from './render-config.js'
 import { type SetupOptions, Target } from './target.js'
 
@@ -47,6 +49,7 @@ export const joinNetwork = async (
     options.set.filter((set) => !set.startsWith('backup.')),
   )
 
+  if (role === 'node') await offerRqlite(beforeWelcome, options, environment)
   await machine.stopService()
   await target.write(async () => {
     const { privateKey } = await loadOrCreateIdentity(target.keyFile('identity.key'), onWarnings())
@@ -60,6 +63,7 @@ export const joinNetwork = async (
   })
   await machine.check()
   if ((await machine.start()) && role === 'node') await untilAdmitted({ ...environment, dataDir: target.dataDir })
+  process.stderr.write(nextSteps(role))
 }
 
 const settingsOf = ({ peers, settings, files }: Welcome, target: Target): readonly ParsedSet[] => [

@@ -14,6 +14,8 @@ export interface SetupOptions {
   readonly service: boolean
   /** `--no-doctor` */
   readonly doctor: boolean
+  /** Absent: a terminal asks. */
+  readonly installRqlite?: boolean
 }
 
 /** Is in the data directory from the first file of a setup until its end, and names that setup. */
