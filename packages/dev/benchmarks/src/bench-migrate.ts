@@ -1,100 +1,81 @@
-import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { setTimeout as pause } from 'node:timers/promises'
+import { nameOf, signUp, signUpAll, TEMPLATE } from './customers/databases.js'
+import { type Run, resumable } from './customers/run.js'
+import { type Load, underLoad } from './customers/waits.js'
 import { runMigrate, writeMigration } from './migrate-command.js'
-import { QUIET } from './quiet.js'
-import { markdownTable } from './report.js'
-import { hibernate, inLanes } from './sleepers.js'
-import { positive } from './throughput/options.js'
 
-const MAX_AWAKE = 20
-const PROGRESS_EVERY = 50
-const SCHEMA = [
-  'CREATE TABLE users (id INTEGER PRIMARY KEY, visits INTEGER)',
-  'CREATE TABLE orders (user INTEGER REFERENCES users ON DELETE CASCADE)',
-  'INSERT INTO users VALUES (1, 0)',
-  'INSERT INTO orders VALUES (1)',
-]
-/** It would succeed a second time too, and `visits` would show that. */
-const MIGRATION = `CREATE TABLE new_users (id INTEGER PRIMARY KEY, visits INTEGER NOT NULL);
-INSERT INTO new_users SELECT id, visits + 1 FROM users;
-DROP TABLE users;
-ALTER TABLE new_users RENAME TO users;
-`
-const CHECK = 'SELECT visits, (SELECT count(*) FROM orders), (SELECT count(*) FROM dbcluster_migrations) FROM users'
+/** Each tenth customer gets the migration. */
+const SELECTED = 'customer-*0'
+/** A deleted database with the old schema, from which restores come. */
+const OLD = 'old'
+const HAS_COLUMN = "SELECT count(*) AS has FROM pragma_table_info('t') WHERE name = 'plan'"
+/** The list follows a change within this time. */
+const SETTLE_MS = 2_000
 
-/** One migration over many sleeping databases, with the real command: killed in the middle, and run again. Exits with 1 on any failure. */
-export const benchMigrate = async (
-  runs: number,
-  options: { readonly databases?: string | undefined },
-): Promise<string> => {
-  const count = Math.ceil(positive('databases', options.databases ?? String(runs)))
-  await using cluster = await startTestCluster({
-    ...QUIET,
-    databasesMax: 50,
-    sets: [
-      ...QUIET.sets,
-      `database.max_databases=${count}`,
-      `database.max_awake=${MAX_AWAKE}`,
-      'database.creation_timeout=60s',
-      'limits.databases_per_app=0',
-    ],
+/** Kills `dbcluster migrate` after a third of the databases, and runs it again. */
+const migrate = async (run: Run): Promise<void> => {
+  const { network, journal, directory } = run
+  const [place, client] = [{ directory, key: network.key }, network.client(network.node(0))]
+  await client.databases.create(OLD, { from: nameOf(1) })
+  await client.databases.delete(OLD)
+  await writeMigration(place, '0001_plan.sql', 'ALTER TABLE t ADD COLUMN plan TEXT')
+  const options = ['--url', network.node(0).url, '--match', SELECTED, '--match', TEMPLATE]
+  await underLoad(run, loadsOf(run), async () => {
+    for (const killAfter of [Math.ceil(journal.customers / 30), undefined]) {
+      const { end, migrated, seconds } = await runMigrate(place, options, killAfter)
+      journal.note(`the command that ended with ${end}`, `${migrated} migrated in ${seconds.toFixed(0)} s`)
+      if (killAfter === undefined && end !== 0) journal.fail('the second command', `it ended with ${end}`)
+    }
   })
-  const names = Array.from({ length: count }, (_, at) => `tenant-${at}`)
-  await makeSleepers(cluster, names)
-  await writeMigration(cluster, '0001_rebuild.sql', MIGRATION)
+}
 
-  const before = await runCommand(cluster, ['--status'])
-  const woken = cluster.rqliteds().length
-  const killed = await runCommand(cluster, [], Math.ceil(count / 2))
-  const again = await runCommand(cluster, [])
-  const after = await runCommand(cluster, ['--status'])
-  const steps = [
-    ['--status', before, 2],
-    ['killed in the middle', killed, 'SIGKILL'],
-    ['run again', again, 0],
-    ['--status afterwards', after, 0],
-  ] as const
-  const failures = [
-    ...(woken === 0 ? [] : [`--status has started ${woken} rqlited`]),
-    ...steps.flatMap(([name, { end }, expected]) => (end === expected ? [] : `${name}: ended with ${end}`)),
-    ...(await wrongDatabases(cluster, names)),
-  ]
-  if (failures.length > 0) process.exitCode = 1
+const loadsOf = ({ network, journal: { customers } }: Run): readonly Load[] => {
+  const client = network.client(network.node(1))
+  const restore = (at: number): Promise<unknown> =>
+    client.backups.restore(OLD, {
+      as: nameOf(10 * ((at * 37) % Math.floor(customers / 10))),
+      replace: true,
+      wake: false,
+    })
   return [
-    `# One migration over ${count} sleeping databases`,
-    '',
-    markdownTable(
-      ['`dbcluster migrate`', 'last line', 'migrated', 'seconds'],
-      steps.map(([name, { lastLine, migrated, seconds }]) => [name, lastLine, migrated, seconds.toFixed(1)]),
-      2,
-    ),
-    '',
-    failures.length === 0
-      ? 'Each database has the migration exactly once, and its child row.'
-      : `${failures.length} failures:`,
-    ...failures.slice(0, 20).map((failure) => `- ${failure}`),
-    '',
-  ].join('\n')
+    { title: 'sign-ups meanwhile', pauseMs: 2_000, send: (at) => signUp(client, nameOf(10 * (customers + at))) },
+    { title: 'restores to the old schema', pauseMs: 15_000, send: restore },
+  ]
 }
 
-const makeSleepers = async (cluster: TestCluster, names: readonly string[]): Promise<void> => {
-  let made = 0
-  await inLanes(names, async (database) => {
-    const { status, text } = await cluster.http.post('transaction', { database, queries: SCHEMA })
-    if (status !== 200) throw new Error(`${database}: ${status} ${text}`)
-    await hibernate(cluster, database)
-    if (++made % PROGRESS_EVERY === 0) process.stderr.write(`${made} of ${names.length} databases are made\n`)
-  })
-  await eventually('all replicas have stopped', () => cluster.rqliteds().length === 0)
+/** Times the list at each node, and compares it with the schema in each file. */
+const list = async ({ network, journal }: Run): Promise<void> => {
+  await pause(SETTLE_MS)
+  const starts = async (): Promise<string> =>
+    String(await Promise.all(network.running.map((node) => network.gauge(node, 'replica_starts_total'))))
+  const [before, lists] = [await starts(), new Set<string>()]
+  for (const node of network.running) {
+    const sinceMs = performance.now()
+    const { counts, groups } = await network.client(node).databases.behind()
+    const tookMs = (performance.now() - sinceMs).toFixed(0)
+    journal.note(
+      `the list at node ${node.index}`,
+      `${tookMs} ms: ${counts.upToDate} up to date, ${counts.behind} behind`,
+    )
+    lists.add(
+      groups
+        .flatMap(({ databases }) => databases)
+        .sort()
+        .join(),
+    )
+  }
+  if ((await starts()) !== before) throw new Error('a database woke during the lists')
+  const lacking: string[] = []
+  for await (const result of network.client(network.node(0)).databases.query({ match: ['customer-*'] }, HAS_COLUMN)) {
+    if (result.error !== undefined) throw result.error
+    if (result.rows[0]?.has === 0) lacking.push(result.database)
+  }
+  journal.note('selected, and behind at the end', String(lacking.filter((name) => name.endsWith('0')).length))
+  if (lists.add(lacking.sort().join()).size > 1) throw new Error('a list differs from the files')
 }
 
-const runCommand = (cluster: TestCluster, more: readonly string[], killAfter?: number) =>
-  runMigrate(cluster, ['--match', 'tenant-*', '--url', cluster.gateway.url, ...more], killAfter)
-
-const wrongDatabases = async ({ http }: TestCluster, names: readonly string[]): Promise<readonly string[]> => {
-  const wrong: string[] = []
-  await inLanes(names, async (database) => {
-    const { text } = await http.post('query', { database, sql: CHECK, peek: true })
-    if (JSON.stringify(JSON.parse(text).rows) !== '[[1,1,1]]') wrong.push(`${database}: ${text}`)
-  })
-  return wrong
-}
+/** A migration of many sleeping databases with sign-ups and restores during it, and the list of who is behind. */
+export const benchMigrate = resumable({
+  hasStore: false,
+  steps: { signup: { work: signUpAll }, migrate: { work: migrate }, list: { work: list } },
+})

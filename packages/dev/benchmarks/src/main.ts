@@ -65,7 +65,11 @@ const BENCHMARKS = {
     runs: 10_000,
     what: 'so many sign-ups with a store; then a lost node, and restore-all',
   },
-  migrate: { run: benchMigrate, runs: 1_000, what: 'a migration of so many sleeping databases, killed and run again' },
+  migrate: {
+    run: benchMigrate,
+    runs: 10_000,
+    what: 'so many sign-ups; then a migration of a tenth, and who is behind',
+  },
   branch: { run: benchBranch, runs: 20, what: 'from asking for a branch of 1 MB to its first acknowledged write' },
   history: { run: benchHistory, runs: 7, what: 'inserts with a history beside inserts without a store' },
   store: {
@@ -119,9 +123,6 @@ Of crowd:
   --max-awake N     places on each node (20); each port range has five times as many ports
 
 ${CUSTOMERS_USAGE}
-
-Of migrate:
-  --databases N     the same as --runs
 
 Of live, which exits with 1 when a target is missed:
   --seconds N       how long idle nodes are measured (90)

@@ -8,7 +8,11 @@ import { appProgram, type TestCluster } from '@dbcluster/testkit'
 const FOLDER = 'migrations'
 
 /** Writes a file to the folder that {@link runMigrate} applies. */
-export const writeMigration = async ({ directory }: TestCluster, name: string, sql: string): Promise<void> => {
+export const writeMigration = async (
+  { directory }: Pick<TestCluster, 'directory'>,
+  name: string,
+  sql: string,
+): Promise<void> => {
   await mkdir(join(directory, FOLDER), { recursive: true })
   await writeFile(join(directory, FOLDER, name), sql)
 }
@@ -36,7 +40,11 @@ export const migrateOne = async (
  * Runs `dbcluster migrate` to its end.
  * @param killAfter the number of migrated databases after which the command gets SIGKILL
  */
-export const runMigrate = async (cluster: TestCluster, options: readonly string[], killAfter?: number) => {
+export const runMigrate = async (
+  cluster: Pick<TestCluster, 'directory' | 'key'>,
+  options: readonly string[],
+  killAfter?: number,
+) => {
   const args = ['migrate', FOLDER, ...options]
   const sinceMs = performance.now()
   const child = spawn(process.execPath, [appProgram('cli'), ...args], {
