@@ -19,6 +19,7 @@ import { benchScale } from './bench-scale.js'
 import { benchSize } from './bench-size.js'
 import { benchSql } from './bench-sql.js'
 import { benchStore, STORE_OPTIONS, STORE_USAGE } from './bench-store.js'
+import { benchSync, SYNC_USAGE } from './bench-sync.js'
 import { benchThroughput } from './bench-throughput.js'
 import { benchTls } from './bench-tls.js'
 import { benchTransfers } from './bench-transfers.js'
@@ -47,6 +48,7 @@ const BENCHMARKS = {
   query: { run: benchQuery, runs: 500, what: 'a read of one row, and a write' },
   libsql: { run: benchLibsql, runs: 300, what: 'the protocol of libSQL clients beside the HTTP API, and transactions' },
   live: { run: benchLive, runs: 50, what: '1,000 waiting streams, and the time to an event, with the targets' },
+  sync: { run: benchSync, runs: 200, what: 'embedded replicas of 1 and 200 MB, with the targets' },
   vectors: { run: benchVectors, runs: 20, what: 'a search of 10,000 vectors beside the scan of libSQL' },
   wakes: { run: benchWakes, runs: 3, what: 'writes to twenty sleeping databases at once' },
   scale: { run: benchScale, runs: 5, what: 'what 10,000 sleeping replicas cost their node, with the targets for it' },
@@ -116,6 +118,8 @@ ${SIZE_USAGE}
 ${LARGE_USAGE}
 
 ${STORE_USAGE}
+
+${SYNC_USAGE}
 
 Of crowd:
   --databases N     the same as --runs

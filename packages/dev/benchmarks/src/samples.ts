@@ -10,6 +10,10 @@ export class Samples {
     return this.#values.length
   }
 
+  get mean(): number {
+    return this.#values.reduce((sum, value) => sum + value, 0) / this.count
+  }
+
   /** The value that this share of all does not exceed (nearest rank). @throws RangeError without samples */
   percentile(share: number): number {
     const sorted = [...this.#values].sort((a, b) => a - b)
