@@ -12,6 +12,7 @@ const SCRIPTS = inTurn([
   ['node', '3 passengers have a seat\n'],
   ['kysely', 'sold Emma\n2 of Emma\n1 of Ulysses\n'],
   ['vectors', 'kimchi at 0.04\nchili con carne at 0.07\n'],
+  ['embedded-replica', '1 at the start\n2 after my write\n2 after their write\n3 after a sync\n'],
   ['prisma', 'Jane Austen wrote Emma (1815) and Persuasion\n'],
 ] as const)
 /** Examples in JavaScript. other-languages.test.ts runs the rest. */
