@@ -98,6 +98,7 @@ class Client {
     client.generation = (await request('info')).generation
     const { bytes, end } = await request('export', client.generation)
     client.pages = Array.from({ length: end }, (_, at) => bytes.subarray(at * PAGE, (at + 1) * PAGE))
+    expect(String(client.rows(ALL))).toBe(String(rowsOfFile(rqlited.replica.file, ALL)))
     await client.sync()
     return client
   }
@@ -243,12 +244,22 @@ describe('a log of pages', () => {
   })
 
   test.each(['100', 'hashes'])('serves no wrong page after its file %s was cut', async (name) => {
-    const client = await Client.open()
+    const [client, other] = [await Client.open(), await Client.open()]
     await write(fill(20, 300))
-    await Client.open()
+    await other.sync()
     truncateSync(logFiles().find((file) => file.endsWith(`/${name}`)) ?? '')
     await write(fill(20, 300))
     expect(await client.sync()).toBeGreaterThanOrEqual(client.pages.length)
+  })
+
+  test('begins again when its changes exceed the share, without an error for the client', async () => {
+    startNode(3 * MIB)
+    const client = await Client.open()
+    for (const text of 'ab') {
+      await write('DELETE FROM t', fill(200, 4_000, text))
+      await client.sync()
+    }
+    expect(counts.bridge).toBeGreaterThan(200)
   })
 
   test('outlasts a lack of descriptors', () => {

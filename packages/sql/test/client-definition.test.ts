@@ -18,3 +18,10 @@ test.each([
 ])('an embedded replica gets %s in a form of SQLite 3.45', (stored, served) => {
   expect(clientDefinition(stored)).toBe(served)
 })
+
+test.each([`json_array(${Array(128).fill(1)})`, `${'(SELECT '.repeat(20)}1${')'.repeat(20)}`])(
+  'a definition beyond its limits has no such form (%#)',
+  (value) => {
+    expect(clientDefinition(`CREATE VIEW v AS SELECT ${value}`)).toBeUndefined()
+  },
+)

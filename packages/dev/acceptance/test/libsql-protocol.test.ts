@@ -370,6 +370,29 @@ describe('@libsql/client', () => {
     expect(await replica.execute('SELECT a FROM synced')).toEqual([[1], [2]])
   })
 
+  test('can read its embedded replica although definitions exceed the limits of its SQLite', async () => {
+    await using replica = embedded('limits.db', '')
+    const nested = (form: string, depth: number): string =>
+      depth === 0 ? '1' : form.replace('#', nested(form, depth - 1))
+    const forms = [
+      '(SELECT * FROM (SELECT #))',
+      '(SELECT 1 WHERE 1 AND 1 = #)',
+      'max(0, #)',
+      'abs(#)',
+      '(1 * #)',
+      'CASE WHEN 0 THEN 0 WHEN 1 THEN # END',
+    ]
+    const wide = `coalesce(${Array(130).fill(1)})`
+    const values = [
+      wide,
+      ...forms.flatMap((form) => [3, 6, 8, 10, 14, 17, 20, 27, 33].map((depth) => nested(form, depth))),
+    ]
+    // An older rqlited refuses some of them itself.
+    await send([...values.map((value, at) => execute(`CREATE VIEW deep${at} AS SELECT ${value}`)), CLOSE])
+    expect(await replica.execute('SELECT * FROM deep1')).toEqual([[1]])
+    await send([...values.map((_, at) => execute(`DROP VIEW deep${at}`)), CLOSE])
+  })
+
   test.each([
     ['a wrong token', '', { authToken: 'wrong' }, /Unauthorized/],
     ['the database of another', '/db/other/', {}, /403.*other/],

@@ -1,5 +1,6 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import type { OperationOf } from '@dbcluster/client'
-import type { OperationResults } from '@dbcluster/protocol'
+import { type OperationResults, toDbClusterError } from '@dbcluster/protocol'
 import { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES } from '@dbcluster/protocol/internal'
 import type { HttpResponse } from '../request/request.js'
 
@@ -11,6 +12,8 @@ export type AskSync = (request: SyncRequest) => Promise<SyncResult>
 
 /** Parts that are requested in advance, so that latency does not slow a download. */
 const PARTS_AHEAD = 3
+/** A client cannot resume a download, so a part waits for the credential's limits. */
+const LIMITED = { pauseMs: 200, triesMax: 300 } as const
 /** Beyond the end of any database. */
 const UNUSED_PAGE = 2 ** 30
 
@@ -25,7 +28,10 @@ export const download = (ask: AskSync, request: SyncRequest, first: SyncResult):
 
   // The generation may have grown since the first part.
   const read = async (at: number): Promise<Uint8Array> =>
-    (await ask({ step, generation, from: at, source: first.source })).bytes.subarray(0, (first.end - at) * unitBytes)
+    (await askPatiently(ask, { step, generation, from: at, source: first.source })).bytes.subarray(
+      0,
+      (first.end - at) * unitBytes,
+    )
   const ahead = [Promise.resolve(first.bytes)]
   const pull = async (controller: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
     for (; ahead.length < PARTS_AHEAD && next < first.end; next += SYNC_PART_PAGES) {
@@ -43,6 +49,13 @@ export const download = (ask: AskSync, request: SyncRequest, first: SyncResult):
     body: new ReadableStream({ pull }, { highWaterMark: 0 }),
   }
 }
+
+const askPatiently = (ask: AskSync, request: SyncRequest, tries = 1): Promise<SyncResult> =>
+  ask(request).catch(async (error: unknown) => {
+    if (toDbClusterError(error).status !== 429 || tries === LIMITED.triesMax) throw error
+    await pause(LIMITED.pauseMs)
+    return askPatiently(ask, request, tries + 1)
+  })
 
 /**
  * A frame that is never committed. It makes the client's next request recognizable, so that this one can end the sync.

@@ -37,8 +37,18 @@ const frames: Serve = async (ask, values) => {
       'this libSQL client is too old for an embedded replica',
       'upgrade it to one with libSQL 0.9.16 or newer',
     )
-  const first = await ask(request)
+  const first = await ask(request).catch(throwAsSyncFailure)
   return first.end > request.from ? download(ask, request, first) : json(400, { generation: first.generation })
+}
+
+/** A client syncs after each of its writes, and reports this error as that of the write (I15). */
+const throwAsSyncFailure = (cause: unknown): never => {
+  const { code, message, hint, details } = toDbClusterError(cause)
+  throw new DbClusterError(code, `the sync failed; if it followed a write, that write is applied. Cause: ${message}`, {
+    hint: hint?.replace(/^nothing was applied\W*/, '') || undefined,
+    details,
+    cause,
+  })
 }
 
 /** Creates the routes of libSQL's HTTP sync, and the refusals of other protocols. packages/query/src/sync/SPEC.md describes it. */

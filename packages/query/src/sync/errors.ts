@@ -21,6 +21,15 @@ export const exportGone = (generation: number): DbClusterError =>
     hint: 'open the replica again',
   })
 
+export const tooComplex = (type: string, name: string): DbClusterError =>
+  new DbClusterError(
+    'CONFLICT',
+    `the ${type} ${JSON.stringify(name)} is too complex for the SQLite of an embedded replica`,
+    {
+      hint: 'give it fewer levels of parentheses, and no call with more than 127 arguments',
+    },
+  )
+
 export const switchedOff = (): DbClusterError =>
   new DbClusterError('FORBIDDEN', 'this node serves no embedded replicas', {
     hint: 'give the address as url, without syncUrl; or set database.page_logs_max_size above 0 on the nodes',
@@ -59,6 +68,6 @@ const noShare = (needed: string): DbClusterError =>
     'QUOTA_EXCEEDED',
     `the log of pages needs ${needed}, which is all that its app has left on this node`,
     {
-      hint: 'raise database.page_logs_max_size on the nodes. An app gets half of what the other apps leave',
+      hint: 'raise database.page_logs_max_size on the nodes. A log is a little larger than its database, and an app gets half of what the other apps leave',
     },
   )

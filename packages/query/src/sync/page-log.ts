@@ -68,10 +68,15 @@ export class PageLog {
     return (this.#generations[0]?.baseSize ?? this.#last.size) * SYNC_PAGE_BYTES + bytesOf(this.#generations)
   }
 
+  /** Whether the file has changed since the newest generation began. */
+  get hasChanges(): boolean {
+    return (this.#generations.at(-1)?.bytes ?? 0) > 0
+  }
+
   /** Whether the next generation should begin. An old one must end too, or its deleted rows would stay for ever. */
   get isDue(): boolean {
     const newest = this.#generations.at(-1)
-    return newest === undefined || newest.frames >= GENERATION_FRAMES || (newest.bytes > 0 && this.#isOld(newest))
+    return newest === undefined || newest.frames >= GENERATION_FRAMES || (this.hasChanges && this.#isOld(newest))
   }
 
   /** Where the next capture writes, and what it compares with. The first one writes the base. */

@@ -32,7 +32,8 @@ export const answerAtSource = async (
       if (endsLog) pageLogs.drop(name)
       if (endsLog && log.generation > 0)
         logger.warn('A log of pages was given up', { database: name, error: error.message })
-      throw error
+      // A new log has only the base, which may fit.
+      throw error.code === 'QUOTA_EXCEEDED' && log.generation > 0 ? notSource() : error
     }
   })
   return context.deadline.wait(answering)
@@ -51,15 +52,18 @@ class SourceRequest {
   }
 
   /** Brings the log up to date, and gives the first part of the response. */
-  async begin(operation: SyncOperation, fresh: FreshFile): Promise<Part> {
+  async begin(operation: SyncOperation, fresh: FreshFile): Promise<Part & Partial<SyncResult>> {
     const { step, generation, from } = operation
     const log = this.#log
-    if (log.version === undefined) await this.#refresh(fresh)
+    if (log.version === undefined || step === 'info') await this.#refresh(fresh)
+    // A new client must begin with the present state. Each opening asks for `info`, so that generation begins only with its export.
+    const offered = log.hasChanges ? log.generation + 2 : log.generation
+    const isTaken = step === 'export' && generation === offered && log.hasChanges
     // A client that has just entered the newest generation must be able to finish there.
-    const mayAdvance = log.generation === 0 || step === 'info' || (generation === log.generation && from > 0)
-    if (mayAdvance && log.isDue) await this.#advance()
+    const hasEnded = log.isDue && generation === log.generation && from > 0
+    if (log.generation === 0 || isTaken || hasEnded) await this.#advance()
     await this.#trim()
-    if (step === 'info') return { end: 0, bytes: NO_BYTES }
+    if (step === 'info') return { generation: Math.max(offered, log.generation), end: 0, bytes: NO_BYTES }
     if (step === 'export') return (await this.#read(operation)) ?? Promise.reject(exportGone(generation))
 
     // A newer source may have sent the client here, with a file that these frames do not fit (S4).
