@@ -24,14 +24,14 @@ import { replicasOf } from '../support/rqlite-view.js'
 import { sourceOf } from '../support/sync/source.js'
 
 const ROWS = 'CREATE TABLE rows (n INTEGER PRIMARY KEY)'
-const BALLAST = 'CREATE TABLE ballast AS SELECT randomblob(400000) AS b'
+const BALLAST = 'CREATE TABLE ballast AS SELECT hex(zeroblob(220000)) AS b'
 const LAST = 'SELECT max(n) FROM rows'
 /** The client would send a PRAGMA to the nodes. */
 const INTEGRITY = 'SELECT * FROM pragma_integrity_check'
 
 const metricsPorts = (await findPortRanges(3, 1)).map(({ start }) => start)
 const temporary = mkdtempSync(join(tmpdir(), 'dbcluster-embedded-'))
-const store = join(temporary, 'backups')
+const store = mkdtempSync(join(temporary, 'backups-'))
 let cluster: TestCluster
 let admin: Client
 
@@ -219,11 +219,13 @@ describe('an imported file', () => {
     expect(await client.execute(nearest)).toEqual([[2], [1]])
   })
 
-  test.each([
-    ['wide', 'page_size = 8192'],
-    ['utf16', "encoding = 'UTF-16le'"],
-  ])('is refused with advice that works (%s)', async (database, pragma) => {
-    await importFile(database, `PRAGMA ${pragma}`, "CREATE TABLE t AS SELECT 'Grüße' AS v")
+  test('in UTF-16 is refused by the import already', async () => {
+    await expect(importFile('utf16', "PRAGMA encoding = 'UTF-16le'", ROWS)).rejects.toThrow(/replicas store UTF-8/)
+  })
+
+  test('with another page size is refused with advice that works', async () => {
+    const database = 'wide'
+    await importFile(database, 'PRAGMA page_size = 8192', "CREATE TABLE t AS SELECT 'Grüße' AS v")
     await using client = open(database)
     await expect(client.sync()).rejects.toThrow(/needs UTF-8 and pages of 4096 bytes.*export the database as SQL/)
     const text = await (await admin.database(database, { open: false })).export({ format: 'sql' })
