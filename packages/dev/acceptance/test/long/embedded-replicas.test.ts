@@ -116,8 +116,13 @@ describe('an embedded replica', () => {
     expect(logs).toMatchObject([{ generation: expect.any(Number) }])
     expect(logs[0]?.size_bytes).toBeGreaterThan(400_000)
     expect(Date.parse(logs[0]?.last_sync ?? '')).toBeGreaterThanOrEqual(beforeMs)
-    const place = { directory: temporary, variables: { DBCLUSTER_API_KEY: cluster.key } }
-    const { stdout } = await runCommand(place, ['db', 'status', 'notes', '--url', cluster.gateway.url])
+    const { stdout } = await runCommand({ directory: temporary }, [
+      'db',
+      'status',
+      'demo_notes',
+      '--data-dir',
+      nodeAt(cluster, 0).dataDir,
+    ])
     expect(stdout).toMatch(/^Embedded replicas sync from .+, last .+\. Their log of pages takes \d+/m)
   })
 
