@@ -19,6 +19,8 @@ export const freshFile = async (
 ): Promise<FreshFile> => {
   const { databases, gates, network } = node
   const [database, { deadline }] = [databases.get(record.name), context]
+  // Without a Raft status, a follower would ask for the lease of a leader.
+  await database.running?.leaderId(deadline)
   const wasClosed = gates.isClosed(record.name)
   const lease = await database.lease('weak', deadline)
   if (lease !== undefined) return { needsProof: false, ...lease }

@@ -60,7 +60,6 @@ const withRetries = async (
       if (gone !== undefined || failingMs > PATIENCE_MS) throw gone ?? unavailable(record.name, error, failingMs)
       if (lacksDisk || peerId !== replaces || failingMs > TAKE_OVER_MS) failed.add(peerId)
       if (!lacksDisk && candidates.every((one) => failed.has(one))) failed.clear()
-      node.databases.running(record.name)?.forget()
       await deadline.pause(pauseAfterMs(attempt))
     }
   }
@@ -100,5 +99,8 @@ const answerHere = async (
   checkLife(context.principal, () => record)
   // A sender that does not know the present source must not replace it.
   if (![undefined, network.peerId, operation.replaces].includes(record.sync?.source?.peerId)) throw notSource()
-  return answerAtSource(node, context, { record, operation })
+  return answerAtSource(node, context, { record, operation }).catch((error: unknown) => {
+    node.databases.running(name)?.forget()
+    throw error
+  })
 }
