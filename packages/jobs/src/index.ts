@@ -1,6 +1,6 @@
 export { beginJob } from './begin-job.js'
 export { Eraser, type EraserComponents, isErased } from './erasure/eraser.js'
-export { findCopies } from './erasure/find-copies.js'
+export { findCopies, findOwnCopies } from './erasure/find-copies.js'
 export { withBytes } from './files/part-file.js'
 export { Throttle } from './files/throttle.js'
 export { checkUnreserved } from './install/check-unreserved.js'

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { judge, quarantineLeft } from '@dbcluster/admin'
-import { Eraser, findCopies, isErased } from '@dbcluster/jobs'
+import { Eraser, findCopies, findOwnCopies, isErased } from '@dbcluster/jobs'
 import { COPY_OF, MetadataTable } from '@dbcluster/metadata'
 import type { DatabaseRecord, Decree, NodeRecord } from '@dbcluster/protocol'
 import { Remains, type Remnant } from '@dbcluster/rqlite'
@@ -53,6 +53,27 @@ test('copies are found through deleted and erased ones, and an erasure keeps no 
     { database: 'deleted', deleted: true },
     { database: 'grandchild', deleted: false },
   ])
+})
+
+test('an erasure with copies spares sign-ups, targets of promotions, and the copies of an earlier owner of a name', () => {
+  const table = new MetadataTable({ actor: `${HERE}/1` })
+  const make = (database: string, settings: NonNullable<Decree['settings']>, more: Partial<Decree> = {}) =>
+    table.putDecree({
+      name: `app_${database}`,
+      decree: { ...recordOf(name).decree, settings, ...more },
+      established: true,
+    })
+  make('restored', { 'labels.restored_from': 'acme' })
+  make('nested', { 'labels.branch_of': 'restored' })
+  make('production', { [COPY_OF]: 'nested' })
+  make(
+    'scratch',
+    { 'labels.branch_of': 'acme' },
+    { generation: 2, earlierSources: [{ database: 'globex', generation: 1 }] },
+  )
+  make('of-globex', { 'labels.branch_of': 'scratch' })
+  const names = findOwnCopies(table.databases('app_'), 'acme').map((record) => record.name)
+  expect(names.sort()).toEqual(['app_nested', 'app_restored', 'app_scratch'])
 })
 
 const THREE = ['nodeA', 'nodeB', 'nodeC']
