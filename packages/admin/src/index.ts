@@ -21,7 +21,7 @@ export { checkHasExisted, existing, notFound, notKnownYet } from './find-databas
 export { type DescribeOptions, describeEntry } from './history/describe-entry.js'
 export { listHistory } from './history/list-history.js'
 export { type RebuildComponents, type Rebuilt, rebuild } from './history/rebuild.js'
-export { recoverVersion, withVersions } from './history/replayed-versions.js'
+export { dataVersionOf, recoverVersion, withVersions } from './history/replayed-versions.js'
 export { shipEnded, shipHistory, shipLastWrites, shipQuarantined } from './history/ship-history.js'
 export { checkKeyQuota, type KeyComponents } from './keys/create-key.js'
 export { createToken } from './keys/create-token.js'

@@ -325,6 +325,8 @@ export interface Results {
   readonly outcome: OutcomeResult
   readonly schema: {
     readonly tables: ReadonlyArray<TableSchema>
+    /** Between nodes: the data version. */
+    readonly version?: number
   }
   readonly diff: SchemaDiff
   readonly behind: BehindResult
@@ -446,6 +448,9 @@ export interface SchemaChange {
 export interface SchemaDiff {
   /** The differences, with tables first, and then sorted by name. Empty if the schemas are the same. */
   readonly changes: ReadonlyArray<SchemaChange>
+  /** Whether `from` has had a write since `database` was branched from it. Absent: it is no branch of `from`, or is older than release 0.5.0. */
+  readonly originalChanged?: boolean
+  /** @deprecated Use `originalChanged`. */ readonly original_changed?: boolean
 }
 
 /** Databases that differ from one template in the same way. */
@@ -797,6 +802,9 @@ export interface JobStatus {
   readonly backup?: BackupInfo
   /** The state that a restore or a branch holds, once it is `done`. */
   readonly reached?: Reached
+  /** Whether a promotion has replaced writes that came after the branch was made. `notes` says so too. Absent: unknown, or no branch of the target. */
+  readonly originalChanged?: boolean
+  /** @deprecated Use `originalChanged`. */ readonly original_changed?: boolean
   /** What a purge has deleted from the store, once it is `done`. */
   readonly purged?: {
     readonly backups: number

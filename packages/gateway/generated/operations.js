@@ -22,6 +22,7 @@ const SchemaDiff = {
     items: { type: "object", properties: SchemaChange, required: ["type", "name", "change", "lines"] },
     description: "The differences, with tables first, and then sorted by name. Empty if the schemas are the same.",
   },
+  original_changed: { type: "boolean", description: "Whether `from` has had a write since `database` was branched from it. Absent: it is no branch of `from`, or is older than release 0.5.0." },
 }
 
 const SchemaGroup = {
@@ -236,6 +237,7 @@ const TransferStatus = {
     description: "The backup that was made or restored, or the last backup that was checked, once that is `done`.",
   },
   reached: { type: "object", properties: Reached, required: ["time"], description: "The state that a restore or a branch holds, once it is `done`." },
+  original_changed: { type: "boolean", description: "Whether a promotion has replaced writes that came after the branch was made. `notes` says so too. Absent: unknown, or no branch of the target." },
   purged: {
     type: "object",
     properties: { backups: { type: "integer" }, segments: { type: "integer" } },

@@ -81,7 +81,7 @@ export const FIELDS = {
   interact: { database: { form: "name" }, transaction: { option: true }, immediate: { option: true, form: "ifTrue" }, statements: { http: "queries", form: "statements" }, end: { option: true } },
   outcome: { database: { form: "name" } },
   watch: { database: { form: "name" }, statement: { form: "statement" }, consistency: { option: true, form: "ifSet" }, cursor: { option: true }, lastEventId: { form: "unsent" }, waitMs: { http: "wait_ms" } },
-  schema: { database: { form: "name" }, peek: { option: true, form: "ifTrue", level: 3 } },
+  schema: { database: { form: "name" }, peek: { option: true, form: "ifTrue", level: 3 }, onlyVersion: { form: "unsent", level: 5 } },
   diff: { database: { form: "name" }, from: { form: "name" } },
   behind: {
     prefix: { option: true, level: 3 },

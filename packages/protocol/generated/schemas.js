@@ -79,7 +79,7 @@ export const SCHEMAS = {
     lastEventId: Type.Optional(Type.String({ minLength: 1, maxLength: 512 })),
     waitMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 540000 })),
   }, { additionalProperties: false }),
-  schema: Type.Object({ op: Type.Literal("schema"), database: Type.String({ maxLength: 256 }), peek: Type.Optional(Type.Boolean()) }, { additionalProperties: false }),
+  schema: Type.Object({ op: Type.Literal("schema"), database: Type.String({ maxLength: 256 }), peek: Type.Optional(Type.Boolean()), onlyVersion: Type.Optional(Type.Boolean()) }, { additionalProperties: false }),
   diff: Type.Object({ op: Type.Literal("diff"), database: Type.String({ maxLength: 256 }), from: Type.String({ maxLength: 256 }) }, { additionalProperties: false }),
   behind: Type.Object({
     op: Type.Literal("behind"),

@@ -252,12 +252,10 @@ export {
   type ReplicaAddress,
   type ReplicaAssignment,
   type ReplicaState,
-  type Roster,
-  type RosterMember,
-  RosterSchema,
   recordKey,
   type Stamped,
 } from './records.js'
+export { type Roster, type RosterMember, RosterSchema } from './roster-record.js'
 export { SETTING_NAMES } from './settings.js'
 export type { DatabaseSettings, Settings, SettingsChange, SettingsResult } from './settings-forms.js'
 export { formatMaxSize } from './settings-forms.js'

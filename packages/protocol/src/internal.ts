@@ -11,6 +11,7 @@ export {
   type PieceRequest,
 } from './file-requests.js'
 export {
+  BRANCH_POINT_LEVEL,
   FILES_LEVEL,
   OLDEST_LEVEL,
   PAGE_HASH_LEVEL,

@@ -68,6 +68,10 @@ export const DecreeSchema = Type.Object(
     /** Level 5. The stamp of the seed's schema, and the template of the database that it copies or replaces. */
     stamp: Type.Optional(StampSchema),
     template: Type.Optional(Type.String({ maxLength: 256 })),
+    /** Level 5. Of a branch: the generation and the data version that its source had. */
+    branchPoint: Type.Optional(
+      Type.Object({ generation: Type.Integer({ minimum: 1 }), dataVersion: Type.Integer() }, closed),
+    ),
     /** The sign-up that made it: a hash of its arguments, and the id of its call. */
     signUp: Type.Optional(Type.Object({ digest: Hex128, call: Hex128 }, closed)),
   },
@@ -276,24 +280,3 @@ export const recordKey = (record: MetadataRecord): string => {
       return `key/${record.id}`
   }
 }
-
-export const RosterMemberSchema = Type.Object(
-  { peerId: PeerIdSchema, incarnation: Type.String({ pattern: '^[0-9a-f]{16}$' }) },
-  closed,
-)
-/** One acceptor: a node together with the incarnation of its store. */
-export type RosterMember = Static<typeof RosterMemberSchema>
-
-export const RosterSchema = Type.Object(
-  {
-    /** Minted when the network was founded; two networks never merge. */
-    networkId: Type.String({ pattern: '^[0-9a-f]{32}$' }),
-    /** 1 at the founding, one more with each single change. */
-    epoch: Type.Integer({ minimum: 1 }),
-    /** Sorted by peer id. */
-    members: Type.Array(RosterMemberSchema, { minItems: 1, maxItems: LIMITS.rosterMembers }),
-  },
-  closed,
-)
-/** The acceptors of every decree, agreed on epoch by epoch. */
-export type Roster = Static<typeof RosterSchema>

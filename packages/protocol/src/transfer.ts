@@ -49,6 +49,8 @@ export interface TransferStatus extends ImportReport {
   readonly backup?: BackupInfo
   /** The state that a restore or a branch holds, once it is `done`. */
   readonly reached?: Reached
+  /** Whether a promotion has replaced writes that came after the branch was made. `notes` says so too. Absent: unknown, or no branch of the target. */
+  readonly original_changed?: boolean
   /** What a purge has deleted from the store, once it is `done`. */
   readonly purged?: { readonly backups: number; readonly segments: number }
   /** What an erasure has done and left, once it is `done`. */

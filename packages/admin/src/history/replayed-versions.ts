@@ -24,6 +24,16 @@ interface VersionChange {
   from(): number | undefined
 }
 
+/** Reads the data version of a SQLite file that has no write-ahead log. */
+export const dataVersionOf = async (image: string): Promise<number> => {
+  const file = await open(image)
+  try {
+    return (await file.read(Buffer.alloc(4), 0, 4, VERSION_AT)).buffer.readInt32BE()
+  } finally {
+    await file.close()
+  }
+}
+
 /** Prepares history records for a replay. Drops rolled-back transactions. Adds to each committed transaction the data version that it sets. */
 export async function* withVersions(records: AsyncIterable<HistoryRecord>): AsyncGenerator<ReplayEntry> {
   for await (const record of records) {

@@ -116,14 +116,21 @@ const sealWhenDue = async (
   }
 }
 
+interface OwnRequest {
+  readonly record: DatabaseRecord
+  readonly operation: DataOperation
+  /** @default that of a query */
+  readonly timeoutMs?: number
+}
+
 /** Runs a database operation on behalf of a job. The operation gets a new deadline, because the request that started the job may have timed out. */
 export const runOwn = async (
   node: TargetComponents,
   context: RequestContext,
-  { record, operation }: { readonly record: DatabaseRecord; readonly operation: DataOperation },
+  { record, operation, timeoutMs = LIMITS.queryTimeoutMs }: OwnRequest,
 ): Promise<unknown> => {
   const { statements, readOnly } = checkStatements(node, operation)
-  const deadline = new Deadline(LIMITS.queryTimeoutMs)
+  const deadline = new Deadline(timeoutMs)
   try {
     const { principal } = context
     const own = { ...context, request: { ...context.request, operation }, deadline, hops: 0 }

@@ -22,6 +22,7 @@ import {
 import { type RequestContext, usedBytesOf } from '@dbcluster/replica'
 import { quoteIdentifier } from '@dbcluster/sql'
 import type { JobContext, Stage, StartJob } from '../work.js'
+import { branchPointOf } from './branch-point.js'
 import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
 import { hasTables, runOwn, seedDatabase, seedIfEmpty } from './empty-target.js'
 import { awaitDecision, INSTALLED, seedOf } from './outcome.js'
@@ -132,6 +133,7 @@ export class Install {
       seed,
       bytes,
       ...fetched.decreed,
+      ...(this.#request.kind === 'branch' && (await branchPointOf(this.#node, fetched))),
       ...(foreignKeys !== undefined && { foreignKeys }),
       ...(Object.keys(first).length > 0 && { settings: first }),
       ...(this.#request.signUp && { signUp: this.#request.signUp }),

@@ -3,6 +3,7 @@ import { authorize } from '@dbcluster/auth'
 import { settingValuesOf } from '@dbcluster/metadata'
 import { DbClusterError, internalName, OPERATIONS, type TransferStatus } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
+import { withChangeOfOriginal } from '../install/branch-point.js'
 import { readFirstSettings } from '../install/first-settings.js'
 import { Install, type InstallComponents } from '../install/install.js'
 import { fromPast, type PastComponents } from '../install/sources/past.js'
@@ -83,7 +84,9 @@ export const promote = async (
   checkOtherName({ database, as }, `${database} cannot take its own place`)
   const install = new Install(node, context, { kind: 'promote', source: database, target: as, replace: true })
   await install.check()
-  return fromPresent(node, context, { database }, (source) => install.start(source, start))
+  return fromPresent(node, context, { database }, (source) =>
+    install.start(withChangeOfOriginal(node, context, { source, branch: database, original: as }), start),
+  )
 }
 
 const checkOtherName = ({ database, as }: Record<'database' | 'as', string>, message: string): void => {

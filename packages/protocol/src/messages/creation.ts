@@ -2,7 +2,8 @@ import { type Static, Type } from '@sinclair/typebox'
 import { BallotSchema } from '../ballot.js'
 import { InternalNameSchema } from '../internal-name-schema.js'
 import { LIMITS } from '../limits.js'
-import { DatabaseRecordSchema, DecreeSchema, ReplicaAssignmentSchema, RosterSchema } from '../records.js'
+import { DatabaseRecordSchema, DecreeSchema, ReplicaAssignmentSchema } from '../records.js'
+import { RosterSchema } from '../roster-record.js'
 
 const closed = { additionalProperties: false } as const
 const name = { name: InternalNameSchema }

@@ -1,5 +1,5 @@
 import type { ListFilters, PageSize } from '../lists.js'
-import type { DatabaseName, OnDatabase, Peek, TableName } from './fields.js'
+import type { DatabaseName, Flag, OnDatabase, Peek, TableName } from './fields.js'
 import type { WriteResult } from './sql.js'
 
 /** The operations on the schema of a database. */
@@ -7,8 +7,16 @@ export interface SchemaOperations {
   /** Lists the tables and views, with their columns. */
   schema: {
     traits: { scope: 'read'; leader: true; creates: true; repeatable: true; http: 'POST /v1/database/schema' }
-    input: OnDatabase & { peek?: Peek }
-    output: { readonly tables: readonly TableSchema[] }
+    input: OnDatabase & {
+      peek?: Peek
+      /** Between nodes: the result has the data version, and no tables. @level 5 @unlisted @form unsent */
+      onlyVersion?: Flag
+    }
+    output: {
+      readonly tables: readonly TableSchema[]
+      /** Between nodes: the data version. @unlisted */
+      readonly version?: number
+    }
   }
 
   /** Shows how the schemas of two databases differ, without waking either database. */
@@ -69,6 +77,8 @@ export interface TableSchema {
 export interface SchemaDiff {
   /** The differences, with tables first, and then sorted by name. Empty if the schemas are the same. */
   readonly changes: readonly SchemaChange[]
+  /** Whether `from` has had a write since `database` was branched from it. Absent: it is no branch of `from`, or is older than release 0.5.0. */
+  readonly original_changed?: boolean
 }
 
 /** A table, index, view or trigger that differs between two schemas. */

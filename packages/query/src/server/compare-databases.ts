@@ -1,5 +1,6 @@
 import { behind, compareSchemas, DEFINITIONS, type Definition } from '@dbcluster/admin'
 import { Deadline } from '@dbcluster/base'
+import { hasOriginalChanged } from '@dbcluster/jobs'
 import type { DiffOperation, Operation, OperationResults, RowsResult, SchemaDiff } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 import type { QueryNode } from './components.js'
@@ -12,7 +13,7 @@ const NAMES_WITHIN_MS = 1_000
 
 /** The operation `diff`. It reads both schemas with peeks. @throws DbClusterError as a peek does */
 export const schemaDiff = async (
-  run: Run,
+  { node, run }: { readonly node: QueryNode; readonly run: Run },
   context: RequestContext,
   { database, from }: DiffOperation,
 ): Promise<SchemaDiff> => {
@@ -21,7 +22,9 @@ export const schemaDiff = async (
       ([type, name, sql]) => ({ type, name, sql }) as Definition,
     )
   const [before, after] = await Promise.all([definitionsOf(from), definitionsOf(database)])
-  return { changes: compareSchemas(before, after) }
+  const timeoutMs = context.deadline.leftMs()
+  const changed = await hasOriginalChanged(node, context, { branch: database, original: from, timeoutMs })
+  return { changes: compareSchemas(before, after), ...(changed !== undefined && { original_changed: changed }) }
 }
 
 /** The operation `behind`. */

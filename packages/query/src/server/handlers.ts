@@ -160,7 +160,9 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   interact: handleData,
   outcome: untimed(transactionOutcome),
   schema: handleData,
-  diff: untimed((node, context, operation) => schemaDiff((peek) => handle(node, peek), context, operation)),
+  diff: untimed((node, context, operation) =>
+    schemaDiff({ node, run: (peek) => handle(node, peek) }, context, operation),
+  ),
   behind: timed((node, context, operation) =>
     listBehind({ node, run: (peek) => handle(node, peek) }, context, operation),
   ),

@@ -15,7 +15,7 @@ import { asWritten, withCatalogAsWritten } from './as-written.js'
 import { DEFINITIONS, schemaOfRows } from './definitions.js'
 import { type ReadSource, type RowsOutcome, readOne } from './read.js'
 import { readStatement } from './read-statement.js'
-import { readSchema } from './schema.js'
+import { readDataVersion, readSchema } from './schema.js'
 
 /** The operations that can be answered without rqlited, provided that all their statements are reads. */
 export type ReadOperation = Extract<DataOperation, { op: 'query' | 'execute' | 'batch' | 'transaction' | 'schema' }>
@@ -47,7 +47,7 @@ export interface ReadRequest {
  */
 export const answerRead = async (source: ReadSource, request: ReadRequest): Promise<unknown> => {
   const { operation, statements, limits, withObjects = false } = request
-  if (operation.op === 'schema') return readSchema(source)
+  if (operation.op === 'schema') return operation.onlyVersion === true ? readDataVersion(source) : readSchema(source)
   const outcomes = await readChecked(source, statements, { stopsAtFailure: operation.op !== 'batch', withObjects })
   if (outcomes === undefined) return undefined
   const sizes = { limits, isApplied: false }

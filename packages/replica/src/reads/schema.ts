@@ -1,5 +1,6 @@
 import { type OperationResults, type RowsResult, valuesOf } from '@dbcluster/protocol'
 import { originalDefinition } from '@dbcluster/sql'
+import { READ_VERSION } from '../entries/data-version.js'
 import { type ReadSource, readOne } from './read.js'
 
 const TABLES = `SELECT name, type, sql, coalesce(rootpage, 0) = 0 FROM sqlite_schema
@@ -37,6 +38,12 @@ export const readSchema = async (source: ReadSource): Promise<OperationResults['
       type: type === 'view' ? 'view' : 'table',
     })),
   }
+}
+
+/** Reads the data version, which the SQL of a client cannot see. @returns undefined if the source cannot give it */
+export const readDataVersion = async (source: ReadSource): Promise<OperationResults['schema'] | undefined> => {
+  const rows = await rowsOf(source, READ_VERSION)
+  return rows && { tables: [], version: Number(rows[0]?.[0]) }
 }
 
 const rowsOf = async (source: ReadSource, sql: string): Promise<RowsResult['rows'] | undefined> => {

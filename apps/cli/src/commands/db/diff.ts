@@ -30,8 +30,14 @@ export const addDiffCommand = (db: Command, init: ProcessInit): void => {
     )
 }
 
+const ORIGINAL_CHANGED = 'The original has changed since the branch was made. A promotion discards those writes.'
+
+/** Formats the schema changes, and warns if the original has changed. */
+export const describeDiff = (diff: SchemaDiff): string =>
+  diff.original_changed === true ? `${describeChanges(diff)}\n\n${ORIGINAL_CHANGED}` : describeChanges(diff)
+
 /** Formats each schema change as a heading, followed by the lines of its diff. */
-export const describeDiff = ({ changes }: SchemaDiff): string =>
+const describeChanges = ({ changes }: SchemaDiff): string =>
   changes
     .map(({ type, name, change, lines }) =>
       [`${type} ${name}: ${change}`, ...lines].map((line) => withoutControls(line)).join('\n'),
