@@ -28,6 +28,8 @@ catalog:
   "@libp2p/utils": 7.4.1
   "@libp2p/yamux": 8.0.3
   "@libsql/client": 0.18.0
+  "@modelcontextprotocol/client": 2.6.0
+  "@modelcontextprotocol/server": 2.6.0
   "@multiformats/multiaddr": 13.0.3
   "@noble/ciphers": 2.4.0
   "@noble/hashes": 2.4.0

@@ -24,11 +24,13 @@ const onSuccess = async (): Promise<void> => {
   writeMain('dbcluster')
 }
 
-// The two builds run side by side, so neither may clean the folder.
+// The builds run side by side, so none may clean the folder.
 export default defineConfig(() => {
   rmSync('dist', { recursive: true, force: true })
   return [
     cachedApplication({ dbcluster: 'src/main.ts' }, { ...WITH_BINDINGS, clean: false, onSuccess }),
     application(MODULES, { splitting: true, clean: false }),
+    // CommonJS, because the command is a script, which cannot import a module.
+    application({ 'mcp-sdk': 'src/mcp/sdk.ts' }, { format: ['cjs'], banner: {}, clean: false }),
   ]
 })

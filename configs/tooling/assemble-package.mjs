@@ -32,7 +32,7 @@ const BUNDLED = /^\s*\/\/ \.\.\/\.\.\/(node_modules\/\.pnpm\/[^/]+\/node_modules
 
 const addLicences = () => {
   const folders = readdirSync(DIST)
-    .filter((name) => name.endsWith('.js'))
+    .filter((name) => /\.c?js$/.test(name))
     .flatMap((name) => [...read(DIST, name).matchAll(BUNDLED)].map(([, folder]) => join(ROOT, folder)))
   if (folders.length === 0) throw new Error(`the programs in ${DIST} name no bundled library`)
   const notices = [...new Set(folders)].sort().map((folder) => {

@@ -10,6 +10,7 @@ import { addDevCommand } from './commands/dev.js'
 import { addDoctorCommand } from './commands/doctor/doctor.js'
 import { addJobsCommand } from './commands/jobs.js'
 import { addKeysCommand } from './commands/keys/keys.js'
+import { addMcpCommand } from './commands/mcp.js'
 import { addMigrateCommand } from './commands/migrate/migrate.js'
 import { addNetworkCommand } from './commands/network.js'
 import { addNodeCommand } from './commands/node/node.js'
@@ -59,6 +60,7 @@ addDbCommand(program, environment)
 addJobsCommand(program, environment)
 addMigrateCommand(program, environment)
 addTopCommand(program, environment)
+addMcpCommand(program, environment)
 useDefaultUrl(program, process.env.DBCLUSTER_URL)
 const onEnded = exitWithoutProbes(program)
 
