@@ -3,6 +3,7 @@ import { DbClusterError } from '@dbcluster/protocol'
 import type { RqliteStatement } from '@dbcluster/rqlite'
 import { isRead } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
+import { READ_VERSION } from '../reads/schema.js'
 import type { StatementOutcome } from '../results.js'
 
 /**
@@ -47,9 +48,6 @@ export const CHANGED_MARKER = 'dbcluster data has changed'
 
 /** SQLite's error message contains this text when a statement changes more or fewer rows than it did in its trial run. */
 export const DIFFERS_MARKER = 'dbcluster tried it with another result'
-
-/** Reads the data version. */
-export const READ_VERSION = 'SELECT application_id FROM pragma_application_id'
 
 /** Builds a query that reads the data version. If `expected` is given and the version differs, the query fails with {@link CHANGED_MARKER}. */
 export const checkVersion = (expected: number | undefined): RqliteStatement =>

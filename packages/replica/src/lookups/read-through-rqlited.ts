@@ -2,12 +2,12 @@ import { DbClusterError, toDbClusterError } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import { isReplicaFault, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import type { CheckedStatement } from '../check-statements.js'
-import { READ_VERSION } from '../entries/data-version.js'
 import { withExactRows } from '../entries/exact-rows.js'
 import type { Execution } from '../execution.js'
 import { readFailure, withoutIndex } from '../failures.js'
 import { describe, needsColumns, onSchemaCopy, SCHEMA_TEXTS } from '../reads/describe.js'
 import type { Reads, RowsOutcome } from '../reads/read.js'
+import { READ_VERSION } from '../reads/schema.js'
 
 /**
  * Sends reads to rqlited. Use this fallback only if the SQLite file is damaged or the node's reader lacks a feature.

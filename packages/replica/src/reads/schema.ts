@@ -1,7 +1,9 @@
 import { type OperationResults, type RowsResult, valuesOf } from '@dbcluster/protocol'
 import { originalDefinition } from '@dbcluster/sql'
-import { READ_VERSION } from '../entries/data-version.js'
 import { type ReadSource, readOne } from './read.js'
+
+/** Reads the data version. */
+export const READ_VERSION = 'SELECT application_id FROM pragma_application_id'
 
 const TABLES = `SELECT name, type, sql, coalesce(rootpage, 0) = 0 FROM sqlite_schema
   WHERE type IN ('table', 'view') AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name NOT GLOB '_dbcluster_*'

@@ -1,10 +1,11 @@
 import { DbClusterError, valuesOf } from '@dbcluster/protocol'
 import { planStatement } from '@dbcluster/sql'
 import type { CheckedStatement } from '../../check-statements.js'
-import { changed, READ_VERSION } from '../../entries/data-version.js'
+import { changed } from '../../entries/data-version.js'
 import type { Execution } from '../../execution.js'
 import { readAtLeader } from '../../lookups/read-for-write.js'
 import { asResults, readChecked } from '../../reads/answer-read.js'
+import { READ_VERSION } from '../../reads/schema.js'
 import type { StatementOutcome } from '../../results.js'
 
 /** What {@link readFenced} must know about a transaction to detect writes by other clients. */
