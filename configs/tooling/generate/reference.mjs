@@ -18,7 +18,8 @@ const INTRODUCTION = `# Endpoints
 Each operation of the [HTTP API](http-api.md), with the [scope](http-api.md#who-may-do-what) that it takes. \`GET /openapi.json\` has the type, the bounds and the meaning of each field.
 
 Bold fields are required. A field goes into the path if the path names it. The others go into the JSON body of a \`POST\`, and else into the query string.
-A number in brackets is the [level](upgrading.md#levels) from which nodes know the endpoint or the field.`
+A number in brackets is the [level](upgrading.md#levels) from which nodes know the endpoint or the field.
+A [narrow token](customers.md#tokens-for-a-browser) can use only the endpoints that say "narrow too".`
 
 export const referenceFiles = (all) => {
   const operations = all.filter(({ traits }) => traits.http)
@@ -33,11 +34,11 @@ export const referenceFiles = (all) => {
   return { 'docs/endpoints.md': [INTRODUCTION, ...sections].join('\n\n') }
 }
 
-const rowOf = ({ summary, traits: { http, scope, readersToo, level = 1 }, input, output }) => {
+const rowOf = ({ summary, traits: { http, scope, readersToo, narrow, level = 1 }, input, output }) => {
   const cells = [
     `\`${http}\`${levelAbove(1, level)}`,
     summary,
-    readersToo ? `\`${scope}\`; \`read\` for reads` : `\`${scope}\``,
+    (readersToo ? `\`${scope}\`; \`read\` for reads` : `\`${scope}\``) + (narrow ? '; narrow too' : ''),
     listedFields(input)
       .map((field) => requestField(field) + levelAbove(level, field.tags.level))
       .join(', '),

@@ -1,5 +1,6 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { Principal } from '@dbcluster/protocol'
+import type { NarrowRights } from '@dbcluster/protocol/internal'
 import { type KeyLookup, principalOfKeyId } from './key-principal.js'
 import { databaseDeleted, unauthenticated } from './unauthenticated.js'
 
@@ -18,6 +19,8 @@ export interface TokenClaims {
   readonly database: string
   readonly life: number
   readonly scope: 'read' | 'write'
+  /** @internal */
+  readonly narrow?: NarrowRights
   /** Seconds since 1970. */
   readonly exp: number
 }
@@ -33,24 +36,27 @@ const SUBJECT_MAX_CHARS = 256
 
 const part = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('base64url')
 const HEADER = `${part({ alg: 'HS256', typ: 'JWT', kid: 'dbcluster:database' })}.`
+/** Release 0.4.0 would ignore the claim `narrow`. It does not know this header, so it refuses the token. The signature covers the header. */
+const NARROW_HEADER = `${part({ alg: 'HS256', typ: 'JWT', kid: 'dbcluster:rows' })}.`
 
 /** Whether a credential has the form of a token for one database. */
-export const isDatabaseToken = (credential: string): boolean => credential.startsWith(HEADER)
+export const isDatabaseToken = (credential: string): boolean =>
+  credential.startsWith(HEADER) || credential.startsWith(NARROW_HEADER)
 
 /** A JWT, so that an application can read `exp` with the tools that it has. */
 export const signToken = (secret: Uint8Array, claims: TokenClaims): string => {
-  const input = `${HEADER}${part(claims)}`
+  const input = `${claims.narrow ? NARROW_HEADER : HEADER}${part(claims)}`
   return `${input}.${signatureOf(secret, input)}`
 }
 
 /** Whom a token stands for. The caller checks its life. @throws DbClusterError `UNAUTHENTICATED` */
 export const principalOfToken = (keys: TokenKeys, token: string): Principal => {
-  const { sub, key, app, database, life, scope, exp } = verifyToken(keys, token)
+  const { sub, key, app, database, life, scope, narrow, exp } = verifyToken(keys, token)
   if (keys.nowMs() >= exp * 1_000) throw unauthenticated('expired', 'the token has expired')
   if (key !== undefined && principalOfKeyId(keys, key).databases?.includes(database) === false) throw databaseDeleted()
   // The limits of a credential count by subject. So one customer's browser cannot use up those of the key, or of another customer.
   const subject = `${sub.slice(0, SUBJECT_MAX_CHARS - database.length - 1)}/${database}`
-  return { app, scope, subject, databases: [database], mayCreate: false, life }
+  return { app, scope, subject, databases: [database], mayCreate: false, life, ...(narrow && { narrow }) }
 }
 
 /** The claims of a token that this network has signed. @throws DbClusterError `UNAUTHENTICATED` */
@@ -62,7 +68,7 @@ export const verifyToken = ({ secrets, networkId }: TokenKeys, token: string): T
     return expected.length === given.length && timingSafeEqual(expected, given)
   }
   const claims = secrets.some(hasSigned)
-    ? (JSON.parse(Buffer.from(input.slice(HEADER.length), 'base64url').toString()) as TokenClaims)
+    ? (JSON.parse(Buffer.from(input.slice(input.indexOf('.') + 1), 'base64url').toString()) as TokenClaims)
     : undefined
   if (claims !== undefined && claims.iss === networkId()) return claims
   throw unauthenticated('signature', 'this network has not signed the token')

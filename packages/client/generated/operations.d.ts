@@ -199,6 +199,10 @@ export interface Options {
     readonly scope?: "read" | "write" | undefined
     /** The token's lifetime, from a second to a day. The token expires no later than the credential that creates it. @default 15 minutes */
     readonly expiresInSeconds?: number | undefined
+    /** Makes a narrow token, as a browser needs it. It only reads and writes rows: no DDL, export, jobs, status or settings. @default false */
+    readonly rowsOnly?: boolean | undefined
+    /** The only tables and views that the token's statements may name. It makes the token narrow. At most 100. @default all */
+    readonly tables?: ReadonlyArray<string> | undefined
   }
   readonly listKeys: {
     /** Lists only the keys that have this database in their `databases` list. */
@@ -1064,6 +1068,11 @@ export interface WhoamiResult {
   /** @deprecated Use `mayCreate`. */ readonly may_create: boolean
   /** Whether the caller is an operator. An operator has the cluster key. */
   readonly operator: boolean
+  /** Present for a narrow token, which only reads and writes rows. */
+  readonly rowsOnly?: true
+  /** @deprecated Use `rowsOnly`. */ readonly rows_only?: true
+  /** The only tables that a narrow token may use, in lower case. */
+  readonly tables?: ReadonlyArray<string>
 }
 
 /** A short-lived token for one database. */
@@ -1075,6 +1084,11 @@ export interface TokenInfo {
   /** The expiry time (RFC 3339). */
   readonly expiresAt: string
   /** @deprecated Use `expiresAt`. */ readonly expires_at: string
+  /** Present for a narrow token, which only reads and writes rows. */
+  readonly rowsOnly?: true
+  /** @deprecated Use `rowsOnly`. */ readonly rows_only?: true
+  /** The only tables that a narrow token may use, in lower case. */
+  readonly tables?: ReadonlyArray<string>
 }
 
 /** An error as it travels: in frames between nodes and clients, and under `error` in HTTP bodies. */

@@ -64,6 +64,7 @@ export {
   createClient,
   type HttpClientInit,
   type Libp2pClientInit,
+  type TokenSource,
 } from './create-client.js'
 export type {
   Database,

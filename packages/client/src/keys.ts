@@ -82,6 +82,11 @@ export const createKeys = (caller: Caller): ClientKeys => ({
 
 /** The part of a client that makes tokens. */
 export const createTokens = (caller: Caller): ClientTokens => ({
-  create: async (database, options) =>
-    caller.send({ op: 'createToken', database: checkDatabaseName(database), scope: 'read' }, options),
+  create: async (database, options) => {
+    if (options && 'tables' in Object(options) && options.tables === undefined && options.rowsOnly === undefined)
+      throw new DbClusterError('INVALID_REQUEST', 'tables is undefined, so the token would not be narrow', {
+        hint: 'pass the names, or set rowsOnly',
+      })
+    return caller.send({ op: 'createToken', database: checkDatabaseName(database), scope: 'read' }, options)
+  },
 })

@@ -406,6 +406,8 @@ const WhoamiResult = {
   databases: { type: ["array", "null"], items: { type: "string" }, description: "The databases that the credential may access. Null means all databases of the app." },
   may_create: { type: "boolean" },
   operator: { type: "boolean", description: "Whether the caller is an operator. An operator has the cluster key." },
+  rows_only: { type: "boolean", const: true, description: "Present for a narrow token, which only reads and writes rows." },
+  tables: { type: "array", items: { type: "string" }, description: "The only tables that a narrow token may use, in lower case." },
 }
 
 const TokenInfo = {
@@ -413,6 +415,8 @@ const TokenInfo = {
   database: { type: "string" },
   scope: { type: "string", enum: ["read", "write"] },
   expires_at: { type: "string", format: "date-time", description: "The expiry time (RFC 3339)." },
+  rows_only: { type: "boolean", const: true, description: "Present for a narrow token, which only reads and writes rows." },
+  tables: { type: "array", items: { type: "string" }, description: "The only tables that a narrow token may use, in lower case." },
 }
 
 const JobInfo = {
@@ -1142,6 +1146,14 @@ export const DECLARED = {
         database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
         scope: { type: "string", enum: ["read", "write"], default: "read", description: "What the token may do." },
         lifeMs: { type: "integer", description: "The token's lifetime, from a second to a day. The token expires no later than the credential that creates it. Default: 15 minutes." },
+        rowsOnly: { type: "boolean", default: false, description: "Makes a narrow token, as a browser needs it. It only reads and writes rows: no DDL, export, jobs, status or settings." },
+        tables: {
+          type: "array",
+          items: { type: "string", minLength: 1, maxLength: 256, description: "The name of a table or view, without quotes." },
+          minItems: 1,
+          maxItems: 100,
+          description: "The only tables and views that the token's statements may name. It makes the token narrow. Default: all.",
+        },
       },
       required: ["database"],
       additionalProperties: false,

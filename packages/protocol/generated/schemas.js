@@ -219,7 +219,14 @@ export const SCHEMAS = {
     mayCreate: Type.Optional(Type.Boolean()),
     expiresAtMs: Type.Optional(Type.Integer({ minimum: 0, maximum: 8640000000000000 })),
   }, { additionalProperties: false }),
-  createToken: Type.Object({ op: Type.Literal("createToken"), database: Type.String({ maxLength: 256 }), scope: Type.Optional(Type.Union([Type.Literal("read"), Type.Literal("write")])), lifeMs: Type.Optional(Type.Integer()) }, { additionalProperties: false }),
+  createToken: Type.Object({
+    op: Type.Literal("createToken"),
+    database: Type.String({ maxLength: 256 }),
+    scope: Type.Optional(Type.Union([Type.Literal("read"), Type.Literal("write")])),
+    lifeMs: Type.Optional(Type.Integer()),
+    rowsOnly: Type.Optional(Type.Boolean()),
+    tables: Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 256 }), { minItems: 1, maxItems: 100 })),
+  }, { additionalProperties: false }),
   listKeys: Type.Object({ op: Type.Literal("listKeys"), app: Type.Optional(Type.String({ maxLength: 32 })), opening: Type.Optional(Type.String({ maxLength: 256 })) }, { additionalProperties: false }),
   revokeKey: Type.Object({ op: Type.Literal("revokeKey"), id: Type.String({ pattern: "^[A-Za-z0-9]{1,64}$" }) }, { additionalProperties: false }),
   jobs: Type.Object({

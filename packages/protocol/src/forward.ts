@@ -17,12 +17,22 @@ export const PrincipalSchema = Type.Object(
     /** It ends with this life of its only database. */
     life: Type.Optional(LifeSchema),
     since: Type.Optional(SinceSchema),
+    /** Present for a narrow token, from level 5 on. @internal */
+    narrow: Type.Optional(
+      Type.Object(
+        { tables: Type.Optional(Type.Array(Type.String(), { maxItems: LIMITS.tablesPerToken })) },
+        { additionalProperties: false },
+      ),
+    ),
     /** Holds the cluster key, and so may manage the API keys of every app. */
     operator: Type.Optional(Type.Literal(true)),
   },
   { additionalProperties: false },
 )
 export type Principal = Static<typeof PrincipalSchema>
+
+/** What a narrow token may use: the rows of these `tables`, or of all. The names are in lower case, and sorted. */
+export type NarrowRights = NonNullable<Principal['narrow']>
 
 /** A request that one node passes on to another on {@link FORWARD_PROTOCOL}; answered by a `ClientResponse`. */
 export const ForwardRequestSchema = Type.Object(

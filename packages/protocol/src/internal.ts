@@ -10,6 +10,7 @@ export {
   FileRequestSchema,
   type PieceRequest,
 } from './file-requests.js'
+export type { NarrowRights } from './forward.js'
 export {
   BRANCH_POINT_LEVEL,
   FILES_LEVEL,

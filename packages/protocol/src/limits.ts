@@ -42,6 +42,8 @@ export const LIMITS = {
   /** Lifetime of a token for one database, at most and by default. */
   tokenLifeMs: 24 * 3_600_000,
   tokenLifeDefaultMs: 15 * 60_000,
+  /** Tables that one token may name. */
+  tablesPerToken: 100,
   /** Longest SQL text of one statement. */
   sqlBytes: 1024 * 1024,
   /** SQLite's own default bound on bound parameters (https://sqlite.org/limits.html, SQLITE_MAX_VARIABLE_NUMBER). */

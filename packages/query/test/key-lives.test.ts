@@ -167,3 +167,17 @@ test('a revoked key frees its place among the keys of an app', async () => {
   await manage({ op: 'revokeKey', id })
   expect(await create()).toMatchObject({ revoked: false })
 })
+
+test('a narrow token carries its tables, under a header that cannot be exchanged', async () => {
+  const { begin, create, token, accept } = nodeOf()
+  begin(1)
+  const { key } = await create()
+  const [wide, narrow] = [await token(key), await token(key, { rowsOnly: false, tables: ['b', 'A', 'B'] })]
+  expect(await accept(wide.token)).not.toHaveProperty('narrow')
+  expect(await accept(narrow.token)).toHaveProperty('narrow', { tables: ['a', 'b'] })
+  expect(await accept((await token(key, { rowsOnly: true })).token)).toHaveProperty('narrow', {})
+  const exchanged = narrow.token.replace(/^[^.]+/, wide.token.split('.')[0] ?? '')
+  await expect(accept(exchanged)).rejects.toMatchObject(refusal('signature'))
+  for (const tables of [['SQLITE_schema'], Array.from({ length: 100 }, (_, at) => `${at}`.padEnd(99, 'x'))])
+    await expect(token(key, { tables })).rejects.toMatchObject({ code: 'INVALID_VALUE' })
+})

@@ -10,6 +10,7 @@ import { callerOf, FairScheduler } from './fair-scheduler.js'
 import type { LocalDatabases } from './local-databases.js'
 import { readForWrite } from './lookups/read-for-write.js'
 import { readThroughRqlited } from './lookups/read-through-rqlited.js'
+import { checkNarrowWrites } from './narrow-writes.js'
 import { programOf } from './program.js'
 import { answerRead, consistencyOf, isReadOperation, type ReadOperation } from './reads/answer-read.js'
 import { type ReadSource, read } from './reads/read.js'
@@ -61,6 +62,7 @@ export class Operations {
     // After two hops, the sender is not the node that the client has reached.
     if (context.hops < 2) unlimited.database.running?.countLoad(1, context.hops === 0 ? undefined : context.from)
     const execution = limitBytes === 0 ? unlimited : await withSizeLimit(unlimited, request.record, limitBytes)
+    if (principal.narrow !== undefined) await checkNarrowWrites(execution, request, principal.narrow)
     if (operation.op === 'interact') return this.transactions.answer(execution, operation, principal)
     if (!readOnly || !isReadOperation(operation)) return write(execution, request)
     const result = await this.#read(request, operation, execution)
@@ -116,8 +118,8 @@ export class Operations {
   }
 }
 
-const write = async (execution: Execution, { operation, statements }: DataRequest): Promise<object> => {
-  const program = programOf(operation, statements)
+const write = async (execution: Execution, { operation, statements, principal }: DataRequest): Promise<object> => {
+  const program = programOf(operation, statements, principal)
   const { outcomes, isReplayed } = await writeOnce(
     program.foreignKeys ? execution : withoutForeignKeys(execution),
     program,

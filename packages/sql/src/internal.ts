@@ -1,3 +1,4 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
 export { clientDefinition } from './client-definition.js'
+export { canonicalTables, isSystemTable, plannerWithin, schemaCheckOf, type TableKinds } from './narrow.js'

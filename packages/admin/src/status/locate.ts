@@ -31,7 +31,11 @@ export const locate = async (
     ...(index === undefined ? {} : { applied: { ...lineageOf(record), index } }),
     replicas: order.map(({ peerId }) => ({
       peerId,
-      multiaddrs: peerId === network.peerId ? network.multiaddrs() : (addresses.get(peerId) ?? []),
+      multiaddrs: context.principal.narrow
+        ? []
+        : peerId === network.peerId
+          ? network.multiaddrs()
+          : (addresses.get(peerId) ?? []),
     })),
   }
 }

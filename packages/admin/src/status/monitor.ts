@@ -10,11 +10,12 @@ export const callMonitor = async (
 ): Promise<unknown> => monitor[operation.op](operation as never, { principal })
 
 /** Describes the identity and the rights of the caller's credential. */
-export const whoami = ({ app, scope, subject, databases, mayCreate, operator }: Principal): WhoamiResult => ({
+export const whoami = ({ app, scope, subject, databases, mayCreate, operator, narrow }: Principal): WhoamiResult => ({
   app,
   scope,
   subject,
   databases: databases ?? null,
   may_create: mayCreate ?? true,
   operator: operator === true,
+  ...(narrow && { rows_only: true, ...narrow }),
 })

@@ -43,7 +43,8 @@ export class Locator {
       )
       const connected = new Set(this.#nodes.network.connectedPeers())
       for (const replica of result.replicas) {
-        if (!connected.has(replica.peerId)) this.#nodes.network.want(replica.peerId, replica.multiaddrs)
+        if (!connected.has(replica.peerId) && replica.multiaddrs.length > 0)
+          this.#nodes.network.want(replica.peerId, replica.multiaddrs)
       }
       return result.replicas.map((replica) => replica.peerId)
     } finally {

@@ -11,7 +11,14 @@ import type { KeyHash, KeyInfo, KeyName, Scope } from './keys.js'
 export interface DatabaseOperations {
   /** Creates a database unless it exists. */
   open: {
-    traits: { scope: 'read'; creates: true; repeatable: true; changes: true; http: 'POST /v1/database/open' }
+    traits: {
+      scope: 'read'
+      creates: true
+      repeatable: true
+      changes: true
+      narrow: true
+      http: 'POST /v1/database/open'
+    }
     input: OnDatabase
     /** @irregular */
     output: { readonly created: boolean; readonly clusterId: string }
@@ -53,9 +60,9 @@ export interface DatabaseOperations {
     output: DatabaseStatusResult
   }
 
-  /** Gives the addresses of the replicas, the leader first, so that a client can go there directly. */
+  /** Gives the addresses of the replicas, the leader first, so that a client can go there directly. A narrow token gets only their peer ids. */
   locate: {
-    traits: { scope: 'read'; repeatable: true }
+    traits: { scope: 'read'; repeatable: true; narrow: true }
     input: OnDatabase
     output: {
       readonly replicas: readonly { readonly peerId: string; readonly multiaddrs: readonly string[] }[]

@@ -31,6 +31,8 @@ export interface OperationTraits {
   readonly scope: Scope | 'operator'
   /** If its statements change nothing, the scope `read` is enough. */
   readonly readersToo?: true
+  /** A narrow token may use it, within its scope and its tables. */
+  readonly narrow?: true
   /** Works on the rows or the schema of one database, on the leader's node; a query of consistency `none` on any replica's. */
   readonly leader?: true
   /** Creates the database where it is missing. */

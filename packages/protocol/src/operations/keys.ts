@@ -4,7 +4,7 @@ import type { AppName, DatabaseName, ExpiryMs, NoInput, OfApp, OnDatabase, Times
 export interface KeyOperations {
   /** Shows what the credential of this request may do. */
   whoami: {
-    traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/whoami' }
+    traits: { scope: 'read'; repeatable: true; level: 3; narrow: true; http: 'GET /v1/whoami' }
     input: NoInput
     output: WhoamiResult
   }
@@ -55,6 +55,16 @@ export interface KeyOperations {
        * @guess expires expiresAt expiresIn expiry expiration ttl
        */
       lifeMs?: number
+      /**
+       * Makes a narrow token, as a browser needs it. It only reads and writes rows: no DDL, export, jobs, status or settings.
+       * @default false @level 5 @form ifTrue @guess narrow
+       */
+      rowsOnly?: boolean
+      /**
+       * The only tables and views that the token's statements may name. It makes the token narrow.
+       * @default all @level 5 @minItems 1 @maxItems LIMITS.tablesPerToken @guess table
+       */
+      tables?: TokenTable[]
     }
     output: TokenInfo
   }
@@ -76,6 +86,9 @@ export interface KeyOperations {
     output: { readonly key: KeyInfo }
   }
 }
+
+/** The name of a table or view, without quotes. @minLength 1 @maxLength 256 */
+type TokenTable = string
 
 /** The id of an API key. @schema KeyIdSchema @title 'the id of an API key: the part between "dbc_" and the next "_"' */
 type KeyId = string
@@ -128,6 +141,10 @@ export interface TokenInfo {
   readonly scope: 'read' | 'write'
   /** The expiry time (RFC 3339). */
   readonly expires_at: Timestamp
+  /** Present for a narrow token, which only reads and writes rows. */
+  readonly rows_only?: true
+  /** The only tables that a narrow token may use, in lower case. */
+  readonly tables?: readonly string[]
 }
 
 /** The identity and the permissions of a request's credential. */
@@ -141,4 +158,8 @@ export interface WhoamiResult {
   readonly may_create: boolean
   /** Whether the caller is an operator. An operator has the cluster key. */
   readonly operator: boolean
+  /** Present for a narrow token, which only reads and writes rows. */
+  readonly rows_only?: true
+  /** The only tables that a narrow token may use, in lower case. */
+  readonly tables?: readonly string[]
 }

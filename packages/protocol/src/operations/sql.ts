@@ -9,7 +9,7 @@ import type { Count, Flag, OnDatabase, Peek } from './fields.js'
 export interface SqlOperations {
   /** Runs one statement that changes something. */
   execute: {
-    traits: { scope: 'write'; leader: true; creates: true; http: 'POST /v1/database/exec' }
+    traits: { scope: 'write'; leader: true; creates: true; narrow: true; http: 'POST /v1/database/exec' }
     input: OnDatabase & { statement: SentStatement; idempotencyKey?: IdempotencyKey }
     /** @irregular */
     output: WriteResult & Replayed
@@ -17,7 +17,14 @@ export interface SqlOperations {
 
   /** Runs one read. */
   query: {
-    traits: { scope: 'read'; leader: true; creates: true; repeatable: true; http: 'POST /v1/database/query' }
+    traits: {
+      scope: 'read'
+      leader: true
+      creates: true
+      repeatable: true
+      narrow: true
+      http: 'POST /v1/database/query'
+    }
     input: OnDatabase & {
       statement: SentStatement
       /** How fresh the rows must be. A read is never less fresh. @default 'weak' */
@@ -32,7 +39,7 @@ export interface SqlOperations {
 
   /** Runs statements in order, and each succeeds or fails alone. */
   batch: {
-    traits: ManyStatements & { http: 'POST /v1/database/batch' }
+    traits: ManyStatements & { narrow: true; http: 'POST /v1/database/batch' }
     input: OnDatabase & {
       /** @minItems 1 */
       statements: SentStatements
@@ -43,7 +50,7 @@ export interface SqlOperations {
 
   /** Runs statements all or nothing. */
   transaction: {
-    traits: ManyStatements & { http: 'POST /v1/database/transaction' }
+    traits: ManyStatements & { narrow: true; http: 'POST /v1/database/transaction' }
     input: OnDatabase & {
       /** @minItems 1 @form statementsOrAssertions */
       statements: SentStatements
@@ -65,7 +72,7 @@ export interface SqlOperations {
    * SAVEPOINT, RELEASE and ROLLBACK TO are statements too.
    */
   interact: {
-    traits: ManyStatements & { http: 'POST /v1/database/interact' }
+    traits: ManyStatements & { narrow: true; http: 'POST /v1/database/interact' }
     input: OnDatabase & {
       /** The name from the last response. Without it, a new transaction begins. */
       transaction?: TransactionName
@@ -84,7 +91,7 @@ export interface SqlOperations {
 
   /** Reports whether an open transaction has committed. It changes nothing, and wakes no database. */
   outcome: {
-    traits: { scope: 'read'; repeatable: true; level: 5; http: 'POST /v1/database/outcome' }
+    traits: { scope: 'read'; repeatable: true; level: 5; narrow: true; http: 'POST /v1/database/outcome' }
     input: OnDatabase & {
       /** Any name that the transaction has had. */
       transaction: TransactionName
@@ -94,7 +101,7 @@ export interface SqlOperations {
 
   /** Follows a read: gives its result, and each change of it. */
   watch: {
-    traits: { scope: 'read'; repeatable: true; level: 4; http: 'POST /v1/database/watch' }
+    traits: { scope: 'read'; repeatable: true; level: 4; narrow: true; http: 'POST /v1/database/watch' }
     input: OnDatabase & {
       statement: SentStatement
       /** How fresh each result is. `none` counts as `weak`. @default 'weak' @form ifSet */

@@ -22,6 +22,7 @@ import {
   type WatchOperation,
 } from '@dbcluster/protocol'
 import { type LocalDatabases, lineageKeyOf, type RequestContext } from '@dbcluster/replica'
+import { plannerWithin } from '@dbcluster/sql/internal'
 import { isAsleepRefusal } from '../routing/peek.js'
 import { deletedMeanwhile } from '../routing/retry-policy.js'
 import { DataVersions } from './data-versions.js'
@@ -79,10 +80,12 @@ export class LiveQueries {
   /** @throws DbClusterError `DATABASE_NOT_FOUND`, `CONCURRENCY_LIMITED`, `SHUTTING_DOWN`, and the errors of a query */
   async watch(context: RequestContext, operation: WatchOperation): Promise<OperationResults['watch']> {
     const { coordinator, planner } = this.#components
-    const { app } = context.principal
+    const { app, narrow } = context.principal
     if (this.#isClosed) throw streamStopped()
     const record = coordinator.database(internalName(app, operation.database))
     if (record === undefined) throw notFound(operation.database, 'a live query creates none; list shows what is there')
+    // A shared run is checked only against the credential of its first request.
+    if (narrow !== undefined) plannerWithin(planner, narrow).plan(operation.statement.sql)
     const query = liveQueryOf(operation, lineageKeyOf(record), planner)
     const bytes = query.bytes + (context.request.credential?.length ?? 0)
     const holder = holderOf(context.principal)

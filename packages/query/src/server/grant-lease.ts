@@ -3,7 +3,7 @@ import { Deadline, monotonicMs } from '@dbcluster/base'
 import { settingsOf } from '@dbcluster/metadata'
 import type { UsageAccount } from '@dbcluster/monitor/usage'
 import { internalName, type RateState, recordOfKey } from '@dbcluster/protocol'
-import { REMOTE_READ_LEVEL, type RemoteRead } from '@dbcluster/protocol/internal'
+import { type NarrowRights, REMOTE_READ_LEVEL, type RemoteRead } from '@dbcluster/protocol/internal'
 import { callerOf, LEASE_MS, type LeaseHolder, type QueryLimits, type ReadLease } from '@dbcluster/replica'
 import type { Admission } from './admission.js'
 import type { QueryNode } from './components.js'
@@ -25,6 +25,8 @@ export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs
   readonly servedBy: string
   /** Present in a remote lease: the process must send its reads to the node `servedBy`, and must not open `file`. @internal */
   readonly remote?: Omit<RemoteRead, 'statement'>
+  /** Present for a narrow token. The process checks each read against it. @internal */
+  readonly narrow?: NarrowRights | undefined
   /** What the credential has left of its rate. */
   readonly rate?: RateState
   /** The concurrency limits for reads that take longer than microseconds. Each process counts only its own reads. @default none */
@@ -129,6 +131,7 @@ export class ProcessLeases {
       account: accountOf(principal, database, record),
       revokedAs: this.#revokedAs(principal.subject),
       servedBy: leader ?? network.peerId,
+      narrow: principal.narrow,
       integerArguments: settingsOf(present).integerArguments,
       foreignKeys: record.decree.foreignKeys,
       ...(leader !== undefined && { remote: { name, clusterId } }),

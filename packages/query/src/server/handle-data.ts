@@ -9,6 +9,7 @@ import {
   internalName,
   isKeyed,
   OPERATIONS,
+  type Principal,
   type ResultMeta,
   toDbClusterError,
 } from '@dbcluster/protocol'
@@ -21,6 +22,7 @@ import {
   withIntegerArguments,
 } from '@dbcluster/replica'
 import { checkInTransaction, isRead, plannerWithoutForeignKeys, transactionControl } from '@dbcluster/sql'
+import { plannerWithin } from '@dbcluster/sql/internal'
 import { isPeek } from '../routing/peek.js'
 import type { QueryNode } from './components.js'
 import { meterOf } from './count-usage.js'
@@ -36,18 +38,19 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   const { principal, deadline } = context
   const known = node.coordinator.database(internalName(principal.app, given.database))
   const operation = settingsOf(known).integerArguments ? withIntegerArguments(given) : given
+  const checks = checksFor(node, known, principal)
   let checked: CheckedOperation
   try {
-    checked = checkStatements(checksFor(node, known), operation)
+    checked = checkStatements(checks, operation)
   } catch (error) {
     meterOf(node, context, { operation, record: known })?.refused(toDbClusterError(error))
     throw error
   }
   const { onlyReads, readOnly } = checked
-  if (!onlyReads) authorizeWrites(checksFor(node, known), context, { operation, record: known })
+  if (!onlyReads) authorizeWrites(checks, context, { operation, record: known })
   const record = known ?? (await create(node, context, operation))
   // Check again for a new database, because only its record shows whether foreign keys are enforced.
-  const { statements } = record === known ? checked : checkStatements(checksFor(node, record), operation)
+  const { statements } = record === known ? checked : checkStatements(checksFor(node, record, principal), operation)
   context.checked = statements
   const route = { record, operation, statements, readOnly, principal, deadline, context, local: node.operations }
   const meter = meterOf(node, context, { operation, record })
@@ -68,10 +71,10 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
 
 type Checks = Pick<QueryNode, 'planner' | 'limits'>
 
-const checksFor = (node: Checks, record: DatabaseRecord | undefined): Checks =>
-  record?.decree.foreignKeys === false
-    ? { planner: plannerWithoutForeignKeys(node.planner), limits: node.limits }
-    : node
+const checksFor = (node: Checks, record: DatabaseRecord | undefined, { narrow }: Principal): Checks => {
+  const planner = record?.decree.foreignKeys === false ? plannerWithoutForeignKeys(node.planner) : node.planner
+  return { planner: plannerWithin(planner, narrow), limits: node.limits }
+}
 
 /** Checks that the caller may write. In an open transaction, the error has the index of the first write, because only that statement is refused. */
 const authorizeWrites = (

@@ -50,6 +50,7 @@ import { routeSync } from '../sync/route-sync.js'
 import { listBehind, schemaDiff } from './compare-databases.js'
 import type { QueryNode } from './components.js'
 import { type Handled, handleData } from './handle-data.js'
+import { narrowRefusal } from './narrow-tokens.js'
 import { transactionOutcome } from './transaction-outcome.js'
 
 type Of<O extends OperationName> = Operation & { readonly op: O }
@@ -65,6 +66,8 @@ export const handle = (node: QueryNode, context: RequestContext): Promise<Handle
   const { operation } = context.request
   const { scope, readersToo } = OPERATIONS[operation.op]
   const name = 'database' in operation ? internalName(principal.app, operation.database) : ''
+  const refusal = principal.narrow && narrowRefusal(operation)
+  if (refusal !== undefined) throw refusal
   if ('database' in operation) authorize(principal, readersToo === true ? 'read' : scope, operation.database)
   else authorize(principal, scope)
   if (principal.life !== undefined) checkOwner(node, context)

@@ -19,10 +19,12 @@ import {
   withIntegerArguments,
 } from '@dbcluster/replica'
 import { plannerWithoutForeignKeys, type SqlPlanner } from '@dbcluster/sql'
+import { plannerWithin } from '@dbcluster/sql/internal'
 import { isPeek } from '../routing/peek.js'
 import type { NodeComponents } from './components.js'
 import { Meter } from './count-usage.js'
 import type { GrantedLease } from './grant-lease.js'
+import { narrowRefusal } from './narrow-tokens.js'
 
 /** What a serving process needs to answer reads. */
 export interface LeasedReadComponents {
@@ -70,11 +72,12 @@ export const leasedRead = async (
   { operation: given, lease, released, startedMs, time, remote }: LeasedRead,
 ): Promise<{ readonly result: unknown; readonly meta: ResultMeta } | undefined> => {
   if (leasedLevel(given) === undefined) return undefined
+  if (lease.narrow !== undefined && narrowRefusal(given) !== undefined) return undefined
   const operation = lease.integerArguments ? withIntegerArguments(given as ReadOperation) : (given as ReadOperation)
   const { limits, file, account, rate } = lease
   const { reader, usage } = components
   const planner = lease.foreignKeys === false ? plannerWithoutForeignKeys(components.planner) : components.planner
-  const statements = readsOf({ planner, limits }, operation)
+  const statements = readsOf({ planner: plannerWithin(planner, lease.narrow), limits }, operation)
   if (statements === undefined) return undefined
   const context: ReadContext =
     time === undefined

@@ -53,6 +53,7 @@ import { handleData } from './handle-data.js'
 import { handle } from './handlers.js'
 import { createLeaseService, type LeaseService } from './lease-service.js'
 import { logAnswer } from './log-answer.js'
+import { withPlainErrors } from './narrow-tokens.js'
 import { withDatabase } from './only-database.js'
 import { dialectOfNetwork, plannerOfNetwork } from './planner-of-network.js'
 import { presentReplicas } from './present-replicas.js'
@@ -276,7 +277,8 @@ export class QueryService {
     }
     this.#node.trail.answered(served, response)
     logAnswer(this.#node.logger, served, { response, durationMs: performance.now() - startedMs })
-    return response
+    // The log has the whole error, and so does a node that has forwarded the request.
+    return served.principal?.narrow && served.hops === 0 ? withPlainErrors(response, served.principal) : response
   }
 
   #checkCapacity(): void {

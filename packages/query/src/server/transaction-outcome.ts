@@ -16,9 +16,9 @@ export const transactionOutcome = async (
   { database, transaction }: OutcomeOperation,
 ): Promise<OutcomeResult> => {
   const { network, operations } = node
-  const { deadline, hops } = context
+  const { hops } = context
   const record = existing(node, context, database)
-  const own = await operations.transactions.outcomeOf(transaction, record.decree.clusterId, deadline)
+  const own = await operations.transactions.outcomeOf(transaction, record.decree.clusterId, context)
   if (own !== undefined || hops > 0) return own ?? UNKNOWN
   const answers = reachedOf(network, holdersOf(record)).map(async (peerId) => {
     const answer = (await forward(network, peerId, context, { readOnly: true, endsAtSilence: true })).result

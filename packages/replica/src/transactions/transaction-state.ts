@@ -1,5 +1,11 @@
 import type { Deadline } from '@dbcluster/base'
-import { DbClusterError, type InteractResult, type Operation, type OutcomeResult } from '@dbcluster/protocol'
+import {
+  DbClusterError,
+  type InteractResult,
+  type Operation,
+  type OutcomeResult,
+  type Principal,
+} from '@dbcluster/protocol'
 
 /** A request of an open transaction. */
 export type InteractOperation = Extract<Operation, { readonly op: 'interact' }>
@@ -33,7 +39,8 @@ const FATES = {
 
 /** The state of one transaction. The node keeps it after the transaction ends, because a client may repeat a request whose response was lost. */
 export class TransactionState {
-  readonly clusterId: string
+  /** Only requests with the same {@link realmOf} find the transaction. */
+  readonly realm: string
   #phase: Phase = 'open'
   /**
    * The transaction id ("name") of the latest request. The id changes with every request: each response contains the next one.
@@ -44,8 +51,8 @@ export class TransactionState {
   #commit: { readonly done: Promise<void>; readonly resolve: () => void } | undefined
   #isCommitting = false
 
-  constructor(clusterId: string) {
-    this.clusterId = clusterId
+  constructor(realm: string) {
+    this.realm = realm
   }
 
   /** Records that a request has started. `name` is the single-use transaction id that the request carries. */
@@ -98,6 +105,10 @@ export class TransactionState {
     throw notFound(phase)
   }
 }
+
+/** The database of a request, and the rights of its narrow token. A renewed token continues a transaction, but none commits what it could not write. */
+export const realmOf = (clusterId: string, { scope, narrow }: Principal): string =>
+  narrow === undefined ? clusterId : JSON.stringify([clusterId, scope, narrow.tables])
 
 /** Whether a request has no statements and only ends the transaction. */
 export const onlyEnds = ({ statements, end }: InteractOperation): boolean =>

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { Deadline, type Holder, holderOf, LruMap, Shares } from '@dbcluster/base'
+import { Deadline, holderOf, LruMap, Shares } from '@dbcluster/base'
 import {
   DbClusterError,
   type InteractResult,
@@ -19,6 +19,7 @@ import {
   inDoubt,
   notFound,
   onlyEnds,
+  realmOf,
   TransactionState,
 } from './transaction-state.js'
 
@@ -76,11 +77,12 @@ export class Transactions {
    */
   async answer(execution: Execution, operation: InteractOperation, principal: Principal): Promise<InteractResult> {
     const { transaction, foreignKeys = true } = operation
-    const state = transaction === undefined ? undefined : this.#stateOf(transaction, execution.clusterId)
+    const state =
+      transaction === undefined ? undefined : this.#stateOf(transaction, realmOf(execution.clusterId, principal))
     // The router can mistake a follower that has only just started for the leader. `leaseForWrite` throws in that case.
     if (state === undefined) await execution.database.leaseForWrite('weak', execution.deadline)
     if (transaction === undefined)
-      return this.#run(this.#begin(execution, holderOf(principal), foreignKeys), execution, operation, principal)
+      return this.#run(this.#begin(execution, principal, foreignKeys), execution, operation, principal)
     if (state === undefined) throw notFound('unknown')
     const held = this.#take(execution, state, operation)
     if (held === undefined && this.#idle.has(transaction)) throw notFound('unknown')
@@ -95,8 +97,12 @@ export class Transactions {
   }
 
   /** Looks up the outcome of a transaction. @returns undefined if this node does not know the transaction's name */
-  outcomeOf(name: string, clusterId: string, deadline: Deadline): Promise<OutcomeResult> | undefined {
-    return this.#stateOf(name, clusterId)?.outcome(deadline)
+  outcomeOf(
+    name: string,
+    clusterId: string,
+    { principal, deadline }: { readonly principal: Principal; readonly deadline: Deadline },
+  ): Promise<OutcomeResult> | undefined {
+    return this.#stateOf(name, realmOf(clusterId, principal))?.outcome(deadline)
   }
 
   /** Rolls back all idle transactions. */
@@ -140,12 +146,13 @@ export class Transactions {
     }
   }
 
-  #stateOf(name: string, clusterId: string): TransactionState | undefined {
+  #stateOf(name: string, realm: string): TransactionState | undefined {
     const state = this.#idle.get(name)?.state ?? this.#states.get(name)
-    return state?.clusterId === clusterId ? state : undefined
+    return state?.realm === realm ? state : undefined
   }
 
-  #begin(execution: Execution, holder: Holder, foreignKeys: boolean): Held {
+  #begin(execution: Execution, principal: Principal, foreignKeys: boolean): Held {
+    const holder = holderOf(principal)
     const leave = this.#slots.take(holder)
     if (leave === undefined) throw overloaded(this.#slots.usedUp(holder), 'open transactions')
     const hold = (bytes: number): (() => void) => {
@@ -163,7 +170,7 @@ export class Transactions {
     }
     const held: Held = {
       open,
-      state: new TransactionState(execution.clusterId),
+      state: new TransactionState(realmOf(execution.clusterId, principal)),
       isExpired: false,
       idle: undefined,
       end,

@@ -30,6 +30,8 @@ interface ListOptions extends ConnectionOptions {
 
 interface TokenOptions extends AppOptions {
   readonly scope: 'read' | 'write'
+  readonly rowsOnly: boolean
+  readonly table: readonly string[]
   readonly expires: number | undefined
 }
 
@@ -116,12 +118,21 @@ export const addApiKeyCommands = (keys: Command, init: ProcessInit): void => {
     .description('print a short-lived token for one database; it is not stored')
     .addOption(new Option('--scope <scope>', 'what the token may do').choices(['read', 'write']).default('read'))
     .option('--expires <duration>', 'how long the token is valid, at most 24h (default: 15m)', durationOption)
-    .action((given: string, { scope, expires, ...options }: TokenOptions) =>
+    .option('--rows-only', 'for a browser: the token only reads and writes rows', false)
+    .option(
+      '--table <name>',
+      'a table or view that the token may use; may be repeated; implies --rows-only',
+      listOption,
+      [],
+    )
+    .action((given: string, { scope, expires, rowsOnly, table, ...options }: TokenOptions) =>
       withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
         const expiresInSeconds = expires === undefined ? undefined : Math.ceil(expires / 1_000)
-        const { token, expires_at } = await client.tokens.create(name, { scope, expiresInSeconds })
+        const wanted = { scope, expiresInSeconds, rowsOnly, ...(table.length > 0 && { tables: [...table] }) }
+        const { token, expires_at, rows_only, tables } = await client.tokens.create(name, wanted)
+        const rights = rows_only ? `  rows-only  tables=${tables?.join(',') ?? 'all'}` : ''
         process.stdout.write(`${token}\n`)
-        process.stderr.write(`database=${name}  scope=${scope}  expires=${expires_at}\n`)
+        process.stderr.write(`database=${name}  scope=${scope}${rights}  expires=${expires_at}\n`)
       }),
     )
 }

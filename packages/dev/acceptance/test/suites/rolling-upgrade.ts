@@ -107,6 +107,14 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
     await expect(cluster.ask(0, tooNew)).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
   })
 
+  test('no node or gateway makes a wide token in place of a narrow one', async () => {
+    for (const client of [clientAt(0), clientAt(2), cluster.httpClient(), cluster.client()])
+      for (const options of [{ rowsOnly: true }, { tables: ['rows'] }])
+        await expect(client.tokens.create('busy', options)).rejects.toMatchObject({
+          code: expect.stringMatching(/UPGRADE_REQUIRED|INVALID_REQUEST/),
+        })
+  })
+
   test.each<Way>([
     ['new-node', () => clientAt(0)],
     ...inTurn<Way>([
@@ -141,6 +149,14 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
       ['old-gateway', () => cluster.httpClient()],
     ]),
   )('programs of the release manage databases at the new level: %s', (name, client) => manage(client(), name))
+
+  test('a narrow token stays narrow at the gateway of the release', async () => {
+    const { token } = await clientAt(0).tokens.create('busy', { rowsOnly: true })
+    await using client = createClient({ url: cluster.gateway.url, token })
+    const db = await client.database('busy')
+    await db.query('SELECT count(*) FROM rows')
+    await expect(db.query('SELECT * FROM sqlite_schema')).rejects.toMatchObject({ code: 'SQL_FORBIDDEN' })
+  })
 
   test('the command of the release works at the new level', () => useCommand(old.command, 0))
 

@@ -64,13 +64,20 @@ const routesOfGateway = (): readonly string[] =>
     .filter((route, index, all) => all.indexOf(route) === index)
 
 /** The routes of a gateway, each with a request. @throws Error when a route has no sample: it would not be attacked */
-export const httpRows = (baseUrl: string, database: string): readonly AttackRow[] => {
+export const sampledRoutes = (database: string) => {
   const samples = new Map(sampleRequests(database).map((sample) => [sample.endpoint, sample]))
   return routesOfGateway().map((route) => {
     const [method = '', path = ''] = route.split(' ')
     const sample = samples.get(route) ?? libsqlRequest(route, database) ?? syncRequest(route, database)
     if (sample === undefined && !isPublic(path) && !isMistyped(path) && !isUnsupported(route))
       throw new Error(`${route} is attacked by nobody`)
+    return { route, method, path, sample }
+  })
+}
+
+/** An attack on each route of a gateway. */
+export const httpRows = (baseUrl: string, database: string): readonly AttackRow[] =>
+  sampledRoutes(database).map(({ route, method, path, sample }) => {
     const url = `${baseUrl}${sample?.path ?? path}`
     const json = sample?.json === undefined ? undefined : JSON.stringify(sample.json)
     return {
@@ -97,7 +104,6 @@ export const httpRows = (baseUrl: string, database: string): readonly AttackRow[
       },
     }
   })
-}
 
 const heldStatus = (op: OperationName | undefined, reads: boolean): readonly string[] => {
   if (op === undefined) return ['200']
