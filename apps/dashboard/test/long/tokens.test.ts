@@ -39,7 +39,8 @@ withChromium('narrow tokens in a browser', () => {
   test('a live query outlives three tokens, and ends when their key is revoked', async () => {
     const { id, key } = await admin.keys.create({ database: 'shop' })
     await using server = createClient({ url, apiKey: key })
-    const tab = await Tab.open(browser, `${url}/version`)
+    const tab = await Tab.open(browser, url)
+    await tab.shows('API key or JWT')
     const [ends, margins]: [number[], number[]] = [[], []]
     await tab.page.exposeFunction('getToken', async () => {
       margins.push((ends.at(-1) ?? Infinity) - Date.now())

@@ -16,7 +16,10 @@ export const narrowRefusal = (operation: Operation): DbClusterError | undefined 
 }
 
 const forbidden = (what: string): DbClusterError =>
-  new DbClusterError('FORBIDDEN', `this token may not ${what}`, { hint: 'it only reads and writes rows' })
+  new DbClusterError('FORBIDDEN', `this token may not ${what}`, {
+    hint: 'it only reads and writes rows',
+    details: { rows_only: true },
+  })
 
 /** The results of batches and transactions have errors too. */
 interface WithErrors {
@@ -50,7 +53,7 @@ const MESSAGES: Readonly<Record<string, string>> = {
 
 /** The details that clients act on. */
 const DETAILS: ReadonlySet<string> = new Set(
-  'applied asleep fate idempotency_key need offset outcome reason results retry_after scope'.split(' '),
+  'applied asleep fate idempotency_key need offset outcome reason results retry_after rows_only scope'.split(' '),
 )
 
 const plainError = ({ message, hint, details, ...rest }: ErrorBody, { app, databases }: Principal): ErrorBody => {

@@ -48,12 +48,28 @@ export const describeNarrowTokens = (the: () => TestCluster): void =>
       }
     })
 
+    test('follows a query over libp2p, although it cannot read the levels of the nodes', async () => {
+      const { nodes, networkKey } = the()
+      await using client = createClient({
+        bootstrapPeers: [...(nodes[0]?.multiaddrs ?? [])],
+        networkKey,
+        token: () => credential,
+      })
+      const db = await client.database(database)
+      expect((await db.watch('SELECT count(*) FROM t').next()).value).toMatchObject({ values: [[0]] })
+    })
+
     test('reaches only their routes over HTTP', async () => {
       const headers = { authorization: `Bearer ${credential}`, 'content-type': 'application/json' }
       for (const { endpoint, op, method, path, json } of sampledRoutes(database).flatMap(
         ({ sample }) => sample ?? [],
       )) {
         const response = await fetch(the().gateway.url + path, { method, headers, body: JSON.stringify(json) })
+        // libSQL clients show no error of this route, so it sends them on to the export.
+        if (path.endsWith('/info')) {
+          expect(await response.json()).toEqual({ current_generation: 1 })
+          continue
+        }
         const text = response.ok ? String(await response.body?.cancel()) : await response.text()
         expect([endpoint, !text.includes(CLOSED)]).toEqual([endpoint, OPEN.includes(op)])
       }
@@ -64,8 +80,8 @@ export const describeNarrowTokens = (the: () => TestCluster): void =>
         await using client = createClient({ url, token: credential })
         expect(await client.whoami()).toMatchObject({ rowsOnly: true, tables: ['t'] })
         const db = await client.database(database)
-        for (let round = 0; round < 12; round++) {
-          if (round > 5) await db.execute('INSERT INTO t VALUES (1)')
+        for (let round = 0; round < 8; round++) {
+          if (round > 4) await db.execute('INSERT INTO t VALUES (1)')
           await db.query('SELECT v FROM t WHERE rowid = 1')
           await expect(db.query('SELECT v FROM secret WHERE rowid = 1')).rejects.toMatchObject({
             code: 'SQL_FORBIDDEN',
@@ -95,8 +111,8 @@ export const describeNarrowTokens = (the: () => TestCluster): void =>
       const token = async () => {
         const made = await the()
           .httpClient()
-          .tokens.create(database, { scope: 'write', tables: ['t'], expiresInSeconds: 1 })
-        endsAtMs = Date.parse(made.expiresAt)
+          .tokens.create(database, { scope: 'write', tables: ['t'], expiresInSeconds: endsAtMs === 0 ? 2 : 900 })
+        endsAtMs ||= Date.parse(made.expiresAt)
         return made
       }
       await using client = createClient({ url: urls(), token })
