@@ -16,7 +16,7 @@ const STACK: Readonly<Partial<Record<NodeKind, number>>> = {
   table: 2,
   commonTable: 5,
   call: 3,
-  case: 4,
+  case: 6,
   cast: 2,
   list: 1,
   parentheses: 1,
