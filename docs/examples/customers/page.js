@@ -13,7 +13,14 @@ const onSubmit = (id, handle) =>
     handle(new FormData(event.target)).then(() => event.target.reset(), show)
   })
 
+const showTeam = (name) => {
+  $('name').textContent = name
+  $('sign-up').hidden = name !== ''
+  $('team').hidden = name === ''
+}
+
 const show = (error) => {
+  if (error.code === 'UNAUTHENTICATED' || error.code === 'DATABASE_NOT_FOUND') return showTeam('')
   $('problem').textContent = error.code === 'CONFLICT' ? 'Another team has this name.' : error.message
 }
 
@@ -36,27 +43,14 @@ const itemOf = ({ id, title, done }) => {
   return item
 }
 
-/** Shows the to-dos as they change. When the token expires, it gets another one. After an erasure, there is none. */
+/** Shows the to-dos as they change. The SDK renews its token, until the team is erased. */
 const follow = async () => {
-  for (;;) {
-    const session = await callServer('GET', '/token').catch(unlessSignedOut)
-    $('sign-up').hidden = session !== undefined
-    $('team').hidden = session === undefined
-    if (session === undefined) return
-    $('name').textContent = session.database
-    const client = createClient({ url: session.url, token: session.token })
-    db = await client.database(session.database, { open: false })
-    try {
-      for await (const { rows } of db.watch('SELECT * FROM todos ORDER BY id'))
-        $('todos').replaceChildren(...rows.map(itemOf))
-    } catch (error) {
-      unlessSignedOut(error)
-    }
-  }
-}
-
-const unlessSignedOut = (error) => {
-  if (error.code !== 'UNAUTHENTICATED' && error.code !== 'DATABASE_NOT_FOUND') throw error
+  const token = () => callServer('GET', '/token')
+  const { url, database } = await token()
+  db = await createClient({ url, token }).database(database, { open: false })
+  showTeam(database)
+  for await (const { rows } of db.watch('SELECT * FROM todos ORDER BY id'))
+    $('todos').replaceChildren(...rows.map(itemOf))
 }
 
 onSubmit('sign-up', async (form) => {
@@ -66,6 +60,6 @@ onSubmit('sign-up', async (form) => {
   follow().catch(show)
 })
 onSubmit('add', (form) => write('INSERT INTO todos (title) VALUES (?)', [form.get('title')]))
-onSubmit('erase', async () => confirm('Erase the team for good?') && callServer('DELETE', '/team'))
+onSubmit('erase', async () => confirm('Erase the team for good?') && show(await callServer('DELETE', '/team')))
 
 follow().catch(show)

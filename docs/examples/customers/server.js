@@ -10,14 +10,14 @@ const { DBCLUSTER_URL: url = 'http://127.0.0.1:8080', DBCLUSTER_API_KEY: apiKey,
 /** Has the application's admin key, which never leaves this server. */
 const admin = createClient({ url, apiKey })
 
-/** Runs work with the key of the team that is signed in. It opens no other database. */
-const asTeam = async (context, work) => {
-  const client = createClient({ url, apiKey: getCookie(context, 'key') ?? 'none' })
+/** A token for the team that is signed in. Its key opens no other database. */
+const sessionOf = async (context) => {
+  const team = createClient({ url, apiKey: getCookie(context, 'key') ?? 'none' })
   try {
-    const { databases } = await client.whoami()
-    return await work(client, databases[0])
+    const [database] = (await team.whoami()).databases
+    return { url, database, ...(await team.tokens.create(database, { scope: 'write', tables: ['todos'] })) }
   } finally {
-    await client.close()
+    await team.close()
   }
 }
 
@@ -43,20 +43,18 @@ const app = new Hono()
     return context.json({}, 201)
   })
 
-  .get('/token', (context) =>
-    asTeam(context, async (client, database) => {
-      const { token } = await client.tokens.create(database, { scope: 'write' })
-      return context.json({ url, database, token })
-    }),
-  )
+  .get('/token', async (context) => context.json(await sessionOf(context)))
 
-  .delete('/team', (context) =>
-    asTeam(context, async (_, database) => {
-      await admin.databases.erase(database)
-      deleteCookie(context, 'key')
-      return context.json({})
-    }),
-  )
+  .delete('/team', async (context) => {
+    const { database } = await sessionOf(context)
+    const { copies, pendingNodes, otherNetworks } = await admin.databases.erase(database, { withCopies: true })
+    const left = [...copies, ...pendingNodes, ...otherNetworks]
+    if (left.length > 0) console.error(`The erasure of ${database} is not complete:`, left)
+    deleteCookie(context, 'key')
+    return context.json({
+      message: left.length > 0 ? 'The team is closed, but not all is erased yet.' : 'All is erased.',
+    })
+  })
 
   .onError((error, context) => context.json({ code: error.code, message: error.message }, error.status ?? 500))
 

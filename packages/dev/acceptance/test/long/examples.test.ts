@@ -149,12 +149,15 @@ test('customers, from the sign-up to the erasure, as the tutorial has it', async
     expect(await dbcluster('db', 'query', '--match', 'team-*', 'SELECT count(*), max(due) FROM todos')).toBe(
       'team-acme|2|\n',
     )
-    expect(await example.runScript('report')).toBe('team-acme has 2 open\n')
+    expect(await eventually('none is behind', () => example.runScript('report'))).toBe('up to date: 1\n')
+    await dbcluster('db', 'branch', 'team-acme', 'support-case', '--no-wake')
 
     const [cookie] = await ann.context().cookies()
     ann.on('dialog', (dialog) => void dialog.accept())
     await Promise.all([ann.waitForResponse('**/team'), ann.getByRole('button', { name: 'Erase the team' }).click()])
     await otherTab.getByRole('button', { name: 'Sign up' }).waitFor()
+    await ann.getByText('All is erased.').waitFor()
+    expect((await cluster.ask(0, { op: 'list' })).databases).not.toContain('support-case')
     expect(await todosOf(await signUp('acme'), 'Add a to-do')).toEqual(['Add a to-do'])
     expect((await fetch(`${url}token`, { headers: { cookie: `key=${cookie?.value}` } })).status).toBe(401)
   } finally {
