@@ -4,10 +4,10 @@ export interface DatabaseRef {
   readonly database: string
 }
 
-export const TABS = ['about', 'rows', 'sql', 'queries', 'history', 'branches', 'backups'] as const
+export const TABS = ['about', 'rows', 'sql', 'queries', 'history', 'branches', 'backups', 'keys'] as const
 export type Tab = (typeof TABS)[number]
 
-const PLAIN_PAGES = ['overview', 'nodes', 'databases', 'jobs', 'capacity', 'keys'] as const
+const PLAIN_PAGES = ['overview', 'nodes', 'databases', 'query', 'migrations', 'jobs', 'capacity', 'keys'] as const
 
 /** One view. Its address is the fragment of the URL, so no server sees it. */
 export type Route = { readonly query: URLSearchParams } & (

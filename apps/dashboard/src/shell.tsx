@@ -17,6 +17,8 @@ import { Toasts } from './ui/toasts.js'
 const MENU = [
   { page: 'overview', label: 'Overview', isFor: () => true },
   { page: 'databases', label: 'Databases', isFor: () => true },
+  { page: 'query', label: 'Query many', isFor: () => true },
+  { page: 'migrations', label: 'Migrations', isFor: () => true },
   { page: 'nodes', label: 'Nodes', isFor: ({ who }: Session) => who.operator },
   { page: 'capacity', label: 'Capacity', isFor: ({ who }: Session) => who.operator },
   { page: 'keys', label: 'Keys', isFor: (session: Session) => session.mayManageKeys },
@@ -103,6 +105,10 @@ const View = ({ route }: { readonly route: Route }): JSX.Element => {
       return <DatabasesPage query={route.query} />
     case 'database':
       return <DatabaseView route={route} />
+    case 'query':
+      return <QueryManyView query={route.query} />
+    case 'migrations':
+      return <MigrationsView query={route.query} />
     case 'nodes':
       return <NodesPage />
     case 'capacity':
@@ -119,6 +125,18 @@ const View = ({ route }: { readonly route: Route }): JSX.Element => {
       )
   }
 }
+
+const QueryManyView = ({ query }: Pick<Route, 'query'>): JSX.Element => (
+  <Loaded resource={useModule(() => import('./pages/fleet/query-many.js'))}>
+    {({ QueryManyPage }) => <QueryManyPage query={query} />}
+  </Loaded>
+)
+
+const MigrationsView = ({ query }: Pick<Route, 'query'>): JSX.Element => (
+  <Loaded resource={useModule(() => import('./pages/fleet/migrations.js'))}>
+    {({ MigrationsPage }) => <MigrationsPage query={query} />}
+  </Loaded>
+)
 
 const DatabaseView = ({ route }: { readonly route: Extract<Route, { page: 'database' }> }): JSX.Element => (
   <Loaded resource={useModule(() => import('./pages/database/database.js'))}>

@@ -3,6 +3,7 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import type { DatabaseRef } from '../routes.js'
 import { useSession } from '../session.js'
 import { Dialog, FormDialog } from '../ui/dialog.js'
 import { Checkbox, Select, Snippet, TextField } from '../ui/fields.js'
@@ -20,16 +21,22 @@ const LIFETIMES = [
 ] as const
 const DAY_MS = 86_400_000
 
+interface CreateKeyProps {
+  /** The database that the key is for. @default the user names the databases */
+  readonly of?: DatabaseRef | undefined
+  readonly onClose: () => void
+}
+
 /** Makes a key and shows it once. Only the hash of its secret leaves the browser. */
-export const CreateKeyDialog = ({ onClose }: { readonly onClose: () => void }): JSX.Element => {
+export const CreateKeyDialog = ({ of, onClose }: CreateKeyProps): JSX.Element => {
   const session = useSession()
   const { operator } = session.who
-  const [app, setApp] = useState('')
+  const [app, setApp] = useState(of?.app ?? '')
   const [scope, setScope] = useState<Scope>('read')
   const [name, setName] = useState('')
-  const [list, setList] = useState('')
-  const [ends, setEnds] = useState(false)
-  const isForOne = /^[^\s,]+$/.test(list.trim())
+  const [list, setList] = useState(of?.database ?? '')
+  const [ends, setEnds] = useState(true)
+  const [, onlyOne] = /^([^\s,]+)[\s,]*$/.exec(list.trim()) ?? []
   const [days, setDays] = useState<(typeof LIFETIMES)[number][0]>('never')
   const [made, setMade] = useState<string | undefined>(undefined)
   const create = async (): Promise<void> => {
@@ -50,7 +57,7 @@ export const CreateKeyDialog = ({ onClose }: { readonly onClose: () => void }): 
       scope,
       ...(operator && { app: checkAppName(app.trim()) }),
       ...(name.trim() !== '' && { name: name.trim() }),
-      ...(databases && (isForOne && ends ? { endsWith: list.trim() } : { databases })),
+      ...(databases && (onlyOne !== undefined && ends ? { endsWith: onlyOne } : { databases })),
       ...(days !== 'never' && { expiresAtMs: Date.now() + Number(days) * DAY_MS }),
     })
     setMade(`dbc_${key.id}_${secret}`)
@@ -69,20 +76,39 @@ export const CreateKeyDialog = ({ onClose }: { readonly onClose: () => void }): 
     )
   }
   return (
-    <FormDialog title="Create a key" verb="Create" work={create} onClose={onClose}>
-      {operator && (
+    <FormDialog
+      title={of ? `Create a key for ${of.database}` : 'Create a key'}
+      verb="Create"
+      work={create}
+      onClose={onClose}
+    >
+      {operator && of === undefined && (
         <TextField label="App" hint="A new name makes a new app." value={app} onChange={setApp} isRequired />
       )}
       <TextField label="Name" placeholder="who uses the key" value={name} onChange={setName} />
       <Select label="Scope" options={SCOPES} value={scope} onChange={setScope} />
-      <TextField
-        label="Databases"
-        placeholder="all of the app"
-        hint="Names, separated by commas."
-        value={list}
-        onChange={setList}
+      {of === undefined && (
+        <TextField
+          label="Databases"
+          placeholder="all of the app"
+          hint="Names, separated by commas."
+          value={list}
+          onChange={setList}
+        />
+      )}
+      <Checkbox
+        label="The key ends when this database is deleted"
+        hint={
+          onlyOne === undefined
+            ? 'Only for a key of one database.'
+            : ends
+              ? 'The database must exist.'
+              : 'The key will also open the next database of this name.'
+        }
+        isDisabled={onlyOne === undefined}
+        value={ends && onlyOne !== undefined}
+        onChange={setEnds}
       />
-      {isForOne && <Checkbox label="The key ends when this database is deleted" value={ends} onChange={setEnds} />}
       <Select label="Expires" options={LIFETIMES} value={days} onChange={setDays} />
     </FormDialog>
   )

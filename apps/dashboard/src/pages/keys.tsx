@@ -3,6 +3,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatTime } from '../format.js'
 import { useResource } from '../hooks.js'
+import { type DatabaseRef, hrefOf } from '../routes.js'
 import { useSession } from '../session.js'
 import { FormDialog } from '../ui/dialog.js'
 import { SearchField } from '../ui/fields.js'
@@ -37,11 +38,19 @@ const search = (keys: readonly KeyInfo[], text: string): readonly KeyInfo[] => {
 }
 
 /** Who may do what? */
-export const KeysPage = (): JSX.Element => {
+export const KeysPage = (): JSX.Element => (
+  <Page title="Keys">
+    <Keys />
+  </Page>
+)
+
+/** All keys that the credential manages, or those that name one database. */
+export const Keys = ({ of }: { readonly of?: DatabaseRef }): JSX.Element => {
   const { who } = useSession()
   const resource = useResource(
-    async (session) => inOrder((await session.call<'listKeys'>({ op: 'listKeys' })).keys),
-    [],
+    async (session, signal) =>
+      inOrder(await session.client(of?.app).keys.list({ ...(of && { database: of.database }), signal })),
+    [of],
   )
   const [dialog, setDialog] = useState<'create' | KeyInfo | undefined>(undefined)
   const [page, setPage] = useState(1)
@@ -68,9 +77,10 @@ export const KeysPage = (): JSX.Element => {
     </button>
   )
   return (
-    <Page title="Keys" actions={create}>
+    <>
       <div class="toolbar">
         <SearchField label="Search the keys" placeholder="Name, id or database" value={text} onChange={onSearch} />
+        {create}
       </div>
       <Loaded resource={resource}>
         {(all) => {
@@ -79,7 +89,7 @@ export const KeysPage = (): JSX.Element => {
           return (
             <div class="card flush">
               {all.length === 0 ? (
-                <Empty title="No keys were created yet">
+                <Empty title={of ? `No key names ${of.database}` : 'No keys were created yet'}>
                   Give each application its own key, with only the rights that it needs.
                 </Empty>
               ) : keys.length === 0 ? (
@@ -92,7 +102,7 @@ export const KeysPage = (): JSX.Element => {
                     keyOf={({ id }) => id}
                     columns={[
                       ID,
-                      who.operator && APP,
+                      who.operator && of === undefined && APP,
                       ...COLUMNS,
                       { label: 'Actions', kind: 'bare number last', cell: revoke },
                     ]}
@@ -112,11 +122,20 @@ export const KeysPage = (): JSX.Element => {
         }}
       </Loaded>
       <p class="dim">
+        {of && (
+          <>
+            The{' '}
+            <a class="link" href={hrefOf('keys')}>
+              keys for all databases
+            </a>{' '}
+            of the app open it too.{' '}
+          </>
+        )}
         Keys in a node's configuration (<code>auth.api_keys</code>) and JWTs are not in this list.
       </p>
-      {dialog === 'create' && <CreateKeyDialog onClose={close} />}
+      {dialog === 'create' && <CreateKeyDialog of={of} onClose={close} />}
       {typeof dialog === 'object' && <RevokeDialog of={dialog} onClose={close} />}
-    </Page>
+    </>
   )
 }
 

@@ -100,13 +100,30 @@ export const Select = <T extends string>({ label, value, onChange, options, isBa
   )
 }
 
+interface CheckboxProps extends FieldProps<boolean> {
+  readonly hint?: string
+  readonly isDisabled?: boolean
+}
+
 /** Yes or no. */
-export const Checkbox = ({ label, value, onChange }: FieldProps<boolean>): JSX.Element => (
-  <label class="checkbox">
-    <input type="checkbox" checked={value} onChange={(event) => onChange(event.currentTarget.checked)} />
-    {label}
-  </label>
-)
+export const Checkbox = ({ label, value, onChange, hint, isDisabled }: CheckboxProps): JSX.Element => {
+  const id = useId()
+  return (
+    <div>
+      <label class="checkbox">
+        <input
+          type="checkbox"
+          checked={value}
+          disabled={isDisabled}
+          aria-describedby={hint && id}
+          onChange={(event) => onChange(event.currentTarget.checked)}
+        />
+        {label}
+      </label>
+      {hint && <small id={id}>{hint}</small>}
+    </div>
+  )
+}
 
 /** A few choices side by side. */
 export const Segments = <T extends string>({ label, value, onChange, options }: SelectProps<T>): JSX.Element => (

@@ -4,6 +4,8 @@ import type { JSX } from 'preact'
 const PATHS = {
   overview: 'M2 2h5v5H2zM9 2h5v5H9zM2 9h5v5H2zM9 9h5v5H9z',
   databases: 'M2.5 4c0-2.7 11-2.7 11 0s-11 2.7-11 0v8c0 2.7 11 2.7 11 0V4M2.5 8c0 2.7 11 2.7 11 0',
+  query: 'M2.5 4l4 4-4 4M8.5 12h5',
+  migrations: 'M2 13.5h4v-4h4v-4h4v-3',
   nodes: 'M2 2.5h12v4.5H2zM2 9h12v4.5H2zM4.5 4.75h.1M4.5 11.25h.1',
   capacity: 'M2.6 12.5a6.3 6.3 0 1 1 10.8 0zM8 9.5l2.6-3.3',
   jobs: 'M2 4l1.3 1.3L5.5 3M8 4h6M2 11l1.3 1.3L5.5 10M8 11h6',

@@ -342,7 +342,12 @@ withChromium('the dashboard over real nodes', () => {
     await tab.shows('Point at a cell')
     await tab.go('#/databases')
     await tab.shows('1–1 of 1')
-    expect(await tab.page.getByRole('navigation').getByRole('link').allInnerTexts()).toEqual(['Overview', 'Databases'])
+    expect(await tab.page.getByRole('navigation').getByRole('link').allInnerTexts()).toEqual([
+      'Overview',
+      'Databases',
+      'Query many',
+      'Migrations',
+    ])
     expect((await Promise.all(answers)).join()).not.toContain('my-shop')
     await tab.go('#/databases/demo/my-shop/rows')
     await tab.shows('The credential is not for the database "my-shop"')
@@ -374,7 +379,7 @@ withChromium('the dashboard over real nodes', () => {
     await tab.button('Create key').click()
     await tab.fill('Name', 'Leaving Ltd')
     await tab.fill('Databases', 'leaving')
-    await tab.page.getByLabel('The key ends when this database is deleted').check()
+    expect(await tab.page.getByLabel('The key ends when this database is deleted').isChecked()).toBe(true)
     await tab.button('Create').click()
     await tab.button('Done').click()
     await tab.shows('leaving; ends with it')

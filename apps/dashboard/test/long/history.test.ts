@@ -6,6 +6,7 @@ import { eventually, LAST_NODE, ofAnySize, startTestCluster, type TestCluster } 
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals'
 import type { Browser } from 'playwright-core'
 import { byKeyboard } from '../suites/by-keyboard.js'
+import { fleet } from '../suites/fleet.js'
 import { launch, Tab, withChromium } from '../support/browser.js'
 import { startOperatorDashboard } from '../support/operator.js'
 
@@ -191,6 +192,18 @@ withChromium('the history and branches in the dashboard, over real nodes', () =>
   })
 
   byKeyboard({ client: () => client, openTab: (hash) => openTab(hash, cluster.key) })
+  fleet({
+    client: () => client,
+    url: () => cluster.nodes[0]?.url ?? '',
+    openTab: (hash) => openTab(hash, cluster.key),
+    openAsOperator: async (hash) => {
+      const tab = await Tab.open(browser, operator.link)
+      tabs.push(tab)
+      await tab.shows('Sign out')
+      await tab.go(hash)
+      return tab
+    },
+  })
 
   test('without a store, the tab says what to configure', async () => {
     const bare = await startTestCluster({ nodes: 1, gateway: false, sets: SERVES_HTTP })

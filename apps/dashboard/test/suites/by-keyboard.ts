@@ -211,7 +211,7 @@ export const byKeyboard = ({ client, openTab }: Setting): void =>
       expect(tab.page.url()).toMatch(/#\/keys$/)
     })
 
-    test('a token is made for one database, and one read runs in many', async () => {
+    test('a token is made for one database', async () => {
       const tab = await openTab(STORE)
       await tab.reach('Create token')
       await tab.press('Enter')
@@ -222,18 +222,5 @@ export const byKeyboard = ({ client, openTab }: Setting): void =>
       const who = await fetch(new URL('/v1/whoami', tab.page.url()), { headers })
       expect(await who.json()).toMatchObject({ scope: 'read', databases: ['store'] })
       await tab.checkNarrow('token')
-
-      await tab.go('#/databases?search=store*')
-      await tab.reach('Query many')
-      await tab.press('Enter')
-      await tab.reach('One read')
-      await tab.type('SELECT count(*), max(customer) FROM orders WHERE extra IS NOT 9', 'Enter')
-      await tab.shows('3 databases read.')
-      await tab.shows('store-next: No such column: extra')
-      expect(await tab.cells()).toEqual([
-        ['store', '10', String(BIG)],
-        ['store-restored', '80', String(BIG)],
-      ])
-      await tab.checkNarrow('query-many')
     })
   })

@@ -7,6 +7,7 @@ import { useSession } from '../../session.js'
 import { DatabaseBadges } from '../../ui/figures.js'
 import { Icon } from '../../ui/icons.js'
 import { Empty, Failure, Loaded, Page } from '../../ui/page.js'
+import { Keys } from '../keys.js'
 import { About } from './about.js'
 import { Backups } from './backups.js'
 import { Branches, BranchFacts } from './branches.js'
@@ -27,6 +28,7 @@ const TAB_NAMES: Readonly<Record<Tab, string>> = {
   history: 'History',
   branches: 'Branches',
   backups: 'Backups',
+  keys: 'Keys',
 }
 
 /** What is in a database, and what does it do? */
@@ -83,17 +85,21 @@ export const DatabasePage = ({ route }: { readonly route: DatabaseRoute }): JSX.
   return (
     <Page title={ref.database} above={above} beside={beside} actions={actions || erase}>
       <nav class="tabs" aria-label="Views of the database">
-        {TABS.filter((tab) => tab !== 'backups' || session.isAdmin).map((tab) => (
-          <a key={tab} href={databaseHref(ref, tab)} aria-current={tab === route.tab ? 'page' : undefined}>
-            {TAB_NAMES[tab]}
-          </a>
-        ))}
+        {TABS.filter((tab) => (tab === 'keys' ? session.mayManageKeys : tab !== 'backups' || session.isAdmin)).map(
+          (tab) => (
+            <a key={tab} href={databaseHref(ref, tab)} aria-current={tab === route.tab ? 'page' : undefined}>
+              {TAB_NAMES[tab]}
+            </a>
+          ),
+        )}
       </nav>
       <Failure error={sleepOrWake.error} />
       {route.tab === 'backups' ? (
         <Backups of={ref} exists={!isMissing} />
       ) : route.tab === 'history' ? (
         <History of={ref} exists={!isMissing} query={route.query} />
+      ) : route.tab === 'keys' ? (
+        <Keys of={ref} />
       ) : isMissing ? (
         <div class="card">
           <Empty title={`There is no database ${ref.database}`}>

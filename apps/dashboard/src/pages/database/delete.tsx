@@ -1,9 +1,12 @@
+import type { TransferStatus } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { type DatabaseRef, hrefOf } from '../../routes.js'
 import { useSession } from '../../session.js'
 import { Dialog, FormDialog } from '../../ui/dialog.js'
 import { Checkbox } from '../../ui/fields.js'
+import { Progress } from '../../ui/figures.js'
+import { Notice } from '../../ui/page.js'
 import { toast } from '../../ui/toasts.js'
 
 interface DeleteProps {
@@ -13,40 +16,59 @@ interface DeleteProps {
   readonly onClose: () => void
 }
 
+interface Report {
+  /** The copies that were erased too. */
+  readonly erased: readonly string[]
+  /** What is left or pending, in sentences. */
+  readonly left: readonly string[]
+}
+
 /** Deletes or erases a database, and then shows what is left of it. */
 export const DeleteDialog = ({ of, exists, onClose }: DeleteProps): JSX.Element => {
   const session = useSession()
   const [erases, setErases] = useState(!exists)
-  const [left, setLeft] = useState<readonly string[]>([])
+  const [withCopies, setWithCopies] = useState(false)
+  const [status, setStatus] = useState<TransferStatus | undefined>(undefined)
+  const [report, setReport] = useState<Report | undefined>(undefined)
   const { database } = of
   const outcome = `${database} is ${erases ? 'erased' : 'deleted'}`
   const leave = (): void => location.assign(hrefOf('databases'))
-  const run = async (): Promise<readonly string[]> => {
+  const run = async (): Promise<Report> => {
     const { databases } = session.client(of.app)
     if (!erases) {
       const { keys } = await databases.deleteAndListKeys(database)
-      return keys.map(({ id, name }) => `The key ${id}${name === undefined ? '' : ` (${name})`} still opens this name.`)
+      const left = keys.map(
+        ({ id, name }) => `The key ${id}${name === undefined ? '' : ` (${name})`} still opens this name.`,
+      )
+      return { erased: [], left }
     }
-    const { copies, notes } = await databases.erase(database)
-    return [
-      ...copies.map((copy) => `The ${copy.deleted ? 'deleted ' : ''}copy ${copy.database} still has its rows.`),
-      ...notes,
-    ]
+    const options = { ...(withCopies && { withCopies }), onProgress: setStatus }
+    const { copies, notes, erasedCopies = [] } = await databases.erase(database, options)
+    const kept = copies.map((copy) => `The ${copy.deleted ? 'deleted ' : ''}copy ${copy.database} still has its rows.`)
+    // The notes name the nodes that are pending, and the backups of other networks.
+    return { erased: erasedCopies, left: [...notes, ...kept] }
   }
   const work = async (): Promise<void> => {
-    const lines = await run()
-    if (lines.length > 0) return setLeft(lines)
+    const done = await run()
+    if (done.left.length + done.erased.length > 0) return setReport(done)
     toast(outcome)
     leave()
   }
-  if (left.length > 0)
+  if (report !== undefined)
     return (
-      <Dialog title={`What is left of ${database}`} onClose={leave}>
-        <ul>
-          {left.map((line) => (
-            <li key={line}>{line}</li>
-          ))}
-        </ul>
+      <Dialog title={report.left.length > 0 ? `What is left of ${database}` : outcome} onClose={leave}>
+        {report.left.length === 0 ? (
+          <Notice tone="good">No copy is left, and no node is pending.</Notice>
+        ) : (
+          <Notice tone="warning">
+            <ul>
+              {report.left.map((line) => (
+                <li key={line}>{line}</li>
+              ))}
+            </ul>
+          </Notice>
+        )}
+        {report.erased.length > 0 && <p>Erased with it: {report.erased.join(', ')}.</p>}
         <footer>
           <button type="button" class="primary" onClick={leave}>
             Done
@@ -56,7 +78,14 @@ export const DeleteDialog = ({ of, exists, onClose }: DeleteProps): JSX.Element 
     )
   const verb = erases ? 'Erase' : 'Delete'
   return (
-    <FormDialog title={`${verb} ${database}`} verb={verb} confirm={database} work={work} onClose={onClose}>
+    <FormDialog
+      title={`${verb} ${database}`}
+      verb={verb}
+      confirm={database}
+      work={work}
+      progress={erases && <Progress of={status} />}
+      onClose={onClose}
+    >
       <p>
         {erases
           ? 'Its rows, backups and history go from every node and from the store, and its name from every key. Nothing can restore it.'
@@ -64,6 +93,17 @@ export const DeleteDialog = ({ of, exists, onClose }: DeleteProps): JSX.Element 
       </p>
       {exists && session.who.databases === null && (
         <Checkbox label="Also erase its backups and history" value={erases} onChange={setErases} />
+      )}
+      {session.who.databases === null && (
+        <Checkbox
+          label="Also erase its branches and restored copies"
+          hint={
+            erases ? 'Their own copies go too. Protected copies stay.' : 'Only together with its backups and history.'
+          }
+          isDisabled={!erases}
+          value={erases && withCopies}
+          onChange={setWithCopies}
+        />
       )}
     </FormDialog>
   )

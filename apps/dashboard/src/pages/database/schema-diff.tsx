@@ -70,6 +70,14 @@ const Change = ({ of: { type, name, change, lines } }: { readonly of: SchemaChan
   </>
 )
 
+/** The difference in a dialog. */
+export const CompareDialog = ({ branch, from, onClose }: DiffProps & { readonly onClose: () => void }): JSX.Element => (
+  <Dialog title={`${branch.database} compared with ${from}`} onClose={onClose}>
+    <SchemaDiff branch={branch} from={from} />
+    <CloseButton onClose={onClose} />
+  </Dialog>
+)
+
 /** A button that shows the difference in a dialog. */
 export const CompareButton = (props: DiffProps & { readonly kind?: string }): JSX.Element => {
   const [isOpen, setOpen] = useState(false)
@@ -85,12 +93,7 @@ export const CompareButton = (props: DiffProps & { readonly kind?: string }): JS
       >
         Compare schema
       </button>
-      {isOpen && (
-        <Dialog title={`${branch.database} compared with ${from}`} onClose={close}>
-          <SchemaDiff branch={branch} from={from} />
-          <CloseButton onClose={close} />
-        </Dialog>
-      )}
+      {isOpen && <CompareDialog branch={branch} from={from} onClose={close} />}
     </>
   )
 }

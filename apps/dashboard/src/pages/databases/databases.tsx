@@ -3,7 +3,7 @@ import { DATABASE_FILTERS, DATABASE_SORTS, type DatabaseSort } from '@dbcluster/
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatBytes, formatMs, formatNumber } from '../../format.js'
-import { LIVE_MS, useModule, useResource } from '../../hooks.js'
+import { LIVE_MS, useResource } from '../../hooks.js'
 import { hrefOf, pageIn, type Query } from '../../routes.js'
 import { useSession } from '../../session.js'
 import { SearchField, Segments } from '../../ui/fields.js'
@@ -31,7 +31,7 @@ const FILTERS = [
 export const DatabasesPage = ({ query }: { readonly query: URLSearchParams }): JSX.Element => {
   const session = useSession()
   const mayCreate = session.mayWrite && session.who.may_create
-  const [dialog, setDialog] = useState<'create' | 'import' | 'query' | undefined>(undefined)
+  const [dialog, setDialog] = useState<'create' | 'import' | undefined>(undefined)
   const dropped = useDroppedFile(mayCreate, () => setDialog((open) => open ?? 'import'))
   const hrefWith = (changes: Query): string =>
     hrefOf('databases', { ...Object.fromEntries(query), page: undefined, ...changes })
@@ -59,10 +59,10 @@ export const DatabasesPage = ({ query }: { readonly query: URLSearchParams }): J
       title="Databases"
       actions={
         <>
-          <button type="button" onClick={() => setDialog('query')}>
+          <a class="button" href={hrefOf('query', { search })}>
             <Icon name="run" />
             Query many
-          </button>
+          </a>
           {actions}
         </>
       }
@@ -87,18 +87,11 @@ export const DatabasesPage = ({ query }: { readonly query: URLSearchParams }): J
         <List query={query} hrefWith={hrefWith} mayCreate={mayCreate} />
       )}
       {dropped.isOver && <div class="drop">Drop a SQLite file, a SQL dump or CSV to import it</div>}
-      {dialog === 'query' && <QueryMany search={search} onClose={close} />}
       {dialog === 'create' && <CreateDialog onClose={close} />}
       {dialog === 'import' && <ImportDialog dropped={dropped.file} onClose={close} />}
     </Page>
   )
 }
-
-const QueryMany = (props: { readonly search: string; readonly onClose: () => void }): JSX.Element => (
-  <Loaded resource={useModule(() => import('./query-many.js'))}>
-    {({ QueryManyDialog }) => <QueryManyDialog {...props} />}
-  </Loaded>
-)
 
 interface ListProps {
   readonly query: URLSearchParams

@@ -11,6 +11,7 @@ import { Empty, Loaded, Notice } from '../../../ui/page.js'
 import { BranchDialog } from '../branches.js'
 import { open } from '../open.js'
 import { RestoreDialog } from '../restore.js'
+import { WithKeyNames } from './callers.js'
 import { type Range, RangeForm, rangeIn } from './filters.js'
 import { RestoreToTime } from './restore-to-time.js'
 import { readPages, type Step, timelineOf } from './steps.js'
@@ -43,7 +44,7 @@ export const History = ({ of, exists, query }: HistoryProps): JSX.Element => {
   const range = rangeIn(query)
   const hrefWith = (changes: Query): string => databaseHref(of, 'history', { ...Object.fromEntries(query), ...changes })
   return (
-    <>
+    <WithKeyNames app={of.app} round={round}>
       <div class="toolbar">
         <SearchField
           label="Search the statements"
@@ -68,7 +69,7 @@ export const History = ({ of, exists, query }: HistoryProps): JSX.Element => {
         match={search.trim()}
         values={values}
       />
-    </>
+    </WithKeyNames>
   )
 }
 

@@ -3,6 +3,8 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { formatCount, formatNumber } from '../../../format.js'
 import { Badge } from '../../../ui/figures.js'
+import { Caller } from './callers.js'
+import { migrationIn, plainRowEdit } from './plain-forms.js'
 
 /** A transaction may have 10,000 statements, and a statement a million characters. More is shown on request. */
 const WRITES_SHOWN = 5
@@ -18,18 +20,27 @@ export const Writes = ({
   readonly shown?: number
 }): JSX.Element => {
   const [count, setCount] = useState(shown)
-  const left = writes.length - count
+  const [isRaw, setRaw] = useState(false)
+  const migration = migrationIn(writes)
+  const listed = migration === undefined || isRaw ? writes : migration.writes
+  const end = count + listed.length - (migration?.writes ?? writes).length
+  const left = listed.length - end
   return (
     <ul class="writes">
-      {writes.slice(0, count).map((write, at) => (
-        <li key={at}>
-          <Text text={write.sql} />
-          {write.args !== undefined && <Text text={`-- ${argumentsOf(write.args).join(', ')}`} isDim />}
+      {migration && (
+        <li>
+          <strong>
+            Migration <bdi>{migration.name}</bdi>
+          </strong>
           <small>
-            <Outcome of={write} />
-            <bdi>{write.caller ?? 'caller unknown'}</bdi>
+            <button type="button" class="link" aria-expanded={isRaw} onClick={() => setRaw(!isRaw)}>
+              {isRaw ? 'Hide' : 'Show'} its 3 writes to dbcluster_migrations
+            </button>
           </small>
         </li>
+      )}
+      {listed.slice(0, end).map((write, at) => (
+        <Write key={`${isRaw} ${at}`} of={write} />
       ))}
       {left > 0 && (
         <li>
@@ -39,6 +50,27 @@ export const Writes = ({
         </li>
       )}
     </ul>
+  )
+}
+
+const Write = ({ of }: { readonly of: HistoryEntry }): JSX.Element => {
+  const [isRaw, setRaw] = useState(false)
+  const plain = plainRowEdit(of)
+  const isPlain = plain !== undefined && !isRaw
+  return (
+    <li>
+      <Text text={isPlain ? plain : of.sql} />
+      {!isPlain && of.args !== undefined && <Text text={`-- ${argumentsOf(of.args).join(', ')}`} isDim />}
+      <small>
+        <Outcome of={of} />
+        <Caller subject={of.caller} />
+        {plain !== undefined && (
+          <button type="button" class="link" aria-expanded={isRaw} onClick={() => setRaw(!isRaw)}>
+            {isRaw ? 'Hide' : 'Show'} the full SQL
+          </button>
+        )}
+      </small>
+    </li>
   )
 }
 

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import { formatCount } from '../../../format.js'
 import { useAction, useLeaveWarning, useResource } from '../../../hooks.js'
 import type { DatabaseRef } from '../../../routes.js'
@@ -8,9 +8,9 @@ import { Icon } from '../../../ui/icons.js'
 import { Failure } from '../../../ui/page.js'
 import { toast } from '../../../ui/toasts.js'
 import { open, openExisting } from '../open.js'
-import { createEditor, type Editor } from './editor.js'
 import { Result } from './results.js'
 import { explain, type Outcome, runSteps, stepsOf } from './script.js'
+import { useEditor } from './use-editor.js'
 
 const HISTORY_MAX = 30
 /** A longer script does not enter the history: the memory of a tab is small. */
@@ -29,8 +29,6 @@ interface Run {
 export const Sql = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
   const session = useSession()
   const [draftName, historyName] = [`draft ${of.app} ${of.database}`, `history ${of.app} ${of.database}`]
-  const host = useRef<HTMLDivElement>(null)
-  const editor = useRef<Editor | undefined>(undefined)
   const schema = useResource(async (given, signal) => (await open(given, of)).schema({ peek: true, signal }), [of])
   const [history, setHistory] = useState<readonly string[]>(() => JSON.parse(storage.get(historyName) ?? '[]'))
   const [last, setLast] = useState<Run>({ number: 0, outcomes: [], summary: '' })
@@ -73,22 +71,7 @@ export const Sql = ({ of }: { readonly of: DatabaseRef }): JSX.Element => {
       setLast({ number, outcomes, summary: 'The plan. Nothing was run.' })
     })
 
-  const latestRun = useRef(run)
-  latestRun.current = run
-  useLayoutEffect(() => {
-    if (host.current === null) return
-    const init = {
-      text: storage.get(draftName) ?? '',
-      onChange: (text: string) => storage.set(draftName, text),
-      onRun: () => latestRun.current(),
-    }
-    editor.current = createEditor(host.current, init)
-    return () => {
-      editor.current?.destroy()
-      editor.current = undefined
-    }
-  }, [])
-  useEffect(() => editor.current?.setTables(schema.value?.tables ?? []), [schema.value])
+  const { host, editor } = useEditor(draftName, run, schema.value?.tables)
 
   const hidden = Math.max(0, last.outcomes.length - RESULTS_SHOWN)
   return (

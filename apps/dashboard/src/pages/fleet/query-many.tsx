@@ -1,0 +1,122 @@
+import { checkAppName } from '@dbcluster/protocol/client'
+import type { JSX } from 'preact'
+import { useEffect, useState } from 'preact/hooks'
+import { useAction, useResource } from '../../hooks.js'
+import { hrefOf } from '../../routes.js'
+import { useSession } from '../../session.js'
+import { Checkbox, TextField } from '../../ui/fields.js'
+import { Icon } from '../../ui/icons.js'
+import { Failure, Page } from '../../ui/page.js'
+import { open } from '../database/open.js'
+import { useEditor } from '../database/sql/use-editor.js'
+import { filtersIn } from '../databases/search.js'
+import { Answers, summarize } from './answers.js'
+import { WithFirstApp } from './first-app.js'
+import { choose, type Found, readMany } from './read-many.js'
+
+/** Answers arrive by the hundred each second. The page shows them at this interval. */
+const REDRAW_MS = 250
+
+/** Runs one read in each database that a search selects. It wakes none of them. */
+export const QueryManyPage = ({ query }: { readonly query: URLSearchParams }): JSX.Element => (
+  <Page title="Query many">
+    <WithFirstApp>{(app) => <QueryMany firstApp={app} query={query} />}</WithFirstApp>
+  </Page>
+)
+
+const QueryMany = ({
+  firstApp,
+  query,
+}: {
+  readonly firstApp: string
+  readonly query: URLSearchParams
+}): JSX.Element => {
+  const session = useSession()
+  const { operator } = session.who
+  const given = {
+    app: (operator && query.get('app')) || firstApp,
+    search: query.get('search') ?? '',
+    withAll: query.has('all'),
+  }
+  const [typed, setTyped] = useState(given)
+  useEffect(() => setTyped(given), [JSON.stringify(given)])
+  const [last, setLast] = useState<{ readonly app: string; readonly found: Found } | undefined>(undefined)
+  const action = useAction()
+  useEffect(() => action.cancel, [])
+
+  const read = async (signal: AbortSignal): Promise<void> => {
+    setLast(undefined)
+    const sql = editor.current?.chosenText().trim() ?? ''
+    if (sql === '') throw new Error('There is no statement to run. Type one, such as SELECT count(*) FROM orders.')
+    const { search, withAll } = typed
+    const app = checkAppName(typed.app.trim())
+    location.replace(hrefOf('query', { app: operator ? app : '', search, all: withAll ? 1 : '' }))
+    const { databases } = session.client(app)
+    const chosen = await choose(databases, filtersIn(search), { withAll, signal })
+    let latest: typeof last
+    const timer = setInterval(() => setLast(latest), REDRAW_MS)
+    try {
+      for await (const found of readMany(databases, { chosen, sql }, signal)) latest = { app, found }
+    } finally {
+      clearInterval(timer)
+      setLast(latest)
+    }
+  }
+  const run = (): void =>
+    action.run((signal) => read(signal).catch((error: unknown) => signal.aborted || Promise.reject(error)))
+  // Completion offers the tables of the first database.
+  const schema = useResource(
+    async (current, signal) => {
+      const { app, search } = given
+      const [database] = await current.client(app).databases.list({ ...filtersIn(search), limit: 1, signal })
+      return database === undefined
+        ? undefined
+        : (await open(current, { app, database })).schema({ peek: true, signal })
+    },
+    [given.app, given.search],
+  )
+  const { host, editor } = useEditor('draft of many', run, schema.value?.tables)
+
+  const status = last
+    ? summarize(last.found)
+    : action.isRunning
+      ? 'Listing the databases…'
+      : 'Ctrl+Enter runs one read in each database.'
+  return (
+    <>
+      <div class="toolbar selection">
+        {operator && <TextField label="App" value={typed.app} onChange={(app) => setTyped({ ...typed, app })} />}
+        <TextField
+          label="Databases"
+          placeholder="all, or tenant-* or plan=pro"
+          value={typed.search}
+          onChange={(search) => setTyped({ ...typed, search })}
+        />
+        <Checkbox
+          label="Also templates, branches and restored copies"
+          value={typed.withAll}
+          onChange={(withAll) => setTyped({ ...typed, withAll })}
+        />
+      </div>
+      <div class="card flush editor">
+        <div ref={host} />
+        <div class="toolbar">
+          <button type="button" class="primary" aria-busy={action.isRunning} onClick={run}>
+            <Icon name="run" />
+            Run
+          </button>
+          {action.isRunning && (
+            <button type="button" onClick={action.cancel}>
+              Stop
+            </button>
+          )}
+          <span class="dim" role="status" aria-busy={action.isRunning}>
+            {status}
+          </span>
+        </div>
+      </div>
+      <Failure error={action.error} />
+      {last && <Answers {...last} isRunning={action.isRunning} />}
+    </>
+  )
+}
