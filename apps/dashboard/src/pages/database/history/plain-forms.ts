@@ -18,9 +18,10 @@ const shapeOf = (sql: string): string =>
 const ORPHANS = '(SELECT count(*) FROM pragma_foreign_key_check)'
 const CREATE = shapeOf(`CREATE TABLE IF NOT EXISTS dbcluster_migrations (
   name TEXT PRIMARY KEY, sha256 TEXT NOT NULL, applied_at TEXT NOT NULL) WITHOUT ROWID`)
-const CLAIMS = ['?', ORPHANS].map((value) =>
+// Without foreign keys, the nodes write the arguments into the SQL, and a number gets parentheses.
+const CLAIMS = ['? THEN ?', `? THEN ${ORPHANS}`, `(?) THEN ${ORPHANS}`].map((branch) =>
   shapeOf(`INSERT INTO dbcluster_migrations (name, sha256, applied_at)
-    VALUES (?, CASE (SELECT count(*) FROM dbcluster_migrations) WHEN ? THEN ${value} END, strftime(?, ?))`),
+    VALUES (?, CASE (SELECT count(*) FROM dbcluster_migrations) WHEN ${branch} END, strftime(?, ?))`),
 )
 const FINISHES = ['?', `CASE WHEN ${ORPHANS} <= CAST(sha256 AS INTEGER) THEN ? END`].map((hash) =>
   shapeOf(`UPDATE dbcluster_migrations SET sha256 = ${hash} WHERE name = ?`),
@@ -45,11 +46,14 @@ export const migrationIn = (writes: readonly HistoryEntry[]): Migration | undefi
   )
   if (!isWhole || claim.rows !== 1 || finish.rows !== 1 || shapeOf(create.sql) !== CREATE) return undefined
   if (!CLAIMS.includes(shapeOf(claim.sql)) || !FINISHES.includes(shapeOf(finish.sql))) return undefined
-  // With a literal or a numbered parameter in these positions, the arguments would not be the names.
-  if (tokensOf(claim.sql)[NAME_AT] !== '?' || tokensOf(finish.sql).at(-1) !== '?') return undefined
-  const name = Object.values(claim.args ?? []).at(0)
-  return name === Object.values(finish.args ?? []).at(-1) ? { name, writes: own } : undefined
+  const name = textOf(tokensOf(claim.sql)[NAME_AT], Object.values(claim.args ?? []).at(0))
+  const finished = textOf(tokensOf(finish.sql).at(-1), Object.values(finish.args ?? []).at(-1))
+  return name !== null && name === finished ? { name, writes: own } : undefined
 }
+
+/** The text that a token stands for. Null if that is not certain, as for a numbered parameter. */
+const textOf = (token: string | undefined, argument: string | undefined): string | null | undefined =>
+  token === '?' ? argument : token?.startsWith("'") ? token : null
 
 /** The position of the migration's name among the tokens of its INSERT. */
 const NAME_AT = 12
