@@ -48,8 +48,10 @@ export const KeysPage = (): JSX.Element => (
 export const Keys = ({ of }: { readonly of?: DatabaseRef }): JSX.Element => {
   const { who } = useSession()
   const resource = useResource(
-    async (session, signal) =>
-      inOrder(await session.client(of?.app).keys.list({ ...(of && { database: of.database }), signal })),
+    async (session) => {
+      const only = of && { app: of.app, opening: of.database }
+      return inOrder((await session.call<'listKeys'>({ op: 'listKeys', ...only })).keys)
+    },
     [of],
   )
   const [dialog, setDialog] = useState<'create' | KeyInfo | undefined>(undefined)

@@ -24,7 +24,7 @@ withChromium('the history and branches in the dashboard, over real nodes', () =>
   let operator: Awaited<ReturnType<typeof startOperatorDashboard>>
 
   beforeAll(async () => {
-    const keys = { writer: { app: 'demo', scope: 'write' } } as const
+    const keys = { writer: { app: 'demo', scope: 'write' }, other: { app: 'other', scope: 'admin' } } as const
     cluster = await startTestCluster(ofAnySize({ keys, sets: [`backup.directory=${directory}`, ...SERVES_HTTP] }))
     client = cluster.httpClient()
     ;[browser, operator] = await Promise.all([launch(), startOperatorDashboard(cluster.nodes[0]?.dataDir ?? '')])
@@ -194,6 +194,7 @@ withChromium('the history and branches in the dashboard, over real nodes', () =>
   byKeyboard({ client: () => client, openTab: (hash) => openTab(hash, cluster.key) })
   fleet({
     client: () => client,
+    keyOfOtherApp: () => cluster.keys.other ?? '',
     url: () => cluster.nodes[0]?.url ?? '',
     openTab: (hash) => openTab(hash, cluster.key),
     openAsOperator: async (hash) => {

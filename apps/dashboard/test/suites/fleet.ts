@@ -14,12 +14,13 @@ const BOTH = { ...FIRST, '2_tags.sql': 'ALTER TABLE notes ADD COLUMN tag TEXT' }
 interface Setting {
   client(): Client
   url(): string
+  keyOfOtherApp(): string
   openTab(hash: string): Promise<Tab>
   openAsOperator(hash: string): Promise<Tab>
 }
 
 /** A template with two customers, from a migration to an erasure. Each test goes on from the one before. */
-export const fleet = ({ client, url, openTab, openAsOperator }: Setting): void =>
+export const fleet = ({ client, url, keyOfOtherApp, openTab, openAsOperator }: Setting): void =>
   describe('a fleet, by keyboard', () => {
     const migrate = async (name: string, files: Record<string, string>, by = client()): Promise<unknown> =>
       (await prepareMigrations(files)).apply(await by.database(name))
@@ -30,6 +31,10 @@ export const fleet = ({ client, url, openTab, openAsOperator }: Setting): void =
       for (const name of ['crm-ada', 'crm-bob']) await client().databases.create(name, { from: 'crm-model' })
       await (await client().database('crm-bob')).branch('crm-bob-test')
       await migrate('crm-model', BOTH)
+      // An operator sees both apps, and no page may mix them.
+      const other = createClient({ url: url(), apiKey: keyOfOtherApp() })
+      await other.databases.create('crm-ada')
+      await other.keys.create({ database: 'crm-ada' })
     })
 
     test("a key from a database's tab ends with it, and About shows the log of its embedded replica", async () => {
@@ -76,7 +81,7 @@ export const fleet = ({ client, url, openTab, openAsOperator }: Setting): void =
     })
 
     test('one read runs in the customers, counts failures apart, and can be stopped', async () => {
-      const tab = await openTab('#/query?search=crm-*')
+      const tab = await openAsOperator('#/query?search=crm-*')
       await tab.reach('Also templates, branches and restored copies')
       await tab.press('Tab')
       await tab.type('SELECT body, tag FROM notes', 'Control+Enter')
@@ -114,7 +119,7 @@ export const fleet = ({ client, url, openTab, openAsOperator }: Setting): void =
         async () => (await ada.history({ match: 'BINARY' })).entries.length > 0,
       )
       await tab.go(`${ADA}/history`)
-      await tab.shows(HTML)
+      await tab.page.locator('.writes').getByText(HTML).waitFor()
       expect(await tab.page.locator('.writes code').allTextContents()).toEqual([
         'UPDATE notes SET tag = ? WHERE rowid = ?',
         'CREATE INDEX by_tag ON notes (tag)',

@@ -52,7 +52,7 @@ const QueryMany = ({
     const app = checkAppName(typed.app.trim())
     location.replace(hrefOf('query', { app: operator ? app : '', search, all: withAll ? 1 : '' }))
     const { databases } = session.client(app)
-    const chosen = await choose(databases, filtersIn(search), { withAll, signal })
+    const chosen = await choose(databases, filtersIn(search), { app, withAll, signal })
     let latest: typeof last
     const timer = setInterval(() => setLast(latest), REDRAW_MS)
     try {

@@ -21,13 +21,14 @@ export interface Chosen {
 export const choose = async (
   databases: Databases,
   filters: ListFilters,
-  { withAll, signal }: { readonly withAll: boolean; readonly signal: AbortSignal },
+  { app, withAll, signal }: { readonly app: string; readonly withAll: boolean; readonly signal: AbortSignal },
 ): Promise<Chosen> => {
   if (withAll) return { filters, names: await databases.list({ ...filters, signal }), templates: [], copies: [] }
   // Without the filters: they may select a template and none of its sign-ups.
   const known = new Set((await databases.behind({ limit: 1, signal })).templates)
   const [names, templates, copies]: [string[], string[], string[]] = [[], [], []]
-  const request = { ...filters, limit: LIMITS.databasesPerPage }
+  // Without `app`, an operator gets the pages of all apps.
+  const request = { ...filters, app, limit: LIMITS.databasesPerPage }
   for await (const page of eachPage((position) => databases.page({ ...request, ...position }, { signal }))) {
     for (const { database, labels } of page.databases) {
       if (known.has(database)) templates.push(database)
