@@ -1,6 +1,7 @@
 import { checkAppName } from '@dbcluster/protocol/client'
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
+import { formatNumber } from '../../format.js'
 import { useAction, useResource } from '../../hooks.js'
 import { hrefOf } from '../../routes.js'
 import { useSession } from '../../session.js'
@@ -41,18 +42,20 @@ const QueryMany = ({
   const [typed, setTyped] = useState(given)
   useEffect(() => setTyped(given), [JSON.stringify(given)])
   const [last, setLast] = useState<{ readonly app: string; readonly found: Found } | undefined>(undefined)
+  const [listed, setListed] = useState(0)
   const action = useAction()
   useEffect(() => action.cancel, [])
 
   const read = async (signal: AbortSignal): Promise<void> => {
     setLast(undefined)
+    setListed(0)
     const sql = editor.current?.chosenText().trim() ?? ''
     if (sql === '') throw new Error('There is no statement to run. Type one, such as SELECT count(*) FROM orders.')
     const { search, withAll } = typed
     const app = checkAppName(typed.app.trim())
     location.replace(hrefOf('query', { app: operator ? app : '', search, all: withAll ? 1 : '' }))
     const { databases } = session.client(app)
-    const chosen = await choose(databases, filtersIn(search), { app, withAll, signal })
+    const chosen = await choose(databases, filtersIn(search), { app, withAll, signal, onListed: setListed })
     let latest: typeof last
     const timer = setInterval(() => setLast(latest), REDRAW_MS)
     try {
@@ -80,7 +83,7 @@ const QueryMany = ({
   const status = last
     ? summarize(last.found)
     : action.isRunning
-      ? 'Listing the databases…'
+      ? `Listing the databases: ${formatNumber(listed)} so far…`
       : 'Ctrl+Enter runs one read in each database.'
   return (
     <>

@@ -17,11 +17,19 @@ export interface Chosen {
   readonly copies: readonly string[]
 }
 
+interface ChooseOptions {
+  readonly app: string
+  readonly withAll: boolean
+  readonly signal: AbortSignal
+  /** Gets the number of databases so far, after each page. */
+  onListed(count: number): void
+}
+
 /** Lists the databases that pass the filters. Templates, branches and restored copies count only `withAll`. */
 export const choose = async (
   databases: Databases,
   filters: ListFilters,
-  { app, withAll, signal }: { readonly app: string; readonly withAll: boolean; readonly signal: AbortSignal },
+  { app, withAll, signal, onListed }: ChooseOptions,
 ): Promise<Chosen> => {
   if (withAll) return { filters, names: await databases.list({ ...filters, signal }), templates: [], copies: [] }
   // Without the filters: they may select a template and none of its sign-ups.
@@ -35,6 +43,7 @@ export const choose = async (
       else if ((labels?.branch_of ?? labels?.restored_from) !== undefined) copies.push(database)
       else names.push(database)
     }
+    onListed(names.length)
   }
   return { filters, names, templates, copies }
 }
