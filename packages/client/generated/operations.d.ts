@@ -459,7 +459,7 @@ export interface SchemaDiff {
 
 /** Databases that differ from one template in the same way. */
 export interface SchemaGroup {
-  /** `behind`: they lack a migration. `ahead`: they have all, and more. `different`: they have the same migrations, and other definitions. `unknown`: no node has read their schema, or that of the template, yet. */
+  /** `behind`: they lack a migration. `ahead`: they have all, and more. `different`: they have the same migrations, and other definitions. `unknown`: the template was deleted, or no node has read one of the two schemas yet. */
   readonly state: "behind" | "different" | "ahead" | "unknown"
   readonly template: string
   /** The first 100 migrations that they lack. Null if the names could not be read now. */

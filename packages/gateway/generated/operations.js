@@ -29,7 +29,7 @@ const SchemaGroup = {
   state: {
     type: "string",
     enum: ["behind", "different", "ahead", "unknown"],
-    description: "`behind`: they lack a migration. `ahead`: they have all, and more. `different`: they have the same migrations, and other definitions. `unknown`: no node has read their schema, or that of the template, yet.",
+    description: "`behind`: they lack a migration. `ahead`: they have all, and more. `different`: they have the same migrations, and other definitions. `unknown`: the template was deleted, or no node has read one of the two schemas yet.",
   },
   template: { type: "string" },
   missing: { type: ["array", "null"], items: { type: "string" }, description: "The first 100 migrations that they lack. Null if the names could not be read now." },

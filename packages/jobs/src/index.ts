@@ -1,6 +1,7 @@
 export { beginJob } from './begin-job.js'
 export { Eraser, type EraserComponents, isErased } from './erasure/eraser.js'
-export { findCopies, findOwnCopies } from './erasure/find-copies.js'
+export { findCopies } from './erasure/find-copies.js'
+export { nextOwners, ownersOf } from './erasure/owners.js'
 export { withBytes } from './files/part-file.js'
 export { Throttle } from './files/throttle.js'
 export { hasOriginalChanged } from './install/branch-point.js'

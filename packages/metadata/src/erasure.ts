@@ -58,10 +58,10 @@ export const earlierSourcesOf = ({ decree, erasure }: DatabaseRecord): NonNullab
 export const inheritedSources = (record: DatabaseRecord | undefined): Decree['earlierSources'] => {
   if (record === undefined) return undefined
   const { generation } = record.decree
-  const own =
-    record.established && generation > (record.erasure?.generation ?? 0) ? [...new Set(sourcesOf(record))] : []
+  // Erased generations stay, because they link their sources to their copies.
+  const own = record.established ? [...new Set(sourcesOf(record))] : []
   const sources = [
-    ...earlierSourcesOf(record).filter(({ database }) => !own.includes(database)),
+    ...(record.decree.earlierSources ?? []).filter(({ database }) => !own.includes(database)),
     ...own.map((database) => ({ database, generation })),
   ]
   return sources.length === 0 ? undefined : sources.slice(-LIMITS.earlierSources)

@@ -1,3 +1,3 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
-export { originalOf, stampOf, templateOf } from './schema-stamp.js'
+export { originalOf, stampOf, templateIn, templateOf } from './schema-stamp.js'

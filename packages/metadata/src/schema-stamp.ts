@@ -1,4 +1,4 @@
-import { type DatabaseRecord, RESTORED_LABEL } from '@dbcluster/protocol'
+import { type DatabaseRecord, RESTORED_LABEL, type SettingValues } from '@dbcluster/protocol'
 import { EMPTY_HASH, type StampRecord } from '@dbcluster/protocol/internal'
 import { compareCanonical } from './canonical.js'
 import { incrementClock } from './clock.js'
@@ -14,18 +14,21 @@ export const stampOf = ({ schema, decree }: DatabaseRecord): string | undefined 
 }
 
 /** The database of which this one is a branch or a restored copy. */
-export const originalOf = (record: DatabaseRecord): string | undefined => {
-  const values = settingValuesOf(record)
-  return (values?.[`${LABEL_PREFIX}${RESTORED_LABEL}`] ?? values?.[`${LABEL_PREFIX}branch_of`])?.toString()
-}
+export const originalOf = (record: DatabaseRecord): string | undefined => originalIn(settingValuesOf(record))
+
+const originalIn = (values: SettingValues | undefined): string | undefined =>
+  (values?.[`${LABEL_PREFIX}${RESTORED_LABEL}`] ?? values?.[`${LABEL_PREFIX}branch_of`])?.toString()
+
+/** The template that the settings of a database suggest, such as those in its backup. */
+export const templateIn = (values: SettingValues | undefined): string | undefined =>
+  originalIn(values) === undefined ? values?.[COPY_OF]?.toString() : undefined
 
 /** The template of a database's sign-up. Copies and replacements have another `COPY_OF`, so their decrees name it. */
 export const templateOf = (record: DatabaseRecord): string | undefined => {
   const { template, origin, signUp } = record.decree
   if (template !== undefined) return template
   // A database that is restored into a new network keeps its `COPY_OF`.
-  const isFirst = signUp !== undefined || (origin === undefined && originalOf(record) === undefined)
-  return isFirst ? settingValuesOf(record)?.[COPY_OF]?.toString() : undefined
+  return signUp !== undefined || origin === undefined ? templateIn(settingValuesOf(record)) : undefined
 }
 
 /** The later stamp. Of two concurrent ones, either may be right, so each writer reads the database again. */

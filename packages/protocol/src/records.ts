@@ -72,6 +72,8 @@ export const DecreeSchema = Type.Object(
     branchPoint: Type.Optional(
       Type.Object({ generation: Type.Integer({ minimum: 1 }), dataVersion: Type.Integer() }, closed),
     ),
+    /** Level 5, of a copy. The databases from which all unerased data of this name has come. Their erasure with copies takes it too. */
+    owners: Type.Optional(Type.Array(Type.String({ maxLength: 256 }), { maxItems: LIMITS.earlierSources })),
     /** The sign-up that made it: a hash of its arguments, and the id of its call. */
     signUp: Type.Optional(Type.Object({ digest: Hex128, call: Hex128 }, closed)),
   },

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { judge, quarantineLeft } from '@dbcluster/admin'
-import { Eraser, findCopies, findOwnCopies, isErased } from '@dbcluster/jobs'
-import { COPY_OF, MetadataTable } from '@dbcluster/metadata'
+import { Eraser, findCopies, isErased, nextOwners, ownersOf } from '@dbcluster/jobs'
+import { COPY_OF, inheritedSources, MetadataTable } from '@dbcluster/metadata'
 import type { DatabaseRecord, Decree, NodeRecord } from '@dbcluster/protocol'
 import { Remains, type Remnant } from '@dbcluster/rqlite'
 import { expect, test } from '@jest/globals'
@@ -55,25 +55,45 @@ test('copies are found through deleted and erased ones, and an erasure keeps no 
   ])
 })
 
-test('an erasure with copies spares sign-ups, targets of promotions, and the copies of an earlier owner of a name', () => {
+/** `+a` creates, `a>b` branches, `a>>b` promotes, `-a` deletes, and `!a` erases. */
+test.each([
+  ['copies of copies', '+a a>b b>c -b', 'b,c', 'b,c'],
+  ['a name that it has used twice', '+a a>b -b a>b', 'b', 'b'],
+  ['a copy of an erased copy whose name is in use again', '+a a>b b>c !b +b', 'c', 'c'],
+  ['no database that it was promoted over', '+p p>a a>>p', '', 'p'],
+  ["no copy whose name has another customer's backups", '+a +b -b a>b', '', 'b'],
+  ['a copy whose name had an erased customer', '+a +b !b a>b', 'b', 'b'],
+  ['no branch of an earlier owner of a name', '+a +s s>k -s a>s -s a>s', '', 'k,s'],
+  ['no copy that now holds another customer', '+a +b a>s b>>s s>k', '', 'k,s'],
+  ['not the original that came back from it', '+c c>a !c a>c', '', 'c'],
+])('the erasure of a with copies takes %s', (_, steps, taken, listed) => {
   const table = new MetadataTable({ actor: `${HERE}/1` })
-  const make = (database: string, settings: NonNullable<Decree['settings']>, more: Partial<Decree> = {}) =>
-    table.putDecree({
-      name: `app_${database}`,
-      decree: { ...recordOf(name).decree, settings, ...more },
-      established: true,
-    })
-  make('restored', { 'labels.restored_from': 'acme' })
-  make('nested', { 'labels.branch_of': 'restored' })
-  make('production', { [COPY_OF]: 'nested' })
-  make(
-    'scratch',
-    { 'labels.branch_of': 'acme' },
-    { generation: 2, earlierSources: [{ database: 'globex', generation: 1 }] },
-  )
-  make('of-globex', { 'labels.branch_of': 'scratch' })
-  const names = findOwnCopies(table.databases('app_'), 'acme').map((record) => record.name)
-  expect(names.sort()).toEqual(['app_nested', 'app_restored', 'app_scratch'])
+  const find = (database: string) => table.database(`app_${database}`)
+  for (const step of steps.split(' ')) {
+    const [source = '', sign, target = ''] = step.split(/(\W+)/)
+    const [before, full] = [find(target), `app_${target}`]
+    const generation = before?.decree.generation ?? 0
+    if (sign === '-' || sign === '!') {
+      table.putTombstone(full)
+      if (sign === '!') table.putErasure(full, { generation, pending: [] })
+      continue
+    }
+    const settings = { [COPY_OF]: source, ...(sign === '>' && { 'labels.branch_of': source }) }
+    const decree = {
+      ...recordOf(name).decree,
+      ...{
+        generation: generation + 1,
+        clusterId: String(generation).repeat(32),
+        earlierSources: inheritedSources(before) ?? [],
+      },
+      ...(sign === '>>' && { origin: generation }),
+      ...(sign !== '+' && { settings, ...nextOwners(find, { source, target }) }),
+    }
+    table.putDecree({ name: full, decree, established: true })
+  }
+  const records = table.databases('app_')
+  expect(records.flatMap((record) => (ownersOf(record).includes('a') ? record.name.slice(4) : [])).join()).toBe(taken)
+  expect(String(findCopies(records, 'a').map(({ database }) => database))).toBe(listed)
 })
 
 const THREE = ['nodeA', 'nodeB', 'nodeC']

@@ -93,8 +93,7 @@ const fullTools = (): readonly Tool[] => [
   defineTool('transaction', { ...WRITE, advice: `It creates a missing database. ${SQL}`, run: write }),
   defineTool('branch', {
     fields: ['database', 'as', 'at', 'before', 'expires_at'],
-    advice: 'The call waits until it is done. Use a branch to try a change.',
-    isHarmless: true,
+    advice: 'The call waits until it is done. Use a branch to try a change. It replaces a database without tables.',
     run: job,
   }),
   defineTool('promote', {

@@ -2,7 +2,7 @@ import { authorize } from '@dbcluster/auth'
 import { originalOf, stampOf, templateOf } from '@dbcluster/metadata/internal'
 import { Selection, viewOf } from '@dbcluster/monitor'
 import { type DatabaseRecord, type Operation, type OperationResults, splitInternalName } from '@dbcluster/protocol'
-import { lacksMigration, readStamp } from '@dbcluster/protocol/internal'
+import { readStamp } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 import { existing } from '../find-database.js'
@@ -13,7 +13,6 @@ type Result = OperationResults['behind']
 type Request = Extract<Operation, { readonly op: 'behind' }>
 
 const GROUPS_MAX = 1_000
-const MISSING_MAX = 100
 /** So many of the largest groups get the names of their migrations, if this node does not remember them. */
 const LOOKUPS_MAX = 16
 const MINUTE_MS = 60_000
@@ -54,7 +53,7 @@ export const behind = async (node: Components, context: RequestContext, request:
     const model = view.sees(view.prefix + template) ? coordinator.database(view.prefix + template) : undefined
     const [own, wanted] = [stampOf(record), model && stampOf(model)]
     if (model !== undefined && template !== database) templates.add(template)
-    if (model === undefined || template === database) counts.without_template += 1
+    if (!view.sees(view.prefix + template) || template === database) counts.without_template += 1
     else if (own !== undefined && own === wanted) {
       counts.up_to_date += 1
       if ((record.schema?.atMs ?? 0) > sinceMs) migrated += 1
@@ -74,7 +73,7 @@ export const behind = async (node: Components, context: RequestContext, request:
   const found = [...byKey.values()].sort((a, b) => b.databases.length - a.databases.length)
   await lookUpNames(node, found.slice(0, LOOKUPS_MAX))
   const groups = found.map(({ template, stamps, databases }) => ({
-    ...judge(node.stamps, stamps),
+    ...(stamps ? node.stamps.judge(stamps.own, stamps.wanted) : ({ state: 'unknown', missing: null } as const)),
     template,
     count: databases.length,
     databases: databases.slice(0, limit),
@@ -96,15 +95,4 @@ const lookUpNames = async ({ stamps, readMigrations }: Components, groups: reado
       samples.set(group.stamps.own, group.databases.at(-1) ?? '').set(group.stamps.wanted, group.template)
   const unknown = [...samples].filter(([stamp]) => stamps.migrationsOf(stamp) === undefined)
   await Promise.allSettled(unknown.map(async ([, database]) => stamps.remember(await readMigrations(database))))
-}
-
-const judge = (known: Stamps, stamps: Group['stamps']): Pick<Result['groups'][number], 'state' | 'missing'> => {
-  if (stamps === undefined) return { state: 'unknown', missing: null }
-  if (readStamp(stamps.own).names === readStamp(stamps.wanted).names) return { state: 'different', missing: [] }
-  const [own, wanted] = [known.migrationsOf(stamps.own), known.migrationsOf(stamps.wanted)]
-  if (own === undefined || wanted === undefined)
-    return { state: lacksMigration(stamps.own, stamps.wanted) ? 'behind' : 'unknown', missing: null }
-  const applied = new Set(own)
-  const missing = wanted.filter((name) => !applied.has(name)).slice(0, MISSING_MAX)
-  return { state: missing.length > 0 ? 'behind' : 'ahead', missing }
 }

@@ -1,12 +1,14 @@
 import { hash } from 'node:crypto'
 import { LruMap } from '@dbcluster/base'
-import { EMPTY_HASH, readStamp } from '@dbcluster/protocol/internal'
+import type { SchemaGroup } from '@dbcluster/protocol'
+import { EMPTY_HASH, lacksMigration, readStamp } from '@dbcluster/protocol/internal'
 import { type HeldLease, readCatalog } from '@dbcluster/replica'
 import { originalDefinition } from '@dbcluster/sql'
 import { DEFINITIONS, type Definition, normalizedSchema } from '../databases/compare-schemas.js'
 
 const SCHEMAS_MAX = 1_000
 const LISTS_MAX = 64
+const MISSING_MAX = 100
 /** Longer names of migrations are cut, which limits the memory of a list. */
 const NAME_MAX_CHARS = 255
 
@@ -33,6 +35,17 @@ export class Stamps {
     const key = hashOf(names)
     this.#migrations.set(key, names)
     return key
+  }
+
+  /** How a stamp stands to a different one of its template. */
+  judge(stamp: string, ofTemplate: string): Pick<SchemaGroup, 'state' | 'missing'> {
+    if (readStamp(stamp).names === readStamp(ofTemplate).names) return { state: 'different', missing: [] }
+    const [own, wanted] = [this.migrationsOf(stamp), this.migrationsOf(ofTemplate)]
+    if (own === undefined || wanted === undefined)
+      return { state: lacksMigration(stamp, ofTemplate) ? 'behind' : 'unknown', missing: null }
+    const applied = new Set(own)
+    const missing = wanted.filter((name) => !applied.has(name)).slice(0, MISSING_MAX)
+    return { state: missing.length > 0 ? 'behind' : 'ahead', missing }
   }
 
   /** The names of the migrations in a stamp, if this node has seen them lately. */

@@ -59,7 +59,7 @@ export interface CallerRequests {
    * @param about.replacesUpTo the last generation that may be replaced, or 0 for none. A later one gives `CONFLICT`. Default: any
    * @param about.foreignKeys default: the configuration of this node
    * @param about.settings the initial settings of the database
-   * @param about.signUp is copied into the decree, as are `stamp`, `template` and `branchPoint`
+   * @param about.signUp is copied into the decree, as are `stamp`, `template`, `branchPoint` and `owners`
    * @param about.wake as for `ensure`
    * @param about.isChecked rqlited is known to open the file, so no process checks it first
    */
@@ -70,7 +70,12 @@ export interface CallerRequests {
       readonly replacesUpTo?: number
       readonly wake?: boolean | undefined
       readonly isChecked?: boolean | undefined
-    } & Partial<Pick<Decree, 'foreignKeys' | 'settings' | 'ifEmpty' | 'signUp' | 'stamp' | 'template' | 'branchPoint'>>,
+    } & Partial<
+        Pick<
+          Decree,
+          'foreignKeys' | 'settings' | 'ifEmpty' | 'signUp' | 'stamp' | 'template' | 'branchPoint' | 'owners'
+        >
+      >,
   ): EnsuredDatabase
   /**
    * Waits until a `seed` request with `ifEmpty` needs the existing database sealed. The caller then seals the database and

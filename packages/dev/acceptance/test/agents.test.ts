@@ -170,6 +170,7 @@ test('in the mode full, an agent branches, promotes, writes, and undoes the writ
   const { data, tools } = await connect('--mode', 'full')
   expect(tools.flatMap(({ name, annotations }) => (annotations?.destructiveHint ? name : []))).toEqual([
     'write',
+    'branch',
     'promote',
     'restore',
   ])

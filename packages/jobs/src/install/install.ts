@@ -19,8 +19,10 @@ import {
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import { OWNERS_LEVEL } from '@dbcluster/protocol/internal'
 import { type RequestContext, usedBytesOf } from '@dbcluster/replica'
 import { quoteIdentifier } from '@dbcluster/sql'
+import { nextOwners } from '../erasure/owners.js'
 import type { JobContext, Stage, StartJob } from '../work.js'
 import { branchPointOf } from './branch-point.js'
 import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
@@ -88,7 +90,7 @@ export class Install {
       const {
         decreed,
         report: { notes: remarks = [], ...report },
-      } = seedSchema(this.#node, this.#context.principal, { ...this.#request, file })
+      } = seedSchema(this.#node, this.#context.principal, { ...this.#request, file, stored: fetched.settings })
       const done = withNotes({ phase: 'done', ...report, ...fetched.report }, remarks)
       result = done
       const intend = (notes: readonly string[]): Promise<void> => {
@@ -132,6 +134,7 @@ export class Install {
       name: this.#name,
       seed,
       bytes,
+      ...this.#owners(),
       ...fetched.decreed,
       ...(this.#request.kind === 'branch' && (await branchPointOf(this.#node, fetched))),
       ...(foreignKeys !== undefined && { foreignKeys }),
@@ -162,6 +165,15 @@ export class Install {
     const { source, target } = this.#request
     const isCopy = source !== undefined && source !== target
     return isCopy ? { [COPY_OF]: source } : {}
+  }
+
+  #owners(): ReturnType<typeof nextOwners> {
+    const [{ kind, source, target }, { coordinator }] = [this.#request, this.#node]
+    if (kind === 'create' || source === undefined || coordinator.level < OWNERS_LEVEL) return {}
+    return nextOwners((database) => coordinator.record(internalName(this.#context.principal.app, database)), {
+      source,
+      target,
+    })
   }
 
   /** Throws if the target database is waiting to be restored from a backup. The restore itself (`source === target`) is allowed. */

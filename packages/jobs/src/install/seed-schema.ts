@@ -1,13 +1,16 @@
 import type { AdminComponents, Stamps } from '@dbcluster/admin'
-import { stampOf, templateOf } from '@dbcluster/metadata/internal'
+import { stampOf, templateIn, templateOf } from '@dbcluster/metadata/internal'
 import {
   type DatabaseRecord,
   type Decree,
   internalName,
+  lifeOf,
   type Principal,
+  type SchemaGroup,
+  type SettingValues,
   type TransferStatus,
 } from '@dbcluster/protocol'
-import { lacksMigration, readStamp, STAMP_LEVEL } from '@dbcluster/protocol/internal'
+import { STAMP_LEVEL } from '@dbcluster/protocol/internal'
 import type { InstallRequest } from './plan.js'
 
 /** What {@link seedSchema} needs from the node. */
@@ -23,22 +26,31 @@ export interface SeedSchema {
 export const seedSchema = (
   { coordinator, stamps }: SeedSchemaComponents,
   { app, databases }: Principal,
-  { kind, source, target, file }: InstallRequest & { readonly file: string },
+  {
+    kind,
+    source,
+    target,
+    file,
+    stored,
+  }: InstallRequest & { readonly file: string; readonly stored: SettingValues | undefined },
 ): SeedSchema => {
   if (coordinator.level < STAMP_LEVEL) return { decreed: {}, report: {} }
   const stamp = stampOfFile(stamps, file)
   if (kind === 'create') return { decreed: stamp === undefined ? {} : { stamp }, report: {} }
   const present = (name: string): DatabaseRecord | undefined => coordinator.database(internalName(app, name))
   const relatives = [present(target), source === undefined ? undefined : coordinator.record(internalName(app, source))]
-  const template = relatives
-    .map((record) => record && templateOf(record))
-    .find((name) => name !== undefined && name !== target)
+  // If the name was deleted and made again, only the backup knows the template.
+  const isReused = relatives.some((record) => record !== undefined && lifeOf(record) > 1)
+  const template = [
+    ...relatives.map((record) => record && templateOf(record)),
+    kind === 'restore' && isReused ? templateIn(stored) : undefined,
+  ].find((name) => name !== undefined && name !== target)
   const model = template === undefined ? undefined : present(template)
   const wanted = model && stampOf(model)
   const shown = databases === undefined ? `its template ${template}` : 'its template'
   return {
     decreed: { ...(stamp && { stamp }), ...(template && { template }) },
-    report: stamp && wanted ? compare(stamp, wanted, shown) : {},
+    report: stamp && wanted && stamp !== wanted ? reportOn(stamps.judge(stamp, wanted).state, shown) : {},
   }
 }
 
@@ -51,12 +63,11 @@ const stampOfFile = (stamps: Stamps, path: string): string | undefined => {
   }
 }
 
-const compare = (stamp: string, wanted: string, template: string): SeedSchema['report'] => {
-  if (lacksMigration(stamp, wanted))
+const reportOn = (state: SchemaGroup['state'], template: string): SeedSchema['report'] => {
+  if (state === 'behind')
     return {
       is_behind: true,
       notes: [`it lacks migrations that ${template} has: migrate it before the application uses it`],
     }
-  const isAhead = readStamp(stamp).count > readStamp(wanted).count
-  return stamp === wanted || isAhead ? {} : { notes: [`its schema differs from that of ${template}`] }
+  return state === 'ahead' ? {} : { notes: [`its schema differs from that of ${template}`] }
 }

@@ -15,6 +15,7 @@ import { settingsOf } from '@dbcluster/metadata'
 import {
   DbClusterError,
   type ErasureReport,
+  finalName,
   internalName,
   isJobActive,
   LIMITS,
@@ -24,7 +25,8 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { checkUnprotected, type RequestContext } from '@dbcluster/replica'
-import { findCopies, findOwnCopies } from '../erasure/find-copies.js'
+import { findCopies } from '../erasure/find-copies.js'
+import { ownersOf } from '../erasure/owners.js'
 import type { JobContext, JobOrder, Stage } from '../work.js'
 
 /** What an erasure needs of a node. */
@@ -127,7 +129,8 @@ const checkUnused = async (
 
 /** A protected copy stays, and the report lists it. One that an earlier call has erased everywhere needs nothing. */
 const copiesToErase = (node: EraseComponents, { app, database }: Subject): readonly Subject[] =>
-  findOwnCopies(node.coordinator.records(`${app}_`), database).flatMap((record) => {
+  node.coordinator.records(`${app}_`).flatMap((record) => {
+    if (record.name !== finalName(record.name) || !ownersOf(record).includes(database)) return []
     const { name, deleted, erasure, decree } = record
     const isErased = erasure?.generation === decree.generation && pendingNodes(node, [record]).length === 0
     const stays = !deleted && settingsOf(record).protected

@@ -114,7 +114,7 @@ export interface BehindResult {
 export interface SchemaGroup {
   /**
    * `behind`: they lack a migration. `ahead`: they have all, and more. `different`: they have the same migrations, and other definitions.
-   * `unknown`: no node has read their schema, or that of the template, yet.
+   * `unknown`: the template was deleted, or no node has read one of the two schemas yet.
    */
   readonly state: 'behind' | 'different' | 'ahead' | 'unknown'
   readonly template: string

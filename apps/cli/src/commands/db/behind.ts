@@ -24,25 +24,32 @@ export const addBehindCommand = (db: Command, init: ProcessInit): void => {
       'compare all with this database, named without its app (default: that of each sign-up)',
     )
     .option('--json', 'print JSON, with all names')
-    .addHelpText('after', `\nThe exit code is ${BEHIND_EXIT_CODE} if a database is behind, different or unknown.`)
+    .addHelpText(
+      'after',
+      `\nThe exit code is ${BEHIND_EXIT_CODE} if a database is behind, different or unknown, or if none was compared.`,
+    )
     .action(({ template, json, ...options }: Options) =>
       withTargets(
         [],
         { ...init, ...options, ...(!hasFilters(options) && { match: ['*'] }) },
-        async (client, _, filters) => {
+        async (client, names, filters) => {
           const result = await client.databases.behind({
             ...filters,
             template,
             ...(options.copies && { copies: true }),
           })
-          print(process.stdout, json ? [JSON.stringify(result, undefined, 2)] : describeBehind(result))
-          if (result.groups.some(({ state }) => state !== 'ahead')) process.exitCode = BEHIND_EXIT_CODE
+          print(process.stdout, json ? [JSON.stringify(result, undefined, 2)] : describeBehind(result, names.length))
+          if (result.templates.length === 0 || result.groups.some(({ state }) => state !== 'ahead'))
+            process.exitCode = BEHIND_EXIT_CODE
         },
       ),
     )
 }
 
-const describeBehind = ({ counts, groups, migratedLastMinute: pace }: BehindResult): readonly string[] => {
+const describeBehind = (
+  { counts, groups, migratedLastMinute: pace }: BehindResult,
+  selected: number,
+): readonly string[] => {
   const { upToDate, behind, different, ahead, unknown, withoutTemplate } = counts
   const all = Object.entries({
     'up to date': upToDate,
@@ -60,7 +67,8 @@ const describeBehind = ({ counts, groups, migratedLastMinute: pace }: BehindResu
       withoutControls(headingOf(group)),
       `  ${formatCount(group.count, 'database')}: ${listed(group.databases)}`,
     ]),
-    `${formatCount(total, 'database')}: ${parts.join(', ') || 'add --copies to count branches and restored copies'}`,
+    `${formatCount(total, 'database')}: ${parts.join(', ') || 'none'}`,
+    ...(selected > total ? [`Branches left out: ${selected - total}. --copies counts them too.`] : []),
     ...(isRunning
       ? [
           `${pace.toLocaleString('en-US')} migrated in the last minute. At that pace, the rest takes ${formatCount(Math.ceil(behind / pace), 'minute')}.`,
@@ -77,5 +85,5 @@ const headingOf = ({ state, template, missing }: BehindResult['groups'][number])
     behind: `behind ${template}${missing === null ? '' : `, without ${listed(missing)}`}`,
     different: `different from ${template}; \`dbcluster db diff NAME --from ${template}\` shows how`,
     ahead: `ahead of ${template}`,
-    unknown: `not yet compared with ${template}`,
+    unknown: `not compared with ${template}: it was deleted, or a schema is not read yet`,
   })[state]

@@ -110,7 +110,8 @@ const findRestored = async (
 const findTemplates = async ({ client, filters }: Rounds): Promise<(name: string) => boolean> => {
   const recent = await client.jobs.list({ limit: LIMITS.jobsListed }).catch(() => undefined)
   const sources = recent?.jobs.flatMap(({ kind, source }) => (kind === 'create' && source) || []) ?? []
-  const known = new Set([...(filters.match ?? []), ...sources])
+  const compared = await client.databases.behind({ ...filters, limit: 1 }).catch(() => undefined)
+  const known = new Set([...(filters.match ?? []), ...sources, ...(compared?.templates ?? [])])
   return (name) => known.has(name) || name.includes('template')
 }
 

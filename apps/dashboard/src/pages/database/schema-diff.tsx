@@ -25,31 +25,36 @@ export const SchemaDiff = ({ branch, from }: DiffProps): JSX.Element => {
   )
   const [count, setCount] = useState(CHANGES_SHOWN)
   return (
-    <Loaded resource={diff}>
-      {({ changes }) =>
-        changes.length === 0 ? (
-          <Notice tone="good">The schemas are the same. Rows are not compared.</Notice>
-        ) : (
-          <>
-            <p class="dim">
-              {formatCount(changes.length, 'difference')}: <ins>+ only in {branch.database}</ins>,{' '}
-              <del>− only in {from}</del>. Rows are not compared.
-            </p>
-            {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
-            <section class="diff" aria-label="Differences of the schemas" tabIndex={0}>
-              {changes.slice(0, count).map((change) => (
-                <Change key={`${change.type} ${change.name}`} of={change} />
-              ))}
-              {changes.length > count && (
-                <button type="button" class="quiet" onClick={() => setCount(count + CHANGES_SHOWN)}>
-                  Show more ({formatNumber(changes.length - count)} left)
-                </button>
-              )}
-            </section>
-          </>
-        )
-      }
-    </Loaded>
+    <>
+      {diff.value?.originalChanged === true && (
+        <Notice tone="warning">{from} has changed since the branch was made.</Notice>
+      )}
+      <Loaded resource={diff}>
+        {({ changes }) =>
+          changes.length === 0 ? (
+            <Notice tone="good">The schemas are the same. Rows are not compared.</Notice>
+          ) : (
+            <>
+              <p class="dim">
+                {formatCount(changes.length, 'difference')}: <ins>+ only in {branch.database}</ins>,{' '}
+                <del>− only in {from}</del>. Rows are not compared.
+              </p>
+              {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
+              <section class="diff" aria-label="Differences of the schemas" tabIndex={0}>
+                {changes.slice(0, count).map((change) => (
+                  <Change key={`${change.type} ${change.name}`} of={change} />
+                ))}
+                {changes.length > count && (
+                  <button type="button" class="quiet" onClick={() => setCount(count + CHANGES_SHOWN)}>
+                    Show more ({formatNumber(changes.length - count)} left)
+                  </button>
+                )}
+              </section>
+            </>
+          )
+        }
+      </Loaded>
+    </>
   )
 }
 

@@ -122,12 +122,16 @@ test('an erasure with copies takes branches and restored copies, and spares what
     'acme is erased\nCopies that went with it: acme-restored, nested\nThe copy kept still has its rows\nThe copy reseller still has its rows\n',
   ])
   expect([cluster.directory, store].flatMap((directory) => filesWith(directory, 'MARKED-ACME'))).toEqual([])
+  expect((await client.databases.behind({ match: ['reseller'] })).groups).toMatchObject([
+    { state: 'unknown', template: 'acme' },
+  ])
   await cluster.ask(0, { op: 'changeSettings', database: 'kept', protected: false })
   expect(await client.databases.erase('acme', { withCopies: true })).toMatchObject({
     erasedCopies: ['kept'],
     copies: [{ database: 'reseller' }],
     pendingNodes: [],
   })
+  await client.databases.delete('reseller')
 })
 
 test('a schema is recorded although the node of its leader dies right after the change', async () => {

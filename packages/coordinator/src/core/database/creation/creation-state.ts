@@ -12,7 +12,15 @@ export interface Caller {
   /** The caller's options for a new database. A caller with a `seed` accepts only the database that is made from that file. */
   readonly wanted: Pick<
     Decree,
-    'replicationFactor' | 'foreignKeys' | 'seed' | 'settings' | 'signUp' | 'stamp' | 'template' | 'branchPoint'
+    | 'replicationFactor'
+    | 'foreignKeys'
+    | 'seed'
+    | 'settings'
+    | 'signUp'
+    | 'stamp'
+    | 'template'
+    | 'branchPoint'
+    | 'owners'
   > & {
     /** A majority of the replicas is enough while nodes are away. */
     readonly onMajority?: true
