@@ -784,9 +784,6 @@ export interface JobStatus {
   /** @deprecated Use `leftOut`. */ readonly left_out?: ReadonlyArray<string>
   /** The import has kept these rows, as SQLite does. */
   readonly orphans?: ReadonlyArray<OrphanRows>
-  /** Present if the new database lacks a migration of its template. `notes` says so too. */
-  readonly isBehind?: true
-  /** @deprecated Use `isBehind`. */ readonly is_behind?: true
   /** One line for each guess about a text file, and for each kind of value that may surprise. */
   readonly notes?: ReadonlyArray<string>
   /** Names the job and its node, for requests that poll or cancel it. */
@@ -809,6 +806,9 @@ export interface JobStatus {
   /** Whether a promotion has replaced writes that came after the branch was made. `notes` says so too. Absent: unknown, or no branch of the target. */
   readonly originalChanged?: boolean
   /** @deprecated Use `originalChanged`. */ readonly original_changed?: boolean
+  /** Present if the new database lacks a migration of its template. `notes` says so too. */
+  readonly isBehind?: true
+  /** @deprecated Use `isBehind`. */ readonly is_behind?: true
   /** What a purge has deleted from the store, once it is `done`. */
   readonly purged?: {
     readonly backups: number

@@ -217,7 +217,6 @@ const BackupFailure = { peer_id: { type: "string" }, node: { type: "string", des
 const TransferStatus = {
   left_out: { type: "array", items: { type: "string" }, description: "Internal tables of the file that the import left out, such as `_cf_KV`." },
   orphans: { type: "array", items: { type: "object", properties: OrphanRows, required: ["table", "parent", "rows"] }, description: "The import has kept these rows, as SQLite does." },
-  is_behind: { type: "boolean", description: "Present if the new database lacks a migration of its template. `notes` says so too." },
   notes: { type: "array", items: { type: "string" }, description: "One line for each guess about a text file, and for each kind of value that may surprise." },
   transfer: { type: "string", description: "Names the job and its node, for requests that poll or cancel it." },
   job: { type: "string", description: "The id of its job. Absent: the node runs a release before 0.4.0." },
@@ -238,6 +237,7 @@ const TransferStatus = {
   },
   reached: { type: "object", properties: Reached, required: ["time"], description: "The state that a restore or a branch holds, once it is `done`." },
   original_changed: { type: "boolean", description: "Whether a promotion has replaced writes that came after the branch was made. `notes` says so too. Absent: unknown, or no branch of the target." },
+  is_behind: { type: "boolean", description: "Present if the new database lacks a migration of its template. `notes` says so too." },
   purged: {
     type: "object",
     properties: { backups: { type: "integer" }, segments: { type: "integer" } },

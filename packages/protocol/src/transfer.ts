@@ -16,8 +16,6 @@ export interface ImportReport {
   readonly left_out?: readonly string[]
   /** The import has kept these rows, as SQLite does. */
   readonly orphans?: readonly OrphanRows[]
-  /** Present if the new database lacks a migration of its template. `notes` says so too. @schema { type: 'boolean' } */
-  readonly is_behind?: true
   /** One line for each guess about a text file, and for each kind of value that may surprise. */
   readonly notes?: readonly string[]
 }
@@ -51,6 +49,8 @@ export interface TransferStatus extends ImportReport {
   readonly reached?: Reached
   /** Whether a promotion has replaced writes that came after the branch was made. `notes` says so too. Absent: unknown, or no branch of the target. */
   readonly original_changed?: boolean
+  /** Present if the new database lacks a migration of its template. `notes` says so too. @schema { type: 'boolean' } */
+  readonly is_behind?: true
   /** What a purge has deleted from the store, once it is `done`. */
   readonly purged?: { readonly backups: number; readonly segments: number }
   /** What an erasure has done and left, once it is `done`. */

@@ -2,13 +2,19 @@ import type { CallerRequest, CallerResult } from './caller-requests.js'
 import type { CoreContext } from './context.js'
 import { erasedEntry } from './network/consensus/acceptor-memory.js'
 
+type Handler<K extends CallerRequest['kind']> = (
+  receivers: { readonly context: CoreContext },
+  askId: string,
+  request: CallerRequest<K>,
+) => void
+
 /** The handler of a request that changes a record without a vote. @param action for the error of a node that is no member */
 const asMember =
   <K extends CallerRequest['kind']>(
     action: string,
     write: (context: CoreContext, request: CallerRequest<K>) => CallerResult | undefined,
-  ) =>
-  ({ context }: { readonly context: CoreContext }, askId: string, request: CallerRequest<K>): void => {
+  ): Handler<K> =>
+  ({ context }, askId, request) => {
     const result = context.admitted
       ? write(context, request)
       : ({ ok: false, error: context.notAdmitted(action) } as const)
