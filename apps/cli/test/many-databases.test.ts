@@ -50,6 +50,10 @@ const answer = ({ pathname, searchParams }: URL, body: string): object => {
   switch (pathname.split('/').at(-1)) {
     case 'list':
       return { databases: selected(searchParams), next_cursor: null }
+    case 'behind': {
+      const databases = selected(searchParams).filter((name) => ledgers.get(name)?.length === 0)
+      return { templates: ['team-0base'], groups: [{ state: 'behind', databases }] }
+    }
     case 'map':
       return { databases: selected(searchParams).map((name) => `app_${name}`), nodes: [] }
     case 'backups':
@@ -109,6 +113,20 @@ test('migrate reaches a customer who signs up meanwhile', async () => {
     stdout: expect.stringContaining('5 databases: 4 migrated, 1 up to date'),
   })
   expect(migrated).toContain('team-0')
+})
+
+test('migrate returns to a database that a restore has set back', async () => {
+  onMigrated = () => migrated.length === 3 && ledgers.set('team-a', [])
+  expect(await migrate('team-*', 'template')).toMatchObject({ code: 0 })
+  expect(migrated.filter((name) => name === 'team-a')).toHaveLength(2)
+})
+
+test('migrate --first takes the next databases that lack a file, and no template', async () => {
+  listJobs = undefined
+  ledgers.set('team-0base', [])
+  for (const _ of [1, 2])
+    expect(await dbcluster('migrate', '.', '--match', 'team-*', '--first', '1')).toMatchObject({ code: 2 })
+  expect(migrated).toEqual(['team-a', 'team-b'])
 })
 
 test('migrate waits for a sign-up that has copied the old template, and for no later one', async () => {
