@@ -48,11 +48,14 @@ export class Watching {
 
 /** A response with server-sent events, as a client without the SDK reads it. */
 export const openEvents = async (url: string, json: unknown, headers: Readonly<Record<string, string>>) => {
-  const response = await fetch(`${url}/v1/database/watch`, {
-    method: 'POST',
-    headers: { 'content-type': 'application/json', ...headers },
-    body: JSON.stringify(json),
-  })
+  const send = () =>
+    fetch(`${url}/v1/database/watch`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', ...headers },
+      body: JSON.stringify(json),
+    })
+  // After a closed stream, `fetch` opens a spare connection. The server may time it out just as a request takes it.
+  const response = await send().then((first) => (first.status === 408 ? send() : first))
   const reader = (response.body as ReadableStream<Uint8Array<ArrayBuffer>>)
     .pipeThrough(new TextDecoderStream())
     .getReader()
