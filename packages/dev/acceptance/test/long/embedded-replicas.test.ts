@@ -145,11 +145,14 @@ describe('an embedded replica', () => {
     let leader = await leaderOf(cluster, source, 'notes')
     do {
       const [earlier, other] = [leader, (leader + 1) % 3]
-      await whileFrozen(rqlitedOn(earlier), () => write(other))
-      await eventually('another replica leads', async () => {
-        leader = await leaderOf(cluster, other, 'notes')
-        return leader !== earlier
-      })
+      // A node resumes its paused leader for a write, so one write may pass before the next signal.
+      await whileFrozen(rqlitedOn(earlier), () =>
+        eventually('another replica leads', async () => {
+          await write(other)
+          leader = await leaderOf(cluster, other, 'notes')
+          return leader !== earlier
+        }),
+      )
       expect(await pagesSent(expectLast)).toBeLessThanOrEqual(8)
     } while (leader === source)
 
