@@ -25,6 +25,13 @@ const UPGRADE = /\/test\/long\/upgrade-from-[\d.]+\.test\.ts$/
 /** These install from the registries of npm, Python, Go and Rust, so their result depends on more than the commit. */
 const REGISTRY = acceptance('long/examples', 'long/other-languages')
 
+/** These test our test tools, and not the product. */
+const TOOLS = [
+  ...acceptance('long/planted-faults'),
+  'packages/dev/simulation/test/long/shrink.test.ts',
+  'packages/dev/testkit/test/long/test-cluster.test.ts',
+]
+
 export const TIERS = ['quick', 'medium', 'core', 'long', 'release']
 
 /**
@@ -45,11 +52,11 @@ const ESTIMATE_ERROR = 0.15
 /** Adds its `tier` to each of all test files. @throws Error when a list names a file that does not exist */
 export const withTiers = (files) => {
   const paths = files.map(({ path }) => path)
-  const missing = [...QUICK_CLUSTER, ...CORE, ...REGISTRY].filter((path) => !paths.includes(path))
+  const missing = [...QUICK_CLUSTER, ...CORE, ...REGISTRY, ...TOOLS].filter((path) => !paths.includes(path))
   if (missing.length > 0) throw new Error(`configs/tooling/tests/tiers.mjs names missing files: ${missing.join(', ')}`)
   const upgrades = paths.filter((path) => UPGRADE.test(path)).sort(new Intl.Collator('en', { numeric: true }).compare)
   const core = [...CORE, ...upgrades.slice(-1)]
-  const release = [...REGISTRY, ...upgrades.slice(0, -1)]
+  const release = [...REGISTRY, ...TOOLS, ...upgrades.slice(0, -1)]
   const tierOf = (file) => {
     if (release.includes(file.path)) return 'release'
     if (core.includes(file.path)) return 'core'
