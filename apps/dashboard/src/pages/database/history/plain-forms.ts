@@ -35,7 +35,7 @@ export interface Migration {
   readonly writes: readonly HistoryEntry[]
 }
 
-/** The migration that these writes are, if they are all of one that was applied. */
+/** Recognizes the complete writes of one applied migration. */
 export const migrationIn = (writes: readonly HistoryEntry[]): Migration | undefined => {
   const [create, claim, ...own] = writes
   const finish = own.pop()
