@@ -3,6 +3,9 @@ import { join } from 'node:path'
 import { REPOSITORY } from '@dbcluster/testkit'
 import type { Failure } from './statement.js'
 
+/** The page of the manual, which has the schema, and its rare cases. */
+const PAGES = ['docs/sql.md', 'packages/sql/SPEC.md']
+
 /** A row of a table of refusals. */
 export interface Refusal {
   /** Statements, of which the last one is refused. */
@@ -24,19 +27,19 @@ export interface ExampleLine {
   readonly rows: string | undefined
 }
 
-/** What `docs/sql.md` states. */
+/** What `docs/sql.md` and `packages/sql/SPEC.md` state. */
 export interface SqlPage {
   /** The first block makes the schema for all others. */
   readonly blocks: readonly (readonly ExampleLine[])[]
   readonly refusals: readonly Refusal[]
 }
 
-/** Reads the page. @throws Error for a row of refusals that has another form */
+/** Reads both pages as one. @throws Error for a row of refusals that has another form */
 export const readSqlPage = (): SqlPage => {
-  const page = readFileSync(join(REPOSITORY, 'docs/sql.md'), 'utf8')
+  const page = PAGES.map((path) => readFileSync(join(REPOSITORY, path), 'utf8')).join('\n')
   const linesOf = (pattern: RegExp): string[][] =>
     [...page.matchAll(pattern)].map(([, lines = '']) => lines.trim().split('\n'))
-  const versions = /^## Two versions of SQLite$.*?^## /ms.exec(page)?.[0] ?? ''
+  const versions = page.match(/^## Two versions of SQLite$.*?^## /gms)?.join('') ?? ''
   return {
     blocks: linesOf(/^```sql\n(.*?)^```$/gms).map((lines) => lines.map(toExampleLine)),
     refusals: linesOf(/^\| refused .*\n.*\n((?:\|.*\n)+)/gm).flatMap((rows) =>
