@@ -6,9 +6,10 @@ export const BackupSection = section(
   {
     directory: optionalText({
       description:
-        'Directory for backups, on a file system that every node mounts. It must exist. Default: none; without this and s3_bucket, no backups are made.',
+        'An existing directory for backups, which every node must mount. Backups are off unless you set directory or ' +
+        's3_bucket.',
     }),
-    s3_bucket: optionalText({ description: 'Bucket for backups, instead of directory. It must exist.' }),
+    s3_bucket: optionalText({ description: 'An existing S3 bucket for backups, as an alternative to directory.' }),
     s3_endpoint: text({
       default: 'https://s3.amazonaws.com',
       format: 'http-url',
@@ -22,45 +23,50 @@ export const BackupSection = section(
     }),
     s3_path_style: flag({
       default: true,
-      description: 'Whether the bucket is named in the path of URLs. false = in the host name.',
+      description: 'Whether URLs contain the bucket in the path (true) or in the host name (false).',
     }),
-    s3_access_key_id: optionalText({ description: 'Access key of the bucket. It must read, write, list and delete.' }),
+    s3_access_key_id: optionalText({ description: 'Access key with permission to read, write, list and delete.' }),
     s3_secret_access_key: optionalText({
       writeOnly: true,
-      description: 'Secret of the access key. Better: s3_secret_access_key_file, or the environment.',
+      description: 'Secret of the access key. Prefer s3_secret_access_key_file or an environment variable.',
     }),
     s3_secret_access_key_file: optionalText({
       description: 'File that holds the secret. Only the user of the node may read it.',
     }),
     s3_session_token: optionalText({
       writeOnly: true,
-      description: 'Session token of a temporary access key. The node reads it at its start. Better: the environment.',
+      description: 'Session token of a temporary access key, read only at startup. Prefer an environment variable.',
     }),
     encryption_key_file: optionalText({
       description:
-        'File with age keys, from `dbcluster backup new-key`. The first one encrypts all content of the store, and all decrypt. Default: no encryption.',
+        'File with keys from `dbcluster backup new-key`. Nodes encrypt with the first key, and can decrypt with any ' +
+        'key. Default: no encryption.',
     }),
     encrypted_only: flag({
       default: false,
       description:
-        'Whether entries that are not encrypted count as damaged. Set it when the store has none from before the key.',
+        'Whether nodes treat unencrypted backups and history as damaged. Enable this once everything in the store is ' +
+        'encrypted.',
     }),
     interval: duration(60_000, {
       default: '1h',
       description:
-        'Without a history: how often a database is copied while it is awake and changes. With one: how far back a restore without a time goes at most, and how late changed settings are stored.',
+        'How often a changing database is backed up if history_days is 0. Otherwise, a restore that specifies no ' +
+        'time goes back by at most this interval.',
     }),
     retention_days: integer(1, 36_500, {
       default: 30,
       description:
-        'Days that a restore can go back. The last backup of an existing database always stays. That of a deleted or replaced one stays for 7 days at least.',
+        'How many days a restore can go back. The last backup of a database is kept until at least 7 days after the ' +
+        'database is deleted or replaced.',
     }),
     history_interval: duration(
       100,
       {
         default: '2s',
         description:
-          'How often the new writes of a database are stored, from 100ms to 10m. The loss of all replicas loses the writes of about this time.',
+          'How often nodes back up new writes, from 100ms to 10m. If all replicas are destroyed, you lose about one ' +
+          'interval of writes.',
       },
       600_000,
     ),
@@ -68,15 +74,16 @@ export const BackupSection = section(
       1_000,
       {
         default: '15m',
-        description:
-          'How often a node merges its packs of the history into one object for each database, from 1s to 6h. It does so earlier after 1,000 packs or 64 MiB.',
+        description: 'How often a node merges recently backed-up writes into one object per database, from 1s to 6h. ' +
+          'The node merges earlier if 1,000 uploads or 64 MiB have accumulated.',
       },
       21_600_000,
     ),
     history_days: integer(0, 36_500, {
       default: 7,
       description:
-        'Days for which every write is kept, so that a restore can go to any moment. If retention_days is less, that counts. 0 = no history: nodes store only whole copies.',
+        'How many days every write is kept, for restores to any moment. Limited by retention_days. 0 = nodes store ' +
+        'only full backups.',
     }),
   },
 )

@@ -11,17 +11,16 @@ const GatewaySection = section('The HTTP gateway.', {
   }),
   bootstrap_peers: texts('peer-multiaddr', {
     default: [],
-    description:
-      'Multiaddrs, with peer id, of nodes of the network. One that answers is enough. A placeholder ending in /p2p/... is ignored with a warning.',
+    description: 'Multiaddrs of nodes, including their peer ids. One reachable node is enough.',
   }),
   network_key_file: text({
     default: './data/keys/network.key',
-    description:
-      'The network key: a copy of data_dir/keys/network.key of a node. A relative path starts from the directory in which the command was typed.',
+    description: "A copy of a node's data_dir/keys/network.key.",
   }),
   members_file: optionalText({
     description:
-      'Where the gateway keeps the addresses of all nodes, so that it starts when its bootstrap peers are gone. Default: members.json in $CACHE_DIRECTORY, which the systemd unit sets; else no file.',
+      'File in which the gateway saves the addresses of all nodes. Default: $CACHE_DIRECTORY/members.json, if that ' +
+      'variable is set.',
   }),
   ...httpFields,
 })

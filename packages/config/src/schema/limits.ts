@@ -6,20 +6,21 @@ export const LimitsSection = section(
   {
     requests_per_second: integer(0, 1_000_000, {
       default: 10_000,
-      description: 'Requests per second with one API key or token. 0 = unlimited.',
+      description: 'Maximum requests per second per credential. 0 = unlimited.',
     }),
     concurrent_requests: integer(1, 100_000, {
       default: 200,
       description:
-        'Requests with one API key or token that are in progress at the same time. Keep it under 256, the limit for one gateway, so that other credentials get through.',
+        'Maximum number of concurrent requests per credential. Keep it below 256, or one credential can use all of a ' +
+        "gateway's capacity on this node.",
     }),
     database_requests_per_second: integer(0, 1_000_000, {
       default: 0,
-      description: 'Requests per second to one database. 0 = unlimited.',
+      description: 'Maximum requests per second per database. 0 = unlimited.',
     }),
     database_concurrent_requests: integer(1, 100_000, {
       default: 1_000,
-      description: 'Requests to one database that are in progress at the same time.',
+      description: 'Maximum number of concurrent requests per database.',
     }),
     databases_per_app: integer(0, 1_000_000, {
       default: 10_000,
@@ -27,8 +28,7 @@ export const LimitsSection = section(
     }),
     import_max_size: bytes(1, 1024 ** 5, {
       default: '4GiB',
-      description:
-        'Maximum size of a file that is imported as a database. It also has to fit on the disk, several times.',
+      description: "Maximum size of an imported file. An import needs several times the file's size on disk.",
     }),
   },
 )
@@ -37,11 +37,14 @@ export const LimitsSection = section(
 export const AuditSection = section(
   'The audit log: administrative requests and refused requests, with their credential. The log of the node always has them as lines "Audit".',
   {
-    file: optionalText({ description: 'A file that gets the audit log too, one JSON object per line. Default: none.' }),
+    file: optionalText({ description: 'File that receives a copy of the audit log, as JSON lines.' }),
     max_size: bytes(4096, 1024 ** 4, {
       default: '16MiB',
-      description: 'Size at which the file is renamed to FILE1, FILE2, … and a new one begins.',
+      description: 'Size at which the audit file is rotated.',
     }),
-    max_files: integer(1, 1_000, { default: 5, description: 'How many files are kept, including the current one.' }),
+    max_files: integer(1, 1_000, {
+      default: 5,
+      description: 'Number of audit files to keep, including the current file.',
+    }),
   },
 )

@@ -12,7 +12,7 @@ export const LogSection = section('The log, which goes to standard error.', {
   level: choice(LOG_LEVELS, { default: 'info', description: 'The least urgent level that is logged.' }),
   format: choice(LOG_FORMATS, {
     default: 'logfmt',
-    description: 'logfmt: `TIME LEVEL message key=value`, for people. json: one object per line, for collectors.',
+    description: 'logfmt (`TIME LEVEL message key=value`) or json (one object per line).',
   }),
 })
 
@@ -21,6 +21,6 @@ export const NodeLogSection = section('The log, which goes to standard error.', 
   ...LogSection.properties,
   slow_query: duration(0, {
     default: '1s',
-    description: 'A statement that takes longer is logged with its fingerprint, never with its values. 0: off.',
+    description: 'Statements slower than this are logged, without their values. 0 = off.',
   }),
 })

@@ -24,7 +24,7 @@ export interface DatabaseOperations {
     output: { readonly created: boolean; readonly clusterId: string }
   }
 
-  /** Makes a database from a template, with labels and settings: whole or not at all, and safe to repeat. */
+  /** Creates a database atomically, with optional template, labels and settings. The request is safe to retry. */
   create: {
     traits: {
       scope: 'write'
@@ -46,14 +46,14 @@ export interface DatabaseOperations {
     output: CreateResult
   }
 
-  /** Lists the names of this app's databases: all, or a page of them. */
+  /** Lists the names of this app's databases. */
   list: {
     traits: { scope: 'read'; repeatable: true; http: 'GET /v1/database/list' }
     input: ListRequest
     output: { readonly databases: readonly string[] } & Paged
   }
 
-  /** Shows where the replicas of a database are, and the state of each. */
+  /** Shows the location and state of a database's replicas. */
   status: {
     traits: { scope: 'read'; repeatable: true; http: 'GET /v1/database/status' }
     input: OnDatabase
@@ -71,7 +71,7 @@ export interface DatabaseOperations {
     }
   }
 
-  /** Sends a database to sleep until its next query. */
+  /** Puts a database to sleep. */
   hibernate: {
     traits: { scope: 'write'; repeatable: true; audit: 'hibernateDatabase'; http: 'POST /v1/database/hibernate' }
     input: OnDatabase
@@ -92,7 +92,7 @@ export interface DatabaseOperations {
     output: SettingsResult
   }
 
-  /** Changes the settings that are named; null unsets one. It does not wake the database. */
+  /** Changes the given settings. A null value unsets a setting. It does not wake the database. */
   changeSettings: {
     traits: {
       scope: 'admin'
@@ -116,7 +116,7 @@ export interface DatabaseOperations {
     output: { readonly database: string; readonly replication_factor: number }
   }
 
-  /** Begins to move one replica to another node. */
+  /** Starts moving one replica to another node. */
   moveReplica: {
     traits: { scope: 'operator'; level: 3; audit: 'moveReplica'; http: 'POST /v1/database/move' }
     input: OnDatabase & MoveRequest
@@ -143,7 +143,10 @@ export interface DatabaseOperations {
     output: DeleteResult
   }
 
-  /** Begins to erase a database, also a deleted one: replicas, quarantine, backups, history, and its name in keys. */
+  /**
+   * Starts a job that erases an existing or deleted database, including its backups and history. The job also deletes
+   * quarantined replicas, and removes the database's name from API keys.
+   */
   erase: {
     traits: { scope: 'admin'; level: 4; audit: 'eraseDatabase'; http: 'POST /v1/transfers/erase' }
     input: JobInput & {

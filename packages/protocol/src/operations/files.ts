@@ -4,7 +4,7 @@ import type { JobInput, OnJob } from './jobs.js'
 
 /** The operations on a database as a file. The file travels in parts, so each request is short and can be retried. */
 export interface FileOperations {
-  /** Begins an export that is read in parts. The file has what the database holds now. */
+  /** Starts an export that you download in parts. The file has what the database holds now. */
   export: {
     traits: {
       scope: 'read'
@@ -25,7 +25,7 @@ export interface FileOperations {
     output: TransferStatus
   }
 
-  /** Reads a part of a file that is `ready`: 1 MiB, or what is left. */
+  /** Downloads up to 1 MiB from byte `at`, once the export's phase is `ready`. */
   readPart: {
     traits: { scope: 'read'; repeatable: true; http: 'GET /v1/transfers/{transfer}/{at}' }
     input: OnJob & { at: FirstByte }
@@ -33,7 +33,7 @@ export interface FileOperations {
     output: { readonly bytes: Uint8Array }
   }
 
-  /** Begins an import whose file is sent in parts. */
+  /** Starts an import that you upload in parts. */
   import: {
     traits: { scope: 'write'; creates: true; repeatable: true; http: 'POST /v1/transfers/import' }
     input: JobInput & {
@@ -49,7 +49,7 @@ export interface FileOperations {
     output: TransferStatus
   }
 
-  /** Sends a part of the file to import: 1 MiB; the first part that is shorter, or empty, is the last. */
+  /** Uploads 1 MiB at byte `at`; a shorter or empty part ends the file. */
   writePart: {
     traits: { scope: 'write'; repeatable: true; http: 'POST /v1/transfers/{transfer}/{at}' }
     input: OnJob & { at: FirstByte; bytes: Uint8Array }

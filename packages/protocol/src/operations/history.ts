@@ -16,14 +16,14 @@ import type { JobInput } from './jobs.js'
 
 /** The operations on the history of a database, and on branches. */
 export interface HistoryOperations {
-  /** Gives a page of the writes of a database, also of a deleted one; the newest first. */
+  /** Lists the writes of an existing or deleted database, newest first. The response contains one page. */
   history: {
     traits: { scope: 'admin'; repeatable: true; level: 3; http: 'GET /v1/history/{database}' }
     input: OnDatabase & HistoryRequest
     output: HistoryPage
   }
 
-  /** Begins to make an image of a database, and to delete all backups and all history before it. */
+  /** Starts a job that makes a new backup, and deletes all earlier backups and history. */
   purgeHistory: {
     traits: {
       scope: 'admin'
@@ -48,7 +48,7 @@ export interface HistoryOperations {
     output: HistoryPosition
   }
 
-  /** Begins to make a database from what another one holds now, or held at a moment. */
+  /** Starts a job that copies a database's current or past state into a new database. */
   branch: {
     traits: { scope: 'read'; level: 3; http: 'POST /v1/transfers/branch' }
     input: JobInput &
@@ -64,7 +64,7 @@ export interface HistoryOperations {
     output: TransferStatus
   }
 
-  /** Begins to replace a database with what another one holds now. */
+  /** Starts a job that replaces the database named in `as` with a copy of `database`. */
   promote: {
     traits: { scope: 'admin'; level: 4; http: 'POST /v1/transfers/promote' }
     input: JobInput & {
@@ -93,13 +93,19 @@ export interface HistoryRequest {
   readonly sinceMs?: TimeMs
   /** @http until @guess to */
   readonly untilMs?: TimeMs
-  /** A part of the statement as it is shown, in any case. @guess search */
+  /**
+   * Only statements that show this text. The search ignores case, spacing and the quotes around names.
+   * @guess search
+   */
   readonly match?: ShortText
   /** Only writes that are known to have changed at least this many rows. @level 4 */
   readonly minRows?: Count
   /** Whether literals and arguments are shown. */
   readonly values?: Flag
-  /** A page ends with the position at which it has this many writes. @default 100 @minimum 1 @maximum LIMITS.historyPage */
+  /**
+   * The page size. A page can be longer, because writes with the same position stay together.
+   * @default 100 @minimum 1 @maximum LIMITS.historyPage
+   */
   readonly limit?: number
   /** `cursor` of the page before. */
   readonly cursor?: Position

@@ -4,7 +4,7 @@ import type { AppName, OnDatabase, RandomId } from './fields.js'
 
 /** The operations that follow and end jobs. */
 export interface JobOperations {
-  /** Lists the jobs that run, then those of the last day; without `job`, it takes the scope `admin`. */
+  /** Lists running and recent jobs (requires `admin` unless you pass `job`). Finished jobs are listed for one day. */
   jobs: {
     traits: { scope: 'read'; repeatable: true; level: 4; http: 'GET /v1/jobs' }
     input: JobFilter & {
@@ -14,7 +14,7 @@ export interface JobOperations {
     output: JobList
   }
 
-  /** Shows the progress of a job, and at the end its result. It responds when the caller can go on, or after a second. */
+  /** Shows the progress or result of a job. It responds when the caller can go on, or after a second. */
   transfer: {
     traits: { scope: 'read'; repeatable: true; http: 'GET /v1/transfers/{transfer}' }
     input: OnJob

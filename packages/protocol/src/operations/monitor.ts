@@ -14,7 +14,7 @@ import type { Count, OfApp, OnDatabase, Real } from './fields.js'
 
 /** The operations that report usage, health and capacity. None of them wakes a database or keeps one awake. */
 export interface MonitorOperations {
-  /** Shows what the nodes have counted for a database, and its top statements. */
+  /** Shows a database's usage counters and top statements. */
   usage: {
     traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/database/usage' }
     input: OnDatabase & {
@@ -24,7 +24,7 @@ export interface MonitorOperations {
     output: UsageResult
   }
 
-  /** Gives one page of this app's databases, with health, size and usage. */
+  /** Lists this app's databases with health, size and usage. The response contains one page. */
   databases: {
     traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/databases' }
     input: DatabasePageRequest
@@ -41,7 +41,7 @@ export interface MonitorOperations {
     output: ActivityResult
   }
 
-  /** Shows whether this app's databases are well: counts, problems and recent events. */
+  /** Summarizes the health and recent events of this app's databases. */
   overview: {
     traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/overview' }
     input: OfApp

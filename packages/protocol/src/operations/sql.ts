@@ -7,7 +7,7 @@ import type { Count, Flag, OnDatabase, Peek } from './fields.js'
 
 /** The operations that run statements. */
 export interface SqlOperations {
-  /** Runs one statement that changes something. */
+  /** Runs one write statement. */
   execute: {
     traits: { scope: 'write'; leader: true; creates: true; narrow: true; http: 'POST /v1/database/exec' }
     input: OnDatabase & { statement: SentStatement; idempotencyKey?: IdempotencyKey }
@@ -15,7 +15,7 @@ export interface SqlOperations {
     output: WriteResult & Replayed
   }
 
-  /** Runs one read. */
+  /** Runs one read statement. */
   query: {
     traits: {
       scope: 'read'
@@ -37,7 +37,7 @@ export interface SqlOperations {
     output: RowsResult
   }
 
-  /** Runs statements in order, and each succeeds or fails alone. */
+  /** Runs independent statements in order. A failed statement does not stop the others. */
   batch: {
     traits: ManyStatements & { narrow: true; http: 'POST /v1/database/batch' }
     input: OnDatabase & {
@@ -48,7 +48,7 @@ export interface SqlOperations {
     output: { readonly results: readonly StatementResult[] }
   }
 
-  /** Runs statements all or nothing. */
+  /** Runs statements as one atomic transaction. */
   transaction: {
     traits: ManyStatements & { narrow: true; http: 'POST /v1/database/transaction' }
     input: OnDatabase & {
@@ -99,7 +99,7 @@ export interface SqlOperations {
     output: OutcomeResult
   }
 
-  /** Follows a read: gives its result, and each change of it. */
+  /** Streams a query's result whenever the result changes. */
   watch: {
     traits: { scope: 'read'; repeatable: true; level: 4; narrow: true; http: 'POST /v1/database/watch' }
     input: OnDatabase & {
