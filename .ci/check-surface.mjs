@@ -3,7 +3,7 @@
  * incompatibly. Additions pass, except to the packages that surface/growth.mjs closes.
  *
  *   --update         records today's surface, if the check passes
- *   --accept         accepts the incompatible changes that docs/upgrading.md names
+ *   --accept         accepts the incompatible changes that CHANGELOG.md names
  *   --release DIR    compares with the installed checkout of an earlier release instead; implies --accept
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -19,7 +19,7 @@ import { testComparison } from './surface/test-comparison.mjs'
 const RECORD = join(ROOT, '.ci/surface/records')
 const HEADER = '// Written by `pnpm check:surface --update`. Do not edit.\n'
 const ADVICE = `Programs of earlier releases use these. Bring each back, as a deprecated alias or adapter in src/deprecated.ts of its package.
-If no adapter can honour one, add it with its successor to "Names that are gone" in docs/upgrading.md, and run
+If no adapter can honour one, add it with its successor to "Names that are gone" in CHANGELOG.md, and run
 pnpm check:surface --update --accept`
 const GROWTH_ADVICE = `Only these packages get new public names: ${OPEN_PACKAGES.join(', ')}.
 Export a name that our own packages need from the entry ./internal, and tag such a member with @internal.`
@@ -36,7 +36,7 @@ const readRecord = () =>
 
 /** The rows of the table "Names that are gone" that say what to use instead. */
 const readExceptions = () => {
-  const page = readFileSync(join(ROOT, 'docs/upgrading.md'), 'utf8')
+  const page = readFileSync(join(ROOT, 'CHANGELOG.md'), 'utf8')
   const section = page.split(/^## /m).find((text) => text.startsWith('Names that are gone')) ?? ''
   return [...section.matchAll(/^\| `(\w+)` \|(.+?)\|\s*[^\s|].*\|$/gm)].flatMap(([, file, names]) =>
     [...names.matchAll(/`(.+?)`/g)].map(([, name]) => ({ file, name })),
