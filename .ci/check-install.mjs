@@ -13,14 +13,16 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { createReport, pack, pnpm, ROOT, run, withTempDir, workspacePackages } from './check-report.mjs'
 import { printedDashboardFaults } from './install/dashboard.mjs'
-import { checkDeploy, checkUnits } from './install/deploy.mjs'
+import { checkDeploy, checkUnits, gatewayFaults } from './install/deploy.mjs'
 import { checkTypesAndBundle, ENV, queryWithSdk } from './install/sdk.mjs'
 import { createUser } from './install/user.mjs'
+import { isAllowed } from './licences.mjs'
 
 const { version: VERSION } = JSON.parse(readFileSync(join(ROOT, 'apps/cli/package.json'), 'utf8'))
 const GIT_URL = `git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}`
 const COMMANDS = ['dbcluster', 'dbcluster-node', 'dbcluster-gateway']
-const FILES = ['LICENSE', 'Dockerfile', 'compose.yaml', 'dbcluster-node.service', 'dist/THIRD-PARTY-NOTICES.txt']
+const NOTICES = 'dist/THIRD-PARTY-NOTICES.txt'
+const FILES = ['LICENSE', 'Dockerfile', 'compose.yaml', 'dbcluster-node.service']
 
 /** Runs an install. A warning, such as EBADENGINE, is a fault. Of a git URL, npm says that it has no checksum and runs a script. */
 const install = (user, cwd, line) => {
@@ -35,8 +37,16 @@ const versionFaults = (user, cwd, command) => {
   return printed.split('\n').at(-1) === VERSION ? [] : [`${command} --version printed ${printed}, not ${VERSION}`]
 }
 
+/** A bundled library is no dependency of the package, so only its notice shows its licence. */
+const licenceFaults = (folder) => {
+  const notices = [...readFileSync(join(folder, NOTICES), 'utf8').matchAll(/^===== (\S+ \S+) \((.*)\)$/gm)]
+  if (notices.length === 0) return [`${NOTICES} names no library`]
+  return notices.flatMap(([, name, licence]) => (isAllowed(licence) ? [] : `${name} has the licence ${licence}`))
+}
+
 const packageFaults = (user, folder, bin) => [
   ...FILES.filter((file) => !existsSync(join(folder, file))).map((file) => `${folder} has no ${file}`),
+  ...licenceFaults(folder),
   ...COMMANDS.flatMap((command) => versionFaults(user, bin, `./${command}`)),
 ]
 
@@ -106,6 +116,13 @@ const checkRegistry = async (report, home, url) => {
       await checkTypesAndBundle(report, application, cluster)
       user.sh(application, 'npm install @dbcluster/network')
       queryWithSdk(application, cluster)
+      await report.check('a gateway that was installed alone serves that cluster', () => {
+        const machine = user.project('gateway')
+        install(user, machine, 'npm install --omit=optional dbcluster')
+        const { nodes, api_key: key } = JSON.parse(readFileSync(cluster, 'utf8'))
+        const network = { peers: nodes[0].multiaddrs, keyFile: join(cluster, '../keys/network.key'), key }
+        return gatewayFaults(join(machine, 'node_modules/.bin/dbcluster-gateway'), machine, network)
+      })
       return shellFaults(user, empty, 'npx --yes dbcluster')
     }),
   )
