@@ -15,7 +15,7 @@ import {
   type TestCluster,
 } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
-import { allActive } from '../support/asleep.js'
+import { allActive, hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
 import { nodeAt } from '../support/placement.js'
 import { startWriters, type Writers } from '../support/writers.js'
@@ -63,6 +63,8 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
     // Without a constraint, a write that is applied twice shows.
     const create = async () => (await oldSdk.database('busy')).execute('CREATE TABLE IF NOT EXISTS rows (n)')
     await eventually('the table exists', create)
+    await oldSdk.databases.create('sleeper', { from: 'busy' })
+    await hibernate(cluster, 0, 'sleeper')
     writers = await startWriters([oldSdk, cluster.httpClient()], 'busy', { each: 1 })
     for (const node of NODES) void keepReading(node)
   })
@@ -159,6 +161,12 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
   })
 
   test('the command of the release works at the new level', () => useCommand(old.command, 0))
+
+  test('a database that has slept since the release is compared with a template, and sleeps on', async () => {
+    const compare = () => clientAt(1).databases.behind({ template: 'busy', match: ['sleeper'] })
+    await eventually('both schemas are known', async () => (await compare()).counts.different === 1)
+    expect(await cluster.ask(1, { op: 'status', database: 'sleeper' })).toMatchObject({ status: 'hibernating' })
+  })
 
   test('no read at any node has lacked an acknowledged write', () => {
     reads.ending.abort()
