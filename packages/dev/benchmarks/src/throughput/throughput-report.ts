@@ -28,7 +28,7 @@ export const goalTable = (all: readonly Measurement[]): string | undefined => {
 }
 
 /**
- * The tables of docs/benchmarks.md, one for each number of connections: a row for each target, a column for each workload.
+ * One table for each number of connections: a row for each target, a column for each workload.
  * One connection shows the median latency, more connections show requests per second.
  */
 export const summaryTables = (all: readonly Measurement[]): string =>
