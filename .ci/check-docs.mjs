@@ -1,4 +1,4 @@
-/** Checks that links into this repository lead to a file and a heading, and that the README quotes the current figures. */
+/** Checks that links into this repository lead to a file and a heading, that the README quotes the current figures, and that the manual stays short. */
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { createReport, ROOT, run } from './check-report.mjs'
@@ -8,6 +8,10 @@ const OWN_URL = /https:\/\/github\.com\/dbcluster\/dbcluster\/(?:blob|tree)\/mai
 const RELATIVE_LINK = /\]\((?![a-z]+:)([^)\s]+)\)/g
 /** Comments and error hints name pages by their path. */
 const NAMED_PAGE = /(?<![\w./-])(docs\/[\w/-]+\.md(?:#[\w-]+)?)/g
+
+/** The pages for users. Words are counted as `wc -w` does, with code and tables. */
+const MANUAL_PAGE = /^docs\/(?!architecture)[\w-]+\.md$/
+const MANUAL_MAX_WORDS = 38_000
 
 const read = (file) => readFileSync(join(ROOT, file), 'utf8')
 const withoutCode = (markdown) => markdown.replaceAll(/^ *```[\s\S]*?^ *```$/gm, '')
@@ -55,4 +59,8 @@ await report.check('the figures of README.md are those of docs/benchmarks.md', (
   const measured = rowsOf(read('docs/benchmarks.md'))
   return quoted.filter((row) => !measured.includes(row)).map((row) => `docs/benchmarks.md has no row ${row}`)
 })
+const words = files.filter((file) => MANUAL_PAGE.test(file)).flatMap((page) => read(page).match(/\S+/g) ?? []).length
+await report.check(`the manual has ${words} of at most ${MANUAL_MAX_WORDS} words`, () =>
+  words <= MANUAL_MAX_WORDS ? [] : ['Cut a subject, or move internals to their package. Do not compress sentences.'],
+)
 report.finish()

@@ -15,11 +15,11 @@ const HEADINGS = {
 
 const INTRODUCTION = `# Endpoints
 
-Each operation of the [HTTP API](http-api.md), with the [scope](http-api.md#who-may-do-what) that it takes. \`GET /openapi.json\` has the type, the bounds and the meaning of each field.
+This page lists each operation of the [HTTP API](http-api.md), and the [scope](http-api.md#who-may-do-what) that it requires. \`GET /openapi.json\` describes each field.
 
-Bold fields are required. A field goes into the path if the path names it. The others go into the JSON body of a \`POST\`, and else into the query string.
-A number in brackets is the [level](upgrading.md#levels) from which nodes know the endpoint or the field.
-A [narrow token](customers.md#tokens-for-a-browser) can use only the endpoints that say "narrow too".`
+Bold fields are required. Some fields are part of the path. Send the other fields in the JSON body of a \`POST\`, or in the query string for other methods.
+A number in parentheses is the [level](upgrading.md#levels) that the endpoint or field requires.
+A [narrow token](customers.md#tokens-for-a-browser) can use only the endpoints marked "narrow tokens".`
 
 export const referenceFiles = (all) => {
   const operations = all.filter(({ traits }) => traits.http)
@@ -38,7 +38,7 @@ const rowOf = ({ summary, traits: { http, scope, readersToo, narrow, level = 1 }
   const cells = [
     `\`${http}\`${levelAbove(1, level)}`,
     summary,
-    (readersToo ? `\`${scope}\`; \`read\` for reads` : `\`${scope}\``) + (narrow ? '; narrow too' : ''),
+    (readersToo ? `\`${scope}\`; \`read\` for reads` : `\`${scope}\``) + (narrow ? '; narrow tokens' : ''),
     listedFields(input)
       .map((field) => requestField(field) + levelAbove(level, field.tags.level))
       .join(', '),

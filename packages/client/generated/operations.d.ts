@@ -294,13 +294,13 @@ export interface Options {
   readonly history: {
     readonly since?: Date | string | undefined
     readonly until?: Date | string | undefined
-    /** A part of the statement as it is shown, in any case. At most 256 characters. */
+    /** Only statements that show this text. The search ignores case, spacing and the quotes around names. At most 256 characters. */
     readonly match?: string | undefined
     /** Only writes that are known to have changed at least this many rows. */
     readonly minRows?: number | undefined
     /** Whether literals and arguments are shown. @default false */
     readonly values?: boolean | undefined
-    /** A page ends with the position at which it has this many writes. At most 1000. @default 100 */
+    /** The page size. A page can be longer, because writes with the same position stay together. At most 1000. @default 100 */
     readonly limit?: number | undefined
     /** `cursor` of the page before. At most 64 characters. */
     readonly cursor?: string | undefined

@@ -524,7 +524,7 @@ const NetworkStatus = {
 
 export const DECLARED = {
   execute: {
-    summary: "Runs one statement that changes something",
+    summary: "Runs one write statement",
     input: {
       type: "object",
       properties: {
@@ -547,7 +547,7 @@ export const DECLARED = {
     },
   },
   query: {
-    summary: "Runs one read",
+    summary: "Runs one read statement",
     input: {
       type: "object",
       properties: {
@@ -571,7 +571,8 @@ export const DECLARED = {
     },
   },
   batch: {
-    summary: "Runs statements in order, and each succeeds or fails alone",
+    summary: "Runs independent statements in order",
+    description: "A failed statement does not stop the others.",
     input: {
       type: "object",
       properties: {
@@ -597,7 +598,7 @@ export const DECLARED = {
     },
   },
   transaction: {
-    summary: "Runs statements all or nothing",
+    summary: "Runs statements as one atomic transaction",
     input: {
       type: "object",
       properties: {
@@ -668,7 +669,7 @@ export const DECLARED = {
     output: { type: "object", properties: OutcomeResult, required: ["outcome"] },
   },
   watch: {
-    summary: "Follows a read: gives its result, and each change of it",
+    summary: "Streams a query's result whenever the result changes",
     input: {
       type: "object",
       properties: {
@@ -724,7 +725,7 @@ export const DECLARED = {
     output: { type: "object", properties: SchemaDiff, required: ["changes"] },
   },
   behind: {
-    summary: "Shows which databases lack a migration of their template, or have another schema",
+    summary: "Shows which databases differ from their template in migrations or schema",
     description: "It wakes none.",
     input: {
       type: "object",
@@ -783,7 +784,8 @@ export const DECLARED = {
     },
   },
   create: {
-    summary: "Makes a database from a template, with labels and settings: whole or not at all, and safe to repeat",
+    summary: "Creates a database atomically, with optional template, labels and settings",
+    description: "The request is safe to retry.",
     input: {
       type: "object",
       properties: {
@@ -847,7 +849,7 @@ export const DECLARED = {
     output: { type: "object", properties: CreateResult, required: ["database", "created"] },
   },
   list: {
-    summary: "Lists the names of this app's databases: all, or a page of them",
+    summary: "Lists the names of this app's databases",
     input: {
       type: "object",
       properties: {
@@ -879,7 +881,7 @@ export const DECLARED = {
     },
   },
   status: {
-    summary: "Shows where the replicas of a database are, and the state of each",
+    summary: "Shows the location and state of a database's replicas",
     input: {
       type: "object",
       properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
@@ -893,7 +895,7 @@ export const DECLARED = {
     },
   },
   hibernate: {
-    summary: "Sends a database to sleep until its next query",
+    summary: "Puts a database to sleep",
     input: {
       type: "object",
       properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
@@ -932,8 +934,8 @@ export const DECLARED = {
     output: { type: "object", properties: SettingsResult, required: ["labels", "hibernation_timeout", "max_size", "read_only", "protected", "expires_at", "database"] },
   },
   changeSettings: {
-    summary: "Changes the settings that are named; null unsets one",
-    description: "It does not wake the database.",
+    summary: "Changes the given settings",
+    description: "A null value unsets a setting. It does not wake the database.",
     input: {
       type: "object",
       properties: {
@@ -968,7 +970,7 @@ export const DECLARED = {
     output: { type: "object", properties: SettingsResult, required: ["labels", "hibernation_timeout", "max_size", "read_only", "protected", "expires_at", "database"] },
   },
   moveReplica: {
-    summary: "Begins to move one replica to another node",
+    summary: "Starts moving one replica to another node",
     input: {
       type: "object",
       properties: {
@@ -992,7 +994,8 @@ export const DECLARED = {
     output: { type: "object", properties: DeleteResult, required: ["deleted"] },
   },
   erase: {
-    summary: "Begins to erase a database, also a deleted one: replicas, quarantine, backups, history, and its name in keys",
+    summary: "Starts a job that erases an existing or deleted database, including its backups and history",
+    description: "The job also deletes quarantined replicas, and removes the database's name from API keys.",
     input: {
       type: "object",
       properties: {
@@ -1007,7 +1010,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   usage: {
-    summary: "Shows what the nodes have counted for a database, and its top statements",
+    summary: "Shows a database's usage counters and top statements",
     input: {
       type: "object",
       properties: {
@@ -1024,7 +1027,8 @@ export const DECLARED = {
     },
   },
   databases: {
-    summary: "Gives one page of this app's databases, with health, size and usage",
+    summary: "Lists this app's databases with health, size and usage",
+    description: "The response contains one page.",
     input: {
       type: "object",
       properties: {
@@ -1066,7 +1070,7 @@ export const DECLARED = {
     output: { type: "object", properties: ActivityResult, required: ["step_seconds", "points", "silent_nodes"] },
   },
   overview: {
-    summary: "Shows whether this app's databases are well: counts, problems and recent events",
+    summary: "Summarizes the health and recent events of this app's databases",
     input: { type: "object", properties: { app: { type: "string", maxLength: 32, description: "For operators, who otherwise get all apps." } }, additionalProperties: false },
     output: { type: "object", properties: OverviewResult, required: ["summary", "databases", "nodes", "problems", "events"] },
   },
@@ -1191,7 +1195,8 @@ export const DECLARED = {
     },
   },
   jobs: {
-    summary: "Lists the jobs that run, then those of the last day; without `job`, it takes the scope `admin`",
+    summary: "Lists running and recent jobs (requires `admin` unless you pass `job`)",
+    description: "Finished jobs are listed for one day.",
     input: {
       type: "object",
       properties: {
@@ -1204,7 +1209,7 @@ export const DECLARED = {
     output: { type: "object", properties: JobList, required: ["jobs", "unreachable"] },
   },
   transfer: {
-    summary: "Shows the progress of a job, and at the end its result",
+    summary: "Shows the progress or result of a job",
     description: "It responds when the caller can go on, or after a second.",
     input: {
       type: "object",
@@ -1225,7 +1230,7 @@ export const DECLARED = {
     output: { type: "object", properties: { ended: { type: "boolean", const: true } }, required: ["ended"] },
   },
   export: {
-    summary: "Begins an export that is read in parts",
+    summary: "Starts an export that you download in parts",
     description: "The file has what the database holds now.",
     input: {
       type: "object",
@@ -1243,7 +1248,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   readPart: {
-    summary: "Reads a part of a file that is `ready`: 1 MiB, or what is left",
+    summary: "Downloads up to 1 MiB from byte `at`, once the export's phase is `ready`",
     input: {
       type: "object",
       properties: {
@@ -1255,7 +1260,7 @@ export const DECLARED = {
     },
   },
   import: {
-    summary: "Begins an import whose file is sent in parts",
+    summary: "Starts an import that you upload in parts",
     input: {
       type: "object",
       properties: {
@@ -1281,7 +1286,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   writePart: {
-    summary: "Sends a part of the file to import: 1 MiB; the first part that is shorter, or empty, is the last",
+    summary: "Uploads 1 MiB at byte `at`; a shorter or empty part ends the file",
     input: {
       type: "object",
       properties: {
@@ -1412,17 +1417,18 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   history: {
-    summary: "Gives a page of the writes of a database, also of a deleted one; the newest first",
+    summary: "Lists the writes of an existing or deleted database, newest first",
+    description: "The response contains one page.",
     input: {
       type: "object",
       properties: {
         database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." },
         sinceMs: { minimum: 0, maximum: 8640000000000000, type: "integer" },
         untilMs: { minimum: 0, maximum: 8640000000000000, type: "integer" },
-        match: { type: "string", maxLength: 256, description: "A part of the statement as it is shown, in any case." },
+        match: { type: "string", maxLength: 256, description: "Only statements that show this text. The search ignores case, spacing and the quotes around names." },
         minRows: { type: "integer", minimum: 0, description: "Only writes that are known to have changed at least this many rows." },
         values: { type: "boolean", default: false, description: "Whether literals and arguments are shown." },
-        limit: { type: "integer", minimum: 1, maximum: 1000, default: 100, description: "A page ends with the position at which it has this many writes." },
+        limit: { type: "integer", minimum: 1, maximum: 1000, default: 100, description: "The page size. A page can be longer, because writes with the same position stay together." },
         cursor: { type: "string", maxLength: 64, description: "`cursor` of the page before." },
         after: { type: "string", maxLength: 64, description: "Only writes after this position, for a caller that follows the history." },
       },
@@ -1432,7 +1438,7 @@ export const DECLARED = {
     output: { type: "object", properties: HistoryPage, required: ["entries", "gaps", "cursor"] },
   },
   purgeHistory: {
-    summary: "Begins to make an image of a database, and to delete all backups and all history before it",
+    summary: "Starts a job that makes a new backup, and deletes all earlier backups and history",
     input: {
       type: "object",
       properties: {
@@ -1446,7 +1452,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   branch: {
-    summary: "Begins to make a database from what another one holds now, or held at a moment",
+    summary: "Starts a job that copies a database's current or past state into a new database",
     input: {
       type: "object",
       properties: {
@@ -1466,7 +1472,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   promote: {
-    summary: "Begins to replace a database with what another one holds now",
+    summary: "Starts a job that replaces the database named in `as` with a copy of `database`",
     input: {
       type: "object",
       properties: {

@@ -29,7 +29,7 @@ export const SETTING_KINDS = {
       examples: [{ plan: 'pro' }],
     },
     shown: { type: 'object', properties: {}, additionalProperties: { type: 'string' } },
-    syntax: `at most ${LIMITS.labels}; labels that are not named stay; null removes one, or all`,
+    syntax: `at most ${LIMITS.labels}; a change keeps the other labels; null removes one label, or all labels`,
   },
 } as const satisfies Record<Setting['kind'], { given: object; shown: object; syntax: string }>
 

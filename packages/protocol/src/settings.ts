@@ -72,7 +72,7 @@ export const SETTINGS = {
     inheritedBy: ['restore'],
     property: 'labels',
     title: 'Labels',
-    description: 'texts by which lists select databases',
+    description: 'names and values by which you can filter databases',
   },
 } as const satisfies Record<string, Setting>
 

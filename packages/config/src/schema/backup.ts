@@ -74,7 +74,8 @@ export const BackupSection = section(
       1_000,
       {
         default: '15m',
-        description: 'How often a node merges recently backed-up writes into one object per database, from 1s to 6h. ' +
+        description:
+          'How often a node merges recently backed-up writes into one object per database, from 1s to 6h. ' +
           'The node merges earlier if 1,000 uploads or 64 MiB have accumulated.',
       },
       21_600_000,

@@ -25,7 +25,7 @@ export const compare = (
     const aspect = `${generalized(got)} instead of ${generalized(expected)}`
     return mismatchOf(aspect, [showEnd(got), showEnd(expected)], writes && isFailure(got) !== isFailure(expected))
   }
-  // `docs/sql.md` states that SQLite's sorter makes an INTEGER of the whole REAL of a virtual column.
+  // `packages/sql/SPEC.md` states that SQLite's sorter makes an INTEGER of the whole REAL of a virtual column.
   const sortsOneQuery = /\b(?:ORDER|GROUP) BY\b/.test(sql) && !/\b(?:UNION|INTERSECT|EXCEPT)\b/.test(sql)
   const hasLostReal = (at: number): boolean =>
     sortsOneQuery && expected.types?.[at] === 'REAL' && expected.rows.some((row) => typeof row[at] === 'bigint')

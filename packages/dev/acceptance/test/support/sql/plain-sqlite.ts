@@ -22,7 +22,7 @@ const WRITE = /^(?:WITH\b.*\) )?(?:INSERT|REPLACE|UPDATE|DELETE)\b/s
 /** No test inserts this rowid. */
 const NO_ROWID = -77_777_777n
 
-/** `docs/sql.md` states SQLite's bug with `IS TRUE` in the later rows of VALUES. A row with a subquery does not have it. */
+/** `packages/sql/SPEC.md` states SQLite's bug with `IS TRUE` in the later rows of VALUES. A row with a subquery does not have it. */
 const withTrueTests = (sql: string): string =>
   WRITE.test(sql) || sql.startsWith('VALUES')
     ? sql.replace(/\bVALUES .*?(?= RETURNING |$)/s, (rows) => rows.replaceAll(' IS TRUE)', ' IS TRUE OR (SELECT 0))'))

@@ -77,7 +77,7 @@ export const play = async (groups: readonly Group[], way: Way, stage: Stage): Pr
     else if (expected.rowid !== 0n) [isStateDefined, lastRowid] = [true, expected.rowid]
     if (outcome === undefined) return undefined
     const hasSameMessage = isFailure(outcome) && isFailure(expected) && outcome.message === expected.message
-    // `docs/sql.md` states that the code can differ for an ALTER TABLE that fails on existing rows.
+    // `packages/sql/SPEC.md` states that the code can differ for an ALTER TABLE that fails on existing rows.
     if (hasSameMessage && sql.startsWith('ALTER')) return 'same error'
     // For a statement that inserts no row, an API reports 0 or, as SQLite does, the rowid of an earlier insert.
     const hasOldRowid =
