@@ -29,7 +29,7 @@ export const SETTING_KINDS = {
       examples: [{ plan: 'pro' }],
     },
     shown: { type: 'object', properties: {}, additionalProperties: { type: 'string' } },
-    syntax: `at most ${LIMITS.labels}; a change keeps the other labels; null removes one label, or all labels`,
+    syntax: `at most ${LIMITS.labels} labels. Omitted labels stay unchanged. Set a label to null to remove it`,
   },
 } as const satisfies Record<Setting['kind'], { given: object; shown: object; syntax: string }>
 

@@ -23,8 +23,8 @@ export const SETTINGS = {
     inheritedBy: ['restore', 'branch', 'sign-up'],
     property: 'maxSizeBytes',
     title: 'Size limit',
-    description: 'writes that would make the database larger fail',
-    zero: 'is no limit',
+    description: 'a write fails if the database would exceed this size',
+    zero: 'means no limit',
   },
   /** Writes, imports and restores fail with `DATABASE_READ_ONLY`. */
   read_only: {
@@ -33,7 +33,7 @@ export const SETTINGS = {
     inheritedBy: ['restore'],
     property: 'readOnly',
     title: 'Read-only',
-    description: 'the database takes no writes, and is not replaced',
+    description: 'the database refuses writes, imports and restores',
   },
   /** A deletion or replacement fails with `DATABASE_PROTECTED`. */
   protected: {
@@ -42,7 +42,7 @@ export const SETTINGS = {
     inheritedBy: ['restore'],
     property: 'protected',
     title: 'Protected',
-    description: 'the database is neither deleted nor replaced',
+    description: 'the database cannot be deleted or replaced',
   },
   /** A libSQL client's 42 is bound as an INTEGER, and not as 42.0. */
   integer_arguments: {
@@ -52,7 +52,7 @@ export const SETTINGS = {
     inheritedBy: ['restore', 'branch', 'sign-up', 'replacement'],
     property: 'integerArguments',
     title: 'Integer arguments',
-    description: 'whole numbers are bound as INTEGERs, also those that a client sends as REALs',
+    description: 'whole numbers are bound as INTEGERs, even if a client sends them as REALs',
   },
   /** When the nodes delete the database, as ISO 8601. A change also takes a duration from now, such as `2d`. Null: never. */
   expires_at: {

@@ -73,11 +73,13 @@ export const AuthSection = section('Credentials that this node accepts from appl
   api_keys: Type.Array(ApiKeySchema, {
     maxItems: 1_000,
     default: [],
-    description: 'API keys from `dbcluster keys api`. Keys from `dbcluster keys create` need no entry here.',
+    description:
+      'The entries that `dbcluster keys api` prints, one per API key. Keys from `dbcluster keys create` need no ' +
+      'entry here.',
   }),
   jwt: Type.Array(JwtIssuerSchema, { maxItems: 16, default: [], description: 'Issuers whose JWTs this node accepts.' }),
   clock_tolerance: duration(0, {
     default: '5s',
-    description: 'How much the clocks of an issuer and this node may differ.',
+    description: 'How much the clocks of a JWT issuer and this node may differ.',
   }),
 })

@@ -6,7 +6,7 @@ export const BackupSection = section(
   {
     directory: optionalText({
       description:
-        'An existing directory for backups, which every node must mount. Backups are off unless you set directory or ' +
+        'An existing directory for backups, which every node must mount. To enable backups, set either directory or ' +
         's3_bucket.',
     }),
     s3_bucket: optionalText({ description: 'An existing S3 bucket for backups, as an alternative to directory.' }),
@@ -31,11 +31,14 @@ export const BackupSection = section(
       description: 'Secret of the access key. Prefer s3_secret_access_key_file or an environment variable.',
     }),
     s3_secret_access_key_file: optionalText({
-      description: 'File that holds the secret. Only the user of the node may read it.',
+      description:
+        'File that holds the secret of the S3 access key. It must be readable only by the user that runs the node.',
     }),
     s3_session_token: optionalText({
       writeOnly: true,
-      description: 'Session token of a temporary access key, read only at startup. Prefer an environment variable.',
+      description:
+        'Session token of a temporary access key. The node loads it once, at startup. Prefer an environment ' +
+        'variable.',
     }),
     encryption_key_file: optionalText({
       description:
@@ -51,14 +54,14 @@ export const BackupSection = section(
     interval: duration(60_000, {
       default: '1h',
       description:
-        'How often a changing database is backed up if history_days is 0. Otherwise, a restore that specifies no ' +
-        'time goes back by at most this interval.',
+        'Maximum age of the data that you get when you restore without `--at`. If history_days is 0, this is also ' +
+        'the time between backups of a changing database.',
     }),
     retention_days: integer(1, 36_500, {
       default: 30,
       description:
-        'How many days a restore can go back. The last backup of a database is kept until at least 7 days after the ' +
-        'database is deleted or replaced.',
+        'How many days a restore can go back. After you delete or replace a database, its last backup stays for at ' +
+        'least 7 days.',
     }),
     history_interval: duration(
       100,
@@ -75,16 +78,16 @@ export const BackupSection = section(
       {
         default: '15m',
         description:
-          'How often a node merges recently backed-up writes into one object per database, from 1s to 6h. ' +
-          'The node merges earlier if 1,000 uploads or 64 MiB have accumulated.',
+          'How often a node merges its small uploads in the backup store into one object per database. Range: 1s to ' +
+          '6h. The node merges earlier if 1,000 uploads or 64 MiB have accumulated.',
       },
       21_600_000,
     ),
     history_days: integer(0, 36_500, {
       default: 7,
       description:
-        'How many days every write is kept, for restores to any moment. Limited by retention_days. 0 = nodes store ' +
-        'only full backups.',
+        'You can restore to any moment within this many days. If retention_days is smaller, it applies instead. 0 = ' +
+        'nodes store only full backups.',
     }),
   },
 )

@@ -18,12 +18,13 @@ export const httpFields = {
   max_buffered: bytes(16 * 1024 * 1024, 1024 ** 4, {
     default: '512MiB',
     description:
-      'Memory limit for request bodies and unread responses. One credential may use a quarter of this memory.',
+      'Memory limit for request bodies, and for responses that clients have not read yet. One credential may use a ' +
+      'quarter of this memory.',
   }),
   tls_cert_file: optionalText({
     description:
-      'Certificate chain (PEM). If set, the server accepts only HTTPS. A file change or SIGHUP reloads the ' +
-      'certificate.',
+      'Certificate chain (PEM). If set, the server accepts only HTTPS. The server reloads the file when it changes, ' +
+      'and on SIGHUP.',
   }),
   tls_key_file: optionalText({ description: 'Private key (PEM) of tls_cert_file.' }),
   query_timeout: duration(10, {
@@ -33,7 +34,7 @@ export const httpFields = {
   transaction_timeout: duration(10, { default: '60s', description: 'Time limit for one transaction or batch.' }),
   cors_origins: texts('origin', {
     default: [],
-    description: 'Origins (scheme://host[:port]) whose pages may call the HTTP API, or "*" for any.',
+    description: 'Origins (scheme://host[:port]) whose web pages may call the HTTP API, or "*" for any.',
   }),
   database_domain: optionalText({
     description: 'Domain for libSQL clients. With db.example.com, the database `users` is at users.db.example.com.',
@@ -49,8 +50,8 @@ export const HttpSection = section('The HTTP API, served by this node itself. It
   processes: integer(0, 64, {
     default: 0,
     description:
-      'Number of processes that serve HTTP. 0 = one per processor, up to 4, but only one on a machine with two ' +
-      'processors.',
+      'Number of processes that serve HTTP. 0 = one per processor, up to 4. As an exception, a machine with two ' +
+      'processors gets one process.',
   }),
   ...httpFields,
 })

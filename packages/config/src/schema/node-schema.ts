@@ -21,7 +21,8 @@ const NodeSection = section('This node itself.', {
   zone: optionalText({
     format: 'node-name',
     description:
-      'The rack, room or availability zone of this node. The replicas of a database go to different zones where possible. Nodes without a zone count as one zone.',
+      'The rack, room or availability zone of this node. The replicas of a database go to different zones where ' +
+      'possible. All nodes without a zone count as being in the same zone.',
   }),
   data_dir: text({
     default: './data',
@@ -37,11 +38,11 @@ const NodeSection = section('This node itself.', {
     format: 'host',
     description:
       "Host name or IP address at which other nodes reach this node's Raft ports. Default: the first external " +
-      'address that this node listens on, or else loopback.',
+      'address that this node listens on. If there is none, the node uses loopback.',
   }),
   max_connections: integer(1, 10_000, {
     default: 50,
-    description: 'Maximum number of libp2p connections from gateways, SDK clients, commands and joining nodes.',
+    description: 'Maximum number of libp2p connections from gateways, SDK clients, CLI commands and joining nodes.',
   }),
 })
 
@@ -54,8 +55,8 @@ const DatabaseSection = section('The databases that this node creates and hosts.
   create_on_majority: flag({
     default: false,
     description:
-      'Whether a new database may start with only a majority of its replicas while nodes are down. Two replicas ' +
-      'tolerate no further loss.',
+      'Whether a new database may start with only a majority of its replicas while nodes are down. A database with ' +
+      'two replicas needs both to accept writes.',
   }),
   hibernation_timeout: duration(0, {
     default: '60s',
@@ -75,8 +76,7 @@ const DatabaseSection = section('The databases that this node creates and hosts.
       maximum: 60_000,
       description:
         'Maximum number of awake replicas on this node. At the limit, an idle database goes to sleep to make room. ' +
-        'The default is half the size of a port range, kept between 64 and 256 per processor (64 if rqlite.quiet is ' +
-        'false). The default is also limited to one replica per 32 MiB of memory, and is always between 4 and 999.',
+        'Default: up to 256 per processor, and at most 999. The default is lower if memory or ports are scarce.',
     }),
   ),
   port_range_http_start: port(
@@ -101,56 +101,58 @@ const DatabaseSection = section('The databases that this node creates and hosts.
   replacement_grace: duration(0, {
     default: '5m',
     description:
-      "How long after a node's clean shutdown the other nodes start replacing its replicas. This delay does not " +
-      'apply after a crash.',
+      'After a node shuts down cleanly, the other nodes wait this long before they replace its replicas. This delay ' +
+      'does not apply after a crash.',
   }),
   replacements_at_once: integer(1, 100, {
     default: 4,
     description:
-      'Maximum number of databases that this node repairs or drains at once. The same limit applies to incoming ' +
-      'replicas.',
+      'Maximum number of databases for which this node replaces a replica at the same time. The node also receives ' +
+      'at most this many replicas at once.',
   }),
   balance: flag({
     default: true,
-    description: 'Whether the balancer may move replicas to and from this node.',
+    description: 'Whether replicas may move to and from this node automatically, to balance the nodes.',
   }),
   balance_interval: duration(100, {
     default: '3s',
     description:
-      'Pause between two replica moves from this node. Balancing starts once all nodes have been healthy for ten ' +
-      'intervals.',
+      'When balancing, this node waits this long before it moves the next replica away. Balancing starts once all ' +
+      'nodes have been healthy for ten intervals.',
   }),
   follow_load_after: duration(0, {
     default: '30s',
     description:
-      "If another node receives most of a database's requests for this long, the leader moves to that node. 0 = never.",
+      "If a follower receives most of a database's requests for this long, it usually becomes the leader. 0 = never.",
   }),
   page_logs_max_size: bytes(0, 1024 ** 5, {
     default: '32GiB',
-    description: 'Disk space for the page logs, from which embedded replicas sync. 0 disables embedded replicas.',
+    description:
+      'Disk space for the logs of changed SQLite pages, which embedded replicas download. 0 disables embedded ' +
+      'replicas.',
   }),
   page_logs_retention: duration(1_000, {
     default: '24h',
     description:
-      'How long a page log keeps changes. An embedded replica that was offline for longer downloads the whole ' +
-      'database.',
+      'How long this node keeps changed SQLite pages for embedded replicas. An embedded replica that was offline for ' +
+      'longer downloads the whole database.',
   }),
   quarantine_retention: duration(0, {
     default: '168h',
-    description: 'How long data_dir/quarantine keeps deleted and replaced replicas. 0 = forever.',
+    description: 'How long the files of deleted and replaced replicas stay in data_dir/quarantine. 0 = forever.',
   }),
 })
 
 const DiscoverySection = section('How nodes find and watch each other.', {
   bootstrap_peers: texts('peer-multiaddr', {
     default: [],
-    description: 'Multiaddrs of nodes in the network to join, including their peer ids.',
+    description: 'Nodes to contact in order to join the network. Each entry is a multiaddr with a peer id.',
   }),
   may_found: flag({
     default: true,
     description:
-      'Whether an empty node without bootstrap peers starts a new network. `dbcluster init` and `join` set this to ' +
-      'false.',
+      'Whether this node starts a new network if it has neither data nor bootstrap peers. `dbcluster init` and ' +
+      '`join` write false, so that a wiped node cannot start a second network.',
   }),
   discovery_interval: duration(100, { default: '30s', description: 'How often to look for more peers.' }),
   health_check_interval: duration(100, {
@@ -165,10 +167,12 @@ const DiscoverySection = section('How nodes find and watch each other.', {
 
 const NetworkSection = section('The two secrets of a network. Both files must be readable by their owner alone.', {
   key_file: optionalText({
-    description: 'The network key (swarm-key format). Default: data_dir/keys/network.key.',
+    description: "File with the network key, in libp2p's swarm-key format. Default: data_dir/keys/network.key.",
   }),
   cluster_key_file: optionalText({
-    description: 'The cluster key (32 bytes, hexadecimal), for nodes only. Default: data_dir/keys/cluster.key.',
+    description:
+      'File with the cluster key (32 bytes, hexadecimal). Only nodes have this key. Default: ' +
+      'data_dir/keys/cluster.key.',
   }),
 })
 
@@ -184,14 +188,15 @@ const RqliteSection = section('The rqlited processes.', {
   }),
   quiet: flag({
     default: true,
-    description: "Pause a leader's rqlited while its database gets no writes, to save processor time.",
+    description: "While a database gets no writes, pause its leader's rqlited process. This saves processor time.",
   }),
   timing: Type.Optional(
     Type.Unsafe<Timing>({
       type: 'string',
       enum: [...TIMINGS],
       description:
-        'Raft timing profile: local for nodes on one machine, lan for one network, wan across regions. Default: local when every listen address is loopback, else lan.',
+        'Raft timing profile: local for nodes on one machine, lan for a local network, wan across regions. Default: ' +
+        'local when every listen address is loopback, else lan.',
     }),
   ),
 })
@@ -230,7 +235,8 @@ const AlertsSection = section('Messages about problems of the network, without P
   webhook_url: optionalText({
     format: 'http-url',
     writeOnly: true,
-    description: 'URL that receives a JSON POST when a problem begins or ends. Set the same URL on all nodes.',
+    description:
+      'URL that receives a JSON POST when a problem in the network begins or ends. Set the same URL on all nodes.',
   }),
 })
 

@@ -7,7 +7,7 @@ import type { JobInput } from './jobs.js'
 
 /** The operations on backups. */
 export interface BackupOperations {
-  /** Lists every database of this app that exists or has a backup, with its last backup. */
+  /** Lists this app's databases with the last backup of each, including deleted databases that have a backup. */
   backups: {
     traits: { scope: 'admin'; repeatable: true; http: 'GET /v1/backups' }
     input: BackupListRequest & {
@@ -28,7 +28,7 @@ export interface BackupOperations {
     output: { readonly backups: readonly BackupInfo[] }
   }
 
-  /** Starts a job that copies a database into the backup store, unless the last backup has the same data. */
+  /** Starts a job that backs up a database if its data has changed since the last backup. */
   backup: {
     traits: { scope: 'admin'; repeatable: true; http: 'POST /v1/transfers/backup' }
     input: JobInput

@@ -9,7 +9,7 @@ import type { KeyHash, KeyInfo, KeyName, Scope } from './keys.js'
 
 /** The operations on a database as a whole. */
 export interface DatabaseOperations {
-  /** Creates a database unless it exists. */
+  /** Creates a database if it does not exist yet. */
   open: {
     traits: {
       scope: 'read'

@@ -4,7 +4,10 @@ import type { AppName, OnDatabase, RandomId } from './fields.js'
 
 /** The operations that follow and end jobs. */
 export interface JobOperations {
-  /** Lists running and recent jobs (requires `admin` unless you pass `job`). Finished jobs are listed for one day. */
+  /**
+   * Lists running and recent jobs; without the field `job`, the request requires `admin`. Finished jobs are listed for
+   * one day.
+   */
   jobs: {
     traits: { scope: 'read'; repeatable: true; level: 4; http: 'GET /v1/jobs' }
     input: JobFilter & {
@@ -21,7 +24,7 @@ export interface JobOperations {
     output: TransferStatus
   }
 
-  /** Cancels a job unless it is done, and deletes its file. */
+  /** Cancels a job if it is still running, and deletes the job's temporary file. */
   endTransfer: {
     traits: { scope: 'read'; repeatable: true; http: 'DELETE /v1/transfers/{transfer}' }
     input: OnJob

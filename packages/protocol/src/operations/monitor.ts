@@ -14,7 +14,7 @@ import type { Count, OfApp, OnDatabase, Real } from './fields.js'
 
 /** The operations that report usage, health and capacity. None of them wakes a database or keeps one awake. */
 export interface MonitorOperations {
-  /** Shows a database's usage counters and top statements. */
+  /** Shows a database's usage counters and most expensive statements. */
   usage: {
     traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/database/usage' }
     input: OnDatabase & {

@@ -89,7 +89,10 @@ export interface SqlOperations {
     output: InteractResult
   }
 
-  /** Reports whether an open transaction has committed. It changes nothing, and wakes no database. */
+  /**
+   * Reports whether a transaction that you began with `interact` has committed. It changes nothing, and wakes no
+   * database.
+   */
   outcome: {
     traits: { scope: 'read'; repeatable: true; level: 5; narrow: true; http: 'POST /v1/database/outcome' }
     input: OnDatabase & {
