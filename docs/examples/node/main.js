@@ -27,7 +27,18 @@ const book = async (passenger) => {
   }
 }
 
-await Promise.all(['Ann', 'Bob', 'Eve', 'Zoe'].map(book))
+/** A transaction fails with SQLITE_BUSY if it has waited 5 s for other writers. It has then changed nothing. */
+const bookPatiently = async (passenger) => {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await book(passenger)
+    } catch (error) {
+      if (error.code !== 'SQLITE_BUSY' || attempt === 5) throw error
+    }
+  }
+}
+
+await Promise.all(['Ann', 'Bob', 'Eve', 'Zoe'].map(bookPatiently))
 const { rows } = await db.execute('SELECT count(DISTINCT passenger) AS passengers FROM seats')
 console.log(`${rows[0].passengers} passengers have a seat`)
 db.close()
