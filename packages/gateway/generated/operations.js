@@ -655,7 +655,7 @@ export const DECLARED = {
     },
   },
   outcome: {
-    summary: "Reports whether an open transaction has committed",
+    summary: "Reports whether a transaction that you began with `interact` has committed",
     description: "It changes nothing, and wakes no database.",
     input: {
       type: "object",
@@ -775,7 +775,7 @@ export const DECLARED = {
     },
   },
   open: {
-    summary: "Creates a database unless it exists",
+    summary: "Creates a database if it does not exist yet",
     input: {
       type: "object",
       properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
@@ -1010,7 +1010,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   usage: {
-    summary: "Shows a database's usage counters and top statements",
+    summary: "Shows a database's usage counters and most expensive statements",
     input: {
       type: "object",
       properties: {
@@ -1106,7 +1106,7 @@ export const DECLARED = {
     output: { type: "object", properties: WhoamiResult, required: ["app", "scope", "subject", "databases", "may_create", "operator"] },
   },
   createKey: {
-    summary: "Registers an API key by the hash of its secret",
+    summary: "Registers an API key that you generated, given the hash of its secret",
     description: "The secret stays with the caller.",
     input: {
       type: "object",
@@ -1195,7 +1195,7 @@ export const DECLARED = {
     },
   },
   jobs: {
-    summary: "Lists running and recent jobs (requires `admin` unless you pass `job`)",
+    summary: "Lists running and recent jobs; without the field `job`, the request requires `admin`",
     description: "Finished jobs are listed for one day.",
     input: {
       type: "object",
@@ -1220,7 +1220,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   endTransfer: {
-    summary: "Cancels a job unless it is done, and deletes its file",
+    summary: "Cancels a job if it is still running, and deletes the job's temporary file",
     input: {
       type: "object",
       properties: { transfer: { type: "string", pattern: "^[A-Za-z0-9]{4,80}-[0-9a-f]{32}$", title: "the id that an export or import was answered with", description: "Names the job and its node." } },
@@ -1248,7 +1248,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   readPart: {
-    summary: "Downloads up to 1 MiB from byte `at`, once the export's phase is `ready`",
+    summary: "Downloads up to 1 MiB of an export, starting at byte `at`; the job must be in the phase `ready`",
     input: {
       type: "object",
       properties: {
@@ -1286,7 +1286,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   writePart: {
-    summary: "Uploads 1 MiB at byte `at`; a shorter or empty part ends the file",
+    summary: "Uploads a 1 MiB part of an import, starting at byte `at`; a shorter or empty part ends the file",
     input: {
       type: "object",
       properties: {
@@ -1300,7 +1300,7 @@ export const DECLARED = {
     output: { type: "object", properties: { received: { type: "boolean", const: true } }, required: ["received"] },
   },
   backups: {
-    summary: "Lists every database of this app that exists or has a backup, with its last backup",
+    summary: "Lists this app's databases with the last backup of each, including deleted databases that have a backup",
     input: {
       type: "object",
       properties: {
@@ -1344,7 +1344,7 @@ export const DECLARED = {
     output: { type: "object", properties: { backups: { type: "array", items: { type: "object", properties: BackupInfo, required: ["taken_at", "stored_bytes", "generation"] } } }, required: ["backups"] },
   },
   backup: {
-    summary: "Starts a job that copies a database into the backup store, unless the last backup has the same data",
+    summary: "Starts a job that backs up a database if its data has changed since the last backup",
     input: {
       type: "object",
       properties: {

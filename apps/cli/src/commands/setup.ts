@@ -9,7 +9,7 @@ export const addSetupCommands = (program: Command, environment: SetupEnvironment
   setupOptions(
     program
       .command('init')
-      .description('found a network on this machine, and print its first API key')
+      .description('create a network on this machine, and print its first API key')
       .requiredOption('--address <host>', 'the address by which the other machines reach this one')
       .option('--app <name>', 'the app of the first API key', 'myapp')
       .option('--backup-store <store>', 'a directory that all nodes mount, https://ENDPOINT/BUCKET[/PREFIX], or none')

@@ -75,7 +75,7 @@ export const addNodeCommand = (program: Command, environment: Environment): void
         const { peerId, label } = await find(line, given)
         const { members } = await line.ask({ op: 'forgetNode', peerId })
         process.stdout.write(`${label} is forgotten; the network has ${members} nodes\n`)
-        process.stdout.write('Wipe its disk: it has keys, and may have rows that no erasure reaches from now on.\n')
+        process.stdout.write('Wipe its disk. It holds keys, and may hold rows that a later erasure cannot remove.\n')
       }),
     )
 }
