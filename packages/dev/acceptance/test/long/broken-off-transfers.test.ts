@@ -43,6 +43,8 @@ beforeAll(async () => {
     await cluster.settled()
   }
   await cluster.client(0).databases.import('reference', new Uint8Array(file))
+  // A test expects its processes to keep running, however long the tests before it take.
+  await cluster.ask(0, { op: 'changeSettings', database: 'reference', hibernation_timeout: '1h' })
   whole = await contentOf('reference')
 })
 afterEach(async () => {
