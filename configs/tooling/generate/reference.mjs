@@ -18,7 +18,7 @@ const INTRODUCTION = `# Endpoints
 This page lists each operation of the [HTTP API](http-api.md), and the [scope](http-api.md#who-may-do-what) that it requires. \`GET /openapi.json\` describes each field.
 
 Bold fields are required. Some fields are part of the path. Send the other fields in the JSON body of a \`POST\`, or in the query string for other methods.
-A number in parentheses is the [level](upgrading.md#levels) that the endpoint or field requires.
+[Lists](http-api.md#lists) explains the filters, such as \`match\` and \`label\`.
 A [narrow token](customers.md#tokens-for-a-browser) can use only the endpoints marked "narrow tokens".`
 
 export const referenceFiles = (all) => {
@@ -34,20 +34,16 @@ export const referenceFiles = (all) => {
   return { 'docs/endpoints.md': [INTRODUCTION, ...sections].join('\n\n') }
 }
 
-const rowOf = ({ summary, traits: { http, scope, readersToo, narrow, level = 1 }, input, output }) => {
+const rowOf = ({ summary, traits: { http, scope, readersToo, narrow }, input, output }) => {
   const cells = [
-    `\`${http}\`${levelAbove(1, level)}`,
+    `\`${http}\``,
     summary,
     (readersToo ? `\`${scope}\`; \`read\` for reads` : `\`${scope}\``) + (narrow ? '; narrow tokens' : ''),
-    listedFields(input)
-      .map((field) => requestField(field) + levelAbove(level, field.tags.level))
-      .join(', '),
+    listedFields(input).map(requestField).join(', '),
     responseOf(output),
   ]
   return `| ${cells.join(' | ')} |`
 }
-
-const levelAbove = (known, level) => (level > known ? ` (${level})` : '')
 
 const requestField = (field) => {
   if (field.tags.form === 'statement') return '**`sql`**, `args`'
