@@ -48,20 +48,20 @@ export const BackupSection = section(
     encrypted_only: flag({
       default: false,
       description:
-        'Whether nodes treat unencrypted backups and history as damaged. Enable this once everything in the store is ' +
-        'encrypted.',
+        'If true, nodes refuse unencrypted files in the backup store, because such files could be forged. Encrypt ' +
+        'the existing files before you enable this.',
     }),
     interval: duration(60_000, {
       default: '1h',
       description:
-        'Maximum age of the data that you get when you restore without `--at`. If history_days is 0, this is also ' +
-        'the time between backups of a changing database.',
+        'A restore without `--at` can miss the latest writes. With `1h`, it misses at most the last hour. If ' +
+        'history_days is 0, nodes back up each changed database at this interval.',
     }),
     retention_days: integer(1, 36_500, {
       default: 30,
       description:
-        'How many days a restore can go back. After you delete or replace a database, its last backup stays for at ' +
-        'least 7 days.',
+        'When a database gets a new backup, its previous backup is kept for this many more days. The last backup of ' +
+        'a deleted or replaced database is kept for at least 7 days.',
     }),
     history_interval: duration(
       100,
@@ -78,16 +78,16 @@ export const BackupSection = section(
       {
         default: '15m',
         description:
-          'How often a node merges its small uploads in the backup store into one object per database. Range: 1s to ' +
-          '6h. The node merges earlier if 1,000 uploads or 64 MiB have accumulated.',
+          'A node backs up new writes as many small files. At this interval, it merges them into one file per ' +
+          'database. Range: 1s to 6h.',
       },
       21_600_000,
     ),
     history_days: integer(0, 36_500, {
       default: 7,
       description:
-        'You can restore to any moment within this many days. If retention_days is smaller, it applies instead. 0 = ' +
-        'nodes store only full backups.',
+        'For how many days nodes keep the history of writes, which lets you restore to any second. The history is ' +
+        'never kept longer than retention_days. 0 = nodes store only full backups.',
     }),
   },
 )

@@ -50,8 +50,8 @@ export const HttpSection = section('The HTTP API, served by this node itself. It
   processes: integer(0, 64, {
     default: 0,
     description:
-      'Number of processes that serve HTTP. 0 = one per processor, up to 4. As an exception, a machine with two ' +
-      'processors gets one process.',
+      'Number of processes that serve HTTP. 0 = automatic: one process per CPU core, up to 4. A machine with two ' +
+      'cores gets only one process.',
   }),
   ...httpFields,
 })

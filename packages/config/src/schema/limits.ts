@@ -11,8 +11,8 @@ export const LimitsSection = section(
     concurrent_requests: integer(1, 100_000, {
       default: 200,
       description:
-        'Maximum number of concurrent requests per credential. Keep it below 256, because all credentials on a ' +
-        'gateway share 256 concurrent requests to this node.',
+        'Maximum number of concurrent requests per credential. A gateway sends at most 256 requests to a node at ' +
+        'once. Keep this value lower, so that one credential cannot use all 256.',
     }),
     database_requests_per_second: integer(0, 1_000_000, {
       default: 0,

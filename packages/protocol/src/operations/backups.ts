@@ -7,7 +7,7 @@ import type { JobInput } from './jobs.js'
 
 /** The operations on backups. */
 export interface BackupOperations {
-  /** Lists this app's databases with the last backup of each, including deleted databases that have a backup. */
+  /** Shows the latest backup of each database of this app, including deleted databases. */
   backups: {
     traits: { scope: 'admin'; repeatable: true; http: 'GET /v1/backups' }
     input: BackupListRequest & {
@@ -49,7 +49,7 @@ export interface BackupOperations {
     output: RestorePreview
   }
 
-  /** Starts a job that creates a database from a backup and the history of later writes. */
+  /** Starts a job that restores a database from its backups, under the name given in `as`. */
   restore: {
     traits: { scope: 'admin'; http: 'POST /v1/transfers/restore' }
     input: JobInput &

@@ -25,7 +25,7 @@ export interface FileOperations {
     output: TransferStatus
   }
 
-  /** Downloads up to 1 MiB of an export, starting at byte `at`; the job must be in the phase `ready`. */
+  /** Downloads up to 1 MiB of an export whose phase is `ready`; `at` is the byte offset. */
   readPart: {
     traits: { scope: 'read'; repeatable: true; http: 'GET /v1/transfers/{transfer}/{at}' }
     input: OnJob & { at: FirstByte }
@@ -49,7 +49,7 @@ export interface FileOperations {
     output: TransferStatus
   }
 
-  /** Uploads a 1 MiB part of an import, starting at byte `at`; a shorter or empty part ends the file. */
+  /** Uploads 1 MiB of a file at the byte offset `at`; to end the upload, send a shorter or empty part. */
   writePart: {
     traits: { scope: 'write'; repeatable: true; http: 'POST /v1/transfers/{transfer}/{at}' }
     input: OnJob & { at: FirstByte; bytes: Uint8Array }

@@ -64,7 +64,7 @@ export interface HistoryOperations {
     output: TransferStatus
   }
 
-  /** Starts a job that replaces the database named in `as` with a copy of `database`. */
+  /** Starts a job that overwrites one database (field `as`) with a copy of another (field `database`). */
   promote: {
     traits: { scope: 'admin'; level: 4; http: 'POST /v1/transfers/promote' }
     input: JobInput & {

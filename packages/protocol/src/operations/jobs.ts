@@ -5,8 +5,8 @@ import type { AppName, OnDatabase, RandomId } from './fields.js'
 /** The operations that follow and end jobs. */
 export interface JobOperations {
   /**
-   * Lists running and recent jobs; without the field `job`, the request requires `admin`. Finished jobs are listed for
-   * one day.
+   * Lists running and recent jobs; the full list needs the scope `admin`, but `read` is enough to look up one job.
+   * Finished jobs are listed for one day.
    */
   jobs: {
     traits: { scope: 'read'; repeatable: true; level: 4; http: 'GET /v1/jobs' }

@@ -9,7 +9,7 @@ export interface KeyOperations {
     output: WhoamiResult
   }
 
-  /** Registers an API key that you generated, given the hash of its secret. The secret stays with the caller. */
+  /** Registers an API key that you generated yourself; you send only the hash of its secret. */
   createKey: {
     traits: { scope: 'admin'; audit: 'createKey'; http: 'POST /v1/keys' }
     input: {

@@ -31,7 +31,7 @@ export interface MonitorOperations {
     output: DatabasePage
   }
 
-  /** Shows the requests, errors, latency and wakes of this app in the last hour or day. */
+  /** Shows this app's activity in the last hour or day: requests, errors, latency and database wake-ups. */
   activity: {
     traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/activity' }
     input: {
