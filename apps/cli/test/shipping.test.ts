@@ -18,11 +18,12 @@ test.each([
   ['0.5.0-dev', false],
 ])('the release workflow publishes %s: %s', (version, isPublished) => {
   // The script finds no program, only these two functions.
-  const doubles = 'node() { :; }; changeset() { echo "changeset $1"; }; '
+  const doubles = 'node() { :; }; changeset() { echo "changeset $*"; }; '
   const script = doubles + JSON.parse(read('package.json')).scripts['release:publish']
   const env = { PATH: '/nonexistent', npm_package_version: version }
-  const { status, stdout } = spawnSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' })
-  expect([status, stdout.includes('changeset publish')]).toEqual([0, isPublished])
+  // pnpm appends the arguments of a script to its text.
+  const { status, stdout } = spawnSync('/bin/sh', ['-c', `${script} --no-git-tag`], { env, encoding: 'utf8' })
+  expect([status, stdout.includes('changeset publish --no-git-tag')]).toEqual([0, isPublished])
 })
 
 test('systemd and compose give a node the same three minutes to stop', () => {
