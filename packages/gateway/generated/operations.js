@@ -1057,7 +1057,7 @@ export const DECLARED = {
     output: { type: "object", properties: DatabasePage, required: ["databases", "total", "silent_nodes"] },
   },
   activity: {
-    summary: "Shows the requests, errors, latency and wakes of this app in the last hour or day",
+    summary: "Shows this app's activity in the last hour or day: requests, errors, latency and database wake-ups",
     input: {
       type: "object",
       properties: {
@@ -1106,8 +1106,7 @@ export const DECLARED = {
     output: { type: "object", properties: WhoamiResult, required: ["app", "scope", "subject", "databases", "may_create", "operator"] },
   },
   createKey: {
-    summary: "Registers an API key that you generated, given the hash of its secret",
-    description: "The secret stays with the caller.",
+    summary: "Registers an API key that you generated yourself; you send only the hash of its secret",
     input: {
       type: "object",
       properties: {
@@ -1195,7 +1194,7 @@ export const DECLARED = {
     },
   },
   jobs: {
-    summary: "Lists running and recent jobs; without the field `job`, the request requires `admin`",
+    summary: "Lists running and recent jobs; the full list needs the scope `admin`, but `read` is enough to look up one job",
     description: "Finished jobs are listed for one day.",
     input: {
       type: "object",
@@ -1248,7 +1247,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   readPart: {
-    summary: "Downloads up to 1 MiB of an export, starting at byte `at`; the job must be in the phase `ready`",
+    summary: "Downloads up to 1 MiB of an export whose phase is `ready`; `at` is the byte offset",
     input: {
       type: "object",
       properties: {
@@ -1286,7 +1285,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   writePart: {
-    summary: "Uploads a 1 MiB part of an import, starting at byte `at`; a shorter or empty part ends the file",
+    summary: "Uploads 1 MiB of a file at the byte offset `at`; to end the upload, send a shorter or empty part",
     input: {
       type: "object",
       properties: {
@@ -1300,7 +1299,7 @@ export const DECLARED = {
     output: { type: "object", properties: { received: { type: "boolean", const: true } }, required: ["received"] },
   },
   backups: {
-    summary: "Lists this app's databases with the last backup of each, including deleted databases that have a backup",
+    summary: "Shows the latest backup of each database of this app, including deleted databases",
     input: {
       type: "object",
       properties: {
@@ -1392,7 +1391,7 @@ export const DECLARED = {
     output: { type: "object", properties: RestorePreview, required: ["time", "generation", "has_ended", "is_present", "notes"] },
   },
   restore: {
-    summary: "Starts a job that creates a database from a backup and the history of later writes",
+    summary: "Starts a job that restores a database from its backups, under the name given in `as`",
     input: {
       type: "object",
       properties: {
@@ -1472,7 +1471,7 @@ export const DECLARED = {
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
   },
   promote: {
-    summary: "Starts a job that replaces the database named in `as` with a copy of `database`",
+    summary: "Starts a job that overwrites one database (field `as`) with a copy of another (field `database`)",
     input: {
       type: "object",
       properties: {
