@@ -6,10 +6,10 @@ export const BackupSection = section(
   {
     directory: optionalText({
       description:
-        'An existing directory for backups, which every node must mount. To enable backups, set either directory or ' +
-        's3_bucket.',
+        'An existing directory for backups, which every node must mount. To enable backups, set either ' +
+        'backup.directory or backup.s3_bucket.',
     }),
-    s3_bucket: optionalText({ description: 'An existing S3 bucket for backups, as an alternative to directory.' }),
+    s3_bucket: optionalText({ description: 'An existing S3 bucket for backups, instead of backup.directory.' }),
     s3_endpoint: text({
       default: 'https://s3.amazonaws.com',
       format: 'http-url',
@@ -25,37 +25,38 @@ export const BackupSection = section(
       default: true,
       description: 'Whether URLs contain the bucket in the path (true) or in the host name (false).',
     }),
-    s3_access_key_id: optionalText({ description: 'Access key with permission to read, write, list and delete.' }),
+    s3_access_key_id: optionalText({ description: 'S3 access key with permission to read, write, list and delete.' }),
     s3_secret_access_key: optionalText({
       writeOnly: true,
       description: 'Secret of the access key. Prefer s3_secret_access_key_file or an environment variable.',
     }),
     s3_secret_access_key_file: optionalText({
       description:
-        'File that holds the secret of the S3 access key. It must be readable only by the user that runs the node.',
+        'File that holds the secret of the S3 access key. The file must be readable only by the user that runs the ' +
+        'node.',
     }),
     s3_session_token: optionalText({
       writeOnly: true,
       description:
-        'Session token of a temporary access key. The node loads it once, at startup. Prefer an environment ' +
+        'Session token of a temporary access key. The node loads the token once, at startup. Prefer an environment ' +
         'variable.',
     }),
     encryption_key_file: optionalText({
       description:
         'File with keys from `dbcluster backup new-key`. Nodes encrypt with the first key, and can decrypt with any ' +
-        'key. Default: no encryption.',
+        'key in the file. Default: no encryption.',
     }),
     encrypted_only: flag({
       default: false,
       description:
         'If true, nodes refuse unencrypted files in the backup store, because such files could be forged. Encrypt ' +
-        'the existing files before you enable this.',
+        'the existing files before you enable encrypted_only.',
     }),
     interval: duration(60_000, {
       default: '1h',
       description:
-        'A restore without `--at` can miss the latest writes. With `1h`, it misses at most the last hour. If ' +
-        'history_days is 0, nodes back up each changed database at this interval.',
+        'A restore without `--at` can omit recent writes, but only writes newer than this interval. If history_days ' +
+        'is 0, nodes back up each changed database at this interval.',
     }),
     retention_days: integer(1, 36_500, {
       default: 30,
@@ -78,8 +79,8 @@ export const BackupSection = section(
       {
         default: '15m',
         description:
-          'A node backs up new writes as many small files. At this interval, it merges them into one file per ' +
-          'database. Range: 1s to 6h.',
+          'A node backs up new writes in many small files. At this interval, the node merges those files into one ' +
+          'file per database. Range: 1s to 6h.',
       },
       21_600_000,
     ),

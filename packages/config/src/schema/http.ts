@@ -23,8 +23,8 @@ export const httpFields = {
   }),
   tls_cert_file: optionalText({
     description:
-      'Certificate chain (PEM). If set, the server accepts only HTTPS. The server reloads the file when it changes, ' +
-      'and on SIGHUP.',
+      'Certificate chain (PEM). If set, the server accepts only HTTPS. The server reloads the file when the file ' +
+      'changes, and on SIGHUP.',
   }),
   tls_key_file: optionalText({ description: 'Private key (PEM) of tls_cert_file.' }),
   query_timeout: duration(10, {

@@ -12,7 +12,7 @@ export const LimitsSection = section(
       default: 200,
       description:
         'Maximum number of concurrent requests per credential. A gateway sends at most 256 requests to a node at ' +
-        'once. Keep this value lower, so that one credential cannot use all 256.',
+        'once. Keep concurrent_requests below 256, so that one credential cannot use all 256.',
     }),
     database_requests_per_second: integer(0, 1_000_000, {
       default: 0,
@@ -28,7 +28,8 @@ export const LimitsSection = section(
     }),
     import_max_size: bytes(1, 1024 ** 5, {
       default: '4GiB',
-      description: "Maximum size of an imported file. An import needs several times the file's size on disk.",
+      description:
+        "Maximum size of an imported file. An import needs free disk space of several times the file's size.",
     }),
   },
 )

@@ -21,6 +21,6 @@ export const NodeLogSection = section('The log, which goes to standard error.', 
   ...LogSection.properties,
   slow_query: duration(0, {
     default: '1s',
-    description: 'Statements slower than this are logged, without their values. 0 = off.',
+    description: 'Statements slower than this are logged, without the values that they contain. 0 = off.',
   }),
 })

@@ -144,8 +144,8 @@ export interface DatabaseOperations {
   }
 
   /**
-   * Starts a job that erases an existing or deleted database, including its backups and history. The job also deletes
-   * quarantined replicas, and removes the database's name from API keys.
+   * Starts a job that erases an existing or deleted database, including its backups and history of writes. The job
+   * also deletes quarantined replicas, and removes the database's name from API keys.
    */
   erase: {
     traits: { scope: 'admin'; level: 4; audit: 'eraseDatabase'; http: 'POST /v1/transfers/erase' }

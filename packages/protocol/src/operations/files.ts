@@ -33,7 +33,7 @@ export interface FileOperations {
     output: { readonly bytes: Uint8Array }
   }
 
-  /** Starts an import that you upload in parts. */
+  /** Starts the import of a file that you upload in parts. */
   import: {
     traits: { scope: 'write'; creates: true; repeatable: true; http: 'POST /v1/transfers/import' }
     input: JobInput & {

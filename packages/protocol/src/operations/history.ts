@@ -23,7 +23,7 @@ export interface HistoryOperations {
     output: HistoryPage
   }
 
-  /** Starts a job that makes a new backup, and deletes all earlier backups and history. */
+  /** Starts a job that backs up a database, and then deletes that database's earlier backups and history of writes. */
   purgeHistory: {
     traits: {
       scope: 'admin'

@@ -69,7 +69,7 @@ export interface KeyOperations {
     output: TokenInfo
   }
 
-  /** Lists the API keys of this app, including revoked keys, without their hashes. */
+  /** Lists the API keys of this app, including revoked keys; hashes are never shown. */
   listKeys: {
     traits: { scope: 'admin'; repeatable: true; http: 'GET /v1/keys' }
     input: OfApp & {

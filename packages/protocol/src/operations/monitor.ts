@@ -24,7 +24,7 @@ export interface MonitorOperations {
     output: UsageResult
   }
 
-  /** Lists this app's databases with health, size and usage. The response contains one page. */
+  /** Lists this app's databases, and shows their health, size and usage. The response contains one page. */
   databases: {
     traits: { scope: 'read'; repeatable: true; level: 3; http: 'GET /v1/databases' }
     input: DatabasePageRequest

@@ -29,7 +29,7 @@ export interface SchemaOperations {
     output: SchemaDiff
   }
 
-  /** Shows which databases differ from their template in migrations or schema. It wakes none. */
+  /** Shows which databases differ from their template in schema or in applied schema migrations. It wakes none. */
   behind: {
     traits: { scope: 'read'; repeatable: true; level: 5; http: 'GET /v1/databases/behind' }
     input: ListFilters & {

@@ -68,7 +68,8 @@ export interface SqlOperations {
   }
 
   /**
-   * Runs statements in a transaction that stays open. It stops at the first statement that fails, and undoes only that one.
+   * Runs statements in a transaction that stays open across requests.
+   * It stops at the first statement that fails, and undoes only that one.
    * SAVEPOINT, RELEASE and ROLLBACK TO are statements too.
    */
   interact: {
