@@ -626,7 +626,7 @@ export const DECLARED = {
     },
   },
   interact: {
-    summary: "Runs statements in a transaction that stays open",
+    summary: "Runs statements in a transaction that stays open across requests",
     description: "It stops at the first statement that fails, and undoes only that one. SAVEPOINT, RELEASE and ROLLBACK TO are statements too.",
     input: {
       type: "object",
@@ -725,7 +725,7 @@ export const DECLARED = {
     output: { type: "object", properties: SchemaDiff, required: ["changes"] },
   },
   behind: {
-    summary: "Shows which databases differ from their template in migrations or schema",
+    summary: "Shows which databases differ from their template in schema or in applied schema migrations",
     description: "It wakes none.",
     input: {
       type: "object",
@@ -994,7 +994,7 @@ export const DECLARED = {
     output: { type: "object", properties: DeleteResult, required: ["deleted"] },
   },
   erase: {
-    summary: "Starts a job that erases an existing or deleted database, including its backups and history",
+    summary: "Starts a job that erases an existing or deleted database, including its backups and history of writes",
     description: "The job also deletes quarantined replicas, and removes the database's name from API keys.",
     input: {
       type: "object",
@@ -1027,7 +1027,7 @@ export const DECLARED = {
     },
   },
   databases: {
-    summary: "Lists this app's databases with health, size and usage",
+    summary: "Lists this app's databases, and shows their health, size and usage",
     description: "The response contains one page.",
     input: {
       type: "object",
@@ -1164,7 +1164,7 @@ export const DECLARED = {
     output: { type: "object", properties: TokenInfo, required: ["token", "database", "scope", "expires_at"] },
   },
   listKeys: {
-    summary: "Lists the API keys of this app, including revoked keys, without their hashes",
+    summary: "Lists the API keys of this app, including revoked keys; hashes are never shown",
     input: {
       type: "object",
       properties: {
@@ -1259,7 +1259,7 @@ export const DECLARED = {
     },
   },
   import: {
-    summary: "Starts an import that you upload in parts",
+    summary: "Starts the import of a file that you upload in parts",
     input: {
       type: "object",
       properties: {
@@ -1437,7 +1437,7 @@ export const DECLARED = {
     output: { type: "object", properties: HistoryPage, required: ["entries", "gaps", "cursor"] },
   },
   purgeHistory: {
-    summary: "Starts a job that makes a new backup, and deletes all earlier backups and history",
+    summary: "Starts a job that backs up a database, and then deletes that database's earlier backups and history of writes",
     input: {
       type: "object",
       properties: {
