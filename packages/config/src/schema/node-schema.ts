@@ -108,7 +108,7 @@ const DatabaseSection = section('The databases that this node creates and hosts.
   replacements_at_once: integer(1, 100, {
     default: 4,
     description:
-      'Maximum number of lost replicas that this node replaces at the same time. The same limit applies to new ' +
+      'Maximum number of replicas that this node replaces at the same time. The same limit applies to new ' +
       'replicas that this node receives.',
   }),
   balance: flag({
@@ -190,7 +190,7 @@ const RqliteSection = section('The rqlited processes.', {
   }),
   quiet: flag({
     default: true,
-    description: "If true, the node saves CPU time by pausing a database's rqlited process while there are no writes.",
+    description: "If true, the node saves CPU time by pausing the leader's rqlited process while there are no writes.",
   }),
   timing: Type.Optional(
     Type.Unsafe<Timing>({
