@@ -55,7 +55,7 @@ export const BackupSection = section(
     interval: duration(60_000, {
       default: '1h',
       description:
-        'A restore without `--at` can omit recent writes, but only writes newer than this interval. If history_days ' +
+        'A restore without `--at` can be out of date by up to this interval. If history_days ' +
         'is 0, nodes back up each changed database at this interval.',
     }),
     retention_days: integer(1, 36_500, {

@@ -75,7 +75,7 @@ const DatabaseSection = section('The databases that this node creates and hosts.
       minimum: 1,
       maximum: 60_000,
       description:
-        'Maximum number of awake replicas on this node. At the limit, an idle database goes to sleep to make room. ' +
+        'Maximum number of awake replicas on this node. At the limit, another database goes to sleep to make room. ' +
         "The default depends on the node's CPU cores, memory and port ranges. The default is at most 256 per core, " +
         'and never above 999.',
     }),
