@@ -14,6 +14,8 @@ const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 const TABLE = `CREATE TABLE t AS SELECT column1 AS n, column2 AS "like", column3 AS j, column4 AS offset FROM (VALUES
   (1, 'a1', '{"1":[2,3]}', '2024-01-31'), (-2.5, x'6131', '[4,[5]]', '2024-12-31 23:59:59.9999'), (NULL, '1', '1', NULL), ('-1', '', NULL, 'x'))`
 
+const BAD_ESCAPE = 'ESCAPE expression must be a single character'
+
 const LEAVES = ['n', 't.n', '"like"', 'offset', '1', '-1', '0', '2.5', '1_0', "'1'", "'a%'", "x'31'", 'NULL', '"%1"']
 const FORMS = [
   ...['OR', 'AND', '=', '<>', 'IS', 'IS NOT', 'IS NOT DISTINCT FROM', '<', '&', '+', '-', '||'].map(
@@ -88,6 +90,8 @@ test(`rewritten expressions give the reader's values on both SQLites (seed ${see
     }
     const rewritten = rewrite(sql)
     const [result] = await rqlited.query(rewritten)
+    // `||` makes the escape invalid. The reader does not check it beside a blob, as the next test shows.
+    if (result?.error === BAD_ESCAPE && expression.includes("ESCAPE '!' ||")) continue
     expect([expression, result?.error ?? result?.values]).toEqual([expression, expected])
     expect([expression, reader(rewritten)]).toEqual([expression, expected])
     const view = `CREATE VIEW v AS SELECT ${expression} FROM t`
@@ -95,6 +99,12 @@ test(`rewritten expressions give the reader's values on both SQLites (seed ${see
     compared += 1
   }
   expect(compared).toBeGreaterThan(RUNS * 0.8)
+})
+
+test('rqlited refuses an invalid ESCAPE beside a blob, which the reader ignores', async () => {
+  const sql = "SELECT x'31' LIKE '1' ESCAPE '!!'"
+  expect(String(reader(sql))).toBe('0')
+  expect(await rqlited.query(rewrite(sql))).toMatchObject([{ error: BAD_ESCAPE }])
 })
 
 test(`broken statements cause no other error than a refusal (seed ${seed})`, () => {
