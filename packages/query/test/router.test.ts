@@ -183,6 +183,26 @@ describe('a node without a replica', () => {
     })
   })
 
+  test.each([
+    ['is retried if the database has woken meanwhile (I7)', 2, { ok: true, meta: { attempts: 3 } }],
+    ['fails if the database was awake all the time', 1, { ok: false, error: { code: 'DATABASE_UNAVAILABLE' } }],
+  ])('a write that another node holds for 12 s and then refuses %s', async (_, run, expected) => {
+    const script = scripted([refused('NO_LEADER'), refused('NOT_REPLICA'), answered({}, 'nodeA')])
+    const now = performance.now.bind(performance)
+    using clock = jest.spyOn(performance, 'now')
+    const answer: Answer = (...request) => {
+      if (script.asked.length === 1) {
+        clock.mockImplementation(() => now() + 12_000)
+        const record = recordOf('app_users', nodes)
+        Object.assign(record.replicas.nodeA?.value ?? {}, { run })
+        records.set('app_users', record)
+      }
+      return script.answer(...request)
+    }
+    const { ask, records } = world({ answer }, nodes)
+    expect(await ask(WRITE)).toMatchObject(expected)
+  })
+
   test('a database that was deleted while a request waited is not reported as unavailable', async () => {
     const { result, records } = world(
       {

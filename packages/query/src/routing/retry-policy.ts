@@ -1,5 +1,5 @@
 import type { Deadline } from '@dbcluster/base'
-import { DbClusterError } from '@dbcluster/protocol'
+import { type DatabaseRecord, DbClusterError } from '@dbcluster/protocol'
 import type { Leadership } from '@dbcluster/rqlite'
 
 /** Pauses between attempts while a cluster elects a leader: about its election time, then longer. */
@@ -10,6 +10,28 @@ const PAUSES_MS = [20, 40, 80, 160, 250] as const
  * majority is probably gone, and an early error helps the client more than a timeout.
  */
 export const PATIENCE_MS = 10_000
+
+/** Times the failed attempts of one request. Create it at the first failure. */
+export class Patience {
+  readonly #firstFailureMs = performance.now()
+  #sinceMs = this.#firstFailureMs
+  #runs: number | undefined
+
+  get failingMs(): number {
+    return performance.now() - this.#firstFailureMs
+  }
+
+  /**
+   * Whether another attempt may follow a failed one. The time starts again whenever a replica has woken, because the request may have
+   * spent it at that replica's gate (I7).
+   */
+  allowsRetry({ replicas }: DatabaseRecord): boolean {
+    const runs = Object.values(replicas).reduce((sum, { value }) => sum + (value.run ?? 1), 0)
+    if (runs !== this.#runs) this.#sinceMs = performance.now()
+    this.#runs = runs
+    return performance.now() - this.#sinceMs < PATIENCE_MS
+  }
+}
 
 /** The pause after the failed attempt with this number. */
 export const pauseAfterMs = (attempt: number): number => PAUSES_MS[Math.min(attempt, PAUSES_MS.length) - 1] ?? 0

@@ -24,7 +24,7 @@ import {
 import { cannotPeek, isAsleepRefusal, isPeek } from './peek.js'
 import {
   deletedMeanwhile,
-  PATIENCE_MS,
+  Patience,
   pauseAfterMs,
   pauseBeforeRetry,
   throwNoLeader,
@@ -69,7 +69,7 @@ export class Router implements Routing {
     const { deadline } = first
     const { name } = first.record
     let wokeMs = 0
-    let failingSinceMs: number | undefined
+    let patience: Patience | undefined
     for (let attempt = 1; ; attempt += 1) {
       deadline.check()
       // The placement may have changed, or another database may have taken the name. The present one serves the request.
@@ -85,8 +85,8 @@ export class Router implements Routing {
         served ??= await this.#whileAwake(route, attempt)
         return { result: served.result, servedBy: served.servedBy, wokeMs: served.wokeMs + wokeMs, attempts: attempt }
       } catch (thrown) {
-        failingSinceMs ??= performance.now()
-        await this.#pauseOrThrow(route, toDbClusterError(thrown), { attempt, failingSinceMs })
+        patience ??= new Patience()
+        await this.#pauseOrThrow(route, toDbClusterError(thrown), { attempt, patience })
       }
     }
   }
@@ -243,7 +243,7 @@ export class Router implements Routing {
   async #pauseOrThrow(
     route: Route,
     error: DbClusterError,
-    { attempt, failingSinceMs }: { readonly attempt: number; readonly failingSinceMs: number },
+    { attempt, patience }: { readonly attempt: number; readonly patience: Patience },
   ): Promise<void> {
     const { coordinator, network } = this.#components
     const { record, deadline } = route
@@ -269,11 +269,10 @@ export class Router implements Routing {
     if (error.code === 'DATABASE_WAKING') throw noMajority() ?? error
     if (!isRetryable) throw error
     const pauseMs = pauseAfterMs(attempt)
-    const failingMs = performance.now() - failingSinceMs
-    if (failingMs < PATIENCE_MS && deadline.leftMs() > pauseMs)
+    if (patience.allowsRetry(coordinator.database(name) ?? record) && deadline.leftMs() > pauseMs)
       return pauseBeforeRetry(deadline, pauseMs, replica?.hosted.leadership)
     // Check for a deletion only after the last attempt, because an import may be about to reuse the name.
     if (coordinator.record(name)?.deleted === true) throw deletedMeanwhile(name)
-    throw gone ?? unavailable(name, error, failingMs)
+    throw gone ?? unavailable(name, error, patience.failingMs)
   }
 }

@@ -2,7 +2,7 @@ import { existing, notKnownYet } from '@dbcluster/admin'
 import { checkLife } from '@dbcluster/auth'
 import { type DatabaseRecord, internalName, lifeOf, toDbClusterError } from '@dbcluster/protocol'
 import { forward, holdersOf, majorityGone, mayRetry, nodeOf, type RequestContext, reachedOf } from '@dbcluster/replica'
-import { PATIENCE_MS, pauseAfterMs, unavailable } from '../routing/retry-policy.js'
+import { Patience, pauseAfterMs, unavailable } from '../routing/retry-policy.js'
 import type { SyncComponents, SyncOperation, SyncResult } from './components.js'
 import { notSource } from './errors.js'
 import { answerAtSource } from './source-request.js'
@@ -42,7 +42,7 @@ const withRetries = async (
 ): Promise<SyncResult> => {
   const { deadline } = context
   const failed = new Set<string>()
-  let failingSinceMs: number | undefined
+  let patience: Patience | undefined
   for (let attempt = 1; ; attempt += 1) {
     const record = existing(node, context, operation.database)
     const replaces = record.sync?.source?.peerId
@@ -54,10 +54,12 @@ const withRetries = async (
       const error = toDbClusterError(thrown)
       const lacksDisk = error.code === 'DISK_FULL' && !failed.has(peerId)
       if (!lacksDisk && !mayRetry(error, true)) throw error
-      failingSinceMs ??= performance.now()
-      const failingMs = performance.now() - failingSinceMs
+      patience ??= new Patience()
+      const { failingMs } = patience
       const gone = majorityGone(node.network, record, error)
-      if (gone !== undefined || failingMs > PATIENCE_MS) throw gone ?? unavailable(record.name, error, failingMs)
+      if (gone !== undefined) throw gone
+      if (!patience.allowsRetry(node.coordinator.database(record.name) ?? record))
+        throw unavailable(record.name, error, failingMs)
       if (lacksDisk || peerId !== replaces || failingMs > TAKE_OVER_MS) failed.add(peerId)
       if (!lacksDisk && candidates.every((one) => failed.has(one))) failed.clear()
       await deadline.pause(pauseAfterMs(attempt))
