@@ -8,7 +8,8 @@ interface Situation {
 /** The end of the output of `init` and `join`. */
 export const nextSteps = (role: 'node' | 'gateway', { missingNodes, app = 'APP' }: Situation = {}): string => {
   const section = role === 'node' ? 'http' : 'gateway'
-  const need = missingNodes !== undefined && missingNodes > 0 ? ` A database needs ${missingNodes} more.` : ''
+  const need =
+    missingNodes !== undefined && missingNodes > 0 ? ` Add at least ${missingNodes} before you create a database.` : ''
   const ofNode = [
     `Run \`dbcluster invite\` for each further machine.${need}`,
     'Check the network with `dbcluster status`, or open `dbcluster dashboard`.',
