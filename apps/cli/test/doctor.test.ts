@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createBackupKey } from '@dbcluster/backup'
 import { loadNodeConfig, type NodeConfig } from '@dbcluster/config'
-import { lockDataDirectory } from '@dbcluster/runtime'
+import { loadOrCreateKeys, lockDataDirectory } from '@dbcluster/runtime'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { acceptStore } from '../src/commands/backup/accept-store.js'
 import {
@@ -16,7 +16,8 @@ import {
   checkNodeJs,
   checkPorts,
 } from '../src/commands/doctor/machine.js'
-import { checkBackupStore, checkKeys } from '../src/commands/doctor/network.js'
+import { checkBackupStore, checkKeys, checkPeers } from '../src/commands/doctor/network.js'
+import { onWarnings } from '../src/terminal/warnings.js'
 
 const { signal } = new AbortController()
 
@@ -108,6 +109,19 @@ test('a node that joins needs the keys', async () => {
   await expect(checkKeys(configOf(`discovery.bootstrap_peers=[${peer}]`))).rejects.toMatchObject({
     code: 'KEY_MISSING',
   })
+})
+
+test('a bootstrap peer that is gone fails a new node, and is a warning for a node that has run', async () => {
+  await once(server.close(), 'close')
+  const peer = `/ip4/127.0.0.1/tcp/${port}/p2p/12D3KooWMzoWEqE39VxUiVhcxdjhfHmNdxWdJSdbMKiFb6qEiDTz`
+  const config = configOf(`discovery.bootstrap_peers=[${peer}]`)
+  const { keyFile: networkKeyFile, clusterKeyFile } = config.network
+  await loadOrCreateKeys({ networkKeyFile, clusterKeyFile, bootstrapPeers: [], firstStart: true, logger: onWarnings() })
+  const message = expect.stringContaining('does not answer')
+  expect(await checkPeers(config, AbortSignal.timeout(300))).toMatchObject({ status: 'failed', message })
+  mkdirSync(join(directory, 'metadata'))
+  const hint = expect.stringContaining('discovery.bootstrap_peers')
+  expect(await checkPeers(config, AbortSignal.timeout(300))).toMatchObject({ status: 'warning', message, hint })
 })
 
 test('a port in use fails with its key, unless the node runs', async () => {

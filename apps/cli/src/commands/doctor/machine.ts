@@ -95,7 +95,7 @@ export const checkFileDescriptors = (config: NodeConfig | undefined): Finding =>
   return {
     status: 'warning',
     message,
-    hint: 'raise the hard limit: LimitNOFILE= in the systemd unit, `ulimit -Hn` elsewhere',
+    hint: 'this is the limit of your shell: raise it with `ulimit -Hn`. Under systemd, only LimitNOFILE= in the unit counts',
   }
 }
 

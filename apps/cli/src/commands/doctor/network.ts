@@ -83,7 +83,9 @@ export const checkPeers = async (config: NodeConfig, signal: AbortSignal): Promi
   const bad = findings.filter(({ status }) => status !== 'ok')
   if (bad.length === 0)
     return { status: 'ok', message: `${others.length} of ${others.length} answer, with the same keys and time` }
-  const isFailed = bad.some(({ status }) => status === 'failed') || findings.every(({ isSilent }) => isSilent)
+  // Only a new node depends on its bootstrap peers. Later, its metadata has the addresses of all members.
+  const cannotJoin = findings.every(({ isSilent }) => isSilent) && !existsSync(join(config.node.dataDir, 'metadata'))
+  const isFailed = cannotJoin || bad.some(({ status }) => status === 'failed')
   return {
     status: isFailed ? 'failed' : 'warning',
     message: bad.map(({ message }) => message).join('\n'),
@@ -143,7 +145,8 @@ const checkPeer = async (
   } catch (error) {
     const { code, message } = toDbClusterError(error)
     if (code === 'NETWORK_MISMATCH') return failure(error)
-    const hint = 'check that the node runs, that its peer id is right, and that no firewall blocks its port'
+    const hint =
+      'check that the node runs, that its peer id is right, and that no firewall blocks its port. If the node was removed, replace its address in discovery.bootstrap_peers'
     return {
       status: 'warning',
       message: `${peer} does not answer${code === 'NODE_UNREACHABLE' ? '' : `: ${message}`}`,
