@@ -38,7 +38,7 @@ const rowOf = ({ summary, traits: { http, scope, readersToo, narrow }, input, ou
   const cells = [
     `\`${http}\``,
     summary,
-    (readersToo ? `\`${scope}\`; \`read\` for reads` : `\`${scope}\``) + (narrow ? '; narrow tokens' : ''),
+    (readersToo ? `\`${scope}\` (\`read\` if nothing writes)` : `\`${scope}\``) + (narrow ? '; narrow tokens' : ''),
     listedFields(input).map(requestField).join(', '),
     responseOf(output),
   ]
