@@ -8,12 +8,14 @@ import {
   type JobInfo,
   LIMITS,
   type TransferStatus,
+  toDbClusterError,
   toErrorBody,
 } from '@dbcluster/protocol'
 import type { FilePart } from './files/part-file.js'
 import { Throttle } from './files/throttle.js'
 import { Upload } from './files/upload.js'
 import { hasFiles, type JobRecord } from './job-store.js'
+import { shortageOf } from './shortage.js'
 import type { JobContext, Stage, Work } from './work.js'
 
 /** A job on this node, with its record, its progress and its upload or download. `JobRunner` manages the job's state. */
@@ -140,8 +142,17 @@ export class Job {
     const [upload] = await Promise.all([this.#upload, this.#throttle.wait({ overLibp2p })])
     if (upload === undefined || this.#cancellation.signal.aborted) await this.ended
     this.#throwFailure()
-    if (upload !== undefined) return upload.write(at, bytes)
-    throw new DbClusterError('CONFLICT', 'this transfer takes no file', { hint: 'begin an import first' })
+    if (upload === undefined)
+      throw new DbClusterError('CONFLICT', 'this transfer takes no file', { hint: 'begin an import first' })
+    try {
+      await upload.write(at, bytes)
+    } catch (error) {
+      // A shortage fails the whole job, which frees its files. All parts that are under way then report the job's error.
+      if (shortageOf(error) !== undefined) this.#cancellation.abort(toDbClusterError(error))
+      if (this.#cancellation.signal.aborted) await this.ended
+      this.#throwFailure()
+      throw error
+    }
   }
 
   /** Marks the job as failed in memory only. Waiting callers get the error, but the record on disk stays unchanged. */

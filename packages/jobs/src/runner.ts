@@ -218,8 +218,8 @@ export class JobRunner {
   }
 
   /** Logs an internal error, and returns a generic error for the client. The original message is hidden, because it may reveal file paths. */
-  #unexpected({ info, record }: Job, { message, stack, cause }: DbClusterError): ErrorBody {
-    const about = { job: info.job, request_id: record.audit.requestId, error: message, stack }
+  #unexpected({ info, record }: Job, cause: DbClusterError): ErrorBody {
+    const about = { job: info.job, request_id: record.audit.requestId, error: cause.message, stack: cause.stack }
     this.#init.logger.error('A job failed unexpectedly', about)
     // Report a resource shortage, such as a full disk, only while `intent` is unset. A shortage error tells the client to retry.
     // Once `intent` is set, the job has begun to change a database, and a retry is not safe.

@@ -20,8 +20,12 @@ const SHORTAGES: ReadonlyMap<string | undefined, ErrorBody> = new Map([
   ['EDQUOT', DISK_FULL],
 ])
 
+/** An error from a child process has lost its system code, but its message still begins with that code. */
+const CODE_IN_MESSAGE = /^E[A-Z]+(?=: )/
+
 /** Converts a system error about a lack of resources into a client error that reveals no path. Returns undefined for other errors. */
-export const shortageOf = (error: unknown): ErrorBody | undefined =>
-  typeof error === 'object' && error !== null
-    ? (SHORTAGES.get((error as NodeJS.ErrnoException).code) ?? shortageOf((error as Error).cause))
-    : undefined
+export const shortageOf = (error: unknown): ErrorBody | undefined => {
+  if (typeof error !== 'object' || error === null) return undefined
+  const { code, message, cause } = error as NodeJS.ErrnoException
+  return SHORTAGES.get(code) ?? SHORTAGES.get(CODE_IN_MESSAGE.exec(message)?.[0]) ?? shortageOf(cause)
+}

@@ -1,6 +1,7 @@
 import { readdirSync, rmSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { LIMITS, type Operation, type TransferStatus } from '@dbcluster/protocol'
-import { afterAll, describe, expect, test } from '@jest/globals'
+import { afterAll, describe, expect, jest, test } from '@jest/globals'
 import { createWorld, type World } from './support/world.js'
 
 const MAX_BYTES = 3 * LIMITS.partBytes
@@ -34,6 +35,22 @@ describe('an import', () => {
     expect(world.records.has('app_users')).toBe(true)
     await world.result({ op: 'endTransfer', transfer })
     expect(folders.flatMap(filesOf)).toEqual([])
+  })
+
+  test.each([
+    ['OVERLOADED', 'lacks file descriptors', Object.assign(new Error('/data/upload'), { code: 'EMFILE' })],
+    ['DISK_FULL', 'has no free disk space', Object.assign(new Error('/data/upload'), { code: 'ENOSPC' })],
+    // An error from a child process has only its message.
+    ['OVERLOADED', 'lacks memory', new Error("ENOMEM: not enough memory, open '/data/upload'")],
+  ])('fails with %s if its node %s, and leaves no file', async (code, what, error) => {
+    const handle = await open(process.execPath)
+    await handle.close()
+    const { transfer } = await begin(world, { database: 'short' })
+    using _write = jest.spyOn(Object.getPrototypeOf(handle), 'write').mockRejectedValueOnce(error)
+    const failure = { code, message: `the node of this job ${what}` }
+    await expect(send(transfer, 0, Buffer.from('CREATE TABLE t (a);'))).rejects.toMatchObject(failure)
+    await expect(world.result({ op: 'transfer', transfer })).rejects.toMatchObject(failure)
+    expect(filesOf(transfersDirectory)).toEqual([])
   })
 
   test('reports the tables that it left out', async () => {

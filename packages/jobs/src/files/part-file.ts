@@ -1,5 +1,6 @@
 import { open } from 'node:fs/promises'
-import { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, fromErrorBody } from '@dbcluster/protocol'
+import { shortageOf } from '../shortage.js'
 
 /** The location of a byte range in a local file. Any process of this node can read the range. */
 export interface FilePart {
@@ -12,7 +13,7 @@ export interface FilePart {
 /**
  * Turns a result `{ part }`, which points into a file, into `{ bytes }` by reading that file. Other results are returned unchanged.
  * Call this in the process that responds to the client, so that the bytes need not pass through the node's main process.
- * @throws DbClusterError `TRANSFER_NOT_FOUND` when the transfer has ended meanwhile
+ * @throws DbClusterError `TRANSFER_NOT_FOUND` when the transfer has ended meanwhile, `OVERLOADED` when the process lacks file descriptors
  */
 export const withBytes = async (result: unknown): Promise<unknown> => {
   // The result of a live query also has a field `part`, but there it is a string.
@@ -22,6 +23,8 @@ export const withBytes = async (result: unknown): Promise<unknown> => {
 
 const bytesOf = async ({ path, at, length }: FilePart): Promise<Uint8Array> => {
   const file = await open(path).catch((cause: unknown) => {
+    const shortage = shortageOf(cause)
+    if (shortage !== undefined) throw fromErrorBody(shortage)
     throw new DbClusterError('TRANSFER_NOT_FOUND', 'the transfer has ended', { hint: 'begin a new one', cause })
   })
   try {
