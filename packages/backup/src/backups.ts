@@ -3,6 +3,7 @@ import { mkdir, rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type BackupInfo, DbClusterError, type HistoryPosition, toDbClusterError } from '@dbcluster/protocol'
 import type { BackupsComponents, BackupsInit, BackupsStatus } from './backups-components.js'
+import { failingOf, statusOf } from './backups-status.js'
 import { BackupCatalog, type SavedBackup } from './catalog/backup-catalog.js'
 import type { BackupRecord } from './catalog/backup-record.js'
 import { cleanCatalog } from './catalog/clean-catalog.js'
@@ -124,6 +125,12 @@ export class Backups {
     return new Uint8Array()
   }
 
+  /** Handles a request on `HISTORY_FILL_PROTOCOL`. Accept it from members only. @internal */
+  async fillHistory(payload: Uint8Array): Promise<Uint8Array> {
+    await this.#activeWriter()?.fill(payload, this.#ending.signal)
+    return new Uint8Array()
+  }
+
   /**
    * Stores all that the replica on this node has applied.
    * @returns the end of the history if this replica leads, or sleeps with everything; else undefined
@@ -192,17 +199,11 @@ export class Backups {
     }
     this.#keeper.retryNow()
     this.#writer?.retryNow()
-    return this.#failing()
+    return failingOf(this.#keeper, this.#history)
   }
 
   status(): BackupsStatus {
-    const store = this.#knownStore?.status
-    const { requests } = this.#init.store
-    const status = { ...this.#keeper.status(), ...(store && { store }), ...(requests && { requests }) }
-    if (this.#writer === undefined) return status
-    const { lateMs, ...history } = this.#writer.status()
-    const failures = status.failures + this.#writer.failures + this.#history.merger.failures
-    return { ...status, failing: this.#failing().length, failures, lateMs: Math.max(lateMs, status.lateMs), history }
+    return statusOf(this.#keeper, this.#history, this.#init.store)
   }
 
   /**
@@ -285,12 +286,6 @@ export class Backups {
     const network = this.networks.subjects()
     const source = this.#components.followed ?? this.#components
     return network.length === 0 ? [] : [...network, ...(await source.subjects())]
-  }
-
-  #failing(): readonly { readonly database: string; readonly reason: string }[] {
-    const ofKeeper = this.#keeper.failing()
-    const named = new Set(ofKeeper.map(({ database }) => database))
-    return [...ofKeeper, ...(this.#writer?.failing() ?? []).filter(({ database }) => !named.has(database))]
   }
 
   #activeWriter(): HistoryWriter | undefined {

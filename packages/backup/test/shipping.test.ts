@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { expect, test } from '@jest/globals'
+import { describe, expect, test } from '@jest/globals'
 import { DATABASE, DAY_MS, HOUR_MS, signal } from './support/backup-node.js'
 import { useHistoryWorld } from './support/history-world.js'
 
@@ -114,6 +114,63 @@ test('a cut log is one gap, and an image follows at once', async () => {
   expect(ranges().slice(2)).toEqual(['6-6', '7-7'])
   expect([net.node().status().history?.gaps, await images(), await restored()]).toEqual([1, 2, content])
   await expect(restored(lostMs)).rejects.toMatchObject({ code: 'HISTORY_GAP' })
+})
+
+describe('a leader whose log begins after the stored history', () => {
+  /** The store lacks a write and some reads, which only the replicas of these nodes have. The new leader has taken a later write. */
+  const leadAsNewcomer = async (...holders: number[]) => {
+    const { net } = await begin()
+    const early = { content: net.write(), atMs: net.nowMs }
+    for (const id of [0, 1, 2]) if (!holders.includes(id)) net.renewReplica(id)
+    net.elect(2)
+    const late = { content: net.write(), atMs: net.nowMs }
+    const expectWhole = async (): Promise<void> => {
+      expect([await restored(early.atMs), await restored(late.atMs)]).toEqual([early.content, late.content])
+      expect(net.node(2).status().history?.gaps).toBe(0)
+    }
+    return { net, early, late, expectWhole }
+  }
+
+  test('has another node store the entries between, and stores its own writes itself', async () => {
+    const { net, expectWhole } = await leadAsNewcomer(1)
+    net.stop(0)
+    await net.tick()
+    await expectWhole()
+    expect([ranges().slice(2), await images()]).toEqual([['5-8', '9-11'], 1])
+  })
+
+  test('waits for the only node that has them', async () => {
+    const { net, expectWhole } = await leadAsNewcomer(0)
+    net.stop(0)
+    await net.tick()
+    await net.tick(MINUTE_MS / 2)
+    net.start(0)
+    await net.tick()
+    await expectWhole()
+  })
+
+  test('goes on with a gap and an image if that node stays away for a minute', async () => {
+    const { net, early, late } = await leadAsNewcomer(0)
+    net.stop(0)
+    await net.tick()
+    await net.tick(MINUTE_MS)
+    expect([net.node(2).status().history?.gaps, await restored()]).toEqual([1, late.content])
+    await expect(restored(early.atMs)).rejects.toMatchObject({ code: 'HISTORY_GAP' })
+  })
+
+  test('leaves no gap when its database falls asleep at once', async () => {
+    const { net, expectWhole } = await leadAsNewcomer(1)
+    net.sleep()
+    await net.tick()
+    await expectWhole()
+  })
+
+  test('leaves no gap when its database is deleted at once', async () => {
+    const { net, expectWhole } = await leadAsNewcomer(1)
+    net.delete()
+    await net.node(2).shipEnded(DATABASE, 1, signal)
+    await expectWhole()
+  })
 })
 
 test('the last leader stores the rest of a database that falls asleep, and no image', async () => {

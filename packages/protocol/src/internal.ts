@@ -11,9 +11,11 @@ export {
   type PieceRequest,
 } from './file-requests.js'
 export type { NarrowRights } from './forward.js'
+export { HISTORY_FILL_PROTOCOL, type HistoryFill, HistoryFillSchema } from './history-fill.js'
 export {
   BRANCH_POINT_LEVEL,
   FILES_LEVEL,
+  HISTORY_FILL_LEVEL,
   OLDEST_LEVEL,
   OWNERS_LEVEL,
   PAGE_HASH_LEVEL,

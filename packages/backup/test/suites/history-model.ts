@@ -86,6 +86,8 @@ class Play {
       sleep: [3, () => net.sleep()],
       snapshot: [3, () => [net.snapshot(), net.snapshot({ name: NEIGHBOUR })]],
       elect: [2, (id) => net.elect(id)],
+      // The other two replicas keep their logs, and at most one node is down.
+      renew: [2, () => net.nodes.has(2) && net.renewReplica(2)],
       stop: [2, (id) => net.nodes.size > 2 && net.stop(id)],
       start: [3, () => net.start(this.#random(3))],
       cut: [1, () => lose(() => net.snapshot({ ignoresHolds: true }))],

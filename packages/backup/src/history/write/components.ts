@@ -45,4 +45,6 @@ export interface HistoryComponents {
   level?(): number
   /** Sends a request on `HISTORY_REPORT_PROTOCOL`, with a time limit. Without it, the node writes no packs. */
   report?(peerId: string, payload: Uint8Array, signal: AbortSignal): Promise<unknown>
+  /** The same on `HISTORY_FILL_PROTOCOL`. Without it, a leader whose log begins after the stored history leaves a gap. @internal */
+  requestFill?(peerId: string, payload: Uint8Array, signal: AbortSignal): Promise<unknown>
 }

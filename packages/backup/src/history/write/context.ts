@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import type { Logger } from '@dbcluster/protocol'
 import type { BackupCatalog } from '../../catalog/backup-catalog.js'
 import type { Subject } from '../../schedule/backup-plan.js'
@@ -49,6 +50,10 @@ export interface WriterContext {
   readonly signal: AbortSignal
   nowMs(): number
 }
+
+/** Names this node's store in requests to other nodes. */
+export const storeDigestOf = ({ storeName }: Pick<WriterContext, 'storeName'>): string =>
+  createHash('sha256').update(storeName()).digest('base64').slice(0, 16)
 
 /** The history of a timeline's database, with what is still in packs. */
 export const wholeHistoryOf = (

@@ -1,9 +1,11 @@
 import type { HistoryRecord, HistoryReport } from '@dbcluster/protocol'
+import type { HistoryFill } from '@dbcluster/protocol/internal'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { OneAtATime } from '../../store/one-at-a-time.js'
 import { sizeOf } from '../segment.js'
 import { SEED_INDEX, SEGMENT_MAX_BYTES } from '../segment-name.js'
 import type { ReplicaRead } from './components.js'
+import { FillRequests, type Missing } from './fill-requests.js'
 import { type Cursor, type KnownComponents, KnownHistory } from './known-history.js'
 import type { PutSegment, Shipper } from './shipper.js'
 
@@ -47,6 +49,7 @@ export class LogTail {
   readonly known: KnownHistory
   readonly #subject: Subject
   readonly #components: TailComponents
+  readonly #fills: FillRequests
   /** The cursor moves only in these. */
   readonly #steps = new OneAtATime()
   #follows = false
@@ -60,6 +63,7 @@ export class LogTail {
   constructor(subject: Subject, components: TailComponents) {
     this.#subject = subject
     this.#components = components
+    this.#fills = new FillRequests(subject, components)
     this.known = new KnownHistory(subject, components)
   }
 
@@ -70,15 +74,46 @@ export class LogTail {
 
   /**
    * Stores the new entries of a replica that leads, sleeps or has ended. It gives up its slot after each segment.
-   * @returns undefined if the log cannot be read now
+   * @returns undefined if the log cannot be read now, or if another node may still store entries that this log lacks
    * @throws DbClusterError `BACKUP_STORE_FAILED`, and why the log cannot be read
    */
   async ship(options: ShipOptions): Promise<Standing | undefined> {
     const { signal, untilIndex = Number.POSITIVE_INFINITY } = options
     this.#isUnconfirmed = true
+    let passesCut: boolean | undefined
     for (;;) {
-      const { standing, isDone } = await this.#inTurn((put) => this.#step(options, put), signal)
+      const step = (put: PutSegment) => this.#step({ ...options, passesCut }, put)
+      const { standing, isDone, missing } = await this.#inTurn(step, signal)
       if (isDone || this.storedIndex >= untilIndex) return standing
+      if (missing === undefined) continue
+      if (passesCut === false) return undefined
+      // This waits outside of a turn, because the other node may ask this one at the same time.
+      passesCut = await this.#fills.send(missing, signal)
+      this.known.isStale = true
+    }
+  }
+
+  /**
+   * Stores entries that the log of another node lacks, if this log has all of them. It leaves later writes to that node, which knows their outcomes.
+   * @returns false if this replica cannot tell yet
+   * @throws as {@link ship} does
+   */
+  async fill({ recovery, untilIndex }: HistoryFill, signal: AbortSignal): Promise<boolean> {
+    const standing = await this.#read({ afterIndex: undefined, maxBytes: 0 }, signal)
+    if (standing?.recovery !== recovery || standing.throughIndex < untilIndex) return false
+    await this.locate(standing, signal)
+    const storeNext = async (put: PutSegment): Promise<'more' | 'done' | 'unreadable'> => {
+      const { cursor } = this.known
+      const whole = await this.#read({ afterIndex: cursor?.scanned, maxBytes: SEGMENT_MAX_BYTES }, signal)
+      if (cursor === undefined || whole?.recovery !== recovery) return 'unreadable'
+      if (cursor.index >= untilIndex || whole.firstIndex > cursor.scanned + 1) return 'done'
+      const read = partUpTo(whole, untilIndex)
+      await this.#store(cursor, { read, beforeMs: 0, coversAll: true, put })
+      return whole.isComplete || read.throughIndex === untilIndex ? 'done' : 'more'
+    }
+    for (;;) {
+      const outcome = await this.#inTurn(storeNext, signal)
+      if (outcome !== 'more') return outcome === 'done'
     }
   }
 
@@ -110,9 +145,9 @@ export class LogTail {
   }
 
   async #step(
-    options: ShipOptions,
+    options: ShipOptions & { readonly passesCut: boolean | undefined },
     put: PutSegment,
-  ): Promise<{ readonly standing?: Standing; readonly isDone: boolean }> {
+  ): Promise<{ readonly standing?: Standing; readonly isDone: boolean; readonly missing?: Missing }> {
     const { known } = this
     const { signal } = options
     const beforeMs = this.#components.nowMs()
@@ -139,6 +174,9 @@ export class LogTail {
       await known.locate(read.throughIndex, signal)
       return { standing, isDone: false }
     }
+    const missing = { recovery: read.recovery, afterIndex: cursor.index, untilIndex: read.firstIndex - 1 }
+    if (options.passesCut !== true && missing.untilIndex > Math.max(cursor.scanned, SEED_INDEX))
+      return { standing, isDone: false, missing }
     const step = { read, beforeMs, coversAll, put }
     await this.#store(await this.#passCut(cursor, step), step)
     this.pendingSinceMs = read.isComplete ? undefined : entries.at(-1)?.appendedAtMs
@@ -221,3 +259,10 @@ export class LogTail {
     this.known.onStored(cursor, range)
   }
 }
+
+const partUpTo = (read: ReplicaRead, lastIndex: number): ReplicaRead => ({
+  ...read,
+  entries: read.entries.filter(({ index }) => index <= lastIndex),
+  throughIndex: Math.min(read.throughIndex, lastIndex),
+  isComplete: false,
+})

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import {
   createChecker,
@@ -8,7 +7,7 @@ import {
   type HistoryReport,
   HistoryReportsSchema,
 } from '@dbcluster/protocol'
-import type { WriterContext } from './context.js'
+import { storeDigestOf, type WriterContext } from './context.js'
 import type { KnownHistory } from './known-history.js'
 
 /** Sends what this node has stored to the other nodes of each database. A node that misses a report lists the store when it must. */
@@ -38,11 +37,7 @@ export class Reporter {
   /** The reports in the request of another node, if that has the same store. @throws DbClusterError `INVALID_REQUEST` */
   read(payload: Uint8Array): readonly HistoryReport[] {
     const { store, reports } = this.#checker.check(decodeMessage(payload))
-    return store === this.#storeDigest() ? reports : []
-  }
-
-  #storeDigest(): string {
-    return createHash('sha256').update(this.#context.storeName()).digest('base64').slice(0, 16)
+    return store === storeDigestOf(this.#context) ? reports : []
   }
 
   async #send(): Promise<void> {
@@ -57,7 +52,7 @@ export class Reporter {
       }
     }
     this.#changed.clear()
-    const store = this.#storeDigest()
+    const store = storeDigestOf(this.#context)
     const sending = [...byPeer].map(async ([peerId, reports]) => {
       try {
         while (reports.length > 0)

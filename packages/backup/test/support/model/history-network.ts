@@ -117,6 +117,13 @@ export class HistoryNetwork {
     this.read().leader = id
   }
 
+  /** A new replica takes the place of a node's own. It gets a snapshot, and so none of the earlier entries. */
+  renewReplica(id: number): void {
+    const database = this.read()
+    database.replicaOn(id).firstIndex = database.lastIndex + 1
+    this.read()
+  }
+
   /** The log begins anew behind a snapshot. */
   recover(): void {
     this.read().recovery += 1
@@ -262,6 +269,11 @@ export class HistoryNetwork {
           await peer.backups.takeReports(payload)
         },
       }),
+      requestFill: async (peerId, payload) => {
+        const peer = this.nodes.get(Number(peerId))
+        if (peer === undefined) throw new Error('the node does not answer')
+        await peer.backups.fillHistory(payload)
+      },
       confirmAsleep: async (name) => (living(name)?.isAsleep === true ? living(name)?.lastIndex : undefined),
       sqliteVersion: this.sqliteVersion,
       shipsLog: true,
