@@ -19,7 +19,8 @@ This page lists each operation of the [HTTP API](http-api.md), and the [scope](h
 
 Bold fields are required. A field in braces, such as \`{name}\`, goes into the path. For \`POST\`, send the other fields as a JSON body. For \`GET\` and \`DELETE\`, send the other fields in the query string.
 For filters such as \`match\` and \`label\`, see [Lists](http-api.md#lists).
-A [narrow token](customers.md#tokens-for-a-browser) is meant for browsers, and can only read and write rows. The token works only on the endpoints marked "narrow tokens".`
+A [narrow token](customers.md#tokens-for-a-browser) is meant for browsers, and can only read and write rows. The token works only on the endpoints marked "narrow tokens".
+No API key has the scope \`operator\`. Use the [command](../apps/cli/README.md) on a node for such operations.`
 
 export const referenceFiles = (all) => {
   const operations = all.filter(({ traits }) => traits.http)
