@@ -1,7 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { encodeMessage } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { DATABASE, DAY_MS, HOUR_MS, signal } from './support/backup-node.js'
 import { useHistoryWorld } from './support/history-world.js'
+import { storeIsDown } from './support/memory-store.js'
 
 const world = useHistoryWorld()
 const { ranges, images, restored, setStoreDown } = world
@@ -156,6 +158,53 @@ describe('a leader whose log begins after the stored history', () => {
     await net.tick(MINUTE_MS)
     expect([net.node(2).status().history?.gaps, await restored()]).toEqual([1, late.content])
     await expect(restored(early.atMs)).rejects.toMatchObject({ code: 'HISTORY_GAP' })
+  })
+
+  test('waits for as long as the store refuses writes', async () => {
+    const { net, expectWhole } = await leadAsNewcomer(1)
+    world.store.before = ({ method }) => {
+      if (method === 'put') throw storeIsDown()
+    }
+    for (let minutes = 0; minutes < 3; minutes += 1) await net.tick(MINUTE_MS)
+    setStoreDown(false)
+    await net.tick(MINUTE_MS)
+    await expectWhole()
+  })
+
+  test('does not count an outage of the store as time that it has waited', async () => {
+    const { net, expectWhole } = await leadAsNewcomer(0)
+    net.stop(0)
+    await net.tick()
+    setStoreDown(true)
+    await net.tick(HOUR_MS)
+    setStoreDown(false)
+    await net.tick(MINUTE_MS)
+    net.start(0)
+    await net.tick()
+    await expectWhole()
+  })
+
+  test('purges the entries that another node is still storing', async () => {
+    const { net } = await begin()
+    for (let write = 0; write < 3; write += 1) net.write({ bytes: 3 * 1024 * 1024 })
+    const untilIndex = net.database().lastIndex
+    for (const id of [0, 2]) net.renewReplica(id)
+    net.elect(2)
+    const [reached, released] = [createEvent(), createEvent()]
+    world.store.before = ({ method, key }) => {
+      if (method !== 'put' || !key.startsWith('history/')) return undefined
+      reached.resolve()
+      return released.promise
+    }
+    const about = { database: DATABASE, clusterId: net.database().clusterId, recovery: 0 }
+    const filling = net.node(1).fillHistory(encodeMessage({ ...about, afterIndex: 4, untilIndex }))
+    await reached.promise
+    // That node now responds too late.
+    net.stop(1)
+    await net.node(2).purgeHistory(DATABASE, signal)
+    released.resolve()
+    await filling
+    expect(ranges()).toEqual([])
   })
 
   test('leaves no gap when its database falls asleep at once', async () => {

@@ -1,5 +1,6 @@
 import type { BackupsComponents, BackupsInit } from '../backups-components.js'
 import type { BackupCatalog } from '../catalog/backup-catalog.js'
+import type { PurgeMark } from '../catalog/purge-mark.js'
 import { erasePurged } from '../erase-deleted.js'
 import { HistoryStore } from './history-store.js'
 import { Merger } from './packs/merger.js'
@@ -41,23 +42,22 @@ export const createNodeHistory = (init: BackupsInit, components: BackupsComponen
   // Without a history of its own, this node leaves those of other nodes for as long as backups stay.
   const historyKeepMs = Math.min(history?.keepMs ?? init.keepMs, init.keepMs)
   const packer = new Packer({ packs, network, nowMs, signal, lingerMs: tickMsOf(history?.intervalMs ?? 0) / 2 })
+  const enforce = async (mark: PurgeMark, ending: AbortSignal): Promise<void> => {
+    const purged = await enforcePurge({ catalog: catalog(), segments }, mark, { signal: ending })
+    // If a lock keeps versions, the cleaner reports them.
+    if (purged.segments + purged.backups > 0) await erasePurged(catalog(), mark.database, ending).catch(() => undefined)
+  }
   const merger = new Merger({
-    ...{ packs, packer, segments, network, logger, nowMs },
+    ...{ packs, packer, segments, network, enforce, logger, nowMs },
     intervalMs: history?.mergeIntervalMs ?? MERGE_INTERVAL_MS,
     keepMs: historyKeepMs,
-    enforce: async (mark, ending) => {
-      const purged = await enforcePurge({ catalog: catalog(), segments }, mark, { signal: ending })
-      // If a lock keeps versions, the cleaner reports them.
-      if (purged.segments + purged.backups > 0)
-        await erasePurged(catalog(), mark.database, ending).catch(() => undefined)
-    },
   })
   const reader = new HistoryReader(packs, { keepMs: history?.keepMs ?? 0, intervalMs: init.intervalMs, nowMs })
   const writer =
     history &&
     source &&
     new HistoryWriter({
-      ...{ ...shared, source, segments, packs, packer, merger, stateOf, logger, nowMs },
+      ...{ ...shared, source, segments, packs, packer, merger, enforce, stateOf, logger, nowMs },
       ...{ intervalMs: history.intervalMs, settingsIntervalMs: init.intervalMs },
       hasPacks: () => source.report !== undefined,
       isMember: () => components.network() !== undefined,

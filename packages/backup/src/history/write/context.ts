@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto'
 import type { Logger } from '@dbcluster/protocol'
 import type { BackupCatalog } from '../../catalog/backup-catalog.js'
+import type { PurgeMark } from '../../catalog/purge-mark.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import type { HistoryStore } from '../history-store.js'
 import type { PackStore } from '../packs/pack-store.js'
@@ -41,6 +41,8 @@ export interface WriterContext {
   /** Whether the nodes write packs, and report what they store. A program may leave `report` out. */
   hasPacks(): boolean
   catalog(): BackupCatalog
+  /** Deletes what a purge covers, outside of packs. */
+  enforce(mark: PurgeMark, signal: AbortSignal): Promise<void>
   /** The same on all nodes that share this store. */
   storeName(): string
   readonly intervalMs: number
@@ -50,10 +52,6 @@ export interface WriterContext {
   readonly signal: AbortSignal
   nowMs(): number
 }
-
-/** Names this node's store in requests to other nodes. */
-export const storeDigestOf = ({ storeName }: Pick<WriterContext, 'storeName'>): string =>
-  createHash('sha256').update(storeName()).digest('base64').slice(0, 16)
 
 /** The history of a timeline's database, with what is still in packs. */
 export const wholeHistoryOf = (

@@ -1,9 +1,15 @@
-import { DbClusterError, type HistoryPosition, toDbClusterError } from '@dbcluster/protocol'
+import {
+  createChecker,
+  DbClusterError,
+  decodeMessage,
+  type HistoryPosition,
+  toDbClusterError,
+} from '@dbcluster/protocol'
+import { HistoryFillSchema } from '@dbcluster/protocol/internal'
 import type { LifeState } from '../../catalog/retention.js'
 import type { LastBackup, Subject } from '../../schedule/backup-plan.js'
 import type { Merger } from '../packs/merger.js'
 import type { HistoryCounts } from './context.js'
-import { createFillReader } from './fill-requests.js'
 import { imageDueMs, isImageDue } from './image-plan.js'
 import { Images, type ImagesComponents } from './images.js'
 import type { Standing } from './log-tail.js'
@@ -39,7 +45,7 @@ export class HistoryWriter {
   readonly reporter: Reporter
   readonly #components: TrackComponents & WriterComponents
   readonly #replicas: Replicas
-  readonly #readFill: ReturnType<typeof createFillReader>
+  readonly #fills = createChecker(HistoryFillSchema)
   readonly #working = new Set<Promise<void>>()
   #timer: NodeJS.Timeout | undefined
   /** Attempts that failed since the start. */
@@ -48,7 +54,6 @@ export class HistoryWriter {
   constructor(components: WriterComponents) {
     const context = { ...components, counts: { gaps: 0, segments: 0, storedBytes: 0 } }
     this.reporter = new Reporter(context)
-    this.#readFill = createFillReader(context)
     this.#components = {
       ...context,
       images: new Images(context),
@@ -108,8 +113,7 @@ export class HistoryWriter {
 
   /** Stores the entries that another node asks for. @throws DbClusterError `NOT_REPLICA` if the replica here cannot tell yet; `BACKUP_STORE_FAILED` */
   async fill(payload: Uint8Array, signal: AbortSignal): Promise<void> {
-    const fill = this.#readFill(payload)
-    if (fill === undefined) return
+    const fill = this.#fills.check(decodeMessage(payload))
     const present = this.#replicas.subjectOf(fill.database)
     const isAsked = ({ clusterId }: Subject): boolean => clusterId === fill.clusterId
     const subject = present && isAsked(present) ? present : (await this.#components.source.ended()).findLast(isAsked)

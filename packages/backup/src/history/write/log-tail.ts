@@ -1,5 +1,6 @@
 import type { HistoryRecord, HistoryReport } from '@dbcluster/protocol'
 import type { HistoryFill } from '@dbcluster/protocol/internal'
+import { lastPurgeOf, purgedIndexOf } from '../../catalog/purge-mark.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { OneAtATime } from '../../store/one-at-a-time.js'
 import { sizeOf } from '../segment.js'
@@ -83,7 +84,10 @@ export class LogTail {
     let passesCut: boolean | undefined
     for (;;) {
       const step = (put: PutSegment) => this.#step({ ...options, passesCut }, put)
-      const { standing, isDone, missing } = await this.#inTurn(step, signal)
+      const { standing, isDone, missing } = await this.#inTurn(step, signal).catch((error: unknown) => {
+        this.#fills.onStoreFailed()
+        throw error
+      })
       if (isDone || this.storedIndex >= untilIndex) return standing
       if (missing === undefined) continue
       if (passesCut === false) return undefined
@@ -95,26 +99,20 @@ export class LogTail {
 
   /**
    * Stores entries that the log of another node lacks, if this log has all of them. It leaves later writes to that node, which knows their outcomes.
-   * @returns false if this replica cannot tell yet
+   * @returns false if a later call may store more
    * @throws as {@link ship} does
    */
-  async fill({ recovery, untilIndex }: HistoryFill, signal: AbortSignal): Promise<boolean> {
+  async fill({ recovery, afterIndex, untilIndex }: HistoryFill, signal: AbortSignal): Promise<boolean> {
     const standing = await this.#read({ afterIndex: undefined, maxBytes: 0 }, signal)
-    if (standing?.recovery !== recovery || standing.throughIndex < untilIndex) return false
+    const first = await this.#read({ afterIndex, maxBytes: 0 }, signal)
+    if (standing?.recovery !== recovery || standing.throughIndex < untilIndex || first === undefined) return false
+    if (first.firstIndex > afterIndex + 1) return true
     await this.locate(standing, signal)
-    const storeNext = async (put: PutSegment): Promise<'more' | 'done' | 'unreadable'> => {
-      const { cursor } = this.known
-      const whole = await this.#read({ afterIndex: cursor?.scanned, maxBytes: SEGMENT_MAX_BYTES }, signal)
-      if (cursor === undefined || whole?.recovery !== recovery) return 'unreadable'
-      if (cursor.index >= untilIndex || whole.firstIndex > cursor.scanned + 1) return 'done'
-      const read = partUpTo(whole, untilIndex)
-      await this.#store(cursor, { read, beforeMs: 0, coversAll: true, put })
-      return whole.isComplete || read.throughIndex === untilIndex ? 'done' : 'more'
+    for (let before = -1; before < this.storedIndex && this.storedIndex < untilIndex; ) {
+      before = this.storedIndex
+      await this.#inTurn((put) => this.#fillNext({ untilIndex, put }, signal), signal)
     }
-    for (;;) {
-      const outcome = await this.#inTurn(storeNext, signal)
-      if (outcome !== 'more') return outcome === 'done'
-    }
+    return this.unreadableSinceMs === undefined
   }
 
   /** Lists the store, and stores nothing. @throws DbClusterError `BACKUP_STORE_FAILED` */
@@ -181,6 +179,21 @@ export class LogTail {
     await this.#store(await this.#passCut(cursor, step), step)
     this.pendingSinceMs = read.isComplete ? undefined : entries.at(-1)?.appendedAtMs
     return { standing, isDone: read.isComplete }
+  }
+
+  async #fillNext(
+    { untilIndex, put }: { readonly untilIndex: number; readonly put: PutSegment },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { cursor, timeline } = this.known
+    const read = await this.#read({ afterIndex: cursor?.scanned, maxBytes: SEGMENT_MAX_BYTES }, signal)
+    if (cursor === undefined || read?.recovery !== timeline.recovery || read.firstIndex > cursor.scanned + 1) return
+    await this.#store(cursor, { read: partUpTo(read, untilIndex), beforeMs: 0, coversAll: true, put })
+    // A purge does not wait for this node. It writes its mark before it deletes, so either it or this check sees the other's work.
+    const mark = lastPurgeOf((await this.#components.catalog().listing(timeline.database, signal)).purges)
+    if (mark === undefined || purgedIndexOf(timeline, [mark]) <= cursor.index) return
+    await this.#components.enforce(mark, signal)
+    await this.known.locate(read.throughIndex, signal)
   }
 
   /** Whether another node may have stored or purged these entries without this node's knowledge. */

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import {
   createChecker,
@@ -7,7 +8,7 @@ import {
   type HistoryReport,
   HistoryReportsSchema,
 } from '@dbcluster/protocol'
-import { storeDigestOf, type WriterContext } from './context.js'
+import type { WriterContext } from './context.js'
 import type { KnownHistory } from './known-history.js'
 
 /** Sends what this node has stored to the other nodes of each database. A node that misses a report lists the store when it must. */
@@ -37,7 +38,11 @@ export class Reporter {
   /** The reports in the request of another node, if that has the same store. @throws DbClusterError `INVALID_REQUEST` */
   read(payload: Uint8Array): readonly HistoryReport[] {
     const { store, reports } = this.#checker.check(decodeMessage(payload))
-    return store === storeDigestOf(this.#context) ? reports : []
+    return store === this.#storeDigest() ? reports : []
+  }
+
+  #storeDigest(): string {
+    return createHash('sha256').update(this.#context.storeName()).digest('base64').slice(0, 16)
   }
 
   async #send(): Promise<void> {
@@ -52,7 +57,7 @@ export class Reporter {
       }
     }
     this.#changed.clear()
-    const store = storeDigestOf(this.#context)
+    const store = this.#storeDigest()
     const sending = [...byPeer].map(async ([peerId, reports]) => {
       try {
         while (reports.length > 0)
