@@ -23,12 +23,13 @@ export class Example {
   static async install(cluster: TestCluster, name: string, url: string): Promise<Example> {
     const directory = join(cluster.directory, `example-${name}`)
     cpSync(join(REPOSITORY, 'docs/examples', name), directory, { recursive: true })
-    const { PATH, HOME } = process.env
+    const { PATH, HOME, NODE_EXTRA_CA_CERTS } = process.env
     const database = { DATABASE_URL: `${url}/db/${name}/`, DATABASE_TOKEN: cluster.key }
     const api = { DBCLUSTER_URL: url, DBCLUSTER_API_KEY: cluster.key }
     const example = new Example(directory, {
       PATH,
       HOME,
+      NODE_EXTRA_CA_CERTS,
       NO_COLOR: '1',
       PORT: '0',
       ...NO_DOWNLOAD,
