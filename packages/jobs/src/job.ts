@@ -147,7 +147,7 @@ export class Job {
     try {
       await upload.write(at, bytes)
     } catch (error) {
-      // A shortage fails the whole job, which frees its files. All parts that are under way then report the job's error.
+      // A shortage fails the whole job, which frees its files. All running parts then report the job's error.
       if (shortageOf(error) !== undefined) this.#cancellation.abort(toDbClusterError(error))
       if (this.#cancellation.signal.aborted) await this.ended
       this.#throwFailure()
