@@ -3,7 +3,7 @@ import type { NodeConfig } from '@dbcluster/config'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Network } from '@dbcluster/network'
 import { HISTORY_REPORT_PROTOCOL } from '@dbcluster/protocol'
-import { HISTORY_FILL_LEVEL, HISTORY_FILL_PROTOCOL } from '@dbcluster/protocol/internal'
+import { HISTORY_FILL_PROTOCOL } from '@dbcluster/protocol/internal'
 import { checkFreeSpace, type QueryService } from '@dbcluster/query'
 import type { RemovedReplicas, ReplicaLogs, RqliteBinary } from '@dbcluster/rqlite'
 import { readSecretFile } from '@dbcluster/runtime'
@@ -40,8 +40,7 @@ export const openBackups = async ({ node, backup }: NodeConfig, parts: Parts): P
         shipsLog: binary.shipsLog !== false,
         report: (peerId, payload, signal) =>
           network.request(peerId, HISTORY_REPORT_PROTOCOL, payload, { signal, timeoutMs: REPORT_WITHIN_MS }),
-        requestFill: async (peerId, payload, signal) =>
-          shared.coordinator.level >= HISTORY_FILL_LEVEL &&
+        requestFill: (peerId, payload, signal) =>
           network.request(peerId, HISTORY_FILL_PROTOCOL, payload, { signal, timeoutMs: REPORT_WITHIN_MS }),
       },
     },

@@ -16,7 +16,6 @@ const recordIn = (cluster: LocalCluster) => cluster.node('NodeA').core.table.dat
 
 const withDatabase = (): LocalCluster => {
   const cluster = new LocalCluster()
-  cluster.version = '0.4.0+4'
   for (const peerId of NAMES) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NAMES) })
   cluster.pass(1_000)
   cluster.ensure('NodeA', name)

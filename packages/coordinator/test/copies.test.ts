@@ -124,8 +124,8 @@ test.each<[string, string, (cluster: LocalCluster) => void]>([
   expect(savedAt(cluster, 'NodeA')?.run).toBe(2)
 })
 
-test('at level 4, a database is woken for its repair', () => {
-  const cluster = startWith('ABCD', [sleeper(NAME, 'ABC')], CONFIG, 4)
+test('in a program with a host of its own, a database is woken for its repair', () => {
+  const cluster = startWith('ABCD', [sleeper(NAME, 'ABC')], { ...CONFIG, createByFiles: false })
   drain(cluster, 'NodeC')
   expect([cluster.node('NodeA').all('checkCopy'), savedAt(cluster, 'NodeA')?.run]).toEqual([[], 2])
 })

@@ -1,7 +1,7 @@
-import { announceVersion, DbClusterError, LEVEL } from '@dbcluster/protocol'
+import { DbClusterError } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import type { CallerRequest } from '../src/core/caller-requests.js'
-import { EMPTY_MEMORY, INFO, isA, LocalCluster, rosterOf } from './support/local-cluster.js'
+import { isA, LocalCluster } from './support/local-cluster.js'
 
 const PEERS = ['NodeA', 'NodeB', 'NodeC']
 const CONFIG = { createByFiles: true, portPairs: 20 }
@@ -9,10 +9,8 @@ const NAME = 'app_db'
 const ASLEEP = { kind: 'ensure', name: NAME, wake: false } as const
 const SEED = { kind: 'seed', name: NAME, seed: 'a'.repeat(32), bytes: 4_096, wake: false } as const
 
-const start = (level = LEVEL) => {
-  const cluster = new LocalCluster()
-  cluster.version = level === LEVEL ? announceVersion('0.5.0') : INFO.version
-  for (const peerId of PEERS) cluster.add(peerId, { ...EMPTY_MEMORY, level, roster: rosterOf(PEERS) }, CONFIG)
+const start = () => {
+  const cluster = LocalCluster.of(PEERS, CONFIG)
   cluster.pass(5_000)
   const ask = (request: CallerRequest, askId: string = request.kind) => {
     cluster.node('NodeA').dispatch({ type: 'asked', askId, request })
@@ -104,11 +102,4 @@ describe('a database that is created by files', () => {
     expect(restarted.core.ownReplica(NAME).stopped?.clusterId).toBe(restarted.core.usable(NAME)?.decree.clusterId)
     expect(all('startReplica')).toEqual([])
   })
-})
-
-test('at level 4, a database is bootstrapped, and no message has a new field', () => {
-  const { ask, all } = start(4)
-  expect(ask(ASLEEP)).toMatchObject({ ok: true })
-  expect(all('startReplica').map(({ start }) => start.kind)).toEqual(['bootstrap', 'join', 'join'])
-  expect(JSON.stringify(all('send'))).not.toMatch(/byFiles|portless|"run":0|Port":0/)
 })

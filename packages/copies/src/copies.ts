@@ -62,9 +62,9 @@ export interface Copies {
       readonly settings?: ImportSettings
       /** The table of a CSV file, unless the settings name it. @default 'data' */
       readonly defaultTable?: string
-      /** The level of the network, whose nodes must be able to use the result. @default the newest */
+      /** @deprecated It has no effect. */
       readonly level?: number | undefined
-      /** What all of its rqliteds can do. @default what every supported rqlited can */
+      /** What all rqliteds of the network can do. @default what every supported rqlited can */
       readonly engine?: Engine | undefined
       /** The file was compressed as backups are. @default false */
       readonly mayBeBackup?: boolean

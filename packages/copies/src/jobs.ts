@@ -59,7 +59,6 @@ export interface Jobs {
     readonly from: string
     readonly settings?: ImportSettings
     readonly defaultTable?: string
-    readonly level?: number | undefined
     readonly engine?: Engine | undefined
     readonly mayBeBackup?: boolean
   }

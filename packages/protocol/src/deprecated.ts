@@ -96,3 +96,9 @@ export const SELECTOR_LEVEL = 4
 export const SIGN_UP_LEVEL = 4
 /** @deprecated A node serves only in a network that has this level. */
 export const JOIN_LEVEL = 4
+/** @deprecated A node serves only in a network that has this level. */
+export const OUTCOME_LEVEL = 5
+/** @deprecated A node serves only in a network that has this level. */
+export const PROOF_LEVEL = 5
+/** @deprecated A node serves only in a network that has this level. */
+export const VECTOR_SPELLING_LEVEL = 5

@@ -59,7 +59,9 @@ export {
   MIGRATION_LEVEL,
   MONITOR_LEVEL,
   OperationSchema,
+  OUTCOME_LEVEL,
   PACKS_LEVEL,
+  PROOF_LEVEL,
   type RaftPosition,
   RESERVATIONS_LEVEL,
   SCALE_LEVEL,
@@ -69,6 +71,7 @@ export {
   STANDING_LEASE_LEVEL,
   STORE_IDENTITY_LEVEL,
   StatementSchema,
+  VECTOR_SPELLING_LEVEL,
   VIEW_CLOCK_LEVEL,
   WATCH_LEVEL,
 } from './deprecated.js'
@@ -134,10 +137,7 @@ export {
   announceVersion,
   FIRST_LEVEL,
   LEVEL,
-  OUTCOME_LEVEL,
-  PROOF_LEVEL,
   readVersion,
-  VECTOR_SPELLING_LEVEL,
   versionTooOld,
 } from './levels.js'
 export { LIMITS } from './limits.js'

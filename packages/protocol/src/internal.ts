@@ -13,15 +13,8 @@ export {
 export type { NarrowRights } from './forward.js'
 export { HISTORY_FILL_PROTOCOL, type HistoryFill, HistoryFillSchema } from './history-fill.js'
 export {
-  BRANCH_POINT_LEVEL,
   FILES_LEVEL,
-  HISTORY_FILL_LEVEL,
   OLDEST_LEVEL,
-  OWNERS_LEVEL,
-  PAGE_HASH_LEVEL,
-  QUARANTINE_LEVEL,
-  REMOTE_READ_LEVEL,
-  STAMP_LEVEL,
   UPGRADE_ADVICE,
 } from './levels.js'
 export type { CopyPlan } from './messages/copy.js'

@@ -16,46 +16,16 @@ import { DbClusterError } from './errors.js'
 export const LEVEL = 6
 
 /** The level of the last release. A node serves only in a network that has this level at least. */
-export const OLDEST_LEVEL = 4
+export const OLDEST_LEVEL = 5
 
 /** How to upgrade a network that is below {@link OLDEST_LEVEL}. */
 export const UPGRADE_ADVICE =
-  'upgrade the nodes one at a time to 0.4.0 first, or stop all nodes and start the new release on all of them (docs/upgrading.md)'
-
-// Nodes of level 4 need the constants of level 5 below. They go, with all branches on them, in the release after 0.5.0.
-
-/** The level from which a drained node deletes its quarantine. */
-export const QUARANTINE_LEVEL = 5
-
-/** The level from which nodes ask each other for the outcome of an open transaction. */
-export const OUTCOME_LEVEL = 5
-
-/** The level from which writes carry a proof, with which each replica checks that it has applied them. */
-export const PROOF_LEVEL = 5
-
-/** The level from which a vector index takes a type in quotes, and texts that are not JSON. */
-export const VECTOR_SPELLING_LEVEL = 5
-
-/** The level from which nodes send each other remote reads. */
-export const REMOTE_READ_LEVEL = 5
+  'upgrade the nodes one at a time to each release up to 0.5.0 first, or stop all nodes and start the new release on all of them (docs/upgrading.md)'
 
 /** The level from which nodes create a replica by writing its files, without a process. */
 export const FILES_LEVEL = 5
 
-/** The level from which a change of the roster compares pages by their hashes. */
-export const PAGE_HASH_LEVEL = 5
-
-/** The level from which records have the stamp of their database's schema. */
-export const STAMP_LEVEL = 5
-
-/** The level from which the decree of a branch has the state of its source. */
-export const BRANCH_POINT_LEVEL = 5
-
-/** The level from which the decree of a copy names its owners. */
-export const OWNERS_LEVEL = 5
-
-/** The level from which a node asks other nodes to store the log entries that its replica lacks. */
-export const HISTORY_FILL_LEVEL = 5
+// Nodes of level 5 need the constants of level 6 below. They go, with all branches on them, in the release after 0.6.0.
 
 /** The level of a node that announces none, and of data without a mark. */
 export const FIRST_LEVEL = 1

@@ -45,11 +45,9 @@ describe('a remote lease', () => {
     expect(revoke.mock.calls).toEqual([['/follower']])
   })
 
-  test('is not for strong reads, for programs that would read the local file, or beside older nodes', async () => {
-    const { grant, follower } = await afterWrite()
+  test('is not for strong reads, or for programs that would read the local file', async () => {
+    const { grant } = await afterWrite()
     expect([await grant({ proven: true }), await grant({ takesRemote: undefined })]).toEqual([undefined, undefined])
-    Object.assign(follower.components.coordinator, { level: 4 })
-    expect(await grant()).toBeUndefined()
   })
 })
 

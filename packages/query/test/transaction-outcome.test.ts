@@ -215,13 +215,7 @@ describe('the question for the outcome', () => {
     expect(await outcomeOf(transaction, node)).toBe('committed')
   })
 
-  test('is unknown for a name that no node has, and needs level 5', async () => {
+  test('is unknown for a name that no node has', async () => {
     expect(await outcomeOf('f'.repeat(32))).toBe('unknown')
-    const requireLevel = (level: number): void => {
-      if (level > 4) throw new DbClusterError('UPGRADE_REQUIRED', 'a node is older')
-    }
-    const older = createWorld({ records: [recordOf('app_users')], requireLevel })
-    Object.assign(older.components.coordinator, { level: 4 })
-    await expect(outcomeOf('f'.repeat(32), older)).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
   })
 })

@@ -17,8 +17,6 @@ export interface Execution extends Pick<DatabaseComponents, 'planner' | 'limits'
   readonly foreignKeys: boolean
   /** True if the database normally enforces foreign keys, but this transaction turns them off. @default false */
   readonly suspendsForeignKeys?: boolean
-  /** The network's level, which says which messages and storage formats all members support. */
-  readonly level: number
   /** The size limit that writes must respect. Absent if the database has no limit, or if the request only reads. */
   readonly sizeLimit?: SizeLimit
   readonly deadline: Deadline

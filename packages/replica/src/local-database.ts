@@ -1,5 +1,5 @@
 import { type Deadline, monotonicMs } from '@dbcluster/base'
-import { type Consistency, DbClusterError, PROOF_LEVEL } from '@dbcluster/protocol'
+import { type Consistency, DbClusterError } from '@dbcluster/protocol'
 import { type ExecuteOptions, outcomeOf, type RqliteResult, type RqliteStatement } from '@dbcluster/rqlite'
 import { Changes } from './changes.js'
 import type { DatabaseComponents } from './components.js'
@@ -107,7 +107,7 @@ export class LocalDatabase {
 
   /** Whether each write updates a checksum (the proof). A replica uses this checksum to detect that it has missed a write. */
   get proves(): boolean {
-    return this.#components.coordinator.level >= PROOF_LEVEL && this.running?.hosted.proof !== undefined
+    return this.running?.hosted.proof !== undefined
   }
 
   /** Whether rqlited is running, or a task started by {@link whileAsleep} still uses the file. */

@@ -94,8 +94,7 @@ export class Operations {
   }
 
   #execution({ record, statements, deadline, principal }: DataRequest): Execution {
-    const { planner, limits, reader, coordinator, transfersDirectory } = this.#components
-    const { level } = coordinator
+    const { planner, limits, reader, transfersDirectory } = this.#components
     const { clusterId, foreignKeys } = record.decree
     const database = this.#databases.get(record.name)
     database.requireRunning()
@@ -110,7 +109,6 @@ export class Operations {
       clusterId,
       caller: principal.subject,
       foreignKeys,
-      level,
       deadline,
       timed: statements,
       takeSlot: () => this.#scheduler.take(callerOf(principal), deadline),

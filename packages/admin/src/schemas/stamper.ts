@@ -3,7 +3,7 @@ import { Deadline } from '@dbcluster/base'
 import { toldCondition } from '@dbcluster/metadata'
 import { stampOf } from '@dbcluster/metadata/internal'
 import type { DatabaseRecord, DataOperation } from '@dbcluster/protocol'
-import { STAMP_LEVEL } from '@dbcluster/protocol/internal'
+import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import { type CheckedStatement, holdersOf, type LocalDatabases } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
 import type { Stamps } from './stamps.js'
@@ -14,7 +14,7 @@ const SOON_MS = 200
 const AGAIN_MS = 5_000
 const TRIES_MAX = 3
 const LEASE_WITHIN_MS = 2_000
-/** The first sweep, and each while the network's level is too low; and the later ones. */
+/** The first sweep, and each while the node is dormant; and the later ones. */
 const SWEEP_MS = { first: 15_000, later: 10 * 60_000 } as const
 /** After a check, the node pauses for this multiple of the time for which the check has blocked it. */
 const PAUSE_FACTOR = 4
@@ -72,7 +72,7 @@ export class Stamper {
   }
 
   get #isOn(): boolean {
-    return this.#sweeper !== undefined && this.#components.coordinator.level >= STAMP_LEVEL
+    return this.#sweeper !== undefined && this.#components.coordinator.level >= OLDEST_LEVEL
   }
 
   /** Each node begins with other databases, so that few are stamped twice. */

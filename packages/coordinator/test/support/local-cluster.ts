@@ -1,5 +1,6 @@
 import type { StoreWrite } from '@dbcluster/metadata'
 import {
+  announceVersion,
   DbClusterError,
   type NodeInfo,
   type NodeMessage,
@@ -7,6 +8,7 @@ import {
   type NodeMessageType,
   type Roster,
 } from '@dbcluster/protocol'
+import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import type { CallerResult } from '../../src/core/caller-requests.js'
 import { type CoordinatorInit, resolveConfig } from '../../src/core/config.js'
 import { CoordinatorCore } from '../../src/core/core.js'
@@ -19,7 +21,7 @@ export const INFO: NodeInfo = {
   databases: 0,
   rqliteVersion: '8.26.7',
   rqliteMajor: 8,
-  version: '0.4.0+4',
+  version: announceVersion('0.5.0', OLDEST_LEVEL),
 }
 
 export interface Letter {
@@ -198,7 +200,12 @@ export const rosterOf = (peerIds: readonly string[], epoch = 1): Roster => ({
   members: peerIds.map(memberOf),
 })
 
-export const EMPTY_MEMORY: Memory = { level: 4, acceptors: [], records: [], replicas: [] as readonly LocalReplica[] }
+export const EMPTY_MEMORY: Memory = {
+  level: OLDEST_LEVEL,
+  acceptors: [],
+  records: [],
+  replicas: [] as readonly LocalReplica[],
+}
 
 /** Cores that speak to each other at once and in order, with a hand on every letter. */
 export class LocalCluster {

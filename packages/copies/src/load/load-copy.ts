@@ -23,7 +23,7 @@ const NOTES_MAX = 100
 
 /** Makes a database for replicas from a file. Runs in a process of its own. */
 export const loadCopy = (
-  { from, settings = {}, defaultTable, level, engine = OLDEST_ENGINE, mayBeBackup = false }: Jobs['loadCopy'],
+  { from, settings = {}, defaultTable, engine = OLDEST_ENGINE, mayBeBackup = false }: Jobs['loadCopy'],
   context: JobContext,
 ): JobResults['loadCopy'] => {
   const notes: string[] = []
@@ -40,7 +40,7 @@ export const loadCopy = (
   const applicationId = importedApplicationId(database, { from, engine, mayBeBackup, onNote })
   const leftOut = [...new Set([...skipped, ...dropInternalTables(database)])].sort()
   const loaded = schemaObjects(database)
-  const stored = storedSchema(loaded, { level, engine })
+  const stored = storedSchema(loaded, engine)
   // The check of the pages would fail at an index with a function that this connection lacks.
   refuseFindings(stored.findings)
   refuseFindings(storeVectorIndexes(database, loaded, stored.texts))

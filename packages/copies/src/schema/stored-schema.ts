@@ -36,16 +36,13 @@ const MARK = /^\/\*dbcluster(?:[+-]\*\/| \d)/
 
 /**
  * Checks each definition as if its owner sent it now, and gives it the form that replicas store.
- * @param network its level, the newest if that is absent; and what its rqliteds can do
+ * @param engine what all rqliteds of the network can do
  */
-export const storedSchema = (
-  objects: readonly SchemaObject[],
-  { level, engine }: { readonly level?: number | undefined; readonly engine: Engine },
-): StoredSchema => {
+export const storedSchema = (objects: readonly SchemaObject[], engine: Engine): StoredSchema => {
   const originals = objects.map((object) => ({ ...object, sql: originalDefinition(object.sql) }))
   // The indexes get their stored form too, so the upserts of triggers must not go by their present texts.
   const schema = knownSchemaOf(originals.filter(({ type }) => type !== 'index'))
-  const dialect = dialectOf(engine, level)
+  const dialect = dialectOf(engine)
   const planner = refusingSqliteFaults(createSqlPlanner(), () => engine.version)
   // A stored definition holds neither the time of its creation nor random values.
   const context = { nowMs: 0, randomBytes: (count: number) => new Uint8Array(count), schema }
@@ -89,9 +86,9 @@ const refuseMarks = (original: string): void => {
 }
 
 /** Gives definitions the form that rqliteds with this engine need. */
-export const dialectOf = (engine: Engine, level?: number): Dialect => {
+export const dialectOf = (engine: Engine): Dialect => {
   const empty = openDatabase(':memory:')
-  return new Dialect({ engine: () => engine, evaluate: (query) => firstValue(empty, query), level: () => level })
+  return new Dialect({ engine: () => engine, evaluate: (query) => firstValue(empty, query) })
 }
 
 const describeObject = ({ type, name, table }: SchemaObject): string =>

@@ -5,7 +5,6 @@
 import { dataVersionOf } from '@dbcluster/admin'
 import { COPY_OF, settingValuesOf } from '@dbcluster/metadata'
 import { type Decree, internalName, type OperationResults, parsePosition } from '@dbcluster/protocol'
-import { BRANCH_POINT_LEVEL } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { runOwn, type TargetComponents } from './empty-target.js'
 import type { Fetched, Source } from './sources/source.js'
@@ -16,18 +15,18 @@ type Names = Readonly<Record<'branch' | 'original', string>>
 const PROMOTION_WAITS_MS = 5_000
 
 /** What the decree of a new branch keeps of its source. */
-export const branchPointOf = async (
-  { coordinator }: Pick<TargetComponents, 'coordinator'>,
-  { file, report }: Fetched & { readonly file: string },
-): Promise<Pick<Decree, 'branchPoint'>> => {
+export const branchPointOf = async ({
+  file,
+  report,
+}: Fetched & { readonly file: string }): Promise<Pick<Decree, 'branchPoint'>> => {
   const position = report.reached?.position
-  if (coordinator.level < BRANCH_POINT_LEVEL || position === undefined) return {}
+  if (position === undefined) return {}
   return { branchPoint: { generation: parsePosition(position).generation, dataVersion: await dataVersionOf(file) } }
 }
 
 /**
  * Whether `original` has left the state that `branch` began with. It wakes neither, and the caller checks the rights to both.
- * @returns undefined if the branch has no branch point in that database. Below level 5, none has one, so no node gets `onlyVersion`
+ * @returns undefined if the branch has no branch point in that database
  * @throws DbClusterError as a peek does
  */
 export const hasOriginalChanged = async (

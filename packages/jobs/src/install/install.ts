@@ -19,7 +19,6 @@ import {
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { OWNERS_LEVEL } from '@dbcluster/protocol/internal'
 import { type RequestContext, usedBytesOf } from '@dbcluster/replica'
 import { quoteIdentifier } from '@dbcluster/sql'
 import { nextOwners } from '../erasure/owners.js'
@@ -136,7 +135,7 @@ export class Install {
       bytes,
       ...this.#owners(),
       ...fetched.decreed,
-      ...(this.#request.kind === 'branch' && (await branchPointOf(this.#node, fetched))),
+      ...(this.#request.kind === 'branch' && (await branchPointOf(fetched))),
       ...(foreignKeys !== undefined && { foreignKeys }),
       ...(Object.keys(first).length > 0 && { settings: first }),
       ...(this.#request.signUp && { signUp: this.#request.signUp }),
@@ -169,7 +168,7 @@ export class Install {
 
   #owners(): ReturnType<typeof nextOwners> {
     const [{ kind, source, target }, { coordinator }] = [this.#request, this.#node]
-    if (kind === 'create' || source === undefined || coordinator.level < OWNERS_LEVEL) return {}
+    if (kind === 'create' || source === undefined) return {}
     return nextOwners((database) => coordinator.record(internalName(this.#context.principal.app, database)), {
       source,
       target,

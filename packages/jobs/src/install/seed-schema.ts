@@ -10,7 +10,6 @@ import {
   type SettingValues,
   type TransferStatus,
 } from '@dbcluster/protocol'
-import { STAMP_LEVEL } from '@dbcluster/protocol/internal'
 import type { InstallRequest } from './plan.js'
 
 /** What {@link seedSchema} needs from the node. */
@@ -34,7 +33,6 @@ export const seedSchema = (
     stored,
   }: InstallRequest & { readonly file: string; readonly stored: SettingValues | undefined },
 ): SeedSchema => {
-  if (coordinator.level < STAMP_LEVEL) return { decreed: {}, report: {} }
   const stamp = stampOfFile(stamps, file)
   if (kind === 'create') return { decreed: stamp === undefined ? {} : { stamp }, report: {} }
   const present = (name: string): DatabaseRecord | undefined => coordinator.database(internalName(app, name))

@@ -3,7 +3,7 @@ import { Deadline, monotonicMs } from '@dbcluster/base'
 import { settingsOf } from '@dbcluster/metadata'
 import type { UsageAccount } from '@dbcluster/monitor/usage'
 import { internalName, type RateState, recordOfKey } from '@dbcluster/protocol'
-import { type NarrowRights, REMOTE_READ_LEVEL, type RemoteRead } from '@dbcluster/protocol/internal'
+import type { NarrowRights, RemoteRead } from '@dbcluster/protocol/internal'
 import { callerOf, LEASE_MS, type LeaseHolder, type QueryLimits, type ReadLease } from '@dbcluster/replica'
 import type { Admission } from './admission.js'
 import type { QueryNode } from './components.js'
@@ -109,7 +109,7 @@ export class ProcessLeases {
     // Requests that were served count even if no lease follows.
     const rate = this.#count(caller, name, requests)
     if (rate === 'spent') return undefined
-    const mayBeRemote = request.takesRemote === true && !proven && coordinator.level >= REMOTE_READ_LEVEL
+    const mayBeRemote = request.takesRemote === true && !proven
     const isWrittenTo = databases.running(name)?.follows === true && databases.get(name).leases.following.isWrittenTo
     const local = mayBeRemote && isWrittenTo ? undefined : await this.#lend(name, proven, holder)
     // The record may have changed during the wait.

@@ -8,7 +8,7 @@ export const plannerOfNetwork = ({ planner, coordinator }: NodeComponents): SqlP
 
 /** Gives statements the form that all rqliteds of the network need. */
 export const dialectOfNetwork = ({ coordinator }: NodeComponents): Dialect =>
-  new Dialect({ engine: () => engineOf(coordinator), evaluate: createEvaluator(), level: () => coordinator.level })
+  new Dialect({ engine: () => engineOf(coordinator), evaluate: createEvaluator() })
 
 /** The SQLite features that all members have. Any member may get a replica, and must then apply every write. */
 const engineOf = (coordinator: NodeComponents['coordinator']): Engine => {

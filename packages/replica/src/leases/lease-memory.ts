@@ -19,9 +19,8 @@ export interface LeaseMemory extends Pick<LeaseConfig, 'periodMs' | 'startsAtMs'
  */
 export const openLeaseMemory = async (file: string, periodMs: number, logger: Logger): Promise<LeaseMemory> => {
   const storedMs = await readLongestPeriodMs(file)
-  // Write the unused field `confirmed` so that a downgrade works. Release 0.4.0 treats the file as damaged if the field is missing.
   const store = (): Promise<void> =>
-    writeJsonFile(file, { longestPeriodMs: periodMs, confirmed: [] }).catch((error: unknown) =>
+    writeJsonFile(file, { longestPeriodMs: periodMs }).catch((error: unknown) =>
       logger.warn('Could not store the period of the leases', { file, error: toDbClusterError(error).message }),
     )
   if (storedMs > 0 && storedMs < periodMs) await store()

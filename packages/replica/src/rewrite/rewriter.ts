@@ -143,7 +143,7 @@ export class Rewriter {
     const { statements } = this
     const { atomicity, earlier } = this.options
     const transaction = atomicity === 'transaction'
-    const { level, foreignKeys, database } = this.execution
+    const { foreignKeys, database } = this.execution
     const first = earlier?.state ?? FIRST_STATE
     const hasWrites = first.hasWrites || statements.some(({ plan }) => !isRead(plan))
     const readDialect = way === undefined ? earlier?.readDialect : undefined
@@ -200,7 +200,7 @@ export class Rewriter {
       hints?.guess(this.#failures, drawing)
       const { randomNeeds, randomGuessBytes, triggers, definitions } = hints ?? {}
       const moment = statement.moment?.() ?? { nowMs: Date.now(), randomBytes }
-      const context = { schema, past, limits, level, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
+      const context = { schema, past, limits, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
       const fix = ({ plan, args }: BoundPlan) => deterministicStatement(plan, args, context)
       const made = dialect.rewriteAndFix(statement, schema, fix)
       drawn += made.randomBytes

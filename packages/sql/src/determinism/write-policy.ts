@@ -37,7 +37,7 @@ export interface DeterminismContext {
   readonly randomNeeds?: ReadonlyMap<number, number> | undefined
   /** Leaves `random()` and its like to SQLite, for a statement that runs on a private view only. @default false */
   readonly keepsRandom?: boolean | undefined
-  /** @deprecated It has no effect. `Dialect` takes the level of the network. */
+  /** @deprecated It has no effect. */
   readonly level?: number | undefined
 }
 

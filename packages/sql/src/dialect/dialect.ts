@@ -21,7 +21,7 @@ export interface DialectInit {
   /** What all rqliteds can do that may run a statement. It is called only for statements that may depend on it. */
   readonly engine: () => Engine
   readonly evaluate: Evaluate
-  /** The level of the network, which decides the stored form of a vector index. @default the newest */
+  /** @deprecated It has no effect. */
   readonly level?: () => number | undefined
 }
 
@@ -150,8 +150,8 @@ export class Dialect {
   }
 
   #rewritten(plan: StatementPlan, values: readonly SqlArgument[] | undefined, schema?: KnownSchema): Rewritten {
-    const { evaluate, level } = this.#init
-    return rewriteStatement(plan, { engine: this.engine(), evaluate, level: level?.(), values }, schema)
+    const { evaluate } = this.#init
+    return rewriteStatement(plan, { engine: this.engine(), evaluate, values }, schema)
   }
 }
 

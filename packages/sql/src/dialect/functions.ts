@@ -25,10 +25,7 @@ export const rewriteCall: Rule = (statement, call, position) => {
     throw statement.refusal(call.from, what, 'split the call into several', '3.48')
   }
   if (call.kind === 'call' && call.name === INDEX_FUNCTION)
-    return statement.replace(
-      call,
-      storedKey(vectorIndexOf(statement.tree, call.node, statement.schema), statement.level),
-    )
+    return statement.replace(call, storedKey(vectorIndexOf(statement.tree, call.node, statement.schema)))
   // The search needs the schema, so `withVectorSearch` has replaced it wherever it can run.
   if (call.kind === 'table' && call.name === 'vector_top_k') {
     const instead =

@@ -31,7 +31,7 @@ const LIMIT = { sqlMaxBytes: 4 * LIMITS.sqlBytes }
 /** Applies all rules to one statement. @throws DbClusterError `SQL_FORBIDDEN`, `SQL_TOO_LARGE`, `SQL_ERROR` */
 export const rewriteStatement = (
   given: StatementPlan,
-  init: Pick<StatementInit, 'engine' | 'evaluate' | 'level' | 'values'>,
+  init: Pick<StatementInit, 'engine' | 'evaluate' | 'values'>,
   schema?: KnownSchema,
 ): Rewritten => {
   // A definition may have been copied from the stored form.

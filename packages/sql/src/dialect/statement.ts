@@ -25,8 +25,6 @@ export interface StatementInit {
   readonly tree: Tree
   readonly engine: Engine
   readonly evaluate: Evaluate
-  /** The level of the network. @default the newest */
-  readonly level?: number | undefined
   /** Without them, the rewrite holds for all arguments that pass none of {@link Statement.argumentTests}. */
   readonly values: readonly SqlArgument[] | undefined
   readonly charsMax: number
@@ -48,7 +46,6 @@ export class Statement {
   readonly tree: Tree
   readonly engine: Engine
   readonly evaluate: Evaluate
-  readonly level: number | undefined
   readonly rewrites: Rewrites
   readonly schema: KnownSchema | undefined
   readonly argumentTests: ArgumentTest[] = []
@@ -60,12 +57,11 @@ export class Statement {
   readonly #counts = new Map<unknown, Uint32Array>()
   #laterRows: Uint8Array | undefined
 
-  constructor({ plan, tree, engine, evaluate, level, values, charsMax, schema }: StatementInit) {
+  constructor({ plan, tree, engine, evaluate, values, charsMax, schema }: StatementInit) {
     this.schema = schema
     this.tree = tree
     this.engine = engine
     this.evaluate = evaluate
-    this.level = level
     this.rewrites = new Rewrites(tree, charsMax)
     this.workLeft = 4 * charsMax
     this.#values = values

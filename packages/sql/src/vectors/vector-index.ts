@@ -1,5 +1,4 @@
 import { VECTOR_DIMENSIONS_MAX } from '@dbcluster/base/portable'
-import { DbClusterError, VECTOR_SPELLING_LEVEL } from '@dbcluster/protocol'
 import type { KnownSchema } from '../determinism/known-schema.js'
 import { refusal } from '../refusals.js'
 import { child, type Node, operandsOf } from '../syntax/node.js'
@@ -18,8 +17,6 @@ export interface VectorIndex {
   readonly table: string
   readonly column: Node
   readonly dimensions: number
-  /** Whether the type of the column stands in quotes. */
-  readonly isQuoted: boolean
   readonly metric: 'cos' | 'l2'
 }
 
@@ -62,7 +59,7 @@ export const vectorIndexOf = (tree: Tree, call: Node, schema: KnownSchema | unde
     throw refusal('SQL_FORBIDDEN', message, EXAMPLE)
   }
   const metric = texts.some((text) => /^metric=l2$/i.test(text)) ? 'l2' : 'cos'
-  return { table, column, dimensions, isQuoted: quoted !== undefined, metric }
+  return { table, column, dimensions, metric }
 }
 
 const FAILURE = 'dbcluster vector: '
@@ -74,27 +71,13 @@ export const NULL_VECTOR = `json_extract('{}','${FAILURE}NULL != 0')`
 /**
  * What replicas index instead of the call: NULL, so the index holds no vectors. It fails for a value that is neither NULL nor a
  * vector with the column's dimensions. Every SQLite can compute it.
- * @param level of the network. A node of level 4 checks all rows by its own form when it restores a backup, so that form stays until then
- * @throws DbClusterError `UPGRADE_REQUIRED` for a type in quotes, which such a node cannot search
  */
-export const storedKey = ({ column, dimensions, isQuoted }: VectorIndex, level = VECTOR_SPELLING_LEVEL): Template => {
-  const isOld = level < VECTOR_SPELLING_LEVEL
-  if (isOld && isQuoted) {
-    const message = `a vector index on a type in quotes needs level ${VECTOR_SPELLING_LEVEL}, and the network has level ${level}`
-    throw new DbClusterError('UPGRADE_REQUIRED', message, {
-      hint: 'write the type without quotes, or upgrade all nodes first',
-    })
-  }
-  const ofText = (isOld ? lengthOfJson : lengthOfText)(column)
+export const storedKey = ({ column, dimensions }: VectorIndex): Template => {
+  const ofText = lengthOfText(column)
   const ofBlob = sql`CASE length(${column})%4 WHEN 0 THEN length(${column})/4 ELSE 'blob' END`
   const found = sql`CASE typeof(${column}) WHEN 'blob' THEN ${ofBlob} WHEN 'text' THEN ${ofText} ELSE typeof(${column}) END`
   const fails = sql`json_extract('{}','${FAILURE}'||${found}||' != ${String(dimensions)}')`
   return sql`CASE WHEN ${found} NOT IN (${String(dimensions)},'null') THEN ${fails} END`
-}
-
-const lengthOfJson = (text: Node): Template => {
-  const isList = sql`json_valid(${text}) AND ${text} GLOB '[[]*' AND ${text} NOT GLOB '?*[^-+.0-9eE, ]*?'`
-  return sql`CASE WHEN ${isList} THEN json_array_length(${text}) ELSE 'text' END`
 }
 
 const SPACES = 'char(32,9,10,11,12,13)'

@@ -2,7 +2,6 @@ import { describe, expect, test } from '@jest/globals'
 import {
   announceBuild,
   commonEngine,
-  Dialect,
   type KnownSchema,
   knownSchemaOf,
   OLDEST_ENGINE,
@@ -228,17 +227,12 @@ test('a network can do what each of its builds can', () => {
   expect(readBuild(announceBuild('8', []))).toEqual({ version: '8', options: [] })
 })
 
-test('until level 5, a vector index gets the form that a node of level 4 would give it', () => {
-  const dialect = new Dialect({ engine: () => OLDEST_ENGINE, evaluate: () => null, level: () => 4 })
-  const schema = schemaOf('CREATE TABLE d (e F32_BLOB(2), q "F32_BLOB(2)")')
-  const [plain, quoted] = ['e', 'q'].map((column) => `CREATE INDEX i ON d (libsql_vector_idx(${column}))`) as [
-    string,
-    string,
-  ]
-  const old = rewrite(plain, dialect, schema)
-  expect(old).toContain("AND (e) NOT GLOB '?*[^-+.0-9eE, ]*?' THEN json_array_length((e))")
-  expect(() => rewrite(quoted, dialect, schema)).toThrow(withCode('UPGRADE_REQUIRED'))
-  const renewed = oldest.afterReindex(planStatement('REINDEX'), schemaOf('CREATE TABLE d (e F32_BLOB(2))', old))
-  expect(renewed.at(-1)?.sql).toBe(rewrite(plain, oldest, schema))
-  expect(renewed.at(-1)?.sql).not.toBe(old)
+test('REINDEX gives a vector index of release 0.4.0 the present form', () => {
+  const found = (column: string) =>
+    `CASE typeof((${column})) WHEN 'blob' THEN CASE length((e))%4 WHEN 0 THEN length((e))/4 ELSE 'blob' END WHEN 'text' THEN CASE WHEN json_valid((e)) AND (e) GLOB '[[]*' AND (e) NOT GLOB '?*[^-+.0-9eE, ]*?' THEN json_array_length((e)) ELSE 'text' END ELSE typeof((e)) END`
+  const old = `CREATE INDEX i ON d (/*dbcluster 6 libsql_vector_idx(*/CASE WHEN ${found('e/*dbcluster 163 )*/')} NOT IN (2,'null') THEN json_extract('{}','dbcluster vector: '||${found('e')}||' != 2') END)`
+  const table = 'CREATE TABLE d (e F32_BLOB(2))'
+  const renewed = oldest.afterReindex(planStatement('REINDEX'), schemaOf(table, old)).at(-1)?.sql
+  expect(renewed).toBe(rewrite('CREATE INDEX i ON d (libsql_vector_idx(e))', oldest, schemaOf(table)))
+  expect(renewed).not.toBe(old)
 })

@@ -1,8 +1,9 @@
 import { DbClusterError, type NetworkStatus, type NodeStatus, type RepairProgress } from '@dbcluster/protocol'
-import { QUARANTINE_LEVEL } from '@dbcluster/protocol/internal'
 import { labelsFrom } from '../../connection/find-node.js'
 import { describeRepairs } from '../../terminal/describe-nodes.js'
 
+/** The command also works with older networks, whose drained nodes keep their quarantine. */
+const QUARANTINE_LEVEL = 5
 /** How often to report that a drain makes no progress. The report names the remaining replicas and gives advice. */
 const TELL_MS = 60_000
 /** The command stops waiting if no replica has moved for this long. Even a large database is copied in less time. */

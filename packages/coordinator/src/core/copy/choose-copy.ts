@@ -1,6 +1,5 @@
 import { wantedReplicas } from '@dbcluster/metadata'
 import type { DatabaseRecord } from '@dbcluster/protocol'
-import { FILES_LEVEL } from '@dbcluster/protocol/internal'
 import { refusalOf } from '../database/placement/refusal.js'
 import { candidates, type NetworkView, standingsOf } from '../database/placement/repair-facts.js'
 import { candidateOf, chooseNodes } from '../database/placement/spread.js'
@@ -16,7 +15,7 @@ const VOTERS_MIN = 3
  */
 export const chooseCopy = (view: NetworkView, record: DatabaseRecord): CopyChoice | undefined => {
   const { context } = view
-  if (context.level < FILES_LEVEL || context.config.createByFiles !== true) return undefined
+  if (context.config.createByFiles !== true) return undefined
   const voters = standingsOf(view, record)
   const leaver =
     voters.find(({ condition }) => condition === 'dead') ??

@@ -6,7 +6,7 @@ import type { ReconcileContext } from './reconcile-context.js'
 
 /*
  * How the replicas of a decree without `byFiles` begin: each takes a place, the first bootstraps a Raft cluster, and the others join it.
- * A network of level 4 needs this, and so does a program with a host of its own. All other replicas begin in `forming.ts`.
+ * Only a program that embeds the coordinator creates databases so, because its host may lack `newReplicas`. All other replicas begin in `forming.ts`.
  */
 
 /** How the rqlited of such a replica starts for the first time. */

@@ -20,7 +20,7 @@ const COPIES_MAX = 3
  * @throws DbClusterError `REQUEST_TOO_LARGE` or `DISK_FULL` if the announced file size (`bytes`) is too large
  */
 export const fromUpload = async (
-  { admission, copies, coordinator, dialect, transfersDirectory }: UploadComponents,
+  { admission, copies, dialect, transfersDirectory }: UploadComponents,
   { database, bytes = 0, ...given }: ImportSettings & { readonly database: string; readonly bytes?: number },
 ): Promise<Source> => {
   checkImportSize(bytes, admission.importMaxBytes)
@@ -38,7 +38,6 @@ export const fromUpload = async (
         to,
         settings: importSettingsOf(given),
         defaultTable: database,
-        level: coordinator.level,
         engine: dialect.engine(),
         mayBeBackup,
       },

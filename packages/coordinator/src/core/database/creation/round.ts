@@ -6,7 +6,7 @@ import {
   type NodeMessage,
   type NodeMessageOf,
 } from '@dbcluster/protocol'
-import { FETCHED_SEED_MAX_BYTES, FILES_LEVEL } from '@dbcluster/protocol/internal'
+import { FETCHED_SEED_MAX_BYTES } from '@dbcluster/protocol/internal'
 import type { CoreContext } from '../../context.js'
 import { memoryOf } from '../../network/consensus/acceptor-memory.js'
 import { nextBallot, Tally } from '../../network/consensus/proposal.js'
@@ -39,7 +39,7 @@ export class Round {
   constructor(context: CoreContext, name: string, highest?: Ballot) {
     this.#context = context
     this.#name = name
-    this.byFiles = context.config.createByFiles === true && context.level >= FILES_LEVEL
+    this.byFiles = context.config.createByFiles === true
     this.slot = nextGeneration(context, name)
     this.#epoch = context.roster?.epoch ?? 0
     const known = memoryOf(context.acceptors.get(name), this.slot.generation)

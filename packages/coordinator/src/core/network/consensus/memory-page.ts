@@ -2,14 +2,16 @@ import { compareText, type NodeMessageOf } from '@dbcluster/protocol'
 import type { CoreContext } from '../../context.js'
 import { type AcceptorTable, ENTRIES_PER_PAGE } from './acceptor-table.js'
 
+/** A dormant node also takes part in a change of the roster. Older nodes refuse a page with records, and newer ones rely on them. */
+const RECORDS_LEVEL = 4
+
 /** What an acceptor remembers of a range of names. */
 export type Page = Pick<NodeMessageOf<'NODE_ACCEPTOR_PAGE'>, 'entries' | 'records' | 'last'>
 
 /** One page of votes and settings, for the names that follow `after`. A name can have settings without a vote. */
-export const pageAfter = ({ table, isDormant }: CoreContext, acceptors: AcceptorTable, after: string): Page => {
+export const pageAfter = ({ table, level }: CoreContext, acceptors: AcceptorTable, after: string): Page => {
   const page = acceptors.page(after)
-  // Nodes before 0.4.0 refuse a page with records.
-  if (isDormant) return page
+  if (level < RECORDS_LEVEL) return page
   const known = table.usableDatabases('', { after, limit: ENTRIES_PER_PAGE + 1 })
   // End the page where the first of the two lists is cut. Include that last name even without settings, because the next page
   // starts after it.

@@ -1,6 +1,5 @@
 import { compareCanonical } from '@dbcluster/metadata'
 import type { AcceptorEntry, NodeMessageOf, Roster } from '@dbcluster/protocol'
-import { PAGE_HASH_LEVEL } from '@dbcluster/protocol/internal'
 import type { CoreContext } from '../../context.js'
 import { learn } from './acceptor-memory.js'
 import { AcceptorTable } from './acceptor-table.js'
@@ -105,8 +104,8 @@ export class MemoryReader {
     const context = this.#context
     const isRepeat = this.#reading.get(to) === after
     this.#reading.set(to, after)
-    // A repeated request keeps its hash, so that a slow answer still counts.
-    if (!isRepeat && to !== context.self.peerId && context.acceptors.isLarge && context.level >= PAGE_HASH_LEVEL) {
+    // A repeated request keeps its hash, so that a slow answer still counts. Nodes before 0.5.0 refuse a hash.
+    if (!isRepeat && to !== context.self.peerId && context.acceptors.isLarge && !context.isDormant) {
       const page = pageAfter(context, context.acceptors, after)
       this.#expected.set(to, { page, hash: hashOfPage(context, page) })
     }
