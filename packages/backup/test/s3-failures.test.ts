@@ -219,6 +219,62 @@ test('versions are erased one by one where the store refuses DeleteObjects, and 
   expect(deleted.sort()).toEqual(['free?versionId=1', 'free?versionId=2', 'gone?versionId=2'])
 })
 
+describe('a versioned bucket of Google Cloud Storage', () => {
+  const day = (number: number): string => `2026-01-0${number}T00:00:00.000Z`
+  /** Serves two generations on each page. @returns the generations that are left, as `key#generation` */
+  const likeGoogle = (versioning: number): (() => string[]) => {
+    let objects = [
+      { key: 'f/deleted', generation: '1', ended: day(2) },
+      { key: 'f/lately', generation: '2', ended: day(2) },
+      { key: 'f/lately', generation: '3', ended: day(8) },
+      { key: 'f/replaced', generation: '4', ended: day(3) },
+      { key: 'f/replaced', generation: '5', ended: '' },
+    ]
+    answer = ({ method, url = '' }, response) => {
+      const { pathname, searchParams: query } = new URL(url, 'http://bucket')
+      response.setHeader('x-guploader-uploadid', 'id')
+      if (query.has('versioning') && versioning !== 200) return response.writeHead(403).end(refusal('AccessDenied'))
+      if (query.has('versioning'))
+        return response.end('<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>')
+      if (method === 'POST') return response.writeHead(400).end(refusal('NotImplemented'))
+      if (method === 'DELETE') {
+        // Without `generation`, the present object is deleted, and stays as an old version.
+        const named = objects.filter(({ key }) => `/box/${key}` === pathname)
+        if (!query.has('generation')) for (const one of named) one.ended ||= day(9)
+        objects = objects.filter((one) => !named.includes(one) || one.generation !== query.get('generation'))
+        return response.writeHead(204).end()
+      }
+      const after = `${query.get('marker') ?? ''}#${query.get('generation-marker') ?? '~'}`
+      const rest = objects.filter(({ key, generation }) => `${key}#${generation}` > after)
+      const versions = rest.slice(0, 2).map(({ key, generation, ended }) => {
+        const state = `<IsLatest>${!ended}</IsLatest>${ended && `<DeletedTime>${ended}</DeletedTime>`}`
+        return `<Version><Key>${key}</Key><Generation>${generation}</Generation>${state}<LastModified>${day(1)}</LastModified></Version>`
+      })
+      const next = `<NextMarker>${rest[1]?.key}</NextMarker><NextGenerationMarker>${rest[1]?.generation}</NextGenerationMarker>`
+      return response.end(
+        listing(`<IsTruncated>${rest.length > 2}</IsTruncated>${rest.length > 2 ? next : ''}${versions.join('')}`),
+      )
+    }
+    return () => objects.map(({ key, generation, ended }) => `${key}#${generation}${ended && ' old'}`)
+  }
+
+  test.each([200, 403])('loses its old generations, if the request for its versioning gives %i', async (status) => {
+    const [left, bucket] = [likeGoogle(status), openStore()]
+    expect(await bucket.eraseDeleted('f', Date.parse(day(5)), signal)).toEqual({ count: 0 })
+    expect(left()).toEqual(['f/lately#3 old', 'f/replaced#5'])
+    expect(await bucket.eraseDeleted('f', Number.POSITIVE_INFINITY, signal)).toEqual({ count: 0 })
+    expect(left()).toEqual(['f/replaced#5'])
+  })
+
+  test('is told apart from a store that lists its present objects instead of their versions', async () => {
+    answer = ({ url = '' }, response) =>
+      url.includes('versioning')
+        ? response.end('<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>')
+        : response.end(listing('<Contents><Key>f/a</Key></Contents>'))
+    await expect(openStore().eraseDeleted('f', 0, signal)).rejects.toThrow('no complete listing of versions')
+  })
+})
+
 test('a key that may not see versions erases nothing, which is an error once the bucket has shown one', async () => {
   answer = ({ method }, response) =>
     method === 'PUT'

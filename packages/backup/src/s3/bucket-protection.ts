@@ -10,8 +10,19 @@ export interface BucketProtection {
   readonly mayDeleteSoftly?: true
 }
 
+/**
+ * Whether a listing of versions may find old ones. Google names no version of S3 in its answers, and its roles for objects may not read
+ * the bucket's settings. So there, only a setting that could be read rules them out.
+ * @throws as {@link hasVersions} does
+ */
+export const mayKeepVersions = async (client: S3Client, signal: AbortSignal): Promise<boolean> => {
+  if (client.hasSeenVersions) return true
+  const setting = rootOf(await settingOf(client, 'versioning', signal), 'VersioningConfiguration')
+  return setting === undefined ? client.hasSeenGoogle : Boolean(textIn(setting, 'Status'))
+}
+
 /** @throws what the client throws, except refusals */
-export const hasVersions = async (client: S3Client, signal: AbortSignal): Promise<boolean> =>
+const hasVersions = async (client: S3Client, signal: AbortSignal): Promise<boolean> =>
   client.hasSeenVersions || Boolean(await versioningOf(client, signal))
 
 /**

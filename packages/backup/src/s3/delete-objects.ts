@@ -11,6 +11,8 @@ const UNKNOWN_REQUEST = [400, 405, 501]
 interface Target {
   readonly key: string
   readonly id?: string
+  /** The id is a generation of Google Cloud Storage, which only the deletion of one object takes. */
+  readonly isGeneration?: boolean
 }
 
 /** An object that the bucket has not deleted. */
@@ -29,6 +31,7 @@ export const deleteObjects = async (
   targets: readonly Target[],
   signal: AbortSignal,
 ): Promise<readonly Refusal[]> => {
+  if (targets.some(({ isGeneration }) => isGeneration)) return deleteEach(client, targets, signal)
   const refusals: Refusal[] = []
   for (let from = 0; from < targets.length; from += BATCH_MAX) {
     try {
@@ -42,8 +45,12 @@ export const deleteObjects = async (
 }
 
 /** Deletes one object, or one version. @throws S3Refusal, and Error when the request fails */
-export const deleteObject = async (client: S3Client, { key, id }: Target, signal: AbortSignal): Promise<void> => {
-  const query = id === undefined ? {} : { versionId: id }
+export const deleteObject = async (
+  client: S3Client,
+  { key, id, isGeneration }: Target,
+  signal: AbortSignal,
+): Promise<void> => {
+  const query = id === undefined ? {} : { [isGeneration ? 'generation' : 'versionId']: id }
   const answer = await client.send({ method: 'DELETE', path: key, query }, signal).catch((error: unknown) => {
     // Amazon answers 204 for a missing key, Google 404.
     if (!isMissingKey(error)) throw error

@@ -2,7 +2,7 @@ import { monotonicMs } from '@dbcluster/base'
 import type { StoreRequests } from '@dbcluster/protocol'
 import { type BackupStore, foldersOf, type KeptVersions, type StoredEntry } from '../store/backup-store.js'
 import { entryNotFound, storeFailed } from '../store/store-errors.js'
-import { type BucketProtection, hasVersions, lacksVersions, protectionOf } from './bucket-protection.js'
+import { type BucketProtection, lacksVersions, mayKeepVersions, protectionOf } from './bucket-protection.js'
 import { deleteObject, deleteObjects } from './delete-objects.js'
 import { eraseVersions } from './erase-versions.js'
 import { type Listing, parseListing } from './parse-listing.js'
@@ -107,7 +107,7 @@ export class S3Store implements BackupStore {
       if (!mayHaveVersions && monotonicMs() < this.#unversionedUntilMs) return { count: 0 }
       this.#lacksVersions = false
       try {
-        if (await hasVersions(this.#client, signal))
+        if (await mayKeepVersions(this.#client, signal))
           return await eraseVersions(this.#client, { prefix: `${this.#prefix}${folder}/`, beforeMs }, signal)
       } catch (error) {
         if (!(await lacksVersions(this.#client, error, signal))) throw error
