@@ -1,7 +1,19 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import {
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { afterEach, beforeEach, expect, test } from '@jest/globals'
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 
 interface Stamps {
   areCurrent(): boolean
@@ -24,6 +36,7 @@ beforeEach(async () => {
   write('apps/cli/package.json', '{"name":"dbcluster"}')
   write('apps/cli/dist/main.js', 'built')
   write('packages/sql/package.json', '{"name":"@dbcluster/sql"}')
+  write('packages/sql/dist/index.js', 'built')
   write('packages/sql/src/deep/a.ts', 'one')
   stampsOf = (await import(join(bootstrap, 'build-stamps.mjs'))).buildStamps
   stampsOf(['dbcluster']).write()
@@ -43,6 +56,7 @@ test.each([
   ['a source is added', () => write('apps/cli/src/b.ts', '')],
   ['a source is deleted', () => rmSync(join(clone, 'packages/sql/src/deep/a.ts'))],
   ['the lockfile changes', () => write('pnpm-lock.yaml', 'new')],
+  ['a built file of another package is deleted', () => rmSync(join(clone, 'packages/sql/dist/index.js'))],
   ['a built file is deleted', () => rmSync(join(clone, 'apps/cli/dist/main.js'))],
 ])('it is built again when %s', (_, change) => {
   change()
@@ -65,4 +79,57 @@ test('a source that changes during the build is built next time', () => {
   write('packages/sql/src/deep/a.ts', 'three')
   stamps.write()
   expect(stampsOf(['dbcluster']).areCurrent()).toBe(false)
+})
+
+describe('the first start', () => {
+  /** Stands in for pnpm and turbo. Like turbo, it exits with 0 after a signal, which it sends itself if `STOP` names its step. */
+  const standIn = (step: string, work: string): string => `#!/bin/sh
+echo ${step} >> steps
+${step === 'install' ? 'mkdir -p node_modules/.pnpm apps/cli/node_modules packages/sql/node_modules' : ''}
+trap 'echo " Tasks:    1 successful, 4 total"; exit 0' INT TERM
+case "$STOP" in
+  "${step} by Ctrl-C") kill -INT $PPID $$ ;;
+  "${step} by a process manager") kill -TERM $PPID; while :; do sleep 0.01; done ;;
+  "${step} alone") kill -INT $$ ;;
+esac
+${work}
+`
+  /** @returns the exit code, and the steps that have run */
+  const start = async (STOP = ''): Promise<[number, string]> => {
+    write('steps', '')
+    const env = { PATH: `${join(clone, 'node_modules/.bin')}:${process.env.PATH}`, STOP }
+    const [code] = await once(spawn(process.execPath, ['start.mjs'], { cwd: clone, env, stdio: 'ignore' }), 'exit')
+    return [code, readFileSync(join(clone, 'steps'), 'utf8').trim().replace('\n', ' ')]
+  }
+
+  beforeEach(() => {
+    for (const file of ['pnpm-lock.yaml', 'pnpm-workspace.yaml', 'package.json']) write(file, '{}')
+    write('node_modules/.bin/pnpm', standIn('install', ''))
+    write('node_modules/.bin/turbo', standIn('build', 'echo " Tasks:    4 successful, 4 total"'))
+    for (const name of ['pnpm', 'turbo']) chmodSync(join(clone, 'node_modules/.bin', name), 0o755)
+    write(
+      'start.mjs',
+      `import { build } from './configs/tooling/bootstrap/build.mjs'
+      import { ensureInstalled } from './configs/tooling/bootstrap/install.mjs'
+      process.exitCode = (await ensureInstalled(process.env)) || (await build(['dbcluster'], process.env))`,
+    )
+  })
+
+  test.each([
+    ['install by Ctrl-C', 130, 'install build'],
+    ['build by Ctrl-C', 130, 'build'],
+    ['build by a process manager', 143, 'build'],
+    ['build alone', 1, 'build'],
+  ])('fails after a stop of the %s, and the next start continues there', async (stop, code, steps) => {
+    expect((await start(stop))[0]).toBe(code)
+    expect(await start()).toEqual([0, steps])
+  })
+
+  test('is not repeated, except for a deleted install until its repair has finished', async () => {
+    await start()
+    expect(await start()).toEqual([0, ''])
+    rmSync(join(clone, 'node_modules/.pnpm'), { recursive: true })
+    expect(await start('install by Ctrl-C')).toEqual([130, 'install'])
+    expect(await start()).toEqual([0, 'install'])
+  })
 })

@@ -21,13 +21,16 @@ const OF_ROOT = [
 const OF_PACKAGE = ['src', 'generated', 'package.json', 'tsconfig.json', 'tsup.config.ts', 'build.mjs']
 
 /** A line for each file at or below a path. It has the time of the last status change, which no program can set back. */
-const describe = (path) => {
+const describe = (path, withTime) => {
   const stats = statSync(path, { throwIfNoEntry: false })
-  if (stats?.isDirectory()) return readdirSync(path).flatMap((name) => describe(`${path}/${name}`))
-  return stats === undefined ? [] : [`${path} ${stats.size} ${stats.ctimeMs}`]
+  if (stats?.isDirectory()) return readdirSync(path).flatMap((name) => describe(`${path}/${name}`, withTime))
+  return stats === undefined ? [] : [`${path} ${stats.size} ${withTime && stats.ctimeMs}`]
 }
 
-const fingerprint = (paths) => createHash('sha256').update(paths.flatMap(describe).join('\n')).digest('hex')
+const fingerprint = (paths, withTime = true) =>
+  createHash('sha256')
+    .update(paths.flatMap((path) => describe(path, withTime)).join('\n'))
+    .digest('hex')
 
 /**
  * The stamps of packages (none = all) for the sources as they are now. Call it before the build: a file that changes
@@ -44,16 +47,25 @@ export const buildStamps = (names) => {
     .filter(({ name }) => names.length === 0 || names.includes(name))
     .map(({ folder, name }) => ({
       file: new URL(name.replace('/', '+'), STAMPS),
-      stamp: () => `${sources} ${fingerprint([join(folder, 'dist')])}`,
+      stamp: (outputs) => `${sources} ${outputs} ${fingerprint([join(folder, 'dist')])}`,
     }))
+  // A package loads the built files of others. Their times do not count, because each run of turbo may write them again.
+  const outputs = () =>
+    fingerprint(
+      folders.map((folder) => join(folder, 'dist')),
+      false,
+    )
   return {
     /** Whether neither a source nor a built file has changed since `write`. */
-    areCurrent: () =>
-      packages.length >= names.length &&
-      packages.every(({ file, stamp }) => existsSync(file) && readFileSync(file, 'utf8') === stamp()),
+    areCurrent: () => {
+      const built = outputs()
+      const isCurrent = ({ file, stamp }) => existsSync(file) && readFileSync(file, 'utf8') === stamp(built)
+      return packages.length >= names.length && packages.every(isCurrent)
+    },
     write: () => {
       mkdirSync(STAMPS, { recursive: true })
-      for (const { file, stamp } of packages) writeFileSync(file, stamp())
+      const built = outputs()
+      for (const { file, stamp } of packages) writeFileSync(file, stamp(built))
     },
   }
 }

@@ -14,7 +14,9 @@ export const build = async (packages, env) => {
   const stamps = buildStamps(packages)
   if (stamps.areCurrent()) return 0
   let said = false
+  let isComplete = false
   const onLine = (line) => {
+    isComplete ||= /^ *Tasks: +(\d+) successful, \1 total/.test(line)
     const name = /^(\S+):build: cache miss/.exec(line)?.[1]
     if (name === undefined) return
     if (!said) say('building what has changed')
@@ -27,6 +29,12 @@ export const build = async (packages, env) => {
     env: { ...env, NO_COLOR: '1', FORCE_COLOR: '' },
     onLine,
   })
-  if (code === 0) stamps.write()
-  return code
+  if (code !== 0) return code
+  if (!isComplete) {
+    // turbo also exits with 0 after a signal that only it has got.
+    say('the build was interrupted: run the command again')
+    return 1
+  }
+  stamps.write()
+  return 0
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { MEMORY, ROOT } from './paths.mjs'
 import { runQuietly } from './run-command.mjs'
@@ -27,6 +27,7 @@ const fingerprint = () => {
 const isInstalled = () =>
   existsSync(STAMP) &&
   readFileSync(STAMP, 'utf8') === fingerprint() &&
+  ['.pnpm', '.bin'].every((name) => existsSync(join(ROOT, 'node_modules', name))) &&
   workspaceFolders().every((folder) => existsSync(join(folder, 'node_modules')))
 
 /** Counts on one line of a terminal; a log gets nothing. */
@@ -39,6 +40,8 @@ const showProgress = (line) => {
 /** Installs the dependencies as the lockfile has them, unless that is what is there. Resolves to an exit code. */
 export const ensureInstalled = async (env) => {
   if (isInstalled()) return 0
+  // An interrupted install leaves all folders, but not all packages in them.
+  rmSync(STAMP, { force: true })
   say('installing dependencies, which takes a minute or two the first time')
   const args = ['install', '--frozen-lockfile', '--prod=false', '--reporter=append-only']
   const code = await runQuietly('pnpm', args, { env, onLine: showProgress })

@@ -32,16 +32,25 @@ export const runCommand = (command, args, { env = process.env, onLine } = {}) =>
     })
   })
 
-/** Runs a command whose output only matters when it fails; `onLine` may show some of it as it comes. */
+/**
+ * Runs a step whose output only matters when it fails; `onLine` may show some of it as it comes.
+ * An interrupted step fails, whatever its exit code: turbo exits with 0 after Ctrl-C.
+ */
 export const runQuietly = async (command, args, { env, onLine = () => undefined } = {}) => {
   let tail = ''
+  let interrupted = 0
+  const onSignal = (signal) => {
+    interrupted = signal === 'SIGINT' ? 130 : 143
+  }
+  process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
   const code = await runCommand(command, args, {
     env,
     onLine: (line) => {
       tail = `${tail}${line}\n`.slice(-TAIL_CHARS)
       onLine(line)
     },
-  })
+  }).finally(() => process.off('SIGINT', onSignal).off('SIGTERM', onSignal))
+  if (interrupted !== 0) return interrupted
   if (code !== 0) process.stderr.write(tail)
   return code
 }
