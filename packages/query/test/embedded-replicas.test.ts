@@ -38,6 +38,9 @@ beforeEach(async () => {
 })
 afterEach(() => world.service.close())
 
+/** The store takes no part in these tests. */
+const backups = { purgeHistory: async () => ({ backups: 0, segments: 0 }) } as never
+
 const startNode = (maxBytes = 1024 * MIB): void => {
   ;[directory, nowMs, counts, unheard] = [mkdtempSync(join(scratch, 'node-')), 0, {}, undefined]
   const count = (kind: string, added: number) => void Object.assign(counts, { [kind]: (counts[kind] ?? 0) + added })
@@ -45,7 +48,7 @@ const startNode = (maxBytes = 1024 * MIB): void => {
     records: NAMES.map((name) => recordOf(name)),
     replicas: Object.fromEntries(NAMES.map((name) => [name, rqlited.replica])),
     nowMs: () => nowMs,
-    optional: { sync: { maxBytes, retentionMs: HOUR_MS, count }, transfersDirectory: directory },
+    optional: { sync: { maxBytes, retentionMs: HOUR_MS, count }, transfersDirectory: directory, backups },
   })
   const ask = async ({ name, claim }: CallerRequest<'confirmSync'>) => {
     const known = world.records.get(name)?.sync
@@ -230,6 +233,20 @@ describe('a log of pages', () => {
     expect(logHas('SECRET')).toBe(true)
     for (; nowMs < 3 * HOUR_MS; nowMs += 0.6 * HOUR_MS) await client.sync()
     expect([counts.bridge, logHas('SECRET')]).toEqual([0, false])
+  })
+
+  test('is deleted by a purge, and its clients get the whole file', async () => {
+    await write(fill(1, 60, 'SECRET'))
+    const client = await Client.open()
+    const { generation } = client
+    await write("DELETE FROM t WHERE v LIKE 'SECRET%'")
+    await client.sync()
+    await world.result({ op: 'purgeHistory', database: 'users' })
+    await world.service.pageLogs.settle(NAME)
+    expect(logFiles()).toEqual([])
+    await expect(request('export', generation)).rejects.toMatchObject({ code: 'CONFLICT' })
+    expect(await client.sync()).toBeGreaterThanOrEqual(client.pages.length)
+    expect(logHas('SECRET')).toBe(false)
   })
 
   test.each<[string, () => unknown]>([

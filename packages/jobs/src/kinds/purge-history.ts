@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import {
   backupsOf,
   checkHasExisted,
@@ -30,10 +31,22 @@ export const purgeHistory = async (
   const here = (): Promise<TransferStatus> =>
     start(async ({ signal, report }) => {
       const onProgress = (progress: number): void => report({ phase: 'storing', bytes: null, progress })
+      await endLogOfPages(node, name)
       return { phase: 'done', bytes: null, purged: await backups.purgeHistory(name, signal, onProgress) }
     })
   const record = node.coordinator.database(name)
   if (record === undefined) return here()
   checkUnprotected(record)
   return atOneHolder(node.network, context, record, here)
+}
+
+/**
+ * The log of pages for embedded replicas has earlier states too. A claim for a log that does not exist supersedes it, so its node deletes it,
+ * even if that node is away now. The next sync begins a new log.
+ */
+const endLogOfPages = async ({ coordinator }: StoreComponents, name: string): Promise<void> => {
+  if (coordinator.database(name) === undefined) return
+  const { record } = await coordinator.ask({ kind: 'confirmSync', name })
+  if (record.sync === undefined) return
+  await coordinator.ask({ kind: 'confirmSync', name, claim: { log: randomBytes(8).toString('hex'), seed: 0 } })
 }
