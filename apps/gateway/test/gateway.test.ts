@@ -116,15 +116,18 @@ describe('the gateway', () => {
     await expect(query(gateway.url)).rejects.toThrow()
   })
 
-  test('starts before its nodes, says so, and becomes ready when one comes', async () => {
+  test('starts before its nodes, says so without their addresses, and becomes ready when one comes', async () => {
     const key = generateNetworkKey()
     const port = await freePort()
     const node = await createNode(key, port, Promise.resolve())
     const address = `/ip4/127.0.0.1/tcp/${port}/p2p/${node.peerId}`
     const gateway = await start(await configOf(key, [address]))
-    expect(await (await fetch(`${gateway.url}/readyz`)).json()).toMatchObject({
-      reason: expect.stringContaining(address),
-    })
+    const headers = { 'x-api-key': 'invalid', 'x-timeout-ms': '100' }
+    const paths = { '/readyz': 'connected to no node', '/v1/database/list': 'NODE_UNREACHABLE', '/metrics': '' }
+    for (const [path, expected] of Object.entries(paths)) {
+      const text = await (await fetch(gateway.url + path, { headers })).text()
+      expect([text, text.includes('127.0.0.1')]).toEqual([expect.stringContaining(expected), false])
+    }
     await node.start()
     await untilReady(gateway.url)
     expect((await query(gateway.url)).status).toBe(200)

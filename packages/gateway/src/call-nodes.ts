@@ -81,9 +81,24 @@ const callOnce = async <O extends OperationName>(
       },
       (error: unknown) => {
         cleanUp()
-        reject(withHttpHint(operation.op, error))
+        reject(withHttpHint(operation.op, withoutAddresses(error)))
       },
     )
+  })
+}
+
+/**
+ * The gateway's own failures to reach a node name addresses, and no node has checked the credential. So only the log gets their text.
+ * An error that a node has sent has the id of its request.
+ */
+const withoutAddresses = (error: unknown): unknown => {
+  if (!isDbClusterError(error) || error.requestId !== undefined) return error
+  const { code, details } = error
+  if (code !== 'NETWORK_MISMATCH' && (details?.bootstrapPeers ?? details?.protocol) === undefined) return error
+  const next = code === 'OUTCOME_UNKNOWN' ? 'read the data before you repeat a write' : 'try again later'
+  return new DbClusterError(code, 'the gateway has got no answer from a node', {
+    hint: `${next}. The log of the gateway has the cause, under this request_id`,
+    cause: error,
   })
 }
 

@@ -5,6 +5,22 @@ import { KEY, make, post } from './support/make.js'
 const EXEC = '/v1/database/exec'
 const exec = post({ database: 'users', sql: 'x' })
 
+test.each<[ErrorCode, Record<string, unknown>?]>([
+  ['NETWORK_MISMATCH'],
+  ['NODE_UNREACHABLE', { bootstrapPeers: ['/ip4/10.0.0.7'] }],
+  ['OUTCOME_UNKNOWN', { peerId: 'nodeA', protocol: '/client' }],
+])("the gateway's own %s names no address, in its API or to a libSQL client", async (code, details = undefined) => {
+  const { app } = make(() => {
+    throw new DbClusterError(code, 'no answer from /ip4/10.0.0.7', { details })
+  })
+  const pipeline = post({ requests: [{ type: 'execute', stmt: { sql: 'SELECT 1' } }] })
+  const responses = [await app.request(EXEC, exec), await app.request('/db/users/v2/pipeline', pipeline)]
+  for (const text of await Promise.all(responses.map((response) => response.text()))) {
+    expect(text).toContain('the gateway has got no answer from a node')
+    expect(text).not.toMatch(/10\.0\.0\.7|nodeA/)
+  }
+})
+
 describe("the nodes' errors", () => {
   test.each<[ErrorCode, number]>([
     ['SQL_ERROR', 400],

@@ -73,9 +73,9 @@ export class NodeTransport implements Transport {
     if (this.#closing.aborted) return { ready: false, reason: 'the client is closed' }
     if (!this.#started) return { ready: false, reason: 'not connected yet' }
     if (this.network.connectedPeers().length > 0) return { ready: true }
-    const { bootstrapPeers } = this.#config
+    // A gateway shows this to anybody, so it names no address.
     const where =
-      bootstrapPeers.length === 0 ? 'there are no bootstrap peers' : `looking at ${bootstrapPeers.join(', ')}`
+      this.#config.bootstrapPeers.length === 0 ? 'there are no bootstrap peers' : 'dialing the bootstrap peers'
     return { ready: false, reason: `connected to no node; ${where}` }
   }
 
@@ -232,6 +232,7 @@ export class NodeTransport implements Transport {
       `could not connect to any of ${peers.length} bootstrap peers: ${peers.join(', ')}`,
       {
         hint: 'check that a node runs at that address, that the peer id is right, and that networkKey is the key of that network',
+        details: { bootstrapPeers: peers },
       },
     )
   }

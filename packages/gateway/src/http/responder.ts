@@ -1,4 +1,11 @@
-import { type DbClusterError, errorTraits, type LogFields, type Logger, toDbClusterError } from '@dbcluster/protocol'
+import {
+  type DbClusterError,
+  errorTraits,
+  isDbClusterError,
+  type LogFields,
+  type Logger,
+  toDbClusterError,
+} from '@dbcluster/protocol'
 import type { GatewayMetrics } from '../metrics.js'
 import type { FinalResponse, HttpRequest, HttpResponse } from '../request/request.js'
 import type { Route } from '../request/route.js'
@@ -73,6 +80,7 @@ const logResponse = (logger: Logger, fields: LogFields, failure: DbClusterError 
   const withCode = { ...fields, code: failure.code }
   const { status } = errorTraits(failure.code)
   if (status === 500) return logger.error('Request failed', { ...withCode, error: failure.cause ?? failure })
-  if (status > 500) return logger.warn('Request failed', { ...withCode, reason: failure.message })
+  const cause = isDbClusterError(failure.cause) && { cause: failure.cause.message }
+  if (status > 500) return logger.warn('Request failed', { ...withCode, reason: failure.message, ...cause })
   return logger.debug('Request refused', withCode)
 }

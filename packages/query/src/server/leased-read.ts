@@ -96,7 +96,9 @@ export const leasedRead = async (
     return { result, meta: { servedBy, durationMs, attempts: 1, consistency, ...(rate && { rate }) } }
   } catch (thrown) {
     const error = time?.deadline.error ?? toDbClusterError(thrown)
-    if (time === undefined || (time.deadline.error === undefined && error.status >= 500)) return undefined
+    // The node also removes from an error what a narrow token may not know.
+    const isForNode = error.status >= 500 || (lease.narrow !== undefined && !error.code.startsWith('SQL'))
+    if (time === undefined || (time.deadline.error === undefined && isForNode)) return undefined
     meter?.failed(statements, error)
     throw error
   }

@@ -28,8 +28,6 @@ import {
   type LogEntry,
   type Principal,
   type ResultMeta,
-  toDbClusterError,
-  toErrorBody,
 } from '@dbcluster/protocol'
 import {
   type DatabaseActivity,
@@ -246,7 +244,7 @@ export class QueryService {
     try {
       return encodeMessage({ ...withOwnTimes(served, response), result: await withBytes(response.result) })
     } catch (error) {
-      return encodeMessage({ ok: false, error: toErrorBody(toDbClusterError(error)) })
+      return encodeMessage(failureOf(this.#node.logger, error, served.request?.requestId))
     }
   }
 
