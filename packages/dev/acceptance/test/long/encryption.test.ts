@@ -102,7 +102,7 @@ test('after a rotation, a new network restores each moment from the store and th
   const keys = await Promise.all(['second.key', 'first.key'].map((key) => readFile(join(directory, key), 'utf8')))
   await writeFile(join(directory, 'both.key'), keys.join(''), { mode: 0o600 })
   const encrypt = await dbcluster('backup', 'encrypt', ...setsWith('both.key').flatMap((set) => ['--set', set]))
-  expect(encrypt).toMatchObject({ code: 0, stdout: expect.stringMatching(/encrypted [1-9]\d* objects/) })
+  expect(encrypt).toMatchObject({ code: 0, stderr: '', stdout: expect.stringMatching(/encrypted [1-9]\d* objects/) })
   await expectEncrypted()
   await startWith('second.key', 'backup.encrypted_only=true')
   await cluster.client().backups.restore(database, { at: betweenWrites, as: 'early' })
