@@ -126,6 +126,7 @@ export interface Options {
     /** Also erases its branches and restored copies, and theirs. @default false */
     readonly withCopies?: boolean | undefined
   }
+  readonly previewErasure: {}
   readonly usage: {
     /** Which statements are the top ones. @default 'own' */
     readonly sort?: "own" | "mean" | "total" | "p99" | "count" | "rows" | "errors" | undefined
@@ -349,6 +350,7 @@ export interface Results {
   readonly moveReplica: MoveStatus
   readonly delete: DeleteResult
   readonly erase: JobStatus
+  readonly previewErasure: ErasurePreview
   readonly usage: UsageResult
   readonly databases: DatabasePage
   readonly activity: ActivityResult
@@ -831,6 +833,22 @@ export interface JobStatus {
   }>
   /** Nodes with a replica that cannot back the database up: its last backup may lack any number of changes. */
   readonly failures?: ReadonlyArray<BackupFailure>
+}
+
+/** What an erasure with copies would do now. */
+export interface ErasurePreview {
+  /** The copies that it would erase too, sorted by name: the first 1,000. */
+  readonly erasedCopies: ReadonlyArray<string>
+  /** @deprecated Use `erasedCopies`. */ readonly erased_copies: ReadonlyArray<string>
+  /** How many copies it would erase. */
+  readonly erasedCount: number
+  /** @deprecated Use `erasedCount`. */ readonly erased_count: number
+  /** The first 1,000 copies that it would leave. */
+  readonly copies: ReadonlyArray<{
+    readonly database: string
+    /** It was deleted, so only its backups and its replicas in quarantine have the rows. */
+    readonly deleted: boolean
+  }>
 }
 
 /** All statements of a database that differ only in their values. */

@@ -1,5 +1,5 @@
 import { checkDatabaseName, type ErasureReport as NodeReport } from '@dbcluster/protocol/client'
-import type { DeleteResult, ErasureReport } from '../generated/operations.js'
+import type { DeleteResult, ErasurePreview, ErasureReport } from '../generated/operations.js'
 import type { Caller, CallOptions } from './caller.js'
 import type { OptionNames } from './check-options.js'
 import { type BackupOptions, follow } from './jobs/run-job.js'
@@ -24,6 +24,8 @@ export interface DatabaseDeletion {
    * @throws DbClusterError `DATABASE_NOT_FOUND` if the name never had a database, `DATABASE_PROTECTED`; after `OUTCOME_UNKNOWN`, call it again
    */
   erase(name: string, options?: BackupOptions & OptionsOf<'erase'>): Promise<EraseResult & ErasureReport>
+  /** Lists the copies that {@link erase} would take and leave with `withCopies`. It changes nothing. @throws DbClusterError `DATABASE_NOT_FOUND` */
+  previewErasure(name: string, options?: CallOptions): Promise<ErasurePreview>
 }
 
 const DELETE_HINTS: OptionNames = { 'databases.erase()': 'erase' }
@@ -37,6 +39,8 @@ export const createDeletion = (caller: Caller): DatabaseDeletion => {
   return {
     deleteAndListKeys,
     delete: async (name, options) => void (await deleteAndListKeys(name, options)),
+    previewErasure: async (name, options) =>
+      caller.send({ op: 'previewErasure', database: checkDatabaseName(name) }, options),
     erase: async (name, options) => {
       const { erased, notes = [] } = await follow(caller, { op: 'erase', database: checkDatabaseName(name) }, options)
       return withCamelCase({ ...erased, notes })

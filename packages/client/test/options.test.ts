@@ -58,6 +58,7 @@ const CALLS = {
   'databases.delete': (options) => client.databases.delete('a', options),
   'databases.deleteAndListKeys': (options) => client.databases.deleteAndListKeys('a', options),
   'databases.erase': (options) => client.databases.erase('a', options),
+  'databases.previewErasure': (options) => client.databases.previewErasure('a', options),
   'backups.list': (options) => client.backups.list(options),
   'backups.listPage': (options) => client.backups.listPage(options),
   'backups.iterate': (options) => first(client.backups.iterate(options)),

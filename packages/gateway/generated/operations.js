@@ -261,6 +261,20 @@ const TransferStatus = {
   },
 }
 
+const ErasurePreview = {
+  erased_copies: { type: "array", items: { type: "string" }, description: "The copies that it would erase too, sorted by name: the first 1,000." },
+  erased_count: { type: "integer", description: "How many copies it would erase." },
+  copies: {
+    type: "array",
+    items: {
+      type: "object",
+      properties: { database: { type: "string" }, deleted: { type: "boolean", description: "It was deleted, so only its backups and its replicas in quarantine have the rows." } },
+      required: ["database", "deleted"],
+    },
+    description: "The first 1,000 copies that it would leave.",
+  },
+}
+
 const StatementUsage = {
   fingerprint: { type: "string", description: "The SQL with `?` in place of each literal and parameter." },
   count: { type: "integer" },
@@ -1008,6 +1022,16 @@ export const DECLARED = {
       additionalProperties: false,
     },
     output: { type: "object", properties: TransferStatus, required: ["transfer", "phase", "bytes"] },
+  },
+  previewErasure: {
+    summary: "Lists the copies that an erasure with copies would take or leave",
+    input: {
+      type: "object",
+      properties: { database: { type: "string", maxLength: 256, description: "The name of a database: at most 64 lower-case letters, digits, `-` and `_`. It starts with a letter or a digit." } },
+      required: ["database"],
+      additionalProperties: false,
+    },
+    output: { type: "object", properties: ErasurePreview, required: ["erased_copies", "erased_count", "copies"] },
   },
   usage: {
     summary: "Shows a database's usage counters and most expensive statements",

@@ -27,6 +27,7 @@ export const TRAITS = {
   recover: { scope: "admin", long: true, audit: "recoverDatabase" },
   delete: { scope: "admin", audit: "deleteDatabase", http: "DELETE /v1/database/{name}" },
   erase: { scope: "admin", level: 4, audit: "eraseDatabase", http: "POST /v1/transfers/erase" },
+  previewErasure: { scope: "admin", repeatable: true, level: 6, http: "GET /v1/database/copies" },
   usage: { scope: "read", repeatable: true, level: 3, http: "GET /v1/database/usage" },
   databases: { scope: "read", repeatable: true, level: 3, http: "GET /v1/databases" },
   activity: { scope: "read", repeatable: true, level: 3, http: "GET /v1/activity" },
@@ -150,6 +151,7 @@ export const FIELDS = {
   recover: { database: { form: "name" } },
   delete: { database: { http: "name", form: "name" } },
   erase: { database: { form: "name" }, job: { level: 4 }, repeated: { level: 4 }, withCopies: { http: "with_copies", option: true, guess: "copies", form: "ifTrue", level: 5 } },
+  previewErasure: { database: { form: "name" } },
   usage: { database: { form: "name" }, sort: { option: true, form: "ifSet", level: 4 } },
   databases: {
     prefix: { option: true, level: 3 },

@@ -161,6 +161,7 @@ export const SCHEMAS = {
     digest: Type.Optional(Type.String({ pattern: "^[0-9a-f]{32}$" })),
     withCopies: Type.Optional(Type.Boolean()),
   }, { additionalProperties: false }),
+  previewErasure: Type.Object({ op: Type.Literal("previewErasure"), database: Type.String({ maxLength: 256 }) }, { additionalProperties: false }),
   usage: Type.Object({
     op: Type.Literal("usage"),
     database: Type.String({ maxLength: 256 }),

@@ -1,3 +1,13 @@
+/** What an erasure with copies would do now. */
+export interface ErasurePreview {
+  /** The copies that it would erase too, sorted by name: the first 1,000. */
+  readonly erased_copies: readonly string[]
+  /** How many copies it would erase. */
+  readonly erased_count: number
+  /** The first 1,000 copies that it would leave. */
+  readonly copies: ErasureReport['copies']
+}
+
 /** What an erasure has done, and what it has left. */
 export interface ErasureReport {
   /** Ids of the keys out of whose lists it has taken the name. */

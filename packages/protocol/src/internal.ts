@@ -13,6 +13,7 @@ export {
 export type { NarrowRights } from './forward.js'
 export { HISTORY_FILL_PROTOCOL, type HistoryFill, HistoryFillSchema } from './history-fill.js'
 export {
+  ANCESTORS_LEVEL,
   FILES_LEVEL,
   OLDEST_LEVEL,
   UPGRADE_ADVICE,

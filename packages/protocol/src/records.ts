@@ -33,6 +33,17 @@ export const ReplicaAssignmentSchema = Type.Object(
 )
 export type ReplicaAssignment = Static<typeof ReplicaAssignmentSchema>
 
+const AncestorSchema = Type.Object(
+  {
+    database: Type.String({ maxLength: 256 }),
+    /** The earliest of its generations that was copied. It tells the lives of a name apart. */
+    generation: Type.Integer({ minimum: 1 }),
+    /** Only a part of the data has come from it, so its erasure does not take the copy. */
+    partly: Type.Optional(Type.Literal(true)),
+  },
+  closed,
+)
+
 /** What a creation decides for one name and generation: a cluster of its own, never two. */
 export const DecreeSchema = Type.Object(
   {
@@ -72,8 +83,10 @@ export const DecreeSchema = Type.Object(
     branchPoint: Type.Optional(
       Type.Object({ generation: Type.Integer({ minimum: 1 }), dataVersion: Type.Integer() }, closed),
     ),
-    /** Level 5, of a copy. The databases from which all unerased data of this name has come. Their erasure with copies takes it too. */
+    /** Of a copy that was made at level 5: the names of the `ancestors` that all its data has come from. */
     owners: Type.Optional(Type.Array(Type.String({ maxLength: 256 }), { maxItems: LIMITS.earlierSources })),
+    /** Level 6, of a copy. The databases from which the unerased data of this name has come, the most distant first. */
+    ancestors: Type.Optional(Type.Array(AncestorSchema, { maxItems: LIMITS.earlierSources })),
     /** The sign-up that made it: a hash of its arguments, and the id of its call. */
     signUp: Type.Optional(Type.Object({ digest: Hex128, call: Hex128 }, closed)),
   },

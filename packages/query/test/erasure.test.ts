@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { judge, quarantineLeft } from '@dbcluster/admin'
-import { Eraser, findCopies, isErased, nextOwners, ownersOf } from '@dbcluster/jobs'
+import { asOwners, Eraser, findCopies, goesWith, isErased, nextAncestors } from '@dbcluster/jobs'
 import { COPY_OF, inheritedSources, MetadataTable } from '@dbcluster/metadata'
 import type { DatabaseRecord, Decree, NodeRecord } from '@dbcluster/protocol'
 import { Remains, type Remnant } from '@dbcluster/rqlite'
@@ -55,30 +55,21 @@ test('copies are found through deleted and erased ones, and an erasure keeps no 
   ])
 })
 
-/** `+a` creates, `a>b` branches, `a>>b` promotes, `-a` deletes, and `!a` erases. */
-test.each([
-  ['copies of copies', '+a a>b b>c -b', 'b,c', 'b,c'],
-  ['a name that it has used twice', '+a a>b -b a>b', 'b', 'b'],
-  ['a copy of an erased copy whose name is in use again', '+a a>b b>c !b +b', 'c', 'c'],
-  ['no database that it was promoted over', '+p p>a a>>p', '', 'p'],
-  ["no copy whose name has another customer's backups", '+a +b -b a>b', '', 'b'],
-  ['a copy whose name had an erased customer', '+a +b !b a>b', 'b', 'b'],
-  ['no branch of an earlier owner of a name', '+a +s s>k -s a>s -s a>s', '', 'k,s'],
-  ['no copy that now holds another customer', '+a +b a>s b>>s s>k', '', 'k,s'],
-  ['not the original that came back from it', '+c c>a !c a>c', '', 'c'],
-])('the erasure of a with copies takes %s', (_, steps, taken, listed) => {
+/** `+a` creates, `a>b` branches, `a>>b` promotes, `a1>b` restores generation 1, `-a` deletes, `!a` erases, and `~a` makes independent. */
+const play = (steps: string, level: 5 | 6): string[] => {
   const table = new MetadataTable({ actor: `${HERE}/1` })
   const find = (database: string) => table.database(`app_${database}`)
   for (const step of steps.split(' ')) {
-    const [source = '', sign, target = ''] = step.split(/(\W+)/)
+    const [, source = '', past, sign, target = ''] = /^([a-z]?)(\d?)(\W+)(.)$/.exec(step) ?? []
     const [before, full] = [find(target), `app_${target}`]
     const generation = before?.decree.generation ?? 0
-    if (sign === '-' || sign === '!') {
-      table.putTombstone(full)
-      if (sign === '!') table.putErasure(full, { generation, pending: [] })
-      continue
-    }
+    if (sign === '~') table.putSettings(full, { 'labels.branch_of': null })
+    if (sign === '-' || sign === '!') table.putTombstone(full)
+    if (sign === '!') table.putErasure(full, { generation, pending: [] })
+    if (sign !== '+' && source === '') continue
     const settings = { [COPY_OF]: source, ...(sign === '>' && { 'labels.branch_of': source }) }
+    const copied = Number(past || find(source)?.decree.generation)
+    const ancestors = nextAncestors(find, { source, generation: copied, target })
     const decree = {
       ...recordOf(name).decree,
       ...{
@@ -87,13 +78,43 @@ test.each([
         earlierSources: inheritedSources(before) ?? [],
       },
       ...(sign === '>>' && { origin: generation }),
-      ...(sign !== '+' && { settings, ...nextOwners(find, { source, target }) }),
+      ...(sign === '>' && !past && { branchPoint: { generation: copied, dataVersion: 1 } }),
+      ...(sign !== '+' && { settings, ...(level === 6 ? { ancestors } : { owners: asOwners(ancestors) }) }),
     }
     table.putDecree({ name: full, decree, established: true })
   }
   const records = table.databases('app_')
-  expect(records.flatMap((record) => (ownersOf(record).includes('a') ? record.name.slice(4) : [])).join()).toBe(taken)
-  expect(String(findCopies(records, 'a').map(({ database }) => database))).toBe(listed)
+  const taken = records.flatMap((record) => (goesWith(find, record, 'a') ? record.name.slice(4) : []))
+  return [taken.join(), String(findCopies(records, 'a').map(({ database }) => database))]
+}
+
+test.each([
+  ['copies of copies', '+a a>b b>c -b', 'b,c', 'b,c'],
+  ['a name that it has used twice', '+a a>b -b a>b', 'b', 'b'],
+  ['a copy of a copy whose name it has used again', '+a a>b b>c -b a>b', 'b,c', 'b,c'],
+  ['a copy of a copy that is erased', '+a a>b b>c !b', 'b,c', 'c'],
+  ['no copy of a copy whose labels have gone with its name', '+a a>b b>c !b +b', '', 'c'],
+  ['no database that it was promoted over', '+p p>a a>>p', '', 'p'],
+  ["no copy whose name has another customer's backups", '+a +b -b a>b', '', 'b'],
+  ['a copy whose name had an erased customer', '+a +b !b a>b', 'b', 'b'],
+  ['no branch of an earlier owner of a name', '+a +s s>k -s a>s -s a>s', '', 'k,s'],
+  ['no copy that now holds another customer', '+a +b a>s b>>s s>k', '', 'k,s'],
+  ['not the original that came back from it', '+c c>a !c a>c', '', 'c'],
+  ['a copy that was restored after its deletion', '+a -a a1>b', 'b', 'b'],
+  ['a copy from before a promotion over it', '+a a>b +p p>>a', 'b', 'b'],
+  ['no copy of an earlier database of its name', '+a -a a1>b +a a>c', 'c', 'b,c'],
+  ['no earlier database of its name that was restored later', '+a -a +a a1>b b>c', '', 'b,c'],
+  ['no copy whose name has the backups of such a database', '+a a>b -b -a +a a>b', '', 'b'],
+  ['no backup of another network', '+a a0>b', '', 'b'],
+  ['no branch of a copy that was made independent later', '+a a>b b>c ~b', '', 'b,c'],
+  ['no such branch under a name that its own copy had', '+a a>c -c a>b b>c ~b', '', 'b,c'],
+  ['no such branch when the name of that copy is used again', '+a a>b b>c ~b !b a>b', 'b', 'b,c'],
+])('the erasure of a with copies takes %s', (_, steps, taken, listed) => {
+  expect([play(steps, 6), play(steps, 5)]).toEqual(Array(2).fill([taken, listed]))
+})
+
+test('a restored copy of a name that was used again stays, if its decree has only names', () => {
+  expect([6, 5].map((level) => play('+a -a +a a2>b', level as 5 | 6)[0])).toEqual(['b', ''])
 })
 
 const THREE = ['nodeA', 'nodeB', 'nodeC']

@@ -59,7 +59,7 @@ export interface CallerRequests {
    * @param about.replacesUpTo the last generation that may be replaced, or 0 for none. A later one gives `CONFLICT`. Default: any
    * @param about.foreignKeys default: the configuration of this node
    * @param about.settings the initial settings of the database
-   * @param about.signUp is copied into the decree, as are `stamp`, `template`, `branchPoint` and `owners`
+   * @param about.signUp is copied into the decree, as are `stamp`, `template`, `branchPoint`, `owners` and `ancestors`
    * @param about.wake as for `ensure`
    * @param about.isChecked rqlited is known to open the file, so no process checks it first
    */
@@ -73,7 +73,15 @@ export interface CallerRequests {
     } & Partial<
         Pick<
           Decree,
-          'foreignKeys' | 'settings' | 'ifEmpty' | 'signUp' | 'stamp' | 'template' | 'branchPoint' | 'owners'
+          | 'foreignKeys'
+          | 'settings'
+          | 'ifEmpty'
+          | 'signUp'
+          | 'stamp'
+          | 'template'
+          | 'branchPoint'
+          | 'owners'
+          | 'ancestors'
         >
       >,
   ): EnsuredDatabase

@@ -1,31 +1,92 @@
-import { sourcesOf } from '@dbcluster/metadata'
+import { COPY_OF, settingValuesOf, sourcesOf } from '@dbcluster/metadata'
 import { originalOf } from '@dbcluster/metadata/internal'
-import { type DatabaseRecord, type Decree, LIMITS } from '@dbcluster/protocol'
+import { type DatabaseRecord, type Decree, LIMITS, lifeOf } from '@dbcluster/protocol'
 
 /*
  * An erasure covers all that a name has ever held. So a copy goes with a database only if all of that has come from this database.
- * Labels cannot show it: they outlast a replacement, and the names in them are used again.
+ * Labels cannot show it: they outlast a replacement, and the names in them are used again. A copy stays if its records leave a doubt.
  */
 
-/** The databases whose erasure with copies takes this one too. A user makes a copy independent by removing its label. */
-export const ownersOf = (record: DatabaseRecord | undefined): readonly string[] => {
-  const original = record && originalOf(record)
-  if (record === undefined || original === undefined) return []
-  const { owners, generation } = record.decree
-  // Copies of earlier releases have no list. Only the first database of a name is certain to have had no other source.
-  return owners ?? (generation === 1 && sourcesOf(record).every((source) => source === original) ? [original] : [])
+type Ancestor = NonNullable<Decree['ancestors']>[number]
+
+/** Finds the record of a database of the same app, also of a deleted one. */
+type RecordOf = (database: string) => DatabaseRecord | undefined
+
+/**
+ * Whether an erasure of `database` with copies takes `copy` too. The copy must stem from the last life of that name, and no copy
+ * between the two may have become independent.
+ */
+export const goesWith = (recordOf: RecordOf, copy: DatabaseRecord, database: string): boolean => {
+  const ancestors = ancestorsOf(copy)
+  const at = ancestors.findIndex((one) => one.database === database && !one.partly)
+  const [owner, record] = [ancestors[at], recordOf(database)]
+  if (owner === undefined || record === undefined || owner.generation < lifeOf(record)) return false
+  return ancestors.slice(at + 1).every((between) => isStillCopy(between, recordOf(between.database)))
 }
 
-/** The owners of a database that a branch, a restore or a promotion is about to make. @param recordOf also finds deleted databases */
-export const nextOwners = (
-  recordOf: (database: string) => DatabaseRecord | undefined,
-  { source, target }: { readonly source: string; readonly target: string },
-): Pick<Decree, 'owners'> => {
-  const before = recordOf(target)
-  if (source === target) return before === undefined ? {} : { owners: [...ownersOf(before)] }
-  const ancestors = [...ownersOf(recordOf(source)), source]
-  // A copy that returns to the name of its original becomes that original.
-  const owners = ancestors.slice(0, ancestors.includes(target) ? ancestors.indexOf(target) : LIMITS.earlierSources)
-  const isUnused = before === undefined || before.erasure?.generation === before.decree.generation
-  return { owners: isUnused ? owners : owners.filter((owner) => ownersOf(before).includes(owner)) }
+/** The ancestors of a copy. A user makes a copy independent by removing its label, and then it has none. */
+const ancestorsOf = (record: DatabaseRecord | undefined): readonly Ancestor[] => {
+  const original = record && originalOf(record)
+  if (record === undefined || original === undefined) return []
+  return record.decree.ancestors ?? ancestorsByName(record, original)
 }
+
+/** Earlier releases stored at most names. The first generation stands in for the unknown one, so a name that was used again owns nothing. */
+const ancestorsByName = (record: DatabaseRecord, original: string): readonly Ancestor[] => {
+  const { generation, branchPoint, byFiles, owners } = record.decree
+  // Only the first database of a name is certain to have had no other source.
+  const isFirst = generation === 1
+  // From level 5 on, a copy without a list has come from another network, where the name of its original may have had another owner.
+  const isPlain = isFirst && !byFiles && sourcesOf(record).every((source) => source === original)
+  const names = owners ?? (isPlain ? [original] : [])
+  const source = settingValuesOf(record)?.[COPY_OF]?.toString() ?? original
+  const named = (database: string): Ancestor => ({
+    database,
+    generation: (isFirst && database === source && branchPoint?.generation) || 1,
+  })
+  return [...names.map(named), ...(names.includes(source) ? [] : [{ ...named(source), partly: true as const }])]
+}
+
+const isStillCopy = ({ generation }: Ancestor, record: DatabaseRecord | undefined): boolean => {
+  if (record === undefined || originalOf(record) === undefined) return false
+  if (generation >= lifeOf(record)) return true
+  // That life has ended with its labels. If it was independent and is not erased, the present life has no owner.
+  return generation > (record.erasure?.generation ?? 0) && ancestorsOf(record).some(({ partly }) => !partly)
+}
+
+/**
+ * The ancestors of a database that a branch, a restore or a promotion is about to make.
+ * @param copy.generation the generation of the source that was copied; 0 for a backup of another network
+ */
+export const nextAncestors = (
+  recordOf: RecordOf,
+  { source, generation, target }: { readonly source: string; readonly generation: number; readonly target: string },
+): Ancestor[] => {
+  const before = recordOf(target)
+  const earlier = ancestorsOf(before)
+  if (generation === 0) return []
+  if (source === target) return [...earlier]
+  const line = [...ancestorsOf(recordOf(source)), { database: source, generation }]
+  // A copy that returns to the name of its original becomes that original.
+  const end = line.findIndex(({ database }) => database === target)
+  const added = end < 0 ? line : line.slice(0, end)
+  const isUnused = before === undefined || before.erasure?.generation === before.decree.generation
+  const all = isUnused ? added : join(earlier, added)
+  // The most distant ancestors are dropped, because each owner depends on all entries after it.
+  return all.some(({ partly }) => !partly) ? all.slice(-LIMITS.earlierSources) : []
+}
+
+/** The ancestors of a name that holds the data of two copies. Only their common owners own all of it. */
+const join = (a: readonly Ancestor[], b: readonly Ancestor[]): Ancestor[] => {
+  const both = [...a, ...b]
+  const joined = [...new Set(both.map(({ database }) => database))].map((database): Ancestor => {
+    const same = both.filter((one) => one.database === database)
+    const isOwner = same.length === 2 && same.every(({ partly }) => !partly)
+    return { database, generation: Math.min(...same.map((one) => one.generation)), ...(!isOwner && { partly: true }) }
+  })
+  return [...joined.filter(({ partly }) => !partly), ...joined.filter(({ partly }) => partly)]
+}
+
+/** The form of the ancestors that nodes of level 5 know. */
+export const asOwners = (ancestors: readonly Ancestor[]): string[] =>
+  ancestors.flatMap(({ database, partly }) => (partly ? [] : database))

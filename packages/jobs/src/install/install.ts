@@ -13,15 +13,18 @@ import { checkLife } from '@dbcluster/auth'
 import type { CallerRequest } from '@dbcluster/coordinator'
 import { COPY_OF } from '@dbcluster/metadata'
 import {
+  type DatabaseRecord,
+  type Decree,
   internalName,
   type JobInfo,
   type SettingValues,
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import { ANCESTORS_LEVEL } from '@dbcluster/protocol/internal'
 import { type RequestContext, usedBytesOf } from '@dbcluster/replica'
 import { quoteIdentifier } from '@dbcluster/sql'
-import { nextOwners } from '../erasure/owners.js'
+import { asOwners, nextAncestors } from '../erasure/owners.js'
 import type { JobContext, Stage, StartJob } from '../work.js'
 import { branchPointOf } from './branch-point.js'
 import { checkUnreserved, type UnreservedComponents } from './check-unreserved.js'
@@ -50,6 +53,8 @@ export class Install {
   readonly #request: InstallRequest
   readonly #name: string
   readonly #seenGeneration: number
+  /** A copy of the present has this generation of its source, or a later one. */
+  readonly #sourceGeneration: number
 
   /** @throws DbClusterError `INVALID_NAME` */
   constructor(node: InstallComponents, context: RequestContext, request: InstallRequest) {
@@ -58,6 +63,7 @@ export class Install {
     this.#request = request
     this.#name = internalName(context.principal.app, request.target)
     this.#seenGeneration = node.coordinator.database(this.#name)?.decree.generation ?? 0
+    this.#sourceGeneration = (request.source && this.#recordOf(request.source)?.decree.generation) || 0
   }
 
   /** Refuses an impossible install early, before any file is sent or copied. @throws DbClusterError any error of `planInstall` */
@@ -133,7 +139,7 @@ export class Install {
       name: this.#name,
       seed,
       bytes,
-      ...this.#owners(),
+      ...this.#ancestors(fetched),
       ...fetched.decreed,
       ...(this.#request.kind === 'branch' && (await branchPointOf(fetched))),
       ...(foreignKeys !== undefined && { foreignKeys }),
@@ -166,13 +172,15 @@ export class Install {
     return isCopy ? { [COPY_OF]: source } : {}
   }
 
-  #owners(): ReturnType<typeof nextOwners> {
-    const [{ kind, source, target }, { coordinator }] = [this.#request, this.#node]
+  #ancestors({ generation = this.#sourceGeneration }: Fetched): Pick<Decree, 'ancestors' | 'owners'> {
+    const { kind, source, target } = this.#request
     if (kind === 'create' || source === undefined) return {}
-    return nextOwners((database) => coordinator.record(internalName(this.#context.principal.app, database)), {
-      source,
-      target,
-    })
+    const ancestors = nextAncestors((database) => this.#recordOf(database), { source, generation, target })
+    return this.#node.coordinator.level < ANCESTORS_LEVEL ? { owners: asOwners(ancestors) } : { ancestors }
+  }
+
+  #recordOf(database: string): DatabaseRecord | undefined {
+    return this.#node.coordinator.record(internalName(this.#context.principal.app, database))
   }
 
   /** Throws if the target database is waiting to be restored from a backup. The restore itself (`source === target`) is allowed. */

@@ -20,13 +20,14 @@ import {
   isJobActive,
   LIMITS,
   lifeOf,
+  type OperationResults,
   splitInternalName,
   type TransferStatus,
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { checkUnprotected, type RequestContext } from '@dbcluster/replica'
 import { findCopies } from '../erasure/find-copies.js'
-import { ownersOf } from '../erasure/owners.js'
+import { goesWith } from '../erasure/owners.js'
 import type { JobContext, JobOrder, Stage } from '../work.js'
 
 /** What an erasure needs of a node. */
@@ -71,6 +72,25 @@ export const eraseDatabase = async (
       throw incomplete(database, error)
     }
   })
+}
+
+/** Lists the copies that an erasure with copies would take, and those that it would leave. @throws DbClusterError `FORBIDDEN`, `DATABASE_NOT_FOUND` */
+export const previewErasure = (
+  node: EraseComponents,
+  { principal }: RequestContext,
+  { database }: { readonly database: string },
+): OperationResults['previewErasure'] => {
+  const { app } = principal
+  const name = internalName(app, database)
+  checkManagesKeys(principal, 'list the copies that an erasure would take')
+  checkHasExisted(node, name, database)
+  const taken = new Set(copiesToErase(node, { app, database, name }).map((copy) => copy.database))
+  const left = findCopies(node.coordinator.records(`${app}_`), database).filter((copy) => !taken.has(copy.database))
+  return {
+    erased_copies: [...taken].sort().slice(0, LIMITS.databasesPerPage),
+    erased_count: taken.size,
+    copies: left.slice(0, LIMITS.databasesPerPage),
+  }
 }
 
 /** Builds the error for an erasure that failed midway. Some of the data may already be deleted. */
@@ -128,14 +148,16 @@ const checkUnused = async (
 }
 
 /** A protected copy stays, and the report lists it. One that an earlier call has erased everywhere needs nothing. */
-const copiesToErase = (node: EraseComponents, { app, database }: Subject): readonly Subject[] =>
-  node.coordinator.records(`${app}_`).flatMap((record) => {
-    if (record.name !== finalName(record.name) || !ownersOf(record).includes(database)) return []
+const copiesToErase = (node: EraseComponents, { app, database }: Subject): readonly Subject[] => {
+  const recordOf = (other: string) => node.coordinator.record(internalName(app, other))
+  return node.coordinator.records(`${app}_`).flatMap((record) => {
+    if (record.name !== finalName(record.name) || !goesWith(recordOf, record, database)) return []
     const { name, deleted, erasure, decree } = record
     const isErased = erasure?.generation === decree.generation && pendingNodes(node, [record]).length === 0
     const stays = !deleted && settingsOf(record).protected
     return isErased || stays ? [] : { name, life: lifeOf(record), ...splitInternalName(name) }
   })
+}
 
 const erase = async (
   node: EraseComponents,

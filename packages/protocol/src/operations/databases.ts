@@ -1,4 +1,5 @@
 import type { DatabaseStatusResult } from '../database-status.js'
+import type { ErasurePreview } from '../erasure.js'
 import type { ListRequest, Paged } from '../lists.js'
 import type { MoveStatus } from '../placement-status.js'
 import type { SettingsChange, SettingsResult } from '../settings-forms.js'
@@ -154,6 +155,13 @@ export interface DatabaseOperations {
       withCopies?: Flag
     }
     output: TransferStatus
+  }
+
+  /** Lists the copies that an erasure with copies would take or leave. */
+  previewErasure: {
+    traits: { scope: 'admin'; repeatable: true; level: 6; http: 'GET /v1/database/copies' }
+    input: OnDatabase
+    output: ErasurePreview
   }
 }
 

@@ -30,7 +30,7 @@ import {
   whoami,
 } from '@dbcluster/admin'
 import { authorize, checkLife } from '@dbcluster/auth'
-import { beginJob, checkUnreserved, previewRestore, serveJob, signUp } from '@dbcluster/jobs'
+import { beginJob, checkUnreserved, previewErasure, previewRestore, serveJob, signUp } from '@dbcluster/jobs'
 import {
   DbClusterError,
   internalName,
@@ -190,6 +190,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   recover: timed<'recover'>(operate),
   delete: timed<'delete'>(deleteDatabase),
   erase: job,
+  previewErasure: timed(previewErasure),
   settings: timed((node, context, { database }) => settingsResult(existing(node, context, database))),
   changeSettings: timed((node, context, operation) =>
     changeSettings(node, existing(node, context, operation.database), { ...operation, life: context.principal.life }),

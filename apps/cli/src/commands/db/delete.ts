@@ -1,5 +1,5 @@
 import type { Client } from '@dbcluster/client'
-import { DbClusterError } from '@dbcluster/protocol'
+import { DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import type { Command } from 'commander'
 import { withDatabase } from '../../connection/database-connection.js'
 import type { AppOptions, ProcessInit } from '../../connection/key-connection.js'
@@ -29,13 +29,16 @@ export const addDeleteCommand = (db: Command, init: ProcessInit): void => {
       const forGood = `for good, with all backups${withCopies ? ', branches and restored copies' : ''}`
       if (given !== undefined && !hasFilters(options))
         return withDatabase(given, { ...init, ...options }, async ({ client, name }) => {
-          if (yes !== true)
+          if (yes !== true) {
+            if (withCopies) process.stderr.write(await describeCopies(client, name))
             await confirm(name, `Type the name of the database to ${erase ? `erase it ${forGood}` : 'delete it'}`)
+          }
           process.stdout.write(`${await deleteOne(client, name, { given, erase, withCopies })}\n`)
         })
       return withTargets(given === undefined ? [] : [given], { ...init, ...options }, async (client, names) => {
         if (yes !== true) {
           process.stderr.write(`${names.join('\n')}\n`)
+          if (withCopies) for (const name of names) process.stderr.write(await describeCopies(client, name))
           await confirm(
             String(names.length),
             `Type the number of these databases to ${erase ? `erase them ${forGood}` : 'delete them'}`,
@@ -45,6 +48,19 @@ export const addDeleteCommand = (db: Command, init: ProcessInit): void => {
         await changeEach(names, (name) => deleteOne(client, name, { given: app + name, erase, withCopies }))
       })
     })
+}
+
+/** The lines that name the copies that an erasure with copies takes and leaves. */
+const describeCopies = async (client: Client, name: string): Promise<string> => {
+  try {
+    const { erasedCopies, erasedCount, copies } = await client.databases.previewErasure(name)
+    const more = erasedCount > erasedCopies.length ? `, and ${erasedCount - erasedCopies.length} more` : ''
+    const left = copies.length === 0 ? '' : `Copies that stay: ${copies.map(({ database }) => database).join(', ')}\n`
+    return `Copies that go with ${name}: ${erasedCopies.join(', ') || 'none'}${more}\n${left}`
+  } catch (error) {
+    if (!isDbClusterError(error) || error.code !== 'UPGRADE_REQUIRED') throw error
+    return `The copies of ${name} cannot be listed until all nodes are upgraded. Older nodes may also erase the copies of an earlier database of this name\n`
+  }
 }
 
 /**

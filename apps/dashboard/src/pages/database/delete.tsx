@@ -1,6 +1,7 @@
 import type { TransferStatus } from '@dbcluster/client'
 import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
+import { useResource } from '../../hooks.js'
 import { type DatabaseRef, hrefOf } from '../../routes.js'
 import { useSession } from '../../session.js'
 import { Dialog, FormDialog } from '../../ui/dialog.js'
@@ -105,6 +106,29 @@ export const DeleteDialog = ({ of, exists, onClose }: DeleteProps): JSX.Element 
           onChange={setWithCopies}
         />
       )}
+      {erases && withCopies && <Copies of={of} />}
     </FormDialog>
+  )
+}
+
+/** Names the copies that the erasure takes and leaves. */
+const Copies = ({ of }: Pick<DeleteProps, 'of'>): JSX.Element => {
+  const { value, error } = useResource(
+    (session, signal) => session.client(of.app).databases.previewErasure(of.database, { signal }),
+    [of.app, of.database],
+  )
+  if (value === undefined)
+    return error instanceof Error ? (
+      <Notice tone="warning">The copies cannot be listed: {error.message}</Notice>
+    ) : (
+      <p>Listing the copies…</p>
+    )
+  const { erasedCopies, erasedCount, copies } = value
+  return (
+    <p>
+      Copies that go with it: {erasedCopies.join(', ') || 'none'}
+      {erasedCount > erasedCopies.length && `, and ${erasedCount - erasedCopies.length} more`}.
+      {copies.length > 0 && ` Copies that stay: ${copies.map(({ database }) => database).join(', ')}.`}
+    </p>
   )
 }

@@ -134,6 +134,24 @@ test('an erasure with copies takes branches and restored copies, and spares what
   await client.databases.delete('reseller')
 })
 
+test('an erasure with copies names them first, and spares the copies of an earlier customer and of an independent copy', async () => {
+  await signUp('shop')
+  await client.backups.create('shop')
+  await client.databases.delete('shop')
+  await client.backups.restore('shop', { as: 'alice', wake: false })
+  await signUp('shop')
+  for (const copy of ['own', 'sold']) await (await open('shop')).branch(copy, { wake: false })
+  await (await open('sold')).branch('of-sold', { wake: false })
+  await cluster.ask(0, { op: 'changeSettings', database: 'sold', labels: { branch_of: null } })
+  const left = ['alice', 'of-sold', 'sold']
+  const outcome = { erasedCopies: ['own'], copies: left.map((database) => ({ database, deleted: false })) }
+  expect(await client.databases.previewErasure('shop')).toMatchObject(outcome)
+  const asked = await dbcluster('db', 'delete', 'shop', '--erase', '--with-copies')
+  expect(asked.stderr).toContain('Copies that go with shop: own\nCopies that stay: alice, of-sold, sold\n')
+  expect(await client.databases.erase('shop', { withCopies: true })).toMatchObject(outcome)
+  for (const database of left) await client.databases.delete(database)
+})
+
 test('a schema is recorded although the node of its leader dies right after the change', async () => {
   const { meta } = await cluster.answer(0, {
     op: 'query',

@@ -28,6 +28,7 @@ export const sampleOperations = (
   wake: { op: 'wake', database },
   delete: { op: 'delete', database },
   erase: { op: 'erase', database },
+  previewErasure: { op: 'previewErasure', database },
   settings: { op: 'settings', database },
   changeSettings: { op: 'changeSettings', database, labels: { attacked: 'yes' } },
   networkStatus: { op: 'networkStatus' },

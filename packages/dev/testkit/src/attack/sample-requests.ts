@@ -62,6 +62,7 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
   get('schema', `/v1/database/schema?database=${database}`),
   get('list', '/v1/database/list'),
   get('status', `/v1/database/status?database=${database}`),
+  get('previewErasure', `/v1/database/copies?database=${database}`),
   get('settings', `/v1/database/settings?database=${database}`),
   post('changeSettings', 'settings', { database, labels: { attacked: 'yes' } }),
   get('networkStatus', '/v1/network/status'),

@@ -203,7 +203,8 @@ const fetchPast =
       ...(await node.copies.countCopy(to, { signal })),
       ...(allNotes.length > 0 && { notes: allNotes }),
     }
-    return { report: found, settings, foreignKeys, isChecked }
+    const isOwn = stored === undefined || stored.network === node.coordinator.roster?.networkId
+    return { report: found, settings, foreignKeys, isChecked, generation: isOwn ? info.generation : 0 }
   }
 
 const fetchRemoved = async (

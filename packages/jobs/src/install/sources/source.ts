@@ -5,6 +5,8 @@ import type { SourceFacts } from '../plan.js'
 export interface Fetched extends Pick<SourceFacts, 'settings' | 'foreignKeys'> {
   /** Fields for the result of the job. */
   readonly report: Omit<Stage, 'phase'>
+  /** Of a past state: its generation, or 0 if it is from another network. */
+  readonly generation?: number
   /** Whether rqlited is known to open the file. Otherwise one rqlited checks that first. */
   readonly isChecked?: boolean | undefined
   /** The indexes to rebuild after the database is created, because rqlited's version of SQLite may compute their entries differently. */

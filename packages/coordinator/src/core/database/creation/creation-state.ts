@@ -21,6 +21,7 @@ export interface Caller {
     | 'template'
     | 'branchPoint'
     | 'owners'
+    | 'ancestors'
   > & {
     /** A majority of the replicas is enough while nodes are away. */
     readonly onMajority?: true

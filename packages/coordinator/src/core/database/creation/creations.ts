@@ -61,7 +61,19 @@ export class Creations extends Part {
 
   /** Makes the database from a SQLite file on this node. */
   seed(askId: string, request: CallerRequest<'seed'>): void {
-    const { name, seed, bytes, settings, signUp, stamp, template, branchPoint, owners, wake = true } = request
+    const {
+      name,
+      seed,
+      bytes,
+      settings,
+      signUp,
+      stamp,
+      template,
+      branchPoint,
+      owners,
+      ancestors,
+      wake = true,
+    } = request
     const record = this.context.usable(name)
     if (record?.decree.seed === seed) return this.#answer(askId, { ok: true, record, created: false })
     const running = this.#running.get(name)
@@ -84,6 +96,7 @@ export class Creations extends Part {
       ...(template && { template }),
       ...(branchPoint && { branchPoint }),
       ...(owners && { owners }),
+      ...(ancestors && { ancestors }),
     }
     const seeder = { askId, wake, untilMs: untilMs + bytes / SEED_BYTES_PER_MS, wanted: seeded, seeding }
     this.#begin(name, [seeder, ...(running?.callers ?? [])]).propose()
