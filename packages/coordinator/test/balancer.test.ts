@@ -3,7 +3,7 @@ import type { DatabaseRecord, NodeInfo, ReplicaMove } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import type { LocalCluster } from './support/local-cluster.js'
 import { LocalRaft } from './support/local-raft.js'
-import { publish, sleeper, startWith } from './support/sleepers.js'
+import { publish, sleeper, startWithLarge } from './support/sleepers.js'
 
 const CONFIG = { balanceIntervalMs: 100, repairLookMs: 500 }
 /** Ten calm checks, and some more in which the nodes take turns. */
@@ -35,44 +35,44 @@ describe('an empty node', () => {
     [NAME, 'app_two'].map((name) => sleeper(name, 'ABC', reports))
 
   test('gets one replica at a time, from the fullest node', () => {
-    const cluster = startWith('ABCD', two(), CONFIG)
+    const cluster = startWithLarge('ABCD', two(), CONFIG)
     publish(cluster, 'NodeC', { maxDatabases: 90 })
     expect(movesAfterAWhile(cluster)).toEqual(['NodeC to NodeD'])
   })
 
   test('gets nothing that would make it fuller than the source', () => {
-    expect(movesAfterAWhile(startWith('ABCD', [sleeper(NAME, 'ABC')], CONFIG))).toEqual([])
+    expect(movesAfterAWhile(startWithLarge('ABCD', [sleeper(NAME, 'ABC')], CONFIG))).toEqual([])
   })
 
   test('does not get a replica back that has left it', () => {
-    expect(movesAfterAWhile(startWith('ABCD', two({ NodeD: left('NodeA', 'balancer') }), CONFIG))).toEqual([])
+    expect(movesAfterAWhile(startWithLarge('ABCD', two({ NodeD: left('NodeA', 'balancer') }), CONFIG))).toEqual([])
   })
 
   test('does not get a replica that an operator has placed', () => {
-    const cluster = startWith('ABCDE', two({ NodeE: left('NodeA', 'operator') }), CONFIG)
+    const cluster = startWithLarge('ABCDE', two({ NodeE: left('NodeA', 'operator') }), CONFIG)
     expect(movesAfterAWhile(cluster)).toEqual(['NodeB to NodeD'])
   })
 
   test('gets only a replica that leaves the zones as different as they are', () => {
-    const cluster = startWith('ABCD', two(), CONFIG)
+    const cluster = startWithLarge('ABCD', two(), CONFIG)
     setZones(cluster, 'xyzz')
     expect(movesAfterAWhile(cluster)).toEqual(['NodeC to NodeD'])
   })
 
   test.each<Partial<NodeInfo>>([{ diskLow: true }, { rqliteMajor: 9 }])('with %j gets nothing', (info) => {
-    const cluster = startWith('ABCD', two(), CONFIG)
+    const cluster = startWithLarge('ABCD', two(), CONFIG)
     publish(cluster, 'NodeD', info)
     expect(movesAfterAWhile(cluster)).toEqual([])
   })
 
   test('whose balancer is off gets nothing', () => {
-    const cluster = startWith('ABCD', two(), CONFIG)
+    const cluster = startWithLarge('ABCD', two(), CONFIG)
     cluster.restart('NodeD', { ...CONFIG, balance: false })
     expect(movesAfterAWhile(cluster)).toEqual([])
   })
 
   test('gets nothing while another member is down', () => {
-    const cluster = startWith('ABCDE', two(), CONFIG)
+    const cluster = startWithLarge('ABCDE', two(), CONFIG)
     cluster.drop('NodeE')
     expect(movesAfterAWhile(cluster)).toEqual([])
   })
@@ -82,7 +82,7 @@ test.each([
   ['balancer', ['NodeA to NodeD']],
   ['operator', []],
 ] as const)('a replica in a crowded zone, after the %s has moved one away from the free zone: %j', (by, moves) => {
-  const cluster = startWith('ABCD', [sleeper(NAME, 'ABC', { NodeD: left('NodeC', by) })], CONFIG)
+  const cluster = startWithLarge('ABCD', [sleeper(NAME, 'ABC', { NodeD: left('NodeC', by) })], CONFIG)
   setZones(cluster, 'xxyz')
   expect(movesAfterAWhile(cluster)).toEqual(moves)
 })
@@ -97,8 +97,8 @@ describe('a move by an operator', () => {
   }
 
   test('adds the replica on the target before it removes the old one', () => {
-    const cluster = startWith('ABCDE', [record], CONFIG)
-    cluster.raft = new LocalRaft(record.decree)
+    const cluster = startWithLarge('ABCDE', [record], CONFIG)
+    cluster.raft = LocalRaft.of(record)
     expect(move(cluster, 'NodeC', 'NodeE')).toEqual({ ok: true, details: { from: 'NodeC' } })
     expect(movesAfterAWhile(cluster)).toEqual([])
     expect(cluster.raft.history.slice(-2)).toEqual(['joined NodeE', 'removed NodeC'])
@@ -107,13 +107,13 @@ describe('a move by an operator', () => {
   })
 
   test('is refused while the database lacks a replica', () => {
-    const cluster = startWith('ABCD', [record], CONFIG)
+    const cluster = startWithLarge('ABCD', [record], CONFIG)
     cluster.drop('NodeA')
     expect(move(cluster, 'NodeC', 'NodeD')).toMatchObject({ error: { code: 'CONFLICT' } })
   })
 
   test('is given up when its target goes down, also after a restart of its node', () => {
-    const cluster = startWith('ABCD', [record], CONFIG)
+    const cluster = startWithLarge('ABCD', [record], CONFIG)
     move(cluster, 'NodeC', 'NodeD')
     cluster.restart('NodeC', CONFIG)
     cluster.drop('NodeD')
@@ -121,7 +121,7 @@ describe('a move by an operator', () => {
   })
 
   test('is given up after 90 s if the target does not take the replica', () => {
-    const cluster = startWith('ABCD', [record], { balance: false })
+    const cluster = startWithLarge('ABCD', [record], { balance: false })
     move(cluster, 'NodeC', 'NodeD')
     cluster.pass(85_000)
     expect(movesIn(cluster)).toEqual(['NodeC to NodeD'])

@@ -51,10 +51,10 @@ test('a file leaves a later generation alone if its node knows only of a failed 
   const cluster = withDatabase()
   cluster.hold = ({ to }) => to === 'NodeD'
   expect(ask(cluster, 'NodeA', { ...SEED, seed: 'a'.repeat(32) })).toMatchObject({ ok: true })
-  cluster.node('NodeB').rqlited = 'fails'
+  cluster.node('NodeB').files = 'fails'
   ask(cluster, 'NodeB', { ...SEED, seed: 'b'.repeat(32) })
   cluster.pass(40_000)
-  cluster.node('NodeB').rqlited = 'works'
+  cluster.node('NodeB').files = 'works'
   const records = [cluster.node('NodeB').core.table.database(`${name}.next`) ?? []].flat()
   expect(records).toMatchObject([{ deleted: true, decree: { seed: 'b'.repeat(32) } }])
   cluster.deliver({ from: 'NodeB', to: 'NodeD', message: { type: 'METADATA_UPDATE', records } })
@@ -81,14 +81,12 @@ describe('requests with the same seed', () => {
   ])('on NodeB and %s both succeed, if the file takes %i ms', (other, loadMs) => {
     const cluster = withDatabase()
     const [first, second] = [cluster.node('NodeB'), cluster.node(other)]
-    if (loadMs > 0) first.rqlited = 'hangs'
+    if (loadMs > 0) first.files = 'hangs'
     first.dispatch({ type: 'asked', askId: 'first', request })
     cluster.pass(loadMs)
     second.dispatch({ type: 'asked', askId: 'second', request })
     cluster.pass(loadMs)
-    const about = { name: `${name}.next`, clusterId: first.all('startReplica').at(-1)?.decree.clusterId ?? '' }
-    first.dispatch({ type: 'replicaReady', ...about, recovery: 0 })
-    first.dispatch({ type: 'replicaGathered', ...about, voters: 3 })
+    first.finishFiles()
     cluster.pass(20_000)
     expect([first.answers.get('first'), second.answers.get('second')]).toMatchObject([DONE, DONE])
     expect(recordIn(cluster)?.decree.generation).toBe(2)

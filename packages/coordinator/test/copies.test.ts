@@ -5,7 +5,7 @@ import { isA, type Letter, type LocalCluster } from './support/local-cluster.js'
 import { sleeper, startWith } from './support/sleepers.js'
 
 const NAME = 'app_one'
-const CONFIG = { createByFiles: true, balance: false }
+const CONFIG = { balance: false }
 
 const placed = (cluster: LocalCluster, at = 'NodeB'): string => {
   const record = cluster.node(at).core.usable(NAME)
@@ -46,7 +46,7 @@ test('a drain copies many sleepers, a few at a time and without a process or a p
 
 test('the balancer moves sleepers without its pause', () => {
   const records = Array.from({ length: 60 }, (_, index) => sleeper(`app_db${index}`, 'ABC'))
-  const cluster = startWith('ABCD', records, { createByFiles: true, balanceIntervalMs: 1_000 })
+  const cluster = startWith('ABCD', records, { balanceIntervalMs: 1_000 })
   cluster.pass(30_000)
   // It begins after 10 s. With a pause after each move, the node would have about 20 of its 45 replicas.
   expect(cluster.node('NodeD').core.parts.replicas.size).toBeGreaterThan(40)

@@ -4,7 +4,7 @@ import type { CallerRequest } from '../src/core/caller-requests.js'
 import { isA, LocalCluster } from './support/local-cluster.js'
 
 const PEERS = ['NodeA', 'NodeB', 'NodeC']
-const CONFIG = { createByFiles: true, portPairs: 20 }
+const CONFIG = { portPairs: 20 }
 const NAME = 'app_db'
 const ASLEEP = { kind: 'ensure', name: NAME, wake: false } as const
 const SEED = { kind: 'seed', name: NAME, seed: 'a'.repeat(32), bytes: 4_096, wake: false } as const

@@ -1,7 +1,7 @@
 import { MetadataTable } from '@dbcluster/metadata'
 import { describe, expect, test } from '@jest/globals'
 import { decreeOf } from './support/decrees.js'
-import { EMPTY_MEMORY, INFO, isA, LocalCluster, LocalNode, rosterOf } from './support/local-cluster.js'
+import { EMBEDDED, EMPTY_MEMORY, INFO, isA, LocalCluster, LocalNode, rosterOf } from './support/local-cluster.js'
 
 const errorOf = (result: unknown): { code: string; message: string; hint?: string } => {
   const { error } = result as { error: { code: string; message: string; hint?: string } }
@@ -9,8 +9,11 @@ const errorOf = (result: unknown): { code: string; message: string; hint?: strin
 }
 
 describe('a creation', () => {
-  test('through any node makes one established database with all its replicas', () => {
-    const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'])
+  test.each([
+    [{}, ['restart', 'restart', 'restart']],
+    [EMBEDDED, ['bootstrap', 'join', 'join']],
+  ])('through any node makes one established database with all its replicas, with %j', (config, kinds) => {
+    const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'], config)
     const result = cluster.ensure('NodeB', 'app_users')
     expect(result).toMatchObject({ ok: true, created: true, record: { name: 'app_users', established: true } })
     const clusterIds = [...cluster.nodes.values()].map(({ core }) => core.table.database('app_users')?.decree.clusterId)
@@ -18,8 +21,7 @@ describe('a creation', () => {
     const starts = [...cluster.nodes.values()].flatMap((node) =>
       node.all('startReplica').map(({ start }) => start.kind),
     )
-    expect(starts.sort()).toEqual(['bootstrap', 'join', 'join'])
-    expect(cluster.node('NodeA').all('startReplica')).toMatchObject([{ start: { kind: 'bootstrap' } }])
+    expect(starts).toEqual(kinds)
     expect(cluster.ensure('NodeC', 'app_users', 'again')).toMatchObject({ ok: true, created: false })
   })
 
@@ -112,12 +114,12 @@ describe('a creation', () => {
   test('names those that declined and those that did not answer', () => {
     const cluster = LocalCluster.of(['NodeA', 'NodeB', '12D3KooWNodeC', 'NodeD'])
     cluster.node('12D3KooWNodeC').dispatch({ type: 'selfChanged', info: { ...INFO, name: 'db3' } })
+    cluster.node('NodeB').dispatch({ type: 'selfChanged', info: { ...INFO, diskLow: true } })
     cluster.pass(2_000)
-    cluster.node('NodeB').exhausted = true
     cluster.drop('12D3KooWNodeC')
     const error = errorOf(cluster.ensure('NodeA', 'app_users'))
     expect(error.message).toBe(
-      'insufficient nodes responded: got 2, need 3 (declined: no_ports on NodeB; no answer from db3 (12D3Koo…odeC))',
+      'insufficient nodes responded: got 2, need 3 (declined: disk on NodeB; no answer from db3 (12D3Koo…odeC))',
     )
     for (const node of cluster.nodes.values()) expect(node.leases.size).toBe(0)
   })
@@ -172,7 +174,7 @@ describe('a creation', () => {
 
   test('whose replica fails is tried on another node', () => {
     const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC', 'NodeD'])
-    cluster.node('NodeB').rqlited = 'fails'
+    cluster.node('NodeB').files = 'fails'
     const result = cluster.ensure('NodeA', 'app_users')
     expect(result).toMatchObject({ ok: true })
     const record = cluster.node('NodeA').core.table.database('app_users')
@@ -182,17 +184,17 @@ describe('a creation', () => {
 
   test('that cannot succeed leaves nothing behind: its generation is closed, replicas and ports are given back', () => {
     const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'])
-    cluster.node('NodeC').rqlited = 'fails'
+    cluster.node('NodeC').files = 'fails'
     const error = errorOf(cluster.ensure('NodeB', 'app_users'))
     expect(error.message).toContain('got 2, need 3')
-    expect(error.message).toContain('rqlited: no luck (on NodeC)')
+    expect(error.message).toContain('no luck (on NodeC)')
     for (const node of cluster.nodes.values()) {
-      expect(node.all('removeReplica').length).toBe(node.all('startReplica').length)
+      expect(node.all('removeReplica').length).toBe(node.all('writeReplica').length)
       expect(node.all('removeReplica').flatMap(({ ended }) => ended ?? [])).toEqual([])
       expect(node.leases.size).toBe(0)
       expect(node.core.table.database('app_users')).toMatchObject({ deleted: true, established: false })
     }
-    cluster.node('NodeC').rqlited = 'works'
+    cluster.node('NodeC').files = 'works'
     expect(cluster.ensure('NodeB', 'app_users', 'ask-2')).toMatchObject({
       ok: true,
       record: { decree: { generation: 2 } },
@@ -226,20 +228,19 @@ describe('a creation', () => {
     expect(cluster.node('NodeC').answers.size).toBe(0)
     cluster.pass(9_000)
     expect(cluster.node('NodeC').answers.get('ask-1')).toMatchObject({ ok: true })
-    const bootstraps = [...cluster.nodes.values()]
-      .flatMap((node) => node.all('startReplica'))
-      .filter(({ start }) => start.kind === 'bootstrap')
-      .map(({ decree }) => decree.clusterId)
-    expect(new Set(bootstraps).size).toBe(bootstraps.length)
+    for (const node of cluster.nodes.values()) {
+      const written = node.all('writeReplica').map(({ clusterId }) => clusterId)
+      expect(new Set(written).size).toBe(written.length)
+    }
     const running = [...cluster.nodes.values()].map(
-      (node) => node.all('startReplica').length - node.all('removeReplica').length,
+      (node) => node.all('writeReplica').length - node.all('removeReplica').length,
     )
     expect(running).toEqual([1, 1, 1])
   })
 
   test('asked of a second node does not disturb the first one, which is at work', () => {
     const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'])
-    for (const node of cluster.nodes.values()) node.rqlited = 'hangs'
+    for (const node of cluster.nodes.values()) node.files = 'hangs'
     cluster.ensure('NodeC', 'app_users')
     cluster.ensure('NodeB', 'app_users', 'ask-2')
     cluster.pass(1_700)
@@ -251,7 +252,7 @@ describe('a creation', () => {
 
   test('with a long time limit gives slow replicas a third of it, before it tries another cluster', () => {
     const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'], { creationTimeoutMs: 60_000 })
-    for (const node of cluster.nodes.values()) node.rqlited = 'hangs'
+    for (const node of cluster.nodes.values()) node.files = 'hangs'
     cluster.ensure('NodeC', 'app_users')
     const clusterId = () => cluster.node('NodeA').core.table.database('app_users')?.decree.clusterId
     const first = clusterId()

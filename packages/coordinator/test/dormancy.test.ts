@@ -9,6 +9,8 @@ const name = 'app_users'
 const upgrade = (...peerIds: readonly string[]) => {
   const cluster = LocalCluster.of(NODES)
   cluster.ensure('NodeA', name)
+  // The reports of the replicas are stored a second later.
+  cluster.pass(1_500)
   const before = new Map(cluster.nodes)
   cluster.nodes.clear()
   const start = (peerId: string): void => {

@@ -119,7 +119,7 @@ test.each([
   [{ ...SEED, ifEmpty: true } as const, undefined],
 ])('a protection is confirmed while replicas load the file of %j', (request, answer) => {
   const cluster = withDatabase()
-  cluster.node('NodeA').rqlited = 'hangs'
+  cluster.node('NodeA').files = 'hangs'
   const seeded = ask(cluster, 'NodeA', request)
   const changed = set(cluster, PROTECTED)
   cluster.pass(1_000)

@@ -33,8 +33,8 @@ describe('a replica', () => {
     expect(at((key) => key === 'replica/app_users')).toBeGreaterThan(-1)
     expect(at((key) => key === 'replica/app_users')).toBeLessThan(started)
     const kept = effects.findIndex((effect) => effect.type === 'keepPorts' && effect.name === 'app_users')
-    const [start] = cluster.node('NodeA').all('startReplica')
-    expect(effects[kept - 1]).toMatchObject({ type: 'releasePorts', leaseKey: start?.assignment.raftId })
+    const [lease] = cluster.node('NodeA').all('findPorts')
+    expect(effects[kept - 1]).toMatchObject({ type: 'releasePorts', leaseKey: lease?.leaseKey })
     expect(kept).toBeLessThan(started)
   })
 

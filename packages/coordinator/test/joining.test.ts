@@ -113,7 +113,8 @@ describe('a newcomer', () => {
   test('never gets the address of an earlier replica: a member that was away would confuse the two (I4)', () => {
     const cluster = start()
     const newcomer = cluster.node('NodeD')
-    const [former] = recordAt(cluster, 'NodeA').decree.replicas
+    const earlier = raftOf(cluster).voters.map(({ address }) => address)
+    const former = cluster.node('NodeA').all('startReplica')[0]?.assignment
     cluster.drop('NodeC')
     cluster.lastPort = (former?.httpPort ?? 0) - 1
     cluster.pass(4_000)
@@ -121,9 +122,7 @@ describe('a newcomer', () => {
     expect(newcomer.all('startReplica')).toEqual([])
     cluster.pass(30_000)
     const [started] = newcomer.all('startReplica')
-    expect(recordAt(cluster, 'NodeA').decree.replicas.map(({ raftPort }) => raftPort)).not.toContain(
-      started?.assignment.raftPort,
-    )
+    expect(earlier).not.toContain(`h:${started?.assignment.raftPort}`)
     expect(votersOf(cluster)).toEqual(['NodeA', 'NodeB', 'NodeD'])
   })
 })

@@ -69,7 +69,7 @@ describe('a replica whose ports another program has', () => {
     for (const peerId of NODES) node(peerId).taken.add(homeOf(peerId))
     wake()
     for (const one of cluster.nodes.values()) one.rqlited = 'hangs'
-    cluster.raft = Object.assign(new LocalRaft(recordAt(cluster, 'NodeA').decree), { leader: '' })
+    cluster.raft = Object.assign(LocalRaft.of(recordAt(cluster, 'NodeA')), { leader: '' })
     cluster.pass(8_000)
     const addresses = NODES.map((peerId) => `h:${lastStart(peerId)?.assignment.raftPort}`).sort()
     for (const peerId of NODES) {

@@ -63,7 +63,7 @@ describe('a creation while a node is down', () => {
     const cluster = networkOf(NODES.map(() => ({ ...ON, replicationFactor: 4 })))
     cluster.drop('NodeD')
     cluster.drop('NodeE')
-    cluster.node('NodeC').exhausted = true
+    cluster.node('NodeC').dispatch({ type: 'selfChanged', info: { ...INFO, diskLow: true } })
     expect(cluster.ensure('NodeA', 'app_users')).toMatchObject(refused(expect.not.stringContaining(SETTING)))
   })
 })

@@ -1,14 +1,14 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { refusalToStayAwake } from '../src/core/database/place-shortage.js'
-import { EMPTY_MEMORY, LocalCluster, type LocalNode, rosterOf } from './support/local-cluster.js'
+import { EMBEDDED, EMPTY_MEMORY, LocalCluster, type LocalNode, rosterOf } from './support/local-cluster.js'
 
 const NODE = 'NodeA'
 
 /** One node with so many places, and these databases. Its gate, which they share, is in use. */
-const start = (maxAwake: number, names: readonly string[]) => {
+const start = (maxAwake: number, names: readonly string[], more = {}) => {
   const cluster = new LocalCluster()
-  const config = { maxAwake, replicationFactor: 1, maxDatabases: maxAwake + 5 }
+  const config = { maxAwake, replicationFactor: 1, maxDatabases: maxAwake + 5, ...more }
   const node = cluster.add(NODE, { ...EMPTY_MEMORY, roster: rosterOf([NODE]) }, config)
   cluster.run()
   for (const name of names) cluster.ensure(NODE, name, name)
@@ -50,8 +50,14 @@ describe('a creation without a free place', () => {
     })
   })
 
-  test('fails at its time limit, and names max_awake', () => {
+  test('succeeds at its time limit, and leaves the database asleep', () => {
     const { cluster, node } = start(1, ['app_old', 'app_new'])
+    cluster.pass(11_000)
+    expect([node.answers.get('app_new'), started(node)]).toMatchObject([{ ok: true }, ['app_old']])
+  })
+
+  test('by bootstrapping fails at its time limit, and names max_awake', () => {
+    const { cluster, node } = start(1, ['app_old', 'app_new'], EMBEDDED)
     cluster.pass(9_000)
     expect(node.answers.has('app_new')).toBe(false)
     cluster.pass(2_000)
@@ -60,8 +66,8 @@ describe('a creation without a free place', () => {
     })
   })
 
-  test('that is repeated at once waits again, and does not get the error of the first request', () => {
-    const { cluster, node } = start(1, ['app_old', 'app_new'])
+  test('by bootstrapping that is repeated at once waits again, and does not get the error of the first request', () => {
+    const { cluster, node } = start(1, ['app_old', 'app_new'], EMBEDDED)
     cluster.pass(9_000)
     cluster.hold = ({ message }) => message.type === 'DATABASE_CREATE_RESPONSE'
     cluster.pass(1_100)
@@ -75,12 +81,16 @@ describe('a creation without a free place', () => {
   })
 })
 
-describe('the replicas of a new database', () => {
+describe('the replicas of a database that is bootstrapped', () => {
   const NODES = ['NodeA', 'NodeB', 'NodeC']
   const startThree = (config = {}, ofFirst = config): LocalCluster => {
     const cluster = new LocalCluster()
     for (const peerId of NODES)
-      cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES) }, peerId === NODE ? ofFirst : config)
+      cluster.add(
+        peerId,
+        { ...EMPTY_MEMORY, roster: rosterOf(NODES) },
+        { ...EMBEDDED, ...(peerId === NODE ? ofFirst : config) },
+      )
     cluster.pass(5_000)
     cluster.hold = ({ from, message }) => from === NODE && JSON.stringify(message).includes('"starting"')
     cluster.node(NODE).rqlited = 'hangs'

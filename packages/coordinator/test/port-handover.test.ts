@@ -17,7 +17,7 @@ test.each([
   ['names its voters leaves its ports to others', true, 'restPorts', 0],
   ['lacks its voters keeps its ports, and wakes to take another one', false, 'keepPorts', 1],
 ])('a sleeper whose snapshot %s', (_, answer, effect, starts) => {
-  const cluster = start()
+  const cluster = startWith('ABC', [sleeper(NAME, 'ABC')], CONFIG, { haveStopRecords: false })
   const node = cluster.node('NodeB')
   const effects = node.all('checkSnapshot').flatMap((question) => node.dispatch({ type: 'answered', question, answer }))
   expect(effects.map(({ type }) => type).filter((type) => type.endsWith('Ports'))).toEqual([effect])
@@ -91,7 +91,7 @@ test('a replica frees the addresses of a former voter only when it has committed
   const record = sleeper(NAME, 'ABC', { NodeD: { status: 'lost', address, former: [{ host: 'h', raftPort: 7_002 }] } })
   const cluster = start({ ...record, placement: { epoch: 1_000, replicas: record.decree.replicas } })
   const seenEpoch = () => cluster.node('NodeA').core.usable(NAME)?.replicas.NodeB?.value.seenEpoch
-  cluster.raft = new LocalRaft(record.decree)
+  cluster.raft = LocalRaft.of(record)
   wake(cluster)
   cluster.pass(3_000)
   expect(seenEpoch()).toBeUndefined()

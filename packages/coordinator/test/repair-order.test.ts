@@ -1,11 +1,11 @@
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
 import type { LocalCluster } from './support/local-cluster.js'
-import { publish, sleeper, startWith } from './support/sleepers.js'
+import { publish, sleeper, startWithLarge } from './support/sleepers.js'
 
 /** NodeC is being drained, and NodeE is dead. Then NodeF gets the only room, so all repairs become possible at once. */
 const afterLoss = (records: readonly DatabaseRecord[], config: object): LocalCluster => {
-  const cluster = startWith('ABCDEF', records, { healthCheckIntervalMs: 1_000, balance: false, ...config })
+  const cluster = startWithLarge('ABCDEF', records, { healthCheckIntervalMs: 1_000, balance: false, ...config })
   for (const peerId of cluster.nodes.keys()) publish(cluster, peerId, { maxDatabases: 0 })
   cluster.node('NodeC').dispatch({ type: 'asked', askId: 'drain', request: { kind: 'drain', on: true } })
   cluster.drop('NodeE')

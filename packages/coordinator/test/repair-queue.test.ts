@@ -1,4 +1,4 @@
-import type { DatabaseRecord, NodeInfo, Placement } from '@dbcluster/protocol'
+import { type DatabaseRecord, DbClusterError, type NodeInfo, type Placement } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import type { LocalReplica } from '../src/core/events.js'
 import { decreeOf } from './support/decrees.js'
@@ -186,6 +186,7 @@ describe('sleeping databases on a node that is being emptied', () => {
   test('are woken later and later where nobody takes them in after all', () => {
     const cluster = startOne()
     cluster.node('NodeD').exhausted = true
+    cluster.node('NodeB').copyError = new DbClusterError('CONFLICT', 'it is too large for a copy')
     cluster.pass(900_000)
     // Each wake has 20 s. The pauses between them double from 30 s on, once all nodes have connected.
     expect(wokenBy(cluster, 'NodeA')).toHaveLength(6)

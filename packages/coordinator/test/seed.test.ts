@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { isA, LocalCluster, rosterOf } from './support/local-cluster.js'
+import { EMBEDDED, isA, LocalCluster, rosterOf } from './support/local-cluster.js'
 
 const SEED = '5eed'.repeat(8)
 /** Of a file that comes after that. */
@@ -63,11 +63,11 @@ describe('a database that begins from a file', () => {
 
   test('fails with what the node with the file says, and leaves the name free', () => {
     const cluster = LocalCluster.of(NAMES)
-    cluster.node('NodeB').rqlited = 'fails'
+    cluster.node('NodeB').files = 'fails'
     const error = errorOf(seed(cluster, 'NodeB'))
     expect(error.code).toBe('CREATION_FAILED')
-    expect(error.message).toContain('rqlited: no luck (on NodeB)')
-    cluster.node('NodeB').rqlited = 'works'
+    expect(error.message).toContain('no luck (on NodeB)')
+    cluster.node('NodeB').files = 'works'
     const result = cluster.ensure('NodeA', 'app_users')
     expect(result).toMatchObject({ ok: true })
     expect(result).not.toHaveProperty('record.decree.seed')
@@ -75,8 +75,7 @@ describe('a database that begins from a file', () => {
 
   test('is left alone by the others for as long as its file takes', () => {
     const cluster = LocalCluster.of(NAMES)
-    // Its replicas never say that they have gathered.
-    for (const node of cluster.nodes.values()) node.rqlited = 'hangs'
+    for (const node of cluster.nodes.values()) node.files = 'hangs'
     seed(cluster, 'NodeD')
     const clusterId = cluster.node('NodeA').core.table.database('app_users')?.decree.clusterId
     const impatient = cluster.ensure('NodeA', 'app_users')
@@ -92,16 +91,11 @@ describe('a database that begins from a file', () => {
   ])('whose replicas need %i minutes for a small file ends as %j', (minutes, expected) => {
     const cluster = LocalCluster.of(NAMES.slice(0, 3))
     const nodes = [...cluster.nodes.values()]
-    for (const node of nodes) node.rqlited = 'hangs'
+    for (const node of nodes) node.files = 'hangs'
     const request = { kind: 'seed', name: 'app_users', seed: SEED, bytes: 8_192 } as const
     cluster.node('NodeA').dispatch({ type: 'asked', askId: SEED, request })
     cluster.pass(minutes * 60_000)
-    const clusterId = nodes[0]?.all('startReplica')[0]?.decree.clusterId ?? ''
-    for (const node of nodes) {
-      node.rqlited = 'works'
-      node.dispatch({ type: 'replicaReady', name: 'app_users', clusterId, recovery: 0 })
-    }
-    cluster.node('NodeA').dispatch({ type: 'replicaGathered', name: 'app_users', clusterId, voters: 3 })
+    for (const node of nodes) node.finishFiles()
     cluster.pass(5_000)
     expect(cluster.node('NodeA').answers.get(SEED)).toMatchObject(expected)
   })
@@ -110,7 +104,7 @@ describe('a database that begins from a file', () => {
     const cluster = LocalCluster.of(NAMES)
     cluster.ensure('NodeA', 'app_users')
     const before = cluster.node('NodeA').core.usable('app_users')?.decree
-    for (const node of cluster.nodes.values()) node.rqlited = 'hangs'
+    for (const node of cluster.nodes.values()) node.files = 'hangs'
     const cancel = (id: string): void => {
       const request = { kind: 'cancelSeed', name: 'app_users', seed: id } as const
       cluster.node('NodeD').dispatch({ type: 'asked', askId: `cancel-${id}`, request })
@@ -136,9 +130,9 @@ describe('a database that begins from a file', () => {
 
   test('is given up when the node with the file comes back with an empty store', () => {
     const cluster = LocalCluster.of(NAMES)
-    for (const node of cluster.nodes.values()) node.rqlited = 'hangs'
+    for (const node of cluster.nodes.values()) node.files = 'hangs'
     seed(cluster, 'NodeD')
-    for (const node of cluster.nodes.values()) node.rqlited = 'works'
+    for (const node of cluster.nodes.values()) node.files = 'works'
     cluster.hold = ({ from }) => from === 'NodeD'
     const { members, ...roster } = rosterOf(NAMES, 2)
     const present = members.map((member) =>
@@ -167,12 +161,33 @@ describe('a file for a database that lives', () => {
     }
   })
 
+  test('lives until the next one is whole, also where the first is still being removed', () => {
+    const cluster = LocalCluster.of(NAMES.slice(0, 3))
+    const nodes = [...cluster.nodes.values()]
+    cluster.ensure('NodeA', 'app_users')
+    for (const node of nodes) node.keeps.add('app_users')
+    seed(cluster, 'NodeB')
+    expect(seed(cluster, 'NodeC', THIRD)).toBeUndefined()
+    const removed = nodes.flatMap((node) => node.all('removeReplica'))
+    expect(removed.map(({ name, ended }) => [name, ended])).toEqual(nodes.map(() => ['app_users', 1]))
+    for (const node of nodes) {
+      node.keeps.clear()
+      for (const question of node.all('removeReplica')) node.dispatch({ type: 'answered', question })
+    }
+    cluster.pass(5_000)
+    for (const [peerId, id, generation] of [
+      ['NodeB', SEED, 2],
+      ['NodeC', THIRD, 3],
+    ] as const)
+      expect(cluster.node(peerId).answers.get(id)).toMatchObject({ ok: true, record: { decree: { generation } } })
+  })
+
   test.each([
     ['the first is still being removed', 'early'],
     ['the second has yet to take its name', 'late'],
     ['the second lost its majority before it served', 'lost'],
-  ])('lives until the next one is whole, also where %s', (_, comes) => {
-    const cluster = LocalCluster.of(NAMES.slice(0, 3))
+  ])('lives until the next one is bootstrapped, also where %s', (_, comes) => {
+    const cluster = LocalCluster.of(NAMES.slice(0, 3), EMBEDDED)
     const nodes = [...cluster.nodes.values()]
     cluster.ensure('NodeA', 'app_users')
     for (const node of nodes) node.keeps.add('app_users')
@@ -228,8 +243,8 @@ describe('a file for a database that lives', () => {
   test('leaves it as it was when the new one does not come up', () => {
     const cluster = LocalCluster.of(NAMES.slice(0, 3))
     cluster.ensure('NodeA', 'app_users')
-    cluster.node('NodeB').rqlited = 'fails'
-    expect(errorOf(seed(cluster, 'NodeB')).message).toContain('rqlited: no luck')
+    cluster.node('NodeB').files = 'fails'
+    expect(errorOf(seed(cluster, 'NodeB')).message).toContain('no luck')
     cluster.pass(1_000)
     expect(cluster.ensure('NodeC', 'app_users', 'later')).toMatchObject({
       ok: true,

@@ -306,7 +306,8 @@ describe('sleep on request', () => {
 
   test('right after the creation waits for a replica that has said nothing yet', () => {
     const other = LocalCluster.of(NODES, { hibernationTimeoutMs: 0 })
-    other.hold = ({ from, message }) => from === 'NodeC' && message.type === 'METADATA_UPDATE'
+    other.hold = ({ from, message }) =>
+      from === 'NodeC' && message.type === 'METADATA_UPDATE' && other.node(from).all('startReplica').length > 0
     other.ensure('NodeA', NAME)
     const { replicas = [] } = other.node('NodeA').core.table.database(NAME)?.decree ?? {}
     for (const node of other.nodes.values())

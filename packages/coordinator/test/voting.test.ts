@@ -158,14 +158,14 @@ describe('a proposer', () => {
     expect(node.answers.get('ask')).toMatchObject({ error: { code: 'NOT_ADMITTED' } })
   })
 
-  test('does not take one vote for a majority, neither to start replicas nor for good', () => {
+  test('does not take one vote for a majority, neither to write replicas nor for good', () => {
     for (const established of [false, true]) {
       const cluster = LocalCluster.of(['NodeA', 'NodeB', 'NodeC'], { replicationFactor: 1 })
       cluster.hold = ({ from, to, message }) =>
         from !== to && message.type === 'DATABASE_CREATE_RESPONSE' && message.established === established
       expect(cluster.ensure('NodeA', 'app_users')).toBeUndefined()
       const node = cluster.node('NodeA')
-      expect(node.all('startReplica')).toHaveLength(established ? 1 : 0)
+      expect(node.all('writeReplica')).toHaveLength(established ? 1 : 0)
       expect(node.core.table.database('app_users')?.established ?? false).toBe(false)
     }
   })

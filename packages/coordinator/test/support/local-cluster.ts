@@ -24,6 +24,9 @@ export const INFO: NodeInfo = {
   version: announceVersion('0.5.0', OLDEST_LEVEL),
 }
 
+/** The settings of a program that embeds the coordinator. Its databases are bootstrapped. */
+export const EMBEDDED = { createByFiles: false }
+
 export interface Letter {
   readonly from: string
   readonly to: string
@@ -46,8 +49,8 @@ export class LocalNode {
   readonly keeps = new Set<string>()
   /** The HTTP port of its next lease, where a test decides that. */
   nextPort: number | undefined
-  /** Whether it finishes the files of a new replica. */
-  files: 'works' | 'hangs' = 'works'
+  /** What comes of writing the files of a new replica. */
+  files: 'works' | 'fails' | 'hangs' = 'works'
   renameError: DbClusterError | undefined
   /** Why its files rule a copy out. */
   copyError: DbClusterError | undefined
@@ -57,6 +60,7 @@ export class LocalNode {
   rqlited: 'works' | 'fails' | 'hangs'
   readonly peerId: string
   readonly #cluster: LocalCluster
+  readonly #unwritten: CoordinatorEffect[] = []
 
   constructor(cluster: LocalCluster, peerId: string, memory: Memory, config: Partial<CoordinatorInit>) {
     this.#cluster = cluster
@@ -64,7 +68,12 @@ export class LocalNode {
     this.peerId = peerId
     const self = memberOf(peerId)
     const { host } = cluster
-    this.core = new CoordinatorCore({ config: resolveConfig({ rqliteMajor: 8, ...config }), self, host, memory })
+    this.core = new CoordinatorCore({
+      config: resolveConfig({ rqliteMajor: 8, createByFiles: true, ...config }),
+      self,
+      host,
+      memory,
+    })
   }
 
   dispatch(event: CoordinatorEvent): readonly CoordinatorEffect[] {
@@ -78,6 +87,12 @@ export class LocalNode {
   /** Lets it take messages of a peer whose announcement the test leaves out. */
   knowsLevelOf(peerId: string): void {
     this.core.announcedLevels.set(peerId, this.core.level)
+  }
+
+  /** Completes the files that hang. */
+  finishFiles(): void {
+    this.files = 'works'
+    for (const effect of this.#unwritten.splice(0)) this.#perform(effect)
   }
 
   /** Every effect of one type so far. */
@@ -139,7 +154,9 @@ export class LocalNode {
       }
       case 'writeReplica': {
         const answer = { clusterId: effect.clusterId, run: 0, lastIndex: 1, lastTerm: 1, voters: [...effect.voters] }
-        return this.files === 'works' ? later({ type: 'answered', question: effect, answer }) : undefined
+        if (this.files === 'hangs') return void this.#unwritten.push(effect)
+        const outcome = this.files === 'works' ? { answer } : { error: new DbClusterError('INTERNAL', 'no luck') }
+        return later({ type: 'answered', question: effect, ...outcome })
       }
       case 'renameReplica':
         return later({ type: 'answered', question: effect, error: this.renameError })

@@ -1,7 +1,8 @@
-import { DbClusterError, type Decree, type ReplicaAssignment } from '@dbcluster/protocol'
+import { type DatabaseRecord, DbClusterError, type Decree, type ReplicaAssignment } from '@dbcluster/protocol'
 import type { RaftPeer } from '@dbcluster/rqlite'
 import type { CoordinatorEffect, CoordinatorEvent } from '../../src/core/events.js'
 import type { HostQuestion } from '../../src/core/host-questions.js'
+import { subjectOf } from '../../src/core/network/addresses.js'
 
 /** One cluster's Raft as far as repairs see it: voters, a leader among those that are up, an index that grows. */
 export class LocalRaft {
@@ -21,7 +22,14 @@ export class LocalRaft {
   /** What happened to the configuration and around it, in order. */
   readonly history: string[] = []
 
-  constructor(decree: Decree) {
+  /** With the addresses that the replicas have taken at their first start. */
+  static of(record: DatabaseRecord): LocalRaft {
+    return new LocalRaft({
+      replicas: record.decree.replicas.map((one) => ({ ...one, ...subjectOf(record, one.peerId) })),
+    })
+  }
+
+  constructor(decree: Pick<Decree, 'replicas'>) {
     this.voters = decree.replicas.map(({ raftId, host, raftPort }) => ({ id: raftId, address: `${host}:${raftPort}` }))
     this.leader = this.voters[0]?.id ?? ''
   }

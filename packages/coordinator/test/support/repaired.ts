@@ -7,10 +7,10 @@ export const PEERS = ['NodeA', 'NodeB', 'NodeC', 'NodeD']
 export const NAME = 'app_users'
 
 /** Four nodes, a database on three of them, NodeA's rqlited leads. */
-export const start = (peers = PEERS): LocalCluster => {
-  const cluster = LocalCluster.of(peers, { healthCheckIntervalMs: 1_000, repairLookMs: 500 })
+export const start = (peers = PEERS, config = {}): LocalCluster => {
+  const cluster = LocalCluster.of(peers, { healthCheckIntervalMs: 1_000, repairLookMs: 500, ...config })
   cluster.ensure('NodeA', NAME)
-  cluster.raft = new LocalRaft(recordAt(cluster, 'NodeA').decree)
+  cluster.raft = LocalRaft.of(recordAt(cluster, 'NodeA'))
   cluster.pass(2_000)
   return cluster
 }

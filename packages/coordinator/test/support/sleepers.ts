@@ -1,6 +1,7 @@
 import {
   announceVersion,
   type DatabaseRecord,
+  DbClusterError,
   LEVEL,
   type NodeInfo,
   type ReplicaAssignment,
@@ -49,15 +50,15 @@ const stopRecordOf = (replicas: readonly ReplicaAssignment[]) => {
   return { clusterId, run: 1, lastIndex: 9, lastTerm: 2, voters }
 }
 
-/** Nodes that have just started with these databases on their disks. With `createByFiles`, the replicas have stop records. */
+/** Nodes that have just started with these databases on their disks. Large ones are woken for a repair, not copied. */
 export const startWith = (
   letters: string,
   records: readonly DatabaseRecord[],
   config: Partial<CoordinatorInit> = {},
-  level = LEVEL,
+  { areLarge = false, haveStopRecords = true } = {},
 ): LocalCluster => {
   const cluster = new LocalCluster()
-  cluster.version = announceVersion('0.5.0', level)
+  cluster.version = version
   const roster = rosterOf(peersOf(letters))
   for (const { peerId } of roster.members) {
     const replicas = records.flatMap(({ name, decree }): readonly LocalReplica[] =>
@@ -71,11 +72,12 @@ export const startWith = (
           spawned: true,
           run: 1,
           asleep: true,
-          ...(config.createByFiles && { stopped: stopRecordOf(decree.replicas) }),
+          ...(haveStopRecords && { stopped: stopRecordOf(decree.replicas) }),
         })),
     )
     cluster.host = assignmentOf(peerId).host
-    const node = cluster.add(peerId, { ...EMPTY_MEMORY, roster, records, replicas, level }, config)
+    const node = cluster.add(peerId, { ...EMPTY_MEMORY, roster, records, replicas, level: LEVEL }, config)
+    if (areLarge) node.copyError = new DbClusterError('CONFLICT', 'it is too large for a copy')
     // A restart reads the disk from these effects.
     const writes = [
       ...records.map((value) => ({ key: `record/${recordKey(value)}`, value })),
@@ -90,6 +92,13 @@ export const startWith = (
   cluster.run()
   return cluster
 }
+
+/** The same with large databases. */
+export const startWithLarge = (
+  letters: string,
+  records: readonly DatabaseRecord[],
+  config: Partial<CoordinatorInit>,
+): LocalCluster => startWith(letters, records, config, { areLarge: true })
 
 /** Changes what a node publishes about itself. */
 export const publish = (cluster: LocalCluster, peerId: string, info: Partial<NodeInfo>): void => {
