@@ -16,7 +16,7 @@ jobs:
   check:
     name: Node ${{ matrix.node }}
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 100
     strategy:
       fail-fast: false
       matrix:
@@ -28,7 +28,7 @@ jobs:
           fetch-depth: 0
           # Not the merge commit, which lacks the trailer "Checks: all".
           ref: ${{ github.event.pull_request.head.sha }}
-      - uses: actions/setup-node@v4
+      - uses: ./.github/actions/prepare
         with:
           node-version: ${{ matrix.node }}
       - run: .ci/run
