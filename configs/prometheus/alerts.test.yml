@@ -112,6 +112,19 @@ tests:
         exp_samples:
           - { labels: '{alertname="DbclusterBackupStoreWrong", instance="db2"}', value: 1 }
 
+  - name: the clock of a node is behind
+    interval: 1m
+    input_series:
+      - { series: 'dbcluster_node_clock_skew_seconds{job="dbcluster", instance="db1"}', values: "0x10" }
+      - { series: 'dbcluster_node_clock_skew_seconds{job="dbcluster", instance="db2"}', values: "0 0 -3600x8" }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="DbclusterClockWrong", instance="db2"}', value: 1 }
+
   - name: a node cannot reach its backup store
     interval: 1m
     input_series:

@@ -98,6 +98,17 @@ groups:
             `dbcluster node drain`.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#a-disk-is-almost-full
 
+      - alert: DbclusterClockWrong
+        expr: max by (job, instance) (abs(dbcluster_node_clock_skew_seconds)) > 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of the node {{ $labels.instance }} differs from the other nodes"
+          description: >-
+            Run a time service such as chrony on all machines. `dbcluster status` shows the difference.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#a-clock-is-wrong
+
       - alert: DbclusterBackupStoreWrong
         expr: max by (job, instance) (dbcluster_node_backup_store_wrong) > 0
         for: 1m

@@ -39,6 +39,7 @@ import {
 } from '@dbcluster/runtime'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
+import { coordinatorInitOf } from './coordinator-init.js'
 import { describeSelf } from './describe-self.js'
 import { afterDormancy, stopOrphans } from './dormancy.js'
 import { fileFetcher, serveFiles } from './exchange-files.js'
@@ -47,6 +48,7 @@ import { limitHeapGrowth } from './limit-heap-growth.js'
 import type { NodeInit } from './node-init.js'
 import { openAuthenticator } from './open-authenticator.js'
 import { openBackups } from './open-backups.js'
+import { openClock } from './open-clock.js'
 import { openElections } from './open-elections.js'
 import { openNetwork } from './open-network.js'
 import { openServing } from './open-serving.js'
@@ -93,7 +95,10 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => store.close())
   logger.info('Starting cluster manager', { node_id: identity.peerId, max_databases: config.database.maxDatabases })
 
-  const network = openNetwork(config, { keys, identity, others }, { logger, entrances: () => inviter.entrances() })
+  const { clock, healthNotes } = openClock(config, identity.peerId, () => coordinator.roster)
+  const { nowMs, reachedMs } = clock
+  const entrances = () => inviter.entrances()
+  const network = openNetwork(config, { keys, identity, others }, { logger, entrances, healthNotes })
   const ports = createPortAllocator({ http: config.database.httpPorts, raft: config.database.raftPorts })({
     probeHttp: createNetPortProbe('127.0.0.1'),
     probeRaft: createNetPortProbe(advertiseAddress),
@@ -117,7 +122,9 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     { network, logger, later: () => ({ coordinator, gates, query }) },
   )
   onStop(() => elections.close())
-  const replicas = createReplicaHost({ dataDir, binary, timing: config.rqlite.timing, holdsLogs: keepsHistory })({
+  const { timing } = config.rqlite
+  const dateMs = () => clock.settled().then(nowMs)
+  const replicas = createReplicaHost({ dataDir, binary, timing, holdsLogs: keepsHistory, dateMs })({
     logger,
     ports,
     security: createReplicaSecurity(replicaSecrets(keys)),
@@ -141,22 +148,10 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const disk = new DiskWatch(dataDir, logger)
   const portPairs = Math.min(rangeSize(config.database.httpPorts), rangeSize(config.database.raftPorts))
   const coordinator: Coordinator = createCoordinator({
-    replicationFactor: config.database.replicationFactor,
-    createOnMajority: config.database.createOnMajority,
-    foreignKeys: config.database.foreignKeys,
-    maxDatabases: config.database.maxDatabases,
-    maxAwake: config.database.maxAwake,
+    ...coordinatorInitOf(config),
     portPairs,
     createByFiles: true,
     rqliteMajor: binary.major,
-    creationTimeoutMs: config.database.creationTimeoutMs,
-    antiEntropyMs: config.discovery.antiEntropyIntervalMs,
-    healthCheckIntervalMs: config.discovery.healthCheckIntervalMs,
-    replacementGraceMs: config.database.replacementGraceMs,
-    replacementsAtOnce: config.database.replacementsAtOnce,
-    balance: config.database.balance,
-    balanceIntervalMs: config.database.balanceIntervalMs,
-    hibernationTimeoutMs: config.database.hibernationTimeoutMs,
   })({
     store,
     messenger: network,
@@ -165,7 +160,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     gates,
     endLeases: (database) => query.leases.beforeCopy(database),
     hashContent: (name) => query.hashContent(name),
-    clock: systemClock,
+    clock: { ...systemClock, wallMs: nowMs, reachedMs },
     logger,
     randomHex,
     incarnation: store.incarnation,
@@ -187,11 +182,11 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => audit.close())
   const inviter: Inviter = await openInviter(
     { dataDir, keys, shared: init.sharedSettings, address: advertiseAddress, raftPorts: config.database.raftPorts },
-    { coordinator, network, audit, logger, nowMs: Date.now },
+    { coordinator, network, audit, logger, nowMs },
   )
   const monitor: Monitor = createMonitor(
     {
-      ...{ config, coordinator, network, replicas, sizes, gates, backups, logTap, metrics, logger },
+      ...{ config, coordinator, network, replicas, sizes, gates, backups, logTap, metrics, logger, clock },
       version: VERSION,
       rqliteVersion: binary.version,
       machine: { measureMachine, measureProcessTree, listeningPorts },
@@ -229,7 +224,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     sqliteVersion: binary.sqliteVersion,
     monitor: monitor.answers,
     usage: monitor.counter,
-    authenticator: await openAuthenticator(config, { keys, coordinator, logger }),
+    authenticator: await openAuthenticator(config, { keys, coordinator, logger, nowMs }),
     planner: createSqlPlanner({
       sqlMaxBytes: config.sql.statementMaxBytes,
       parametersMax: config.sql.parametersMax,
@@ -237,7 +232,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     limits: config.sql,
     maxSizeBytes: config.database.maxSizeBytes,
     logger,
-    nowMs: Date.now,
+    nowMs,
+    time: clock,
     admission: config.limits,
     audit,
     inviter,
@@ -269,7 +265,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const startUpkeep = async (): Promise<() => Promise<void>> => {
     await backups?.start()
     eraser.start()
-    const stopPurging = keepQuarantinePurged(dataDir, { retentionMs, logger })
+    const stopPurging = keepQuarantinePurged(dataDir, { retentionMs, logger, reachedMs })
     return async () => {
       stopPurging()
       await eraser.stop()

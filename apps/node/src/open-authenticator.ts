@@ -8,12 +8,14 @@ interface Parts {
   readonly keys: { readonly clusterKey: Uint8Array; readonly acceptedClusterKeys: readonly Uint8Array[] }
   readonly coordinator: Coordinator
   readonly logger: Logger
+  /** The time of the network. */
+  readonly nowMs: () => number
 }
 
 /** Checks credentials against the configuration, the metadata and the cluster keys. @throws DbClusterError `CONFIG_INVALID` */
 export const openAuthenticator = (
   { auth }: NodeConfig,
-  { keys, coordinator, logger }: Parts,
+  { keys, coordinator, logger, nowMs }: Parts,
 ): Promise<Authenticator> => {
   const secretsFor = (purpose: string): readonly Uint8Array[] =>
     [keys.clusterKey, ...keys.acceptedClusterKeys].map((key) => deriveKey(key, purpose, 32))
@@ -25,5 +27,7 @@ export const openAuthenticator = (
     operatorSecrets: secretsFor(OPERATOR_PURPOSE),
     tokenSecrets: secretsFor(TOKEN_PURPOSE),
     logger,
+    nowMs,
+    machineMs: () => Date.now(),
   })
 }

@@ -1,5 +1,5 @@
 import type { NodeConfig } from '@dbcluster/config'
-import { createNetwork, type Entrance, type Network } from '@dbcluster/network'
+import { createNetwork, type Network, type NetworkInit } from '@dbcluster/network'
 import type { Logger } from '@dbcluster/protocol'
 import { timingOf } from '@dbcluster/rqlite'
 import { deriveKey, type NodeKeys } from '@dbcluster/runtime'
@@ -8,7 +8,7 @@ import { deriveKey, type NodeKeys } from '@dbcluster/runtime'
 export const openNetwork = (
   config: NodeConfig,
   { keys, identity, others }: NodeKeys,
-  { logger, entrances }: { readonly logger: Logger; readonly entrances: () => readonly Entrance[] },
+  { logger, ...hooks }: { readonly logger: Logger } & Pick<NetworkInit, 'entrances' | 'healthNotes'>,
 ): Network =>
   createNetwork({
     mode: 'node',
@@ -16,7 +16,7 @@ export const openNetwork = (
     networkKey: keys.networkKey,
     acceptedNetworkKeys: keys.acceptedNetworkKeys,
     memberKeys: [keys.clusterKey, ...keys.acceptedClusterKeys].map((key) => deriveKey(key, 'dbcluster/members/1', 32)),
-    entrances,
+    ...hooks,
     listenAddresses: config.node.listenAddresses,
     bootstrapPeers: others,
     maxConnections: config.node.maxConnections,

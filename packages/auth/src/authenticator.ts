@@ -47,6 +47,8 @@ export interface AuthenticatorInit {
   readonly clockToleranceMs?: number
   /** The time, in milliseconds since 1970. @default Date.now */
   readonly nowMs?: () => number
+  /** The clock for operator tokens, which commands on this machine sign. @default `nowMs` @internal */
+  readonly machineMs?: () => number
 }
 
 /** Tells who asks. */
@@ -94,6 +96,7 @@ export const createAuthenticator = (init: AuthenticatorInit): Authenticator => {
     ],
     clockToleranceMs: init.clockToleranceMs ?? 5_000,
     nowMs,
+    machineMs: init.machineMs,
   })
   return {
     configuredApp: (id) => keys.get(id)?.app,

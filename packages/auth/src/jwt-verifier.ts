@@ -13,6 +13,8 @@ export interface JwtVerifierConfig {
   readonly issuers: readonly TrustedIssuer[]
   readonly clockToleranceMs: number
   readonly nowMs: () => number
+  /** The clock for operator tokens. @default `nowMs` */
+  readonly machineMs?: (() => number) | undefined
 }
 
 /** The key that verified a token. */
@@ -47,7 +49,8 @@ export class JwtVerifier {
     const { claims, signer } = await this.#claims(token)
     const { operator } = signer.issuer
     const principal = Object.freeze({ ...principalOf(claims), ...(operator === undefined ? {} : { operator }) })
-    this.#verified.set(name, { signer, principal, untilMs: (claims.exp ?? 0) * 1_000 + this.#config.clockToleranceMs })
+    const untilMs = (claims.exp ?? 0) * 1_000 + this.#config.clockToleranceMs - this.#skewMs(operator)
+    this.#verified.set(name, { signer, principal, untilMs })
     return principal
   }
 
@@ -72,8 +75,14 @@ export class JwtVerifier {
     throw refusal
   }
 
+  /** How far the clock of an issuer is ahead of `nowMs`. */
+  #skewMs(isOperator: boolean | undefined): number {
+    const { machineMs, nowMs } = this.#config
+    return isOperator === true && machineMs !== undefined ? machineMs() - nowMs() : 0
+  }
+
   async #verifyBy(
-    { algorithms, issuer, audience }: TrustedIssuer,
+    { algorithms, issuer, audience, operator }: TrustedIssuer,
     key: KeyObject,
     token: string,
   ): Promise<{ readonly claims: JWTPayload } | { readonly refusal: DbClusterError }> {
@@ -82,7 +91,7 @@ export class JwtVerifier {
         algorithms: [...algorithms],
         requiredClaims: ['exp'],
         clockTolerance: this.#config.clockToleranceMs / 1_000,
-        currentDate: new Date(this.#config.nowMs()),
+        currentDate: new Date(this.#config.nowMs() + this.#skewMs(operator)),
         ...(issuer === undefined ? {} : { issuer }),
         ...(audience === undefined ? {} : { audience }),
       })

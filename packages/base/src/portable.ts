@@ -1,5 +1,6 @@
 export { type Backoff, backoffMs, withJitter } from './backoff.js'
 export { LruMap, type LruMapInit } from './lru-map.js'
 export { KeyedMutex, Mutex } from './mutex.js'
+export { CLOCK_TOLERANCE_MS, type ClockReading, NetworkClock, type NetworkTime } from './network-clock.js'
 export { type SuggestOptions, suggest } from './suggest.js'
 export { VECTOR_DIMENSIONS_MAX, vectorBytes } from './vector.js'

@@ -71,6 +71,17 @@ describe('a database with expires_at', () => {
     expect(holders(cluster)).toBe(0)
   })
 
+  test.each([0, 5_000])('waits while a majority has reached only %d, whatever the own clock says', (reachedMs) => {
+    const cluster = expiring()
+    cluster.reachedMs = reachedMs
+    cluster.wallOffsetMs = 40 * 86_400_000
+    cluster.pass(120_000)
+    expect(holders(cluster)).toBe(3)
+    cluster.reachedMs = undefined
+    cluster.pass(reachedMs === 0 ? 1_000 : 10_000)
+    expect(holders(cluster)).toBe(0)
+  })
+
   test.each([{ protected: true as const }, { expires_at: null }, { expires_at: 1e9 }])(
     'stays after %j, also if the node of its only replica has missed that',
     (change) => {

@@ -8,6 +8,15 @@ import { decodePrivateKey, ephemeralPrivateKey } from './identity.js'
 import { type PeerAddress, parsePeerAddress } from './peers/address-book.js'
 import { NETWORK_KEY_BYTES } from './swarm-key.js'
 
+/** What a node adds to its responses to health checks. Peers that expect nothing ignore it. */
+interface HealthNotes {
+  own(): Uint8Array
+  /** Gets each note that is not empty. @param tookMs the time from the request to the response */
+  onNote(peerId: string, note: Uint8Array, tookMs: number): void
+  /** Registers the function that checks all peers at once. */
+  onStale(checkAll: () => void): void
+}
+
 /** Settings of a host. Times in milliseconds. */
 export interface NetworkInit {
   /** `client`: doesn't listen, gossip or route; it only dials and asks. */
@@ -42,6 +51,8 @@ export interface NetworkInit {
   readonly discoveryIntervalMs?: number
   /** How often each peer is checked. @default 10_000 */
   readonly healthCheckIntervalMs?: number
+  /** @default none @internal */
+  readonly healthNotes?: HealthNotes
   /** A peer is `silent` at most this long after a request with `onSilent`. It has two thirds of the time to answer a probe. @default 1_500 */
   readonly silenceMs?: number
 }
@@ -62,6 +73,7 @@ export interface NetworkConfig {
   readonly guestMaxBytes: number
   readonly discoveryIntervalMs: number
   readonly healthCheckIntervalMs: number
+  readonly healthNotes: HealthNotes | undefined
   readonly silenceMs: number
 }
 
@@ -86,6 +98,7 @@ export const resolveConfig = (init: NetworkInit): NetworkConfig => {
     maxConnections: positive('maxConnections', init.maxConnections ?? 50),
     guestMaxBytes: positive('guestMaxBytes', init.guestMaxBytes ?? BOUNDS.guestBytes),
     discoveryIntervalMs: positive('discoveryIntervalMs', init.discoveryIntervalMs ?? 30_000),
+    healthNotes: init.healthNotes,
     healthCheckIntervalMs: positive('healthCheckIntervalMs', init.healthCheckIntervalMs ?? 10_000),
     silenceMs: positive('silenceMs', init.silenceMs ?? 1_500),
   }

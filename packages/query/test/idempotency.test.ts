@@ -184,3 +184,25 @@ test('a key is refused for VACUUM, and a read stores none', async () => {
   await execute('SELECT 1', key)
   expect(await execute('INSERT INTO t (n) VALUES (1)', key)).toEqual(counts(1, 1))
 })
+
+test('keys expire by the time that a majority has reached, and writes have the time of the network', async () => {
+  const [nowMs, dayMs] = [Date.UTC(2001, 0), 86_400_000]
+  const times = { nowMs, reachedMs: nowMs }
+  const time = { nowMs: () => times.nowMs, reachedMs: () => times.reachedMs }
+  const before = world
+  world = createWorld({
+    replicas: { app_users: rqlited.replica },
+    records: [recordOf('app_users')],
+    optional: { time },
+  })
+  await execute("CREATE TRIGGER dated AFTER INSERT ON t BEGIN UPDATE t SET n = date('now'); END")
+  const insert = "INSERT INTO t (name) VALUES (date('now'))"
+  await execute(insert, key)
+  expect(await rows('SELECT name, n FROM t')).toEqual([['2001-01-01', '2001-01-01']])
+  times.nowMs += 40 * dayMs
+  await execute('UPDATE t SET n = 0', `${key} of another write`)
+  expect(await execute(insert, key)).toMatchObject({ replayed: true })
+  times.reachedMs = times.nowMs
+  expect(await execute(insert, key)).toEqual(counts(1, 2))
+  world = before
+})

@@ -1,3 +1,4 @@
+import type { NetworkTime } from '@dbcluster/base'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Copies } from '@dbcluster/copies'
 import type { Caller, DatabaseFile, FileReader, ReadOutcome, ReadsJob } from '@dbcluster/reader'
@@ -81,4 +82,6 @@ export interface DatabaseComponents {
   readonly maxSizeBytes: number
   /** Whether the node archives writes in the backup store. If so, it also records who sent each write and what the outcome was. */
   readonly keepsHistory: boolean
+  /** The time of the network: for the times in writes, and for all that expires. @internal */
+  readonly time: NetworkTime
 }

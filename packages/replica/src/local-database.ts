@@ -50,6 +50,8 @@ export class LocalDatabase {
   readonly writeLock = new WriteLock()
   /** Combines single-statement writes from several callers into one {@link commit}. */
   readonly group: GroupCommit
+  /** The time of the network. Writes take their time from it, because SQL can delete rows by their age. */
+  readonly time: DatabaseComponents['time']
   readonly changes = new Changes()
   readonly schema = new SchemaCache()
   readonly size = new SizeWatch()
@@ -77,11 +79,12 @@ export class LocalDatabase {
     this.path = components.replicas.file(name)
     this.#components = components
     this.#notebook = notebook
+    this.time = components.time
     this.leases = new ReplicaLeases(components, name, leases)
     this.group = new GroupCommit(
       (statements, options) => this.commit(statements, options),
       commits,
-      () => this.proves,
+      () => ({ proves: this.proves, nowMs: this.time.nowMs() }),
     )
     this.#processes = new LeaseHolders(this.path)
     this.#remoteProcesses = new LeaseHolders(this.path)

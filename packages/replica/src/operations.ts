@@ -117,7 +117,7 @@ export class Operations {
 }
 
 const write = async (execution: Execution, { operation, statements, principal }: DataRequest): Promise<object> => {
-  const program = programOf(operation, statements, principal)
+  const program = programOf({ operation, statements, principal }, execution.database.time)
   const { outcomes, isReplayed } = await writeOnce(
     program.foreignKeys ? execution : withoutForeignKeys(execution),
     program,

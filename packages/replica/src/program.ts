@@ -1,3 +1,4 @@
+import type { NetworkTime } from '@dbcluster/base'
 import { type DataOperation, DbClusterError, isKeyed, type Principal } from '@dbcluster/protocol'
 import type { CheckedStatement } from './check-statements.js'
 import { keyOf, type RequestKey } from './entries/request-key.js'
@@ -22,18 +23,20 @@ export interface Program {
   readonly version?: number
 }
 
+interface Request {
+  readonly operation: DataOperation
+  readonly statements: readonly CheckedStatement[]
+  readonly principal: Principal
+}
+
 /** Converts a write operation to a {@link Program}. Accepts `execute`, `batch`, `transaction`, `createTable` and `dropTable`. */
-export const programOf = (
-  operation: DataOperation,
-  statements: readonly CheckedStatement[],
-  { narrow }: Principal,
-): Program => {
+export const programOf = ({ operation, statements, principal }: Request, time: NetworkTime): Program => {
   const { op } = operation
   if (op === 'export' || op === 'schema') throw new DbClusterError('INTERNAL', `${op} is not a write`)
   const atomicity = op === 'batch' || op === 'transaction' ? op : 'single'
   const foreignKeys = operation.op !== 'transaction' || operation.foreignKeys !== false
   if (!isKeyed(operation)) return { statements, atomicity, foreignKeys }
-  const key = keyOf(operation, narrow !== undefined)
+  const key = keyOf(operation, time, principal.narrow !== undefined)
   // Each statement carries the idempotency key, because a group commit mixes the statements of several programs.
   return { statements: statements.map((one) => ({ key, ...one })), atomicity, foreignKeys, key }
 }

@@ -75,7 +75,7 @@ describe('a replica whose disk fills up', () => {
   onDisk('gets the room of a copy in quarantine that its cluster has replaced, and runs on', async () => {
     const [one, two, three] = await bench.cluster()
     await mkdir(join(two.dataDir, 'app_old'))
-    const replaced = (await setAside(two.dataDir, 'app_old', { replaced: true })) ?? ''
+    const replaced = (await setAside(two, 'app_old', { replaced: true })) ?? ''
     const { bavail, bsize } = await statfs(replaced)
     // In one step, so that the host does not look at the disk in between.
     writeFileSync(join(replaced, 'db.sqlite'), Buffer.alloc(bavail * bsize - TOO_LITTLE_BYTES))

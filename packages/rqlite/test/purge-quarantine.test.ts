@@ -30,10 +30,10 @@ const setAside = (agoMs: number): string => {
 }
 
 /** Resolves when a deletion was told. */
-const keepPurged = (retentionMs: number): Promise<void> =>
+const keepPurged = (retentionMs: number, more = {}): Promise<void> =>
   new Promise((resolve) => {
     const logger = { info: () => resolve(), warn: () => undefined } as unknown as Logger
-    end = keepQuarantinePurged(dataDir, { retentionMs, logger })
+    end = keepQuarantinePurged(dataDir, { retentionMs, logger, ...more })
   })
 
 describe('what is in quarantine', () => {
@@ -49,6 +49,18 @@ describe('what is in quarantine', () => {
     jest.advanceTimersByTime(3 * MINUTE_MS)
     await deleted
     expect(existsSync(recent)).toBe(false)
+  })
+
+  test('goes by the time that a majority has reached, as soon as that is known', async () => {
+    const [old, recent] = [setAside(4 * MINUTE_MS), setAside(MINUTE_MS)]
+    const trueMs = Date.now()
+    jest.setSystemTime(trueMs + 60 * MINUTE_MS)
+    let reachedMs = 0
+    const deleted = keepPurged(3 * MINUTE_MS, { reachedMs: () => reachedMs })
+    reachedMs = trueMs
+    jest.advanceTimersByTime(1_000)
+    await deleted
+    expect([existsSync(old), existsSync(recent)]).toEqual([false, true])
   })
 
   test('is kept for good with a retention of 0', () => {

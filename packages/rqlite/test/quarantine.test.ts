@@ -17,7 +17,7 @@ afterEach(() => rm(dataDir, { recursive: true, force: true }))
 const setAsideOne = async (): Promise<string> => {
   await mkdir(join(dataDir, 'app_users'))
   await writeFile(join(dataDir, 'app_users', 'db.sqlite'), 'rows')
-  const kept = await setAside(dataDir, 'app_users')
+  const kept = await setAside({ dataDir }, 'app_users')
   if (kept === undefined) throw new Error('nothing was set aside')
   return kept
 }
@@ -27,7 +27,7 @@ describe('quarantine', () => {
     const kept = await setAsideOne()
     expect(existsSync(join(dataDir, 'app_users'))).toBe(false)
     expect(existsSync(join(kept, 'db.sqlite'))).toBe(true)
-    expect(await setAside(dataDir, 'app_users')).toBeUndefined()
+    expect(await setAside({ dataDir }, 'app_users')).toBeUndefined()
   })
 
   test('is purged of what is older than its retention, and of nothing else', async () => {
@@ -45,7 +45,7 @@ describe('quarantine', () => {
   test('loses what a cluster has replaced when the disk is full, and nothing else', async () => {
     const kept = await setAsideOne()
     await mkdir(join(dataDir, 'app_users'))
-    const replaced = await setAside(dataDir, 'app_users', { replaced: true })
+    const replaced = await setAside({ dataDir }, 'app_users', { replaced: true })
     await purgeReplaced(dataDir, silentLogger)
     expect([kept, replaced ?? ''].map(existsSync)).toEqual([true, false])
   })

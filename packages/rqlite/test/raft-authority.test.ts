@@ -22,7 +22,13 @@ describe('certificates of a replica', () => {
     expect(parsed.keyUsage).toEqual(['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'])
     expect(parsed.checkPrivateKey(createPrivateKey(privateKey))).toBe(true)
     expect(Date.parse(parsed.validTo)).toBe(NOW_MS + 10 * DAY_MS)
-    expect(Date.parse(parsed.validFrom)).toBe(NOW_MS - 30 * DAY_MS)
+  })
+
+  test('have begun by every clock, and their authority lasts however wrong the clock was at the start', () => {
+    const { certificate, authorities } = make(['k'])
+    const [own, authority] = [new X509Certificate(certificate), new X509Certificate(authorities)]
+    expect([own.validFrom, authority.validFrom].map(Date.parse)).toEqual([0, 0])
+    expect(new Date(authority.validTo).getUTCFullYear()).toBe(9999)
   })
 
   test('are of another name once the database was recovered: the histories keep apart', () => {

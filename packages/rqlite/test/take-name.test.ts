@@ -42,18 +42,18 @@ test('a newcomer gets an empty directory: what another replica has left there is
   await makeDirectory('app_users', { ...OURS, clusterId: 'd'.repeat(32) })
   const stopped: string[] = []
   const stop = async (name: string): Promise<void> => void stopped.push(name)
-  await makeRoom(dataDir, 'app_users', OURS, stop)
+  await makeRoom({ dataDir }, 'app_users', OURS, stop)
   expect([stopped, await readdir(dataDir)]).toEqual([['app_users'], ['quarantine']])
   await makeDirectory('app_users', OURS)
-  await makeRoom(dataDir, 'app_users', OURS, stop)
+  await makeRoom({ dataDir }, 'app_users', OURS, stop)
   expect([stopped, (await readdir(dataDir)).sort()]).toEqual([['app_users'], ['app_users', 'quarantine']])
 })
 
 test('a newcomer does not start with a directory that has no mark: nobody knows whose Raft state that is', async () => {
   await mkdir(join(dataDir, 'app_users'))
   const stop = (): Promise<void> => Promise.resolve()
-  await makeRoom(dataDir, 'app_users', OURS, stop)
+  await makeRoom({ dataDir }, 'app_users', OURS, stop)
   expect(await readdir(dataDir)).toEqual(['app_users'])
-  await makeRoom(dataDir, 'app_users', { ...OURS, isNewcomer: true }, stop)
+  await makeRoom({ dataDir }, 'app_users', { ...OURS, isNewcomer: true }, stop)
   expect(await readdir(dataDir)).toEqual(['quarantine'])
 })

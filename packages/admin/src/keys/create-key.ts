@@ -18,7 +18,8 @@ import type { AdminComponents } from '../components.js'
 import { notFound } from '../find-database.js'
 
 /** What a node needs to create keys. */
-export type KeyComponents = Pick<AdminComponents, 'coordinator' | 'network' | 'nowMs'>
+export type KeyComponents = Pick<AdminComponents, 'coordinator' | 'network' | 'nowMs'> &
+  Partial<Pick<AdminComponents, 'time'>>
 
 /** The properties of a requested API key. `app` is an app whose keys the caller may manage. */
 export type WantedKey = Omit<Extract<Operation, { op: 'createKey' }>, 'op'> & { readonly app: string }
@@ -132,7 +133,10 @@ const freeRecord = (
   keys: readonly KeyRecord[],
   owner: string | undefined,
 ): KeyRecord | undefined => {
-  const ended = keys.filter((key) => !isValid(node, key))
+  const reachedMs = node.time?.reachedMs() ?? node.nowMs()
+  const ended = keys.filter(
+    (key) => hasEnded(node, key) || (key.grant?.expiresAtMs ?? Number.POSITIVE_INFINITY) <= reachedMs,
+  )
   if (ended.length < LIMITS.endedKeysKept || owner === undefined) return undefined
   const ageOf = ({ grant }: KeyRecord): number => grant?.createdAtMs ?? 0
   return ended.filter(({ grant }) => grant?.owner === owner).sort((a, b) => ageOf(a) - ageOf(b))[0]

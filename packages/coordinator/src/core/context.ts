@@ -50,8 +50,10 @@ export abstract class CoreContext {
   mayStart = false
   /** The time of this step. */
   nowMs = 0
-  /** The time of this step by the wall clock, in milliseconds since 1970. Only the expiry of databases depends on it. */
+  /** The time of this step by the wall clock, in milliseconds since 1970. It deletes nothing. */
   wallMs = 0
+  /** The time that the clocks of a majority have reached; 0 if that is unknown. Databases expire by it. */
+  reachedMs = 0
   /** The earliest deadline of any part. */
   nextMs = Number.POSITIVE_INFINITY
   /** 32 unguessable hex characters, new in each step. {@link freshId} makes ids of them. */

@@ -45,14 +45,20 @@ export class CoordinatorCore extends CoreContext {
 
   /**
    * Handles one event, and returns its effects. The caller must send a `ticked` event at `nextMs`, unless that is `Infinity`.
-   * Without `wallMs`, no database expires.
+   * Databases expire by `reachedMs`, which is `wallMs` by default. Without either, none expires.
    */
   step(
     event: CoordinatorEvent,
-    { nowMs, entropy, wallMs = 0 }: Pick<CoreContext, 'nowMs' | 'entropy'> & Partial<Pick<CoreContext, 'wallMs'>>,
+    {
+      nowMs,
+      entropy,
+      wallMs = 0,
+      reachedMs = wallMs,
+    }: Pick<CoreContext, 'nowMs' | 'entropy'> & { wallMs?: number; reachedMs?: number | undefined },
   ): readonly CoordinatorEffect[] {
     this.nowMs = nowMs
     this.wallMs = wallMs
+    this.reachedMs = reachedMs
     this.entropy = entropy
     this.freshIds = 0
     this.effects = []

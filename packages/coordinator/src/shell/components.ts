@@ -85,6 +85,8 @@ export interface CoordinatorClock {
   nowMs(): number
   /** Milliseconds since 1970. @default Date.now */
   wallMs?(): number
+  /** The time that the clocks of a majority have reached; 0 if that is unknown. @default `wallMs` @internal */
+  reachedMs?(): number
   /** Calls back once after the delay. The returned function cancels the call. */
   callAfter(delayMs: number, callback: () => void): () => void
 }

@@ -282,8 +282,8 @@ export class Coordinator extends DeprecatedMethods {
     const core = this.#core
     if (core === undefined) return
     const { clock, randomHex } = this.#components
-    const wallMs = clock.wallMs?.() ?? Date.now()
-    this.#performer.perform(core.step(event, { nowMs: clock.nowMs(), wallMs, entropy: randomHex(16) }))
+    const times = { nowMs: clock.nowMs(), wallMs: clock.wallMs?.() ?? Date.now(), reachedMs: clock.reachedMs?.() }
+    this.#performer.perform(core.step(event, { entropy: randomHex(16), ...times }))
     this.#cancelTimer()
     const delayMs = Math.max(1, core.nextMs - clock.nowMs())
     if (Number.isFinite(delayMs)) this.#cancelTimer = clock.callAfter(delayMs, () => this.#dispatch({ type: 'ticked' }))

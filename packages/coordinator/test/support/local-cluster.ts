@@ -78,7 +78,8 @@ export class LocalNode {
 
   dispatch(event: CoordinatorEvent): readonly CoordinatorEffect[] {
     const { nowMs, wallOffsetMs } = this.#cluster
-    const effects = this.core.step(event, { nowMs, wallMs: nowMs + wallOffsetMs, entropy: this.#cluster.nextEntropy() })
+    const times = { nowMs, wallMs: nowMs + wallOffsetMs, reachedMs: this.#cluster.reachedMs }
+    const effects = this.core.step(event, { ...times, entropy: this.#cluster.nextEntropy() })
     this.effects.push(...effects)
     for (const effect of effects) this.#perform(effect)
     return effects
@@ -233,6 +234,8 @@ export class LocalCluster {
   nowMs = 1_000
   /** How far the wall clock is ahead of {@link nowMs}. */
   wallOffsetMs = 0
+  /** The time that a majority has reached. @default that of the wall clock */
+  reachedMs: number | undefined
   /** HTTP port that was leased last, anywhere: all nodes are on one host. */
   lastPort = 5_000
   /** What rqlited does on nodes that are added from now on. */

@@ -32,7 +32,10 @@ export interface HealthComponents {
   readonly replicationFactor?: number
   /** It must not reject. */
   readonly measure: () => Promise<
-    Pick<Vitals, 'disk' | 'backupLateMs' | 'backupStore' | 'history' | 'acceptsAnyAudience' | 'stuckWrites'>
+    Pick<
+      Vitals,
+      'disk' | 'backupLateMs' | 'backupStore' | 'history' | 'acceptsAnyAudience' | 'stuckWrites' | 'clockSkewMs'
+    >
   >
   /** Absent: this node has no webhook. */
   readonly post: Post | undefined

@@ -1,4 +1,5 @@
 import { BACKUP_STORE_WRONG, BACKUPS_LATE, HISTORY_HAS_GAP, HISTORY_LAGS } from './backup-conditions.js'
+import { CLOCK_WRONG } from './clock-wrong.js'
 import { type Condition, isSilent, measured } from './condition.js'
 import { NETWORK_ALMOST_FULL, NETWORK_FULL } from './room-conditions.js'
 import { countIn, type Member, namesIn, type Situation } from './situation.js'
@@ -237,6 +238,7 @@ export const CONDITIONS: readonly Condition[] = [
   REPLICAS_MISSING,
   NODES_DISCONNECTED,
   REQUESTS_FAIL,
+  CLOCK_WRONG,
   BACKUP_STORE_WRONG,
   HISTORY_LAGS,
   HISTORY_HAS_GAP,

@@ -17,6 +17,8 @@ export interface Vitals {
   readonly backupStore?: { readonly ids: readonly string[]; readonly isWrong: boolean }
   /** Absent: the node keeps no history. Without `gapAgeMs`, it has found no gap since its start. */
   readonly history?: { readonly lagMs: number; readonly gapAgeMs?: number }
+  /** How far its clock is ahead of the other nodes; 0 within the tolerance. */
+  readonly clockSkewMs?: number
   /** One of its JWT issuers has no audience. */
   readonly acceptsAnyAudience?: boolean
   /** Databases whose replica on this node is stuck in a write. */

@@ -62,6 +62,8 @@ export interface NodeGauges {
   sizes(used?: readonly string[]): Promise<ReadonlyMap<string, number>>
   /** The file system of the data directory, in bytes. */
   disk(): Promise<{ readonly free: number; readonly size: number }>
+  /** @internal */
+  clockSkewMs?(): number
   /** Whether this node is a member of the network. */
   admitted(): boolean
   /** The level in use. */
@@ -112,6 +114,11 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     'dbcluster_node_database_room_ratio',
     'Share of the databases that max_databases allows in the network that can still be created',
     () => gauges.room?.() ?? 1,
+  )
+  gauge(
+    'dbcluster_node_clock_skew_seconds',
+    'How far the clock of this node is ahead of the other nodes; 0 within a second',
+    () => (gauges.clockSkewMs?.() ?? 0) / 1_000,
   )
   gauge('dbcluster_node_admitted', '1 while this node is a member of the network, else 0', () =>
     Number(gauges.admitted()),

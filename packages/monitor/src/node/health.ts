@@ -9,14 +9,15 @@ import type { Watched } from './part.js'
 
 /** The overview, the map of replicas, and the webhook. */
 export const watchHealth = (watched: Watched): Health => {
-  const { config, coordinator, network, reports, backups, admissionWait, logger } = watched
+  const { config, coordinator, network, reports, backups, admissionWait, logger, clock } = watched
+  const nowMs = clock?.nowMs ?? Date.now
   const { webhookUrl } = config.alerts
   const health: Health = new Health({
     coordinator,
     network,
     reports,
     logger,
-    nowMs: Date.now,
+    nowMs,
     admissionWait,
     replicationFactor: config.database.replicationFactor,
     measure: async () => ({
@@ -26,7 +27,8 @@ export const watchHealth = (watched: Watched): Health => {
         ({ freeBytes, totalBytes }) => ({ free: freeBytes, size: totalBytes }),
         () => null,
       ),
-      ...backupVitalsOf(backups?.status(), Date.now()),
+      ...backupVitalsOf(backups?.status(), nowMs()),
+      clockSkewMs: clock?.skewMs ?? 0,
     }),
     post: webhookUrl === undefined ? undefined : postTo(webhookUrl),
   })

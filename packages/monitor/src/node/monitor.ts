@@ -44,6 +44,7 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
           dataDir: given.config.node.dataDir,
           replicationFactor,
         }),
+        clockSkewMs: () => given.clock?.skewMs ?? 0,
         stuckWrites: () => stuckWritesOf(watched, health.census).length,
       })
     },

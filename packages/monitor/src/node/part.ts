@@ -94,6 +94,8 @@ export interface MonitorComponents extends Pick<HealthComponents, 'admissionWait
   readonly logTap: LogTap
   readonly metrics: Pick<NodeMetrics, 'clientRequests' | 'watch'>
   readonly logger: Logger
+  /** @default the clock of this machine, which counts as right @internal */
+  readonly clock?: { readonly skewMs: number; readonly nowMs: () => number }
 }
 
 /** What the parts of the monitor share. */

@@ -57,6 +57,7 @@ export class FakeNetwork {
   readonly history = new Map<string, { readonly lagMs: number; readonly gapAgeMs?: number }>()
   readonly backupStores = new Map<string, { ids: string[]; isWrong: boolean }>()
   readonly backupLateMs = new Map<string, number>()
+  readonly clockSkewMs = new Map<string, number>()
   readonly stuckWrites = new Map<string, readonly string[]>()
   /** Nodes with a JWT issuer that has no audience. */
   readonly anyAudience = new Set<string>()
@@ -146,6 +147,7 @@ export class FakeNetwork {
       replicationFactor: 3,
       measure: async () => ({
         acceptsAnyAudience: this.anyAudience.has(peerId),
+        clockSkewMs: this.clockSkewMs.get(peerId) ?? 0,
         stuckWrites: this.stuckWrites.get(peerId) ?? [],
         disk: { free: this.diskFree.get(peerId) ?? 50, size: 100 },
         backupLateMs: this.backupLateMs.get(peerId) ?? 0,

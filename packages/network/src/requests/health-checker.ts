@@ -64,7 +64,11 @@ export class HealthChecker {
       (peerId) => parts.redialer.isWanted(peerId),
     )
     if (parts.config.mode === 'client') return
-    parts.protocols.handle(HEALTH_PROTOCOL, async () => NOTHING, { audience: 'everyone' })
+    const { healthNotes } = parts.config
+    parts.protocols.handle(HEALTH_PROTOCOL, async () => healthNotes?.own() ?? NOTHING, { audience: 'everyone' })
+    healthNotes?.onStale(() => {
+      for (const peerId of [...this.#peers.keys()]) if (parts.connections.isConnected(peerId)) void this.#check(peerId)
+    })
   }
 
   start(): void {
@@ -90,7 +94,7 @@ export class HealthChecker {
   }
 
   /** Sends an empty request to test whether a peer is up. A node answers it immediately, whichever release it runs. */
-  probe(peerId: string, timeoutMs: number = BOUNDS.healthCheckTimeoutMs): Promise<unknown> {
+  probe(peerId: string, timeoutMs: number = BOUNDS.healthCheckTimeoutMs): Promise<Uint8Array> {
     return this.#parts.requests.request(peerId, HEALTH_PROTOCOL, NOTHING, { timeoutMs })
   }
 
@@ -134,13 +138,18 @@ export class HealthChecker {
     checked.owesSinceMs ??= startedMs
     const delayMs = Math.max(checked.delay.at(startedMs), this.#ownDelay.at(startedMs))
     const timeoutMs = checkTimeoutMs(config.healthCheckIntervalMs, delayMs)
-    const event = await this.probe(peerId, timeoutMs).then(
-      () => 'answered' as const,
-      () => {
-        const heardMeanwhile = checked.lastHeardMs > startedMs
-        return judgeUnanswered({ timeoutMs, tookMs: performance.now() - startedMs, heardMeanwhile })
-      },
-    )
+    const takeNote = (note: Uint8Array): void => {
+      if (note.length > 0) config.healthNotes?.onNote(peerId, note, performance.now() - startedMs)
+    }
+    const event = await this.probe(peerId, timeoutMs)
+      .then(takeNote)
+      .then(
+        () => 'answered' as const,
+        () => {
+          const heardMeanwhile = checked.lastHeardMs > startedMs
+          return judgeUnanswered({ timeoutMs, tookMs: performance.now() - startedMs, heardMeanwhile })
+        },
+      )
     checked.isChecking = false
     if (event !== undefined && this.#timer !== undefined) this.#apply(peerId, event)
   }

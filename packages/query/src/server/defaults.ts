@@ -33,7 +33,10 @@ interface GivenReader
 /** Everything that the query path works with. README.md says what a node lacks without each optional component. */
 export interface QueryComponents
   extends WithOptional<
-    Omit<NodeComponents, 'coordinator' | 'reader' | 'createLeases' | 'countTraffic' | 'isMachineBusy' | 'sync'>,
+    Omit<
+      NodeComponents,
+      'coordinator' | 'reader' | 'createLeases' | 'countTraffic' | 'isMachineBusy' | 'sync' | 'time'
+    >,
     Added | 'backups'
   > {
   readonly coordinator: GivenCoordinator
@@ -46,6 +49,8 @@ export interface QueryComponents
   readonly isMachineBusy?: NodeComponents['isMachineBusy']
   /** @internal */
   readonly sync?: NodeComponents['sync']
+  /** @internal */
+  readonly time?: NodeComponents['time']
 }
 
 /** Supplies defaults for the components that applications written for earlier releases omit. All other code can rely on complete components. */
@@ -61,6 +66,7 @@ export const withDefaults = (given: QueryComponents): NodeComponents => ({
   countTraffic: given.countTraffic ?? ignore,
   isMachineBusy: given.isMachineBusy ?? (() => false),
   sync: given.sync ?? { maxBytes: 0, retentionMs: 0, count: ignore },
+  time: given.time ?? { nowMs: () => given.nowMs(), reachedMs: () => given.nowMs() },
   keepsHistory: given.keepsHistory ?? false,
   maxSizeBytes: given.maxSizeBytes ?? 0,
   inviter: given.inviter ?? { invite: refuse('makes no invitations') },

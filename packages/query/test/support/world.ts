@@ -90,6 +90,7 @@ export interface WorldInit {
   readonly optional?: Partial<
     Pick<
       QueryComponents,
+      | 'time'
       | 'usage'
       | 'maxSizeBytes'
       | 'keepsHistory'

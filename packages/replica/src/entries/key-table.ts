@@ -14,8 +14,10 @@ export interface WriteKey {
   readonly id: string
   /** Hash of the statements and their arguments, in hex. */
   readonly request: string
-  /** The time of the request, by this node's clock. The SQL contains this time as a literal, so that all replicas delete the same expired keys. */
+  /** The time of the request. */
   readonly nowMs: number
+  /** Keys expire by the time that a majority has reached. The SQL contains it as a literal, so that all replicas delete the same keys. */
+  readonly reachedMs: number
 }
 
 /** A statement, and the idempotency key of its request. */
@@ -42,12 +44,12 @@ export const keepsCounts = ({ plan, key }: Keyed): boolean => key !== undefined 
 export const storeKeys = (statements: readonly Keyed[]): readonly string[] => {
   const keys = [...new Set(statements.flatMap(({ key }) => key ?? []))]
   if (keys.length === 0) return []
-  const nowMs = Math.min(...keys.map((key) => key.nowMs))
-  const oldest = `SELECT id FROM ${KEYS_TABLE} WHERE expires_at <= ${nowMs} ORDER BY expires_at, id LIMIT ${REMOVED_PER_KEY * keys.length}`
+  const reachedMs = Math.min(...keys.map((key) => key.reachedMs))
+  const oldest = `SELECT id FROM ${KEYS_TABLE} WHERE expires_at <= ${reachedMs} ORDER BY expires_at, id LIMIT ${REMOVED_PER_KEY * keys.length}`
   const reused = `VALUES ${keys.map(({ id }) => `(x'${id}')`).join()}`
   return [
     ...CREATE,
-    `DELETE FROM ${KEYS_TABLE} WHERE id IN (SELECT id FROM (${oldest}) UNION ALL ${reused}) AND +expires_at <= ${nowMs}`,
+    `DELETE FROM ${KEYS_TABLE} WHERE id IN (SELECT id FROM (${oldest}) UNION ALL ${reused}) AND +expires_at <= ${reachedMs}`,
     `INSERT INTO ${KEYS_TABLE} VALUES ${keys.map((key) => rowOf(key, statements)).join()}`,
   ]
 }
@@ -66,8 +68,8 @@ const rowOf = (key: WriteKey, statements: readonly Keyed[]): string => {
 }
 
 /** Builds the query that looks up an unexpired idempotency key. Column 1 is true if the stored request hash matches. Column 2 has the row counts. */
-export const findKey = ({ id, request, nowMs }: WriteKey): ReadStatement => ({
-  sql: `SELECT request = x'${request}', coalesce(counts, '') FROM ${KEYS_TABLE} WHERE id = x'${id}' AND expires_at > ${nowMs}`,
+export const findKey = ({ id, request, reachedMs }: WriteKey): ReadStatement => ({
+  sql: `SELECT request = x'${request}', coalesce(counts, '') FROM ${KEYS_TABLE} WHERE id = x'${id}' AND expires_at > ${reachedMs}`,
   params: [],
 })
 

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import type { NetworkTime } from '@dbcluster/base'
 import type { KeyedOperation, Statement } from '@dbcluster/protocol'
 import type { WriteKey } from './key-table.js'
 
@@ -14,13 +15,14 @@ export interface RequestKey extends WriteKey {
 }
 
 /** Hashes the idempotency key and the content of a write. Databases store these hashes, so later releases must compute the same values. */
-export const keyOf = (operation: KeyedOperation, isNarrow = false): RequestKey => {
+export const keyOf = (operation: KeyedOperation, time: NetworkTime, isNarrow = false): RequestKey => {
   const { op, idempotencyKey: text } = operation
   const statements = (op === 'execute' ? [operation.statement] : operation.statements) as readonly Statement[]
   const hasKeysOff = op === 'transaction' && operation.foreignKeys === false
   const request = hashOf(JSON.stringify([op, hasKeysOff, statements.map(contentOf)]))
   // Narrow tokens have their own keys. Otherwise a browser could take a key that the server is going to use.
-  return { id: hashOf(isNarrow ? `narrow\0${text}` : text), request, nowMs: Date.now(), text, count: statements.length }
+  const id = hashOf(isNarrow ? `narrow\0${text}` : text)
+  return { id, request, nowMs: time.nowMs(), reachedMs: time.reachedMs(), text, count: statements.length }
 }
 
 const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, HASH_CHARS)

@@ -72,11 +72,13 @@ export interface WriteUnits {
 }
 
 /** The options of {@link writeUnits}. */
-interface Layout {
+export interface Layout {
   /** A query from `checkVersion`, sent before all other statements. It fails if the data has changed since the transaction's reads. */
   readonly versionCheck?: RqliteStatement | undefined
   /** Whether to add the proof, a checksum by which replicas detect a missed write. Set this only if all nodes support proofs. @default false */
   readonly proves?: boolean
+  /** The time that triggers and views see. @default that of this machine */
+  readonly nowMs?: number
 }
 
 interface Unit {
@@ -96,7 +98,7 @@ interface Unit {
 export const writeUnits = (
   planned: readonly PlannedStatement[],
   transaction: boolean,
-  { versionCheck, proves = false }: Layout = {},
+  { versionCheck, proves = false, nowMs = Date.now() }: Layout = {},
 ): WriteUnits => {
   const writes = planned.some(({ plan }) => !isRead(plan))
   const failures = proves && writes && !transaction ? new WriteFailures(planned) : undefined
@@ -113,11 +115,10 @@ export const writeUnits = (
   if (note !== undefined) statements.push(...CLEAR_NOTES, FORGET_ID)
   if (failures !== undefined) statements.push(failures.start)
   const push = (statement: RqliteStatement): number => statements.push(statement) - 1
-  const beganAtMs = Date.now()
   let clock = ''
   /** Adds SQL that sets the "current time" for triggers and views. Adds nothing if the previous statement used the same time. */
   const setTime = ({ moment }: PlannedStatement): void => {
-    const sql = setClock(moment?.().nowMs ?? beganAtMs)
+    const sql = setClock(moment?.().nowMs ?? nowMs)
     if (sql !== clock) push({ sql })
     clock = sql
   }

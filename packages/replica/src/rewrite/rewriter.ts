@@ -199,7 +199,7 @@ export class Rewriter {
       const hints = mayDraw(statement.plan) ? this.#hintsOf(index) : undefined
       hints?.guess(this.#failures, drawing)
       const { randomNeeds, randomGuessBytes, triggers, definitions } = hints ?? {}
-      const moment = statement.moment?.() ?? { nowMs: Date.now(), randomBytes }
+      const moment = statement.moment?.() ?? { nowMs: this.execution.database.time.nowMs(), randomBytes }
       const context = { schema, past, limits, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
       const fix = ({ plan, args }: BoundPlan) => deterministicStatement(plan, args, context)
       const made = dialect.rewriteAndFix(statement, schema, fix)

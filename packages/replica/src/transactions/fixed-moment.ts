@@ -3,8 +3,7 @@ import type { CheckedStatement } from '../check-statements.js'
 import { RetryHints } from '../rewrite/retry-hints.js'
 
 /** Gives a statement the same current time and the same random bytes each time it runs. */
-export const fixedMoment = (): NonNullable<CheckedStatement['moment']> => {
-  const nowMs = Date.now()
+export const fixedMoment = (nowMs: number): NonNullable<CheckedStatement['moment']> => {
   const given: Buffer[] = []
   const hints = new RetryHints()
   return () => {

@@ -176,8 +176,9 @@ export class OpenTransaction {
   /** Runs statements and adds their writes to the journal. @throws DbClusterError with `statementIndex` if a statement is rejected up front */
   async #runTogether(execution: Execution, statements: readonly Statement[]): Promise<Progress> {
     const temporaries = new TemporaryTables(execution.planner, this.#journal.writes)
+    const nowMs = execution.database.time.nowMs()
     const added = planStatements(temporaries, statements).map((one, at) =>
-      Object.assign({ moment: fixedMoment() }, one, { ownTime: this.#ownTimes.get(statements[at] as Statement) }),
+      Object.assign({ moment: fixedMoment(nowMs) }, one, { ownTime: this.#ownTimes.get(statements[at] as Statement) }),
     )
     await this.#prepareFor(execution, added)
     const { state, kinds } = this.#journal.totals

@@ -20,13 +20,14 @@ const EXACT_CODES: ReadonlyMap<number, ErrorCode> = new Map([
 /**
  * Converts a rewritten statement into a step for a private view. The step has the same SQL, clock and checks that rqlited gets.
  * @param isAtomic whether a failure must undo all changes of the statement
+ * @param nowMs the time of a statement that has no fixed moment
  */
-export const stepOf = (statement: CheckedStatement, isAtomic: boolean): ViewStep => {
+export const stepOf = (statement: CheckedStatement, isAtomic: boolean, nowMs = Date.now()): ViewStep => {
   const { plan, args, assert, check, after = [], ceilingBytes, given = statement, moment } = statement
   // A trial skips VACUUM, which changes no row but would rewrite the whole database.
   if (statement.refusal !== undefined || (plan.verb === 'VACUUM' && !isAtomic)) return NOTHING
   const { sql, params } = bindTyped(plan, args)
-  const clock = setClock(moment?.().nowMs ?? Date.now())
+  const clock = setClock(moment?.().nowMs ?? nowMs)
   const checks = ceilingBytes === undefined ? after : [...after, checkSize(ceilingBytes)]
   const query = plan.kind === 'read' && assert !== true ? statement.writtenSql : undefined
   return {

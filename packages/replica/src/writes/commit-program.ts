@@ -35,7 +35,11 @@ export const commitProgram = async (
     return [await database.group.write(only, deadline, caller)]
 
   const transaction = atomicity === 'transaction' || key !== undefined
-  const units = writeUnits(planned, transaction, { versionCheck, proves: database.proves })
+  const units = writeUnits(planned, transaction, {
+    versionCheck,
+    proves: database.proves,
+    nowMs: database.time.nowMs(),
+  })
   const { statements, collect, sentBy, ...layout } = units
   const outcomes = collect(
     await database.commit(statements, { deadline, transaction, writes: sentBy(caller), ...layout }),

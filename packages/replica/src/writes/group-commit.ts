@@ -3,7 +3,7 @@ import { DbClusterError, isDbClusterError, toDbClusterError } from '@dbcluster/p
 import type { RqliteParameter, RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
 import type { SentWrites } from '../entries/sent-writes.js'
 import { limitGroup } from '../entries/size-limit.js'
-import { type PlannedStatement, type WriteUnits, writeUnits } from '../entries/write-units.js'
+import { type Layout, type PlannedStatement, type WriteUnits, writeUnits } from '../entries/write-units.js'
 import { writeFailure } from '../failures.js'
 import type { StatementOutcome } from '../results.js'
 import type { CommitQueue } from './commit-queue.js'
@@ -53,7 +53,7 @@ interface Queued {
 export class GroupCommit {
   readonly #commit: Commit
   readonly #commits: CommitQueue
-  readonly #proves: () => boolean
+  readonly #layout: () => Layout
   #queue: Queued[] = []
   #isSending = false
   /** When a write last arrived while another one was in progress. */
@@ -67,11 +67,11 @@ export class GroupCommit {
   /** How many writes have succeeded since the last failure. */
   #successes = Number.POSITIVE_INFINITY
 
-  /** Creates an empty queue. If `proves()` returns true, each log entry updates the checksum with which replicas detect a missed write. */
-  constructor(commit: Commit, commits: CommitQueue, proves = (): boolean => false) {
+  /** Creates an empty queue. @param layout gives the form and the time of the next log entry */
+  constructor(commit: Commit, commits: CommitQueue, layout = (): Layout => ({})) {
     this.#commit = commit
     this.#commits = commits
-    this.#proves = proves
+    this.#layout = layout
   }
 
   /**
@@ -160,7 +160,10 @@ export class GroupCommit {
 
   /** A transaction also pays for a lone insert: its proof needs no notes, and SQLite commits once instead of three times. */
   #triesTransaction(group: readonly Queued[]): boolean {
-    return group.length > 1 || (this.#successes >= SUCCESSES_AFTER_FAILURE && group.every(isPlain) && this.#proves())
+    return (
+      group.length > 1 ||
+      (this.#successes >= SUCCESSES_AFTER_FAILURE && group.every(isPlain) && this.#layout().proves === true)
+    )
   }
 
   /**
@@ -187,7 +190,7 @@ export class GroupCommit {
   ): Promise<readonly StatementOutcome[]> {
     const planned = group.map((one) => one.planned)
     const limited = transaction ? limitGroup(planned) : planned
-    const { statements, collect, sentBy, ...layout } = writeUnits(limited, transaction, { proves: this.#proves() })
+    const { statements, collect, sentBy, ...layout } = writeUnits(limited, transaction, this.#layout())
     const writes = sentBy(group.map((one) => one.caller))
     return collect(await this.#commit(statements, { deadline, transaction, writes, ...layout }))
   }

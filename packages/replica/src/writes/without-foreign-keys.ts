@@ -65,7 +65,7 @@ export const runWithoutForeignKeys = async (
   statements: readonly CheckedStatement[],
   check = 'SELECT 1',
 ): Promise<readonly StatementOutcome[]> => {
-  const nowMs = Date.now()
+  const nowMs = execution.database.time.nowMs()
   // Give each statement its own timestamp, which is stored just before the statement runs. The last stored one tells `outcomesOf` what failed.
   // As an exception, a statement whose time is already fixed (`moment`) keeps that time.
   const clocks = statements.map(({ moment }, at) => moment?.().nowMs ?? nowMs + at)

@@ -20,10 +20,10 @@ interface Components extends Pick<HostComponents, 'security' | 'fetchFile'> {
 
 /** The part of a host that makes replicas without a process. */
 export const createNewReplicas = (
-  { dataDir, timing }: ReplicaHostInit,
+  { dataDir, timing, dateMs }: ReplicaHostInit,
   { tasks, room, seeds, security, stop, takeName, fetchFile }: Components,
 ): NewReplicas => {
-  const copies = new ReplicaCopies(dataDir, { tasks, fetchFile, stop })
+  const copies = new ReplicaCopies(dataDir, { tasks, fetchFile, stop, dateMs })
   return {
     copies,
     write: (replica) =>
@@ -31,12 +31,12 @@ export const createNewReplicas = (
         const launch = { start: { kind: 'restart' }, recovery: 0 } as const
         const spec = replicaSpecOf(replica, { directory: join(dataDir, replica.name), ...launch, timing, security })
         if (await room.look()) throw noRoom(dataDir)
-        await makeRoom(dataDir, replica.name, spec, stop)
+        await makeRoom({ dataDir, dateMs }, replica.name, spec, stop)
         return writeReplica(replica, spec, { seeds, signal })
       }),
     rename: ({ name, clusterId }) =>
       tasks.take(name, async () => {
-        await makeRoom(dataDir, name, { clusterId }, stop)
+        await makeRoom({ dataDir, dateMs }, name, { clusterId }, stop)
         await takeName(name, { clusterId })
         await syncPath(dataDir)
       }),

@@ -123,7 +123,7 @@ export class ProcessReplicaHost implements ReplicaHost {
       if (clusterId !== undefined) await this.#takeName(name, { clusterId })
       const last = await lastStateOf(this.#directory(name), this.#hosted.get(name), end)
       await this.#stop(name)
-      const kept = await setAside(this.#init.dataDir, name, replaced === true ? { replaced } : last)
+      const kept = await setAside(this.#init, name, replaced === true ? { replaced } : last)
       await this.#forget(name)
       // A newcomer replaces any local replica of its name. Usually there is none.
       this.#components.logger[kept ? 'info' : 'debug']('Replica removed', { database: name, reason, kept_at: kept })

@@ -25,6 +25,8 @@ export interface ReplicaHostInit {
   readonly dataDir: string
   readonly binary: RqliteBinary
   readonly timing: TimingProfile | ReplicaTiming
+  /** The time that a directory gets when it is set aside. @default that of this machine @internal */
+  readonly dateMs?: () => Promise<number>
   /** Processes that come up at the same time; further ones wait in a queue. @default the processors, at least 2 */
   readonly startsAtOnce?: number
   /**

@@ -85,7 +85,7 @@ export class ReplicaStarter {
     }
     const owner = { clusterId: decree.clusterId, raftId: assignment.raftId, isNewcomer: request.start.kind === 'warm' }
     if (isOfMember(request.start)) await this.#host.takeName(name, owner)
-    else await makeRoom(this.#init.dataDir, name, owner, () => this.#host.stop(name))
+    else await makeRoom(this.#init, name, owner, () => this.#host.stop(name))
     const reservePorts = (): void => void this.#components.ports.reserve(name, assignment)
     const { security, logger } = this.#components
     const launch = await prepareStart(request, { directory, marks: this.#host.marks, logger, reservePorts, stopStrays })

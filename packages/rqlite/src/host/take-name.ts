@@ -2,7 +2,7 @@ import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { successorName } from '@dbcluster/protocol'
 import { hasRaftState } from '../process/raft-state.js'
-import { setAside } from './removal/quarantine.js'
+import { type QuarantinePlace, setAside } from './removal/quarantine.js'
 import { type LaunchMark, launchedMember } from './start/launch-mark.js'
 
 /** Whose directory is meant. */
@@ -40,12 +40,12 @@ export const takeName = async (
  * The first start of a replica has a directory of its own: what another one has left under its name is set aside. A newcomer is a
  * member of nothing, so it never starts with what nobody has marked either.
  */
-export const makeRoom = async (dataDir: string, name: string, owner: Owner, stop: Stop): Promise<void> => {
-  const directory = join(dataDir, name)
+export const makeRoom = async (place: QuarantinePlace, name: string, owner: Owner, stop: Stop): Promise<void> => {
+  const directory = join(place.dataDir, name)
   const isMarked = (await launchedMember(directory)) !== undefined
   if ((!isMarked && owner.isNewcomer !== true) || (await isOf(directory, owner))) return
   await stop(name)
-  await setAside(dataDir, name)
+  await setAside(place, name)
 }
 
 const isOf = async (directory: string, { clusterId, raftId }: Owner): Promise<boolean> => {

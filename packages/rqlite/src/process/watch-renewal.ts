@@ -8,8 +8,10 @@ import type { Clock } from './clock.js'
  * A renewal restarts the replica. Each replica picks a random time in the window, so that a database's replicas do not all restart at once.
  */
 const RENEWAL_SHARES = { first: 0.4, last: 0.25 } as const
-/** How often to check the certificate's expiry. One long timer would not work: Node.js limits timers to 24 days, and the clock may be changed. */
-const LOOK_EVERY_MS = 3_600_000
+/** How often to compare the certificate's expiry with the clock. After a clock is corrected by years, peers refuse the certificate until then. */
+const LOOK_EVERY_MS = 60_000
+/** The pause before a renewal is tried again. */
+const AGAIN_MS = 3_600_000
 
 /**
  * Calls `renew` when the certificate of a running replica is due for renewal, and then every hour until it is renewed.
@@ -34,7 +36,7 @@ export const watchRenewal = (
     const waitMs = endsAtMs - aheadMs - Date.now()
     if (waitMs <= 0) renew()
     if (ended) return
-    cancel = clock.after(waitMs <= 0 ? LOOK_EVERY_MS : Math.min(waitMs, LOOK_EVERY_MS), () => void look(), true)
+    cancel = clock.after(waitMs <= 0 ? AGAIN_MS : Math.min(waitMs, LOOK_EVERY_MS), () => void look(), true)
   }
   if (isAdopted) void look()
   // A new process has a new certificate, and most processes end before the first check.

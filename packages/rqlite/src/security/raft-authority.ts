@@ -4,10 +4,10 @@ import { encodeCertificate } from './encode-certificate.js'
 const DAY_MS = 24 * 3_600_000
 /** How long a replica's certificate is good for. */
 export const CERTIFICATE_LIFETIME_MS = 365 * DAY_MS
-/** An authority is created at each start of a node, so that it outlives all that it signs. */
-const AUTHORITY_LIFETIME_MS = 10 * CERTIFICATE_LIFETIME_MS
-/** Certificates count from so long ago, for machines whose clocks disagree. */
-const BACKDATED_MS = 30 * DAY_MS
+/** No certificate has a beginning that a clock could miss. Only holders of the cluster key can sign one, at any time. */
+const BEGINNING = new Date(0)
+/** An authority lasts as long as the cluster key from which it follows. RFC 5280, section 4.1.2.5, has this date for "no end". */
+const NO_END = new Date('9999-12-31T23:59:59Z')
 
 /** What one replica needs to speak TLS with the others of its database; texts in PEM. */
 export interface RaftCertificates {
@@ -47,15 +47,10 @@ export const raftServerName = ({ clusterId, recovery = 0 }: RaftHistory): string
  * seed signs, the others are accepted.
  * @param seeds 32 bytes each
  */
-export const createRaftAuthority = (
-  seeds: readonly [Uint8Array, ...Uint8Array[]],
-  createdMs: number,
-): RaftAuthority => {
+export const createRaftAuthority = (seeds: readonly [Uint8Array, ...Uint8Array[]]): RaftAuthority => {
   const [signing, ...accepted] = seeds
-  const current = authorityFrom(signing, createdMs)
-  const authorities = [current, ...accepted.map((seed) => authorityFrom(seed, createdMs))]
-    .map(({ pem }) => pem)
-    .join('')
+  const current = authorityFrom(signing)
+  const authorities = [current, ...accepted.map(authorityFrom)].map(({ pem }) => pem).join('')
   // One key for all replicas of this run of the node: what they may do, they may do together.
   const own = generateKeyPairSync('ed25519')
   const privateKey = own.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
@@ -66,7 +61,7 @@ export const createRaftAuthority = (
         subject: 'dbcluster replica',
         publicKey: own.publicKey,
         issuerKey: current.key,
-        notBefore: new Date(nowMs - BACKDATED_MS),
+        notBefore: BEGINNING,
         notAfter: new Date(nowMs + lifetimeMs),
         use: { serverName },
       })
@@ -81,7 +76,7 @@ interface Authority {
   readonly pem: string
 }
 
-const authorityFrom = (seed: Uint8Array, nowMs: number): Authority => {
+const authorityFrom = (seed: Uint8Array): Authority => {
   const key = ed25519FromSeed(seed)
   const publicKey = createPublicKey(key)
   // Two authorities of one bundle are told apart by their names.
@@ -91,8 +86,8 @@ const authorityFrom = (seed: Uint8Array, nowMs: number): Authority => {
     subject: name,
     publicKey,
     issuerKey: key,
-    notBefore: new Date(nowMs - BACKDATED_MS),
-    notAfter: new Date(nowMs + AUTHORITY_LIFETIME_MS),
+    notBefore: BEGINNING,
+    notAfter: NO_END,
     use: { authority: true },
   })
   return { name, key, pem }

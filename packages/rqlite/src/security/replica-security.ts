@@ -37,7 +37,7 @@ export const createReplicaSecurity = (secrets: ReplicaSecrets): ReplicaSecurity 
     if (current === undefined) throw new DbClusterError('INTERNAL', 'replicas cannot be secured without a cluster key')
     return [current, ...accepted]
   }
-  const authority = createRaftAuthority(derive('dbcluster/rqlite-raft-ca/1'), Date.now())
+  const authority = createRaftAuthority(derive('dbcluster/rqlite-raft-ca/1'))
   const issued = new Map<string, { readonly raft: RaftCertificates; readonly atMs: number }>()
   const certificates: ReplicaSecurity['certificates'] = (history, nowMs, lifetimeMs) => {
     const name = raftServerName(history)

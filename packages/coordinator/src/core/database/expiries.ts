@@ -11,6 +11,8 @@ const RANK_MS = 2_000
 const AGAIN_MS = 5_000
 /** The wall clock can jump, as after a suspend. Timers do not follow it, so it is read this often. */
 const CLOCK_POLL_MS = 60_000
+/** The same while the clocks of a majority are unknown, as after a start. */
+const UNKNOWN_POLL_MS = 1_000
 /** Databases whose settings this node reads at once. Others that have expired wait. */
 const READS_MAX = 16
 
@@ -24,7 +26,7 @@ interface ExpiriesComponents {
  * this node may have missed a later time or a protection.
  */
 export class Expiries extends Part {
-  /** When to delete each database, by the wall clock. */
+  /** When to delete each database, by the time that a majority has reached. */
   readonly #deadlines = new Deadlines()
   readonly #reading = new Set<string>()
   readonly #components: ExpiriesComponents
@@ -45,9 +47,10 @@ export class Expiries extends Part {
   tick(): void {
     const { context } = this
     while (this.#deadlines.size > 0 && this.#reading.size < READS_MAX) {
-      const waitMs = this.#deadlines.firstMs - context.wallMs
-      if (waitMs > 0) return void context.isDue(context.nowMs + Math.min(waitMs, CLOCK_POLL_MS))
-      for (const name of this.#deadlines.takeDue(context.wallMs, 1)) this.#confirm(name)
+      const waitMs = this.#deadlines.firstMs - context.reachedMs
+      const pollMs = context.reachedMs === 0 && context.wallMs > 0 ? UNKNOWN_POLL_MS : CLOCK_POLL_MS
+      if (waitMs > 0) return void context.isDue(context.nowMs + Math.min(waitMs, pollMs))
+      for (const name of this.#deadlines.takeDue(context.reachedMs, 1)) this.#confirm(name)
     }
   }
 
@@ -55,14 +58,14 @@ export class Expiries extends Part {
     const { context } = this
     if (this.#reading.has(name)) return
     this.#reading.add(name)
-    const beganMs = context.wallMs
+    const beganMs = context.reachedMs
     this.#components.settings.read(name, (result) => {
       this.#reading.delete(name)
       const record = context.usable(name)
       if (record === undefined) return
       const dueAtMs = this.#dueAtMs(record)
       const hasExpired = dueAtMs <= beganMs
-      this.#deadlines.set(name, hasExpired ? context.wallMs + AGAIN_MS : dueAtMs)
+      this.#deadlines.set(name, hasExpired ? Math.max(beganMs, context.reachedMs) + AGAIN_MS : dueAtMs)
       if (!hasExpired || !result.ok) return
       const expires_at = new Date(settingsOf(record).expiresAtMs ?? 0).toISOString()
       context.log('info', 'Deleting a database that has expired', { database: name, expires_at })

@@ -31,7 +31,7 @@ export const rollsBack = async (
   if (!mayRollBack) return false
   const texts = writes.map(
     ({ plan, args, moment, after = [] }) =>
-      `${setClock(moment?.().nowMs ?? Date.now())};${[withLiterals(plan, args), ...after].join('\n;')}\n`,
+      `${setClock(moment?.().nowMs ?? execution.database.time.nowMs())};${[withLiterals(plan, args), ...after].join('\n;')}\n`,
   )
   const text = `${AS_WRITE};BEGIN IMMEDIATE;${texts.join(';')}`
   const { database, deadline, suspendsForeignKeys } = execution

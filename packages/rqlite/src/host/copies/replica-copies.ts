@@ -13,7 +13,7 @@ import { isMarked } from '../../power/snapshot-records.js'
 import { createMarkedFile } from '../../process/marked-files.js'
 import { readMember } from '../../process/raft-state.js'
 import { originOf } from '../removal/origin.js'
-import { setAside } from '../removal/quarantine.js'
+import { type QuarantinePlace, setAside } from '../removal/quarantine.js'
 import type { FetchFile } from '../seeds/seeds.js'
 import type { Newcomer, Sleeper, SleeperCopies } from '../sleeper-copies.js'
 import { LaunchMarks } from '../start/launch-mark.js'
@@ -24,7 +24,7 @@ import { filesIn, readPiece, receiveFiles, totalBytes } from './copy-files.js'
 /** A replica with more in its SQLite file, snapshot and log moves through Raft. A wake then costs less than the transfer over libp2p. */
 const COPY_MAX_BYTES = 32 * 1024 * 1024
 
-interface Components {
+interface Components extends Pick<QuarantinePlace, 'dateMs'> {
   readonly tasks: TaskQueues
   readonly fetchFile: FetchFile
   /** Ends what runs under a name. */
@@ -66,11 +66,11 @@ export class ReplicaCopies implements SleeperCopies {
   }
 
   fetch({ name, clusterId, run, raftId, source, decree, stopped, recovery }: Newcomer): Promise<true> {
-    const { tasks, fetchFile, stop } = this.#components
+    const { tasks, fetchFile, stop, dateMs } = this.#components
     const directory = join(this.#dataDir, name)
     const files = replicaFiles(directory)
     return tasks.take(name, async (signal): Promise<true> => {
-      if (existsSync(directory)) await stop(name).then(() => setAside(this.#dataDir, name))
+      if (existsSync(directory)) await stop(name).then(() => setAside({ dataDir: this.#dataDir, dateMs }, name))
       mkdirSync(directory, { recursive: true, mode: 0o700 })
       // This file comes first, so that an erasure recognizes a half-made copy.
       createMarkedFile(files.member, { clusterId, raftId, ...originOf(decree) })

@@ -7,20 +7,27 @@ import { type LastState, leaveLastState, type Replaced, wasReplaced } from './la
 /** The folder that keeps removed replicas until they are purged. No database can have this name. */
 const QUARANTINE = 'quarantine'
 
+/** A data directory, and the time for its entries in quarantine. */
+export interface QuarantinePlace {
+  readonly dataDir: string
+  /** @default that of this machine */
+  readonly dateMs?: (() => Promise<number>) | undefined
+}
+
 /**
  * Moves a replica's directory into quarantine. Nothing is deleted.
  * @param last the note to save in the directory: either the replica's last state, or a mark that the replica was replaced
  * @returns the new path; undefined if there was no directory
  */
 export const setAside = async (
-  dataDir: string,
+  { dataDir, dateMs }: QuarantinePlace,
   name: string,
   last?: LastState | Replaced,
 ): Promise<string | undefined> => {
   if (last !== undefined) await leaveLastState(join(dataDir, name), last)
   const quarantine = join(dataDir, QUARANTINE)
   await mkdir(quarantine, { recursive: true, mode: 0o700 })
-  const stamp = new Date().toISOString().replaceAll(/[:.]/g, '-')
+  const stamp = new Date((await dateMs?.()) ?? Date.now()).toISOString().replaceAll(/[:.]/g, '-')
   const kept = join(quarantine, `${name}.${stamp}.${randomBytes(3).toString('hex')}`)
   try {
     await rename(join(dataDir, name), kept)

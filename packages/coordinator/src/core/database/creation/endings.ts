@@ -112,7 +112,7 @@ export class Endings extends Part {
       open.round = new EndRound(context, [own?.promised, open.highest])
     }
     const error = refusalIfProtected(record)
-    const hasExpired = open.expires && (settingsOf(record).expiresAtMs ?? Number.POSITIVE_INFINITY) <= context.wallMs
+    const hasExpired = open.expires && (settingsOf(record).expiresAtMs ?? Number.POSITIVE_INFINITY) <= context.reachedMs
     const outcome = open.round.advance(record, error === undefined && (open.callers.length > 0 || hasExpired))
     open.isProposed ||= open.round.step === 'end'
     if (outcome === undefined) return

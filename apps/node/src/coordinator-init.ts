@@ -1,0 +1,20 @@
+import type { NodeConfig } from '@dbcluster/config'
+import type { CoordinatorInit } from '@dbcluster/coordinator'
+
+/** The settings of the coordinator that come from the node's configuration. */
+export const coordinatorInitOf = ({ database, discovery }: NodeConfig) =>
+  ({
+    replicationFactor: database.replicationFactor,
+    createOnMajority: database.createOnMajority,
+    foreignKeys: database.foreignKeys,
+    maxDatabases: database.maxDatabases,
+    maxAwake: database.maxAwake,
+    creationTimeoutMs: database.creationTimeoutMs,
+    antiEntropyMs: discovery.antiEntropyIntervalMs,
+    healthCheckIntervalMs: discovery.healthCheckIntervalMs,
+    replacementGraceMs: database.replacementGraceMs,
+    replacementsAtOnce: database.replacementsAtOnce,
+    balance: database.balance,
+    balanceIntervalMs: database.balanceIntervalMs,
+    hibernationTimeoutMs: database.hibernationTimeoutMs,
+  }) satisfies Partial<CoordinatorInit>
