@@ -30,6 +30,7 @@ export const openBackups = async ({ node, backup }: NodeConfig, parts: Parts): P
     {
       ...shared,
       copyWhole: (name, how) => query().copyWhole(name, how),
+      confirm: (name) => query().confirmPosition(name),
       checkRoom: checkFreeSpace,
       readSecretFile,
       history: {

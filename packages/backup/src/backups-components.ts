@@ -1,6 +1,7 @@
 import type { CopyPosition, Logger, StoreRequests } from '@dbcluster/protocol'
 import type { AboutCopy } from './catalog/backup-record.js'
 import type { LifeState } from './catalog/retention.js'
+import type { SetBacksStatus } from './catalog/set-backs.js'
 import type { HistoryConfig } from './history/write/components.js'
 import type { HistorySource } from './history/write/context.js'
 import type { HistoryStatus } from './history/write/history-writer.js'
@@ -60,6 +61,13 @@ export interface BackupsComponents {
   copy(wanted: WantedCopy, file: string, signal: AbortSignal): Promise<CopiedDatabase | undefined>
   /** Describes a database for its first image. Undefined unless the name still belongs to the one from this seed. */
   aboutSeeded?(database: string, seed: string): AboutCopy | undefined
+  /**
+   * The position of the replica on this node, if a majority confirms now that it has all writes, and this node reaches a majority of the roster.
+   * Without it, a node does not notice that a database was set back to before its backups. @internal
+   */
+  confirm?(database: string): Promise<CopyPosition | undefined>
+  /** Whether all nodes know the marks of set-backs. @default true @internal */
+  mayMarkSetBack?(): boolean
   /** Opens a copy and checks it. @throws DbClusterError `FILE_INVALID` when it is damaged */
   checkCopy(file: string, signal: AbortSignal): Promise<void>
   /** @throws DbClusterError `DISK_FULL` unless a file of this size fits into this directory */
@@ -82,6 +90,8 @@ export interface BackupsComponents {
 export interface BackupsStatus extends KeeperStatus {
   /** Absent: the node has no history. */
   readonly history?: HistoryStatus
+  /** Absent: the node has found none since its start. @internal */
+  readonly setBacks?: SetBacksStatus
   /** Absent: the store has no identity yet. */
   readonly store?: StoreStatus
   /** Since the start. Absent: the store is no bucket. */

@@ -9,10 +9,10 @@ import type { BackupRecord } from './catalog/backup-record.js'
 import { cleanCatalog } from './catalog/clean-catalog.js'
 import { backupsInOrder } from './catalog/copy-order.js'
 import type { Backup } from './catalog/listing.js'
-import { isPurged, lastPurgeOf } from './catalog/purge-mark.js'
+import { SetBacks } from './catalog/set-backs.js'
 import { type CheckOptions, checkBackups, type Damage } from './check-backups.js'
 import { eraseExpired } from './erase-deleted.js'
-import { findBackups } from './find-backups.js'
+import { findBackups, unpurgedCopies } from './find-backups.js'
 import { createNodeHistory, type NodeHistory } from './history/node-history.js'
 import type { HistoryReader } from './history/read/history-reader.js'
 import type { Purged } from './history/write/enforce-purge.js'
@@ -23,9 +23,10 @@ import { BackupKeeper } from './schedule/backup-keeper.js'
 import type { Subject } from './schedule/backup-plan.js'
 import { KnownStore } from './store/known-store.js'
 import { probeStore } from './store/probe-store.js'
-import { planRound, presenceIn, WHOLE_ROUND } from './tasks/cleaning-round.js'
+import { planRound } from './tasks/cleaning-round.js'
 import { Copier, replicaMayLack } from './tasks/copier.js'
 import { type PurgeOptions, purgeDatabase } from './tasks/purge.js'
+import { Recheck } from './tasks/recheck.js'
 import { runUpkeep } from './tasks/upkeep.js'
 
 /** How long the last backup of a database that was deleted or replaced is kept at least. */
@@ -38,6 +39,8 @@ export class Backups {
   readonly #components: BackupsComponents
   readonly #keeper: BackupKeeper
   readonly #copier: Copier
+  readonly #setBacks: SetBacks
+  readonly #recheck: Recheck
   readonly #firstImages: FirstImages
   readonly #history: NodeHistory
   readonly #writer: HistoryWriter | undefined
@@ -58,23 +61,26 @@ export class Backups {
     this.#components = components
     this.#knownStore = init.store instanceof KnownStore ? init.store : undefined
     this.networks = new NetworkBackups(init.store, { own: () => components.network(), nowMs: components.nowMs })
-    const shared = { catalog: () => this.catalog(), nowMs: () => components.nowMs() }
+    const catalog = (): BackupCatalog => this.catalog()
+    this.#setBacks = new SetBacks({ ...components, catalog, onFound: (ended) => this.#recheck.afterSetBack(ended) })
+    const shared = { catalog, setBacks: this.#setBacks, nowMs: () => components.nowMs() }
     this.#copier = new Copier(
       { ...init, ...this.#retention },
-      { ...shared, copy: (...given) => components.copy(...given), history: () => this.#activeWriter() },
+      { ...components, ...shared, history: () => this.#activeWriter() },
     )
     this.#firstImages = new FirstImages({
       ...components,
       directory: init.directory,
       signal: this.#ending.signal,
-      save: (copy, signal) => this.#copier.save(copy, signal),
+      save: (copy, signal) => this.#copier.saveFirst(copy, signal),
     })
     this.#history = createNodeHistory(init, components, {
-      catalog: shared.catalog,
+      ...shared,
       // A copy of a store has its identity.
       storeName: () => `${this.#knownStore?.status?.ids[0]} ${init.store.place}`,
       signal: this.#ending.signal,
       firstImageSettled: (database) => this.#firstImages.settled(database),
+      retryFirstImages: () => this.#firstImages.retry(),
       takeImage: async (database, signal) =>
         (await this.#copier.copy({ database }, { needsPosition: true, signal }))?.saved.backup,
     })
@@ -85,6 +91,7 @@ export class Backups {
     const changes = () => (components.network() && components.followed?.changes()) ?? new Map()
     const subjects = () => this.#subjects()
     this.#keeper = new BackupKeeper(init, { ...components, sleepers: init.sleepers, subjects, changes, backUp })
+    this.#recheck = new Recheck({ keeper: this.#keeper, history: this.#history, sleepers: init.sleepers, catalog })
   }
 
   /** Whether this node stores the history: it is switched on, and the log of its rqlited can be read. */
@@ -97,10 +104,14 @@ export class Backups {
     // A node that was killed may have left a copy.
     await rm(this.#init.directory, { recursive: true, force: true })
     await mkdir(this.#init.directory, { recursive: true, mode: 0o700 })
+    await this.#firstImages.load()
     this.#keeper.start()
     this.#writer?.start(this.#ending.signal)
     const { signal } = this.#ending
-    const work = { deleteExpired: () => this.deleteExpired(signal), recheck: () => this.#recheck('all', signal) }
+    const work = {
+      deleteExpired: () => this.deleteExpired(signal),
+      recheck: () => this.#recheck.presence('all', signal),
+    }
     this.#upkeep = runUpkeep({ ...this.#components, ...work, store: this.#knownStore }, signal)
   }
 
@@ -149,7 +160,8 @@ export class Backups {
     const isWanted = (one: Subject): boolean =>
       one.database === database && one.generation === generation && (one.removedAtMs ?? 0) >= oldestMs
     const position = (await this.#activeWriter()?.shipQuarantined(isWanted, signal))?.position
-    return position && { generation, recovery: position.recovery, index: position.index }
+    const stored = position && this.catalog().setBackMarks.storedPosition({ database, generation }, position)
+    return stored && { generation, recovery: stored.recovery, index: stored.index }
   }
 
   /** Runs `make`, and stores the file as the first image of the new database if this node keeps a history. */
@@ -157,11 +169,9 @@ export class Backups {
     return this.keepsHistory ? this.#firstImages.around(seed, make) : make(() => undefined)
   }
 
-  /** The copies in quarantine that no purge has covered. @throws DbClusterError `BACKUP_STORE_FAILED` */
+  /** The copies in quarantine that no purge has covered, with their positions in the store. @throws DbClusterError `BACKUP_STORE_FAILED` */
   async unpurged(database: string, copies: readonly BackupInfo[], signal: AbortSignal): Promise<readonly BackupInfo[]> {
-    if (copies.length === 0) return copies
-    const mark = lastPurgeOf((await this.catalog().listing(database, signal)).purges)
-    return copies.filter((copy) => !isPurged({ ...copy, takenAtMs: Date.parse(copy.taken_at) }, mark))
+    return copies.length === 0 ? copies : unpurgedCopies(this.catalog(), { database, copies }, signal)
   }
 
   /**
@@ -183,7 +193,7 @@ export class Backups {
     const { nowMs, stateOf } = this.#components
     const catalog = this.catalog()
     const round = await planRound(catalog, this.#components, signal)
-    await this.#recheck('awake', signal, round)
+    await this.#recheck.presence('awake', signal, round)
     const cleaning = { ...round, ...this.#retention, nowMs: nowMs(), stateOf, signal }
     await cleanCatalog(catalog, cleaning).finally(() => this.#history.clean(cleaning))
     await eraseExpired(catalog, this.#components, signal)
@@ -203,7 +213,8 @@ export class Backups {
   }
 
   status(): BackupsStatus {
-    return statusOf(this.#keeper, this.#history, this.#init.store)
+    const setBacks = this.#setBacks.status
+    return { ...statusOf(this.#keeper, this.#history, this.#init.store), ...(setBacks && { setBacks }) }
   }
 
   /**
@@ -267,19 +278,6 @@ export class Backups {
     throw new DbClusterError('NOT_ADMITTED', 'this node is not a member of a network yet, so it has no backups', {
       hint: '`dbcluster node list` says what it waits for',
     })
-  }
-
-  async #recheck(which: 'all' | 'awake', signal: AbortSignal, round = WHOLE_ROUND): Promise<void> {
-    // The index of the next pack would name those that have left the store.
-    await this.#history.packer.close()
-    this.#writer?.recheck(which)
-    const isListed = await presenceIn(this.catalog(), round, signal)
-    await this.#keeper.recheck(async (backup) => {
-      const isPresent = await isListed(backup)
-      if (!isPresent) this.#writer?.recheck(backup)
-      return isPresent
-    })
-    this.#keeper.retryNow()
   }
 
   async #subjects(): Promise<readonly Subject[]> {

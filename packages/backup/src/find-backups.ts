@@ -1,6 +1,8 @@
+import type { BackupInfo } from '@dbcluster/protocol'
 import type { BackupCatalog } from './catalog/backup-catalog.js'
 import { backupsInOrder, groupsOf } from './catalog/copy-order.js'
 import type { Backup } from './catalog/listing.js'
+import { isPurged, lastPurgeOf } from './catalog/purge-mark.js'
 import { unlessDamaged } from './store/store-errors.js'
 
 /** A database without tables has one page, which is smaller than this when it is compressed. */
@@ -22,6 +24,21 @@ export const findBackups = async (
     (one) => one.network !== catalog.network && !known.has(one.database),
   )
   return [...(await ordered(catalog, others, signal)), ...own]
+}
+
+/** The copies in quarantine that no purge has covered, with their positions as the store counts them. */
+export const unpurgedCopies = async (
+  catalog: BackupCatalog,
+  { database, copies }: { readonly database: string; readonly copies: readonly BackupInfo[] },
+  signal: AbortSignal,
+): Promise<readonly BackupInfo[]> => {
+  const mark = lastPurgeOf((await catalog.listing(database, signal)).purges)
+  const placed = copies.map((copy) => {
+    const { generation, position } = copy
+    const stored = position && catalog.setBackMarks.storedPosition({ database, generation }, position)
+    return stored?.recovery === position?.recovery ? copy : { ...copy, ...(stored && { position: stored }) }
+  })
+  return placed.filter((copy) => !isPurged({ ...copy, takenAtMs: Date.parse(copy.taken_at) }, mark))
 }
 
 /** Generations of different networks cannot be compared. The network with the latest backup comes last. */

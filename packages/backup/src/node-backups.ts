@@ -7,9 +7,11 @@ import {
   hasKeyEnded,
   type KeyRecord,
   type NodeRecord,
+  nodeLabel,
   type Roster,
   type SettingValues,
 } from '@dbcluster/protocol'
+import { SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
 import { Backups } from './backups.js'
 import type { BackupsComponents, BackupsInit, CopiedDatabase } from './backups-components.js'
 import type { AboutCopy } from './catalog/backup-record.js'
@@ -78,7 +80,7 @@ interface RemovedReplica {
 }
 
 /** The parts of a node that its backups use. */
-export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComponents, 'checkRoom'> {
+export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComponents, 'checkRoom' | 'confirm'> {
   readonly coordinator: Coordinator
   /**
    * Copies a database. Resolves to undefined if the replica on this node may lack something. With `asImage`, the copy of an awake
@@ -106,7 +108,7 @@ export const createNodeBackups = async (
   { dataDir, store, encryption, intervalMs, keepMs, history }: NodeBackupsInit,
   components: NodeBackupsComponents,
 ): Promise<Backups> => {
-  const { coordinator, copies, removedReplicas, checkRoom, peerId, logger } = components
+  const { coordinator, copies, removedReplicas, checkRoom, confirm, peerId, logger } = components
   const ended = async (): Promise<readonly Subject[]> =>
     (await removedReplicas.list()).map((replica) => subjectOfRemoved(replica, coordinator.record(replica.name)))
   const follower = coordinator.onChanged && new MetadataFollower(peerId, () => coordinator.databases(''))
@@ -159,6 +161,8 @@ export const createNodeBackups = async (
       isAsleep: (database) => isAsleep(coordinator.record(database)),
       checkCopy: (file, signal) => copies.checkCopy(file, { signal }),
       checkRoom,
+      ...(confirm && { confirm }),
+      mayMarkSetBack: () => (coordinator.level ?? SET_BACK_LEVEL) >= SET_BACK_LEVEL,
       stateOf: (database, generation) => {
         const record = coordinator.record(database)
         if (record === undefined || record.decree.generation < generation) return 'unknown'
@@ -193,6 +197,7 @@ const historySourceOf = (
       const record = coordinator.record(name)
       return (record ? effectiveReplicas(record) : []).map((one) => one.peerId).filter((one) => one !== peerId)
     },
+    labelOf: (id) => nodeLabel(id, coordinator.nodes().find((node) => node.peerId === id)?.info.value.name),
     confirmAsleep: async (name) =>
       (await coordinator.ask?.({ kind: 'proveAsleep', name }).catch(() => undefined))?.proof?.lastIndex,
   }

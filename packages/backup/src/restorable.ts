@@ -1,5 +1,5 @@
 import type { BackupInfo } from '@dbcluster/protocol'
-import { groupsOf, inOrder, type Standing, standingOf } from './catalog/copy-order.js'
+import { byGeneration, inOrder, type Standing, standingOf } from './catalog/copy-order.js'
 import type { Backup } from './catalog/listing.js'
 
 /** A copy that a database can be restored from. */
@@ -39,7 +39,7 @@ export const restorableFrom = ({ stored, quarantined, network }: FoundCopies): r
     ...stored.filter((one) => one.network === network).map((one) => ({ ...standingOf(one), copy: inStore(one) })),
     ...quarantined.map((info) => ({ ...standingInQuarantine(info), copy: { info } })),
   ]
-  const useful = groupsOf(inOrder(own), ({ generation }) => generation).flatMap((copies) =>
+  const useful = byGeneration(inOrder(own)).flatMap((copies) =>
     copies.filter(({ copy }, at) => copy.stored !== undefined || at === copies.length - 1),
   )
   return [...stored.filter((one) => one.network !== network).map(inStore), ...useful.map(({ copy }) => copy)]

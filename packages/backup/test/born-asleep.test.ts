@@ -27,6 +27,7 @@ test('the writes before the first image of a database that began empty can be un
 
 test('no node reads a replica whose first file is stored', async () => {
   const { net } = world
+  await net.tick()
   await net.replace(7)
   // Otherwise the nodes would copy the generation before it.
   await net.node().purge(DATABASE, { through: 1, signal })

@@ -177,8 +177,15 @@ describe('a database that a file has replaced', () => {
     expect(readdirSync(net.folder)).not.toContain('a.sqlite')
   })
 
-  test('has a gap up to its first image if the file did not reach the store', async () => {
+  test('has no gap if the store was down at its beginning', async () => {
+    const { untouchedMs } = await replace({ isStoreDown: true })
+    await write()
+    expect([await world.restored(untouchedMs), (await page()).gaps]).toEqual([777, []])
+  })
+
+  test('has a gap up to its first image if the file was lost with its node', async () => {
     const { net, old, endedMs, untouchedMs } = await replace({ isStoreDown: true })
+    net.start(0)
     const first = await write()
     const details = { from: timeOf(old.storedMs), to: timeOf(first.storedMs) }
     await expect(net.restore(untouchedMs)).rejects.toMatchObject({ code: 'HISTORY_GAP', details })

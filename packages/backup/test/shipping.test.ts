@@ -165,10 +165,20 @@ describe('a leader whose log begins after the stored history', () => {
     world.store.before = ({ method }) => {
       if (method === 'put') throw storeIsDown()
     }
-    for (let minutes = 0; minutes < 3; minutes += 1) await net.tick(MINUTE_MS)
+    for (let minutes = 0; minutes < 12; minutes += 1) await net.tick(MINUTE_MS)
     setStoreDown(false)
     await net.tick(MINUTE_MS)
     await expectWhole()
+  })
+
+  test('names a node that alone cannot write to the store, and goes on without it', async () => {
+    const { net, late } = await leadAsNewcomer(1)
+    net.node(1).fillHistory = () => Promise.reject(storeIsDown())
+    net.node(1).shipDue = () => Promise.resolve()
+    for (let minutes = 0; minutes < 10; minutes += 1) await net.tick(MINUTE_MS)
+    expect([net.node(2).status().history?.gaps, await restored()]).toEqual([1, late.content])
+    const waits = net.warnings.filter(({ message }) => message.startsWith('The history waits'))
+    expect(waits[0]?.fields).toMatchObject({ database: DATABASE, node: '1', code: 'BACKUP_STORE_FAILED' })
   })
 
   test('does not count an outage of the store as time that it has waited', async () => {

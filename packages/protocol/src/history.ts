@@ -3,7 +3,7 @@ import { DbClusterError } from './errors.js'
 /** The position of a write among all writes that a name has ever had. As a text it is `generation.recovery.index`: `1.0.5812`. */
 export interface HistoryPosition {
   readonly generation: number
-  /** How often an operator had recovered the database. Each recovery uses indexes again. */
+  /** How often an operator had recovered the database, plus 1,000 for each time that its disks were set back. Both use indexes again. */
   readonly recovery: number
   /** In the Raft log. */
   readonly index: number
@@ -103,6 +103,15 @@ export const parsePosition = (text: string, field = 'the position'): HistoryPosi
   })
 }
 
-/** Negative if `a` comes before `b`, and 0 if they are the same. */
+/** What a set-back of the disks adds to `recovery` in the backup store. */
+export const SET_BACK_STEP = 1_000
+
+/** How often the disks had been set back at a position with this `recovery`. */
+export const setBacksOf = (recovery = 0): number => Math.floor(recovery / SET_BACK_STEP)
+
+/** Negative if `a` comes before `b`, and 0 if they are the same. A set-back counts first, because it also uses generations again. */
 export const compareHistoryPositions = (a: HistoryPosition, b: HistoryPosition): number =>
-  a.generation - b.generation || a.recovery - b.recovery || a.index - b.index
+  setBacksOf(a.recovery) - setBacksOf(b.recovery) ||
+  a.generation - b.generation ||
+  a.recovery - b.recovery ||
+  a.index - b.index

@@ -11,11 +11,13 @@ export {
   type PieceRequest,
 } from './file-requests.js'
 export type { NarrowRights } from './forward.js'
+export { SET_BACK_STEP, setBacksOf } from './history.js'
 export { HISTORY_FILL_PROTOCOL, type HistoryFill, HistoryFillSchema } from './history-fill.js'
 export {
   ANCESTORS_LEVEL,
   FILES_LEVEL,
   OLDEST_LEVEL,
+  SET_BACK_LEVEL,
   UPGRADE_ADVICE,
 } from './levels.js'
 export type { CopyPlan } from './messages/copy.js'

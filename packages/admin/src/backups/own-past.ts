@@ -1,3 +1,4 @@
+import type { Backups } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
 import { DbClusterError, internalName, type Principal } from '@dbcluster/protocol'
 
@@ -5,6 +6,9 @@ import { DbClusterError, internalName, type Principal } from '@dbcluster/protoco
 export interface PastCopy {
   readonly generation: number
   readonly network?: string | undefined
+  /** A part of a history has `recovery`, and a backup has `note`. */
+  readonly recovery?: number
+  readonly note?: { readonly position?: { readonly recovery: number } | undefined } | undefined
 }
 
 /** Returns the oldest generation whose backups a credential may access. Undefined means no limit: even other networks' backups are allowed. */
@@ -13,7 +17,13 @@ export const firstGenerationOf = ({ life, since }: Principal, database: string):
 
 /** Returns a filter: may the credential read this backup or other past copy? A copy may belong to an earlier owner of the database name. */
 export const ownPastOf = (
-  { coordinator }: { readonly coordinator: Pick<Coordinator, 'record' | 'roster'> },
+  {
+    coordinator,
+    backups,
+  }: {
+    readonly coordinator: Pick<Coordinator, 'record' | 'roster'>
+    readonly backups?: Pick<Backups, 'catalog'> | undefined
+  },
   principal: Principal,
   database: string,
 ): ((copy: PastCopy) => boolean) => {
@@ -21,10 +31,18 @@ export const ownPastOf = (
   if (first === undefined) return () => true
   // If the credential ends when its database is deleted (`life` is set), reject generations that this node does not know yet.
   // Such a generation could belong to a new owner, who reused the name after a deletion.
-  const known = coordinator.record(internalName(principal.app, database))?.decree.generation ?? 0
+  const name = internalName(principal.app, database)
+  const known = coordinator.record(name)?.decree.generation ?? 0
   const last = principal.life === undefined ? Number.POSITIVE_INFINITY : known
   const own = coordinator.roster?.networkId
-  return ({ generation, network = own }) => network === own && generation >= first && generation <= last
+  return ({ generation, network = own, note, recovery = note?.position?.recovery }) => {
+    if (network !== own || generation < first || generation > last) return false
+    // Disks that were set back give a generation's number out again.
+    return (
+      recovery === undefined ||
+      backups?.catalog().setBackMarks.isOrphan({ database: name, generation }, recovery) !== true
+    )
+  }
 }
 
 /** The error for a request that would touch the backups of another owner of the same database name. */

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises'
 import { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { constants, createGunzip, createGzip } from 'node:zlib'
-import { DbClusterError, isInternalName } from '@dbcluster/protocol'
+import { isInternalName } from '@dbcluster/protocol'
 import { encryptedSize } from '../encryption/age.js'
 import { type BackupStore, foldersIn } from '../store/backup-store.js'
 import { runAhead } from '../store/fetch-ahead.js'
@@ -12,8 +12,7 @@ import { writeJson } from '../store/small-entries.js'
 import { unlessDamaged } from '../store/store-errors.js'
 import { type BackupName, contentKeyOf, DATABASES, folderOf, newBackupName, recordKeyOf } from './backup-name.js'
 import { BACKUP_FORMAT, type BackupRecord } from './backup-record.js'
-import type { Copy } from './copy.js'
-import { holdsSame, type Last } from './copy.js'
+import { type Copy, holdsSame, type Last } from './copy.js'
 import { backupsInOrder } from './copy-order.js'
 import { Digest, digestOf } from './digest.js'
 import {
@@ -29,7 +28,8 @@ import {
   readListing,
 } from './listing.js'
 import { purgeKeyOf } from './purge-mark.js'
-import { damagedBackup, isMisplaced, type NotedName, readRecord } from './read-record.js'
+import { damagedBackup, isMisplaced, type NotedName, notKept, readRecord } from './read-record.js'
+import { SetBackMarks } from './set-back-marks.js'
 import { schemaVersionOf } from './sqlite-header.js'
 
 /** Each chunk costs the node's main thread a write and a timer. With zlib's 16 KiB, that limits the speed. */
@@ -37,6 +37,8 @@ const CHUNK_BYTES = 256 * 1024
 
 /** Version 0.1.0 writes no note, and may write the last copy of a deleted database for as long as it has the replica. */
 const UNNOTED_FINAL_MS = 30 * 86_400_000
+
+type Generation = Pick<BackupName, 'database' | 'generation'>
 
 /** A backup that holds a copy. */
 export interface SavedBackup {
@@ -49,12 +51,15 @@ export interface SavedBackup {
 export class BackupCatalog {
   readonly store: BackupStore
   readonly network: string
+  /** @internal */
+  readonly setBackMarks: SetBackMarks
   readonly #marks: Marks
 
   constructor(store: BackupStore, network: string) {
     this.store = store
     this.network = network
     this.#marks = new Marks(store)
+    this.setBackMarks = new SetBackMarks(this.#marks)
   }
 
   /**
@@ -66,7 +71,7 @@ export class BackupCatalog {
     const [digest, schema_version, last] = await Promise.all([
       digestOf(file),
       schemaVersionOf(file),
-      this.#last(about, signal),
+      this.#last(about, signal, copy.listed),
     ])
     let note: Note = {
       beganAtMs: nowMs,
@@ -159,19 +164,20 @@ export class BackupCatalog {
 
   /** The backup with the newest state of a generation. Undefined if there is none, or if its record or the size of its file is wrong. */
   async latest(
-    generation: Pick<BackupName, 'database' | 'generation'>,
+    generation: Generation,
     signal: AbortSignal,
+    listed?: readonly Backup[],
   ): Promise<{ readonly backup: Backup; readonly record: BackupRecord } | undefined> {
-    const { backup, record } = (await this.#last(generation, signal)) ?? {}
+    const { backup, record } = (await this.#last(generation, signal, listed)) ?? {}
     return backup && record && hasItsSize(backup, record) ? { backup, record } : undefined
   }
 
-  async #last(
-    { database, generation }: Pick<BackupName, 'database' | 'generation'>,
-    signal: AbortSignal,
-  ): Promise<Last | undefined> {
-    const backups = backupsInOrder(await this.list(database, signal)).filter((one) => one.generation === generation)
-    return this.lastOwn(backups, signal)
+  async #last(of: Generation, signal: AbortSignal, listed?: readonly Backup[]): Promise<Last | undefined> {
+    const backups = backupsInOrder(listed ?? (await this.list(of.database, signal)))
+    return this.lastOwn(
+      backups.filter((one) => one.generation === of.generation),
+      signal,
+    )
   }
 
   /** The last of these backups that was not written under another name. */
@@ -280,16 +286,6 @@ export class BackupCatalog {
 /** Whether the file of a backup has the size that its record says, or that size after encryption. */
 export const hasItsSize = ({ storedBytes }: Backup, { stored_bytes = storedBytes }: BackupRecord): boolean =>
   storedBytes > 0 && (storedBytes === stored_bytes || storedBytes === encryptedSize(stored_bytes))
-
-const notKept = ({ place }: BackupStore, name: BackupName): DbClusterError =>
-  new DbClusterError(
-    'BACKUP_STORE_FAILED',
-    `the backup store ${place} accepted ${contentKeyOf(name)}, but has not kept it`,
-    {
-      hint: 'check that no other program deletes or changes files in the store',
-      details: { place },
-    },
-  )
 
 const isZlibError = (error: unknown): boolean =>
   String((error as NodeJS.ErrnoException | undefined)?.code).startsWith('Z_')

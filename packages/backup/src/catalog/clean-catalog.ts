@@ -1,3 +1,4 @@
+import { setBacksOf } from '@dbcluster/protocol/internal'
 import type { BackupCatalog } from './backup-catalog.js'
 import { backupsInOrder, groupsOf } from './copy-order.js'
 import { type Backup, type Databases, type EndMark, endKeyOf } from './listing.js'
@@ -21,18 +22,33 @@ export const cleanCatalog = async (catalog: BackupCatalog, cleaning: Cleaning): 
   const { databases, nowMs, signal } = cleaning
   const { backups, ends } = await catalog.listing(databases, signal)
   const failures: unknown[] = []
-  for (const entries of groupsOf([...backups, ...ends], ({ database, generation }) => `${database} ${generation}`)) {
+  const setBacksIn = (entry: Backup | EndMark): number =>
+    'takenAtMs' in entry ? setBacksOf(entry.note?.position?.recovery) : catalog.setBackMarks.countOf(entry)
+  const afterSetBacks = new Map(
+    groupsOf(
+      backups.filter((one) => setBacksIn(one) > 0),
+      (one) => one.database,
+    ).map((all) => [all[0].database, all]),
+  )
+  for (const entries of groupsOf(
+    [...backups, ...ends],
+    (one) => `${one.database} ${one.generation} ${setBacksIn(one)}`,
+  )) {
     signal.throwIfAborted()
-    await cleanGeneration(catalog, entries, cleaning).catch((error: unknown) => failures.push(error))
+    const later = afterSetBacks.get(entries[0].database)?.filter((one) => setBacksIn(one) > setBacksIn(entries[0]))
+    await cleanGeneration(catalog, entries, { ...cleaning, later: later ?? [] }).catch((error: unknown) =>
+      failures.push(error),
+    )
   }
   await catalog.removeHalves(nowMs - WRITING_MAX_MS, signal, databases)
   if (failures.length > 0) throw failures[0]
 }
 
+/** @param cleaning with the backups from after a set-back that has abandoned these entries */
 const cleanGeneration = async (
   catalog: BackupCatalog,
   entries: readonly [Backup | EndMark, ...(Backup | EndMark)[]],
-  { stateOf, signal, ...retention }: Cleaning,
+  { stateOf, signal, later, ...retention }: Cleaning & { readonly later: readonly Backup[] },
 ): Promise<void> => {
   const [{ network, database, generation }] = entries
   const backups = backupsInOrder(entries.filter((entry) => 'takenAtMs' in entry))
@@ -41,6 +57,12 @@ const cleanGeneration = async (
     ...marks.map(({ endedAtMs }) => endedAtMs),
     ...backups.filter(({ isFinal }) => isFinal).map(({ takenAtMs }) => takenAtMs),
   ]
+  const successor = later.find(({ takenAtMs }) => retention.nowMs - takenAtMs > retention.keepEndedMs)
+  if (successor !== undefined && (await catalog.isIntact(successor, signal))) {
+    for (const backup of backups) await catalog.remove(backup, signal)
+    for (const mark of marks) await catalog.store.delete(endKeyOf(mark), signal)
+    return
+  }
   const hasEnded = stateOf(database, generation) === 'ended'
   if (hasEnded && ends.length === 0)
     await catalog.markEnd({ network, database, generation, endedAtMs: retention.nowMs }, signal)

@@ -1,4 +1,5 @@
 import type { CopyPosition } from '@dbcluster/protocol'
+import { setBacksOf } from '@dbcluster/protocol/internal'
 import type { Backup } from './listing.js'
 
 /** What orders a copy of a database, in the store or in the quarantine of a node. */
@@ -31,11 +32,17 @@ export const standingOf = ({ generation, note, isFinal, takenAtMs, storedBytes }
 export const backupsInOrder = (backups: readonly Backup[]): readonly Backup[] =>
   inOrder(backups.map((backup) => ({ ...standingOf(backup), backup }))).map(({ backup }) => backup)
 
-/** Copies of one database in one network, the oldest state first: by generation, recovery and applied index. */
+/** Copies of one database in one network, the oldest state first: by set-backs, generation, recovery and applied index. */
 export const inOrder = <T extends Standing>(copies: readonly T[]): readonly T[] =>
-  groupsOf(copies, ({ generation }) => generation)
-    .sort(([a], [b]) => a.generation - b.generation)
-    .flatMap(orderGeneration)
+  byGeneration(copies).flatMap(orderGeneration)
+
+/** The copies of each generation, the oldest generation first. One that goes on after a set-back counts as two. */
+export const byGeneration = <T extends Standing>(copies: readonly T[]): readonly (readonly T[])[] => {
+  const setBacks = ({ position }: Standing): number => setBacksOf(position?.recovery)
+  return groupsOf(copies, (copy) => `${setBacks(copy)} ${copy.generation}`).sort(
+    ([a], [b]) => setBacks(a) - setBacks(b) || a.generation - b.generation,
+  )
+}
 
 /** Negative if `a` is older than `b`, and 0 if they are the same. */
 export const comparePositions = (a: CopyPosition, b: CopyPosition): number =>

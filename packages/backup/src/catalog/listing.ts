@@ -3,6 +3,7 @@ import type { BackupStore, StoredEntry } from '../store/backup-store.js'
 import { fetchAhead } from '../store/fetch-ahead.js'
 import { type BackupName, contentKeyOf, folderOf, parseContentKey, parseRecordKey, stemOf } from './backup-name.js'
 import { type PurgeMark, parsePurgeKey } from './purge-mark.js'
+import { parseSetBackKey, type SetBackMark, type SetBackMarks } from './set-back-marks.js'
 import { formatStamp, parseStamp } from './stamp.js'
 
 /**
@@ -46,6 +47,7 @@ export interface Listing {
   readonly ends: readonly EndMark[]
   readonly halves: readonly Half[]
   readonly purges: readonly PurgeMark[]
+  readonly setBacks: readonly SetBackMark[]
 }
 
 /** `STEM.20261217T163837123Z-r0-i1234-image.note`. Releases before level 3 ignore the note of an image. */
@@ -70,16 +72,22 @@ export const endKeyOf = (mark: EndMark): string =>
 /** One database, several, or (undefined) all. */
 export type Databases = string | readonly string[] | undefined
 
-/** Lists the folders of a network's databases. @throws DbClusterError `BACKUP_STORE_FAILED` */
+/** Lists the folders of a network's databases, and learns their marks of set-backs. @throws DbClusterError `BACKUP_STORE_FAILED` */
 export const listDatabases = async (
-  { store, network }: { readonly store: BackupStore; readonly network: string },
+  {
+    store,
+    network,
+    setBackMarks,
+  }: { readonly store: BackupStore; readonly network: string; readonly setBackMarks: SetBackMarks },
   databases: Databases,
   signal: AbortSignal,
 ): Promise<Listing> => {
   const folders = [databases].flat().map((database) => folderOf({ network, ...(database && { database }) }))
   const entries: (readonly StoredEntry[])[] = []
   for await (const listed of fetchAhead(folders, (folder) => store.list(folder, signal))) entries.push(listed)
-  return readListing(entries.flat())
+  const listing = readListing(entries.flat())
+  await setBackMarks.learn(listing.setBacks, signal)
+  return listing
 }
 
 /** Sorts the entries of a folder by their kind. Entries with other keys are not ours, and are left out. */
@@ -98,7 +106,8 @@ export const readListing = (entries: readonly StoredEntry[]): Listing => {
   const complete = new Set(backups.map(stemOf))
   const halves = [...files, ...noted].filter(({ name }) => !complete.has(stemOf(name)))
   const purges = keys.flatMap((key) => parsePurgeKey(key) ?? [])
-  return { backups, halves, purges, ends: keys.flatMap((key) => parseEndKey(key) ?? []) }
+  const setBacks = keys.flatMap((key) => parseSetBackKey(key) ?? [])
+  return { backups, halves, purges, setBacks, ends: keys.flatMap((key) => parseEndKey(key) ?? []) }
 }
 
 const parseNoteKey = (key: string): Half | undefined => {

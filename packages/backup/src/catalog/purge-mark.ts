@@ -1,4 +1,5 @@
 import { compareHistoryPositions, type HistoryPosition } from '@dbcluster/protocol'
+import { setBacksOf } from '@dbcluster/protocol/internal'
 import { type BackupName, folderOf } from './backup-name.js'
 import { formatStamp, parseStamp } from './stamp.js'
 
@@ -40,7 +41,7 @@ export const purgedIndexOf = (
 ): number => {
   const position = lastPurgeOf(marks.filter(({ database }) => database === timeline.database))?.position
   if (position === undefined) return 0
-  const order = timeline.generation - position.generation || timeline.recovery - position.recovery
+  const order = compareHistoryPositions({ ...timeline, index: position.index }, position)
   return order < 0 ? Number.MAX_SAFE_INTEGER : order === 0 ? position.index : 0
 }
 
@@ -53,7 +54,9 @@ export const isPurged = (
 ): boolean => {
   if (mark === undefined) return false
   const { generation, position, takenAtMs } = copy
-  if (generation !== mark.position.generation) return generation < mark.position.generation
+  const order =
+    setBacksOf(position?.recovery) - setBacksOf(mark.position.recovery) || generation - mark.position.generation
+  if (order !== 0) return order < 0
   if (position === undefined) return takenAtMs < mark.purgedAtMs && mark.position.index > 0
   return compareHistoryPositions({ generation, ...position }, mark.position) < 0
 }

@@ -1,7 +1,7 @@
 import { createChecker, DbClusterError, isDbClusterError } from '@dbcluster/protocol'
 import type { BackupStore } from '../store/backup-store.js'
 import { readJson } from '../store/small-entries.js'
-import { type BackupName, recordKeyOf, stemOf } from './backup-name.js'
+import { type BackupName, contentKeyOf, recordKeyOf, stemOf } from './backup-name.js'
 import { BACKUP_FORMAT, type BackupRecord, BackupRecordSchema } from './backup-record.js'
 import { type Backup, positionTextOf } from './listing.js'
 
@@ -54,3 +54,14 @@ export const damagedBackup = (name: BackupName, reason: string): DbClusterError 
     hint: 'restore an earlier one with --at: `dbcluster backup list` shows the times. `dbcluster backup now` makes a new one',
     details: { database: name.database },
   })
+
+/** The error for a backup that the store has lost while it was written. */
+export const notKept = ({ place }: BackupStore, name: BackupName): DbClusterError =>
+  new DbClusterError(
+    'BACKUP_STORE_FAILED',
+    `the backup store ${place} accepted ${contentKeyOf(name)}, but has not kept it`,
+    {
+      hint: 'check that no other program deletes or changes files in the store',
+      details: { place },
+    },
+  )

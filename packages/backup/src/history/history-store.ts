@@ -1,4 +1,4 @@
-import type { HistoryRecord } from '@dbcluster/protocol'
+import { compareHistoryPositions, type HistoryRecord } from '@dbcluster/protocol'
 import { type BackupStore, deleteAllIn, foldersIn } from '../store/backup-store.js'
 import { fetchAhead } from '../store/fetch-ahead.js'
 import { readBytes, writeBytes } from '../store/small-entries.js'
@@ -88,7 +88,8 @@ export class HistoryStore {
 }
 
 /** Orders timelines, the oldest first. */
-export const byAge = (a: Timeline, b: Timeline): number => a.generation - b.generation || a.recovery - b.recovery
+export const byAge = (a: Timeline, b: Timeline): number =>
+  compareHistoryPositions({ ...a, index: 0 }, { ...b, index: 0 })
 
 /** Orders segments by their first index. */
 export const byRange = (a: SegmentName, b: SegmentName): number => a.first - b.first || a.last - b.last

@@ -15,8 +15,9 @@ import type { ImagesComponents } from './write/images.js'
 const MERGE_INTERVAL_MS = 15 * 60_000
 
 /** What the history needs of a node's backups. */
-interface Shared extends Pick<ImagesComponents, 'firstImageSettled' | 'takeImage' | 'storeName'> {
+interface Shared extends Pick<ImagesComponents, 'firstImageSettled' | 'takeImage' | 'storeName' | 'setBacks'> {
   catalog(): BackupCatalog
+  retryFirstImages(): Promise<void>
   /** Fires when the node stops. */
   readonly signal: AbortSignal
 }

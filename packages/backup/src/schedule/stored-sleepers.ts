@@ -58,8 +58,9 @@ export class StoredSleepers {
     await replaceDurably(this.#file, JSON.stringify(rows)).catch((error: unknown) => this.#warn(error))
   }
 
-  /** Deletes the file. */
+  /** Forgets all rows, and deletes the file. */
   clear(): Promise<void> {
+    this.#rows.clear()
     return rm(this.#file, { force: true }).catch((error: unknown) => this.#warn(error))
   }
 

@@ -2,12 +2,15 @@ import { randomBytes } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type CopyPosition, DbClusterError } from '@dbcluster/protocol'
+import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
 import type { BackupsComponents, WantedCopy } from '../backups-components.js'
 import type { BackupCatalog, SavedBackup } from '../catalog/backup-catalog.js'
 import type { AboutCopy } from '../catalog/backup-record.js'
 import type { Copy } from '../catalog/copy.js'
-import { inOrder, standingOf } from '../catalog/copy-order.js'
+import { backupsInOrder, inOrder, standingOf } from '../catalog/copy-order.js'
+import type { Backup } from '../catalog/listing.js'
 import { isPurged, lastPurgeOf } from '../catalog/purge-mark.js'
+import type { Comparison, SetBacks } from '../catalog/set-backs.js'
 import { SEED_INDEX } from '../history/segment-name.js'
 import type { HistoryWriter } from '../history/write/history-writer.js'
 import { type LastBackup, type Rest, restAfter, type Subject } from '../schedule/backup-plan.js'
@@ -23,7 +26,8 @@ export interface CopierConfig {
 }
 
 /** The dependencies of a copier. */
-export interface CopierComponents extends Pick<BackupsComponents, 'copy' | 'nowMs'> {
+export interface CopierComponents extends Pick<BackupsComponents, 'copy' | 'confirm' | 'nowMs'> {
+  readonly setBacks: SetBacks
   catalog(): BackupCatalog
   /** Returns the writer that archives writes in the backup store, or undefined while this node archives none. */
   history(): HistoryWriter | undefined
@@ -55,7 +59,9 @@ export class Copier {
     const isKnown = history?.knows(subject) === true
     const known = isKnown ? await settle() : 'unreadable'
     if (known !== 'unreadable') return known
-    const found = await (rest === 'ended' ? this.#findEnded(subject, signal) : this.#findCurrent(subject, signal))
+    const mayBeCurrent = rest === undefined || rest === 'ended' || ((await history?.check(subject, signal)) ?? true)
+    const find = () => (rest === 'ended' ? this.#findEnded(subject, signal) : this.#findCurrent(subject, signal))
+    const found = mayBeCurrent ? await find() : undefined
     if (found !== undefined) return found
     const settled = isKnown ? known : await settle()
     if (settled !== 'unreadable') return settled
@@ -83,27 +89,65 @@ export class Copier {
     const nowMs = this.#components.nowMs()
     const file = join(this.#config.directory, `${database}.${randomBytes(4).toString('hex')}.sqlite`)
     try {
+      // A copy that is made after the listing cannot be behind it, unless the disks were set back.
+      const listing = await this.#components.catalog().listing(database, signal)
       // The history of writes can be replayed only on an image: a copy of the exact state at one Raft index.
       const copied = await this.#components.copy({ ...wanted, ...(history && { asImage: true }) }, file, signal)
       if (copied === undefined) return undefined
-      const { about, endedAtMs, position } = copied
-      const isImage = history !== undefined && position !== undefined && copied.isImage === true
+      const { about, endedAtMs } = copied
+      const applied = copied.position?.index
+      const isImage = history !== undefined && applied !== undefined && copied.isImage === true
       // For an image, use the time at which copying finished. A point-in-time restore assumes that no write in it is newer than `takenAtMs`.
       const takenAtMs = endedAtMs ?? (isImage ? this.#components.nowMs() : nowMs)
-      if (isImage) await history.cover(database, position.index, signal)
+      if (isImage) await history.cover(database, applied, signal)
+      const { position, isUnsure } = await this.#place(
+        copied,
+        { listing, isConfirmed: endedAtMs === undefined },
+        signal,
+      )
+      if (isUnsure) return undefined
       const needsPosition =
-        options.needsPosition === true || (isImage && !(await history.reaches(database, position, signal)))
+        options.needsPosition === true ||
+        (isImage && position !== undefined && !(await history.reaches(database, position, signal)))
       const isFinal = endedAtMs !== undefined
       const copy = { about, position, nowMs, takenAtMs, isFinal, isImage, needsPosition, onStored }
-      const saved = await this.save({ ...copy, file }, signal)
+      const saved = await this.#save({ ...copy, file }, signal)
       return saved && { ...copy, saved }
     } finally {
       await rm(file, { force: true })
     }
   }
 
+  /** Stores the file that a database has begun from. The store may have later states by now. */
+  async saveFirst(copy: Copy, signal: AbortSignal): Promise<void> {
+    const listing = await this.#components.catalog().listing(copy.about.database, signal)
+    const { position } = await this.#place(copy, { listing, applied: Number.POSITIVE_INFINITY }, signal)
+    if (isPurged({ ...copy, generation: copy.about.generation, position }, lastPurgeOf(listing.purges))) return
+    await this.#save({ ...copy, position, listed: listing.backups }, signal)
+  }
+
+  /** The position of a copy in the store. A new lineage begins first if the store has what the database has lost. */
+  async #place(
+    {
+      about,
+      position,
+    }: {
+      readonly about: Pick<AboutCopy, 'database' | 'generation' | 'cluster_id'>
+      readonly position?: CopyPosition | undefined
+    },
+    comparison: Pick<Comparison, 'listing'> & Partial<Comparison>,
+    signal: AbortSignal,
+  ): Promise<{ readonly position?: CopyPosition; readonly isUnsure?: boolean }> {
+    if (position === undefined) return {}
+    const { database, generation, cluster_id: clusterId } = about
+    const { setBackMarks } = this.#components.catalog()
+    const log = { database, generation, clusterId, recovery: setBackMarks.storedRecovery(about, position.recovery) }
+    const verdict = await this.#components.setBacks.review(log, { applied: position.index, ...comparison }, signal)
+    return { position: setBackMarks.storedPosition(about, position), isUnsure: verdict === 'unsure' }
+  }
+
   /** Stores a copy. @returns undefined if the database was purged meanwhile */
-  async save(copy: Copy, signal: AbortSignal): Promise<SavedBackup | undefined> {
+  async #save(copy: Copy, signal: AbortSignal): Promise<SavedBackup | undefined> {
     const catalog = this.#components.catalog()
     const saved = await catalog.save(copy, signal)
     const { backup } = saved
@@ -116,7 +160,9 @@ export class Copier {
   /** Looks in the store for a backup that is still up to date. Such a backup may come from another node, or from before this node's restart. */
   async #findCurrent(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const { clusterId, rest } = subject
-    const found = await this.#components.catalog().latest(subject, signal)
+    const catalog = this.#components.catalog()
+    const listed = backupsInOrder(await catalog.list(subject.database, signal))
+    const found = await catalog.latest(subject, signal, listed)
     if (found?.record.cluster_id !== clusterId) return undefined
     const { backup, record } = found
     const ageMs = this.#components.nowMs() - backup.takenAtMs
@@ -124,23 +170,43 @@ export class Copier {
       rest === undefined
         ? ageMs >= 0 && ageMs < this.#config.intervalMs
         : restOf(record, backup.note?.position) === rest
-    if (!isCurrent) return undefined
+    if (!isCurrent || (await this.#mayBeAbandoned(subject, { backup, listed }))) return undefined
     const index = backup.note?.position?.index
     if (rest !== undefined && index !== undefined && index > SEED_INDEX)
       this.#components.history()?.release(subject, index)
     return { rest, currentAtMs: backup.takenAtMs, backup }
   }
 
+  /** Disks that were set back count their runs and generations again, so a backup can seem current although the database never had its rows. */
+  async #mayBeAbandoned(
+    subject: Subject,
+    { backup, listed }: { readonly backup: Backup; readonly listed: readonly Backup[] },
+  ): Promise<boolean> {
+    const { catalog, history, confirm } = this.#components
+    const position = backup.note?.position
+    if (setBacksOf(position?.recovery) !== catalog().setBackMarks.countOf(subject)) return true
+    // The history has compared its log.
+    if (confirm === undefined || history() !== undefined) return false
+    if (backup.isFinal || listed.at(-1)?.generation !== subject.generation) return true
+    if (position === undefined) return false
+    const own = await confirm(subject.database)
+    if (own === undefined || own.recovery !== position.recovery % SET_BACK_STEP) return true
+    return subject.rest === undefined ? own.index < position.index : own.index !== position.index
+  }
+
   /** For a deleted or replaced database, finds an intact backup that is at least as new as this node's quarantined replica. */
   async #findEnded(subject: Subject, signal: AbortSignal): Promise<LastBackup | undefined> {
     const catalog = this.#components.catalog()
     const nowMs = this.#components.nowMs()
-    const { database, generation, position, rank, removedAtMs: takenAtMs = nowMs } = subject
+    const { database, generation, rank, removedAtMs: takenAtMs = nowMs } = subject
     const last = { rest: 'ended', currentAtMs: takenAtMs }
     if (nowMs - takenAtMs > this.#config.keepEndedMs) return last
     // First archive the writes that remain in the replica's Raft log.
     await this.#components.history()?.shipEnded(subject, signal)
-    const { backups, purges } = await catalog.listing(database, signal)
+    const listing = await catalog.listing(database, signal)
+    const { backups, purges } = listing
+    const about = { database, generation, cluster_id: subject.clusterId }
+    const { position } = await this.#place({ about, position: subject.position }, { listing }, signal)
     const own = { generation, position, rank, takenAtMs, isFinal: true, backup: undefined }
     if (isPurged(own, lastPurgeOf(purges))) return last
     const stored = backups.filter((one) => one.generation === generation)
@@ -153,7 +219,7 @@ export class Copier {
 
 /** The sleep whose state a copy has. The file that a database begins from is its state before the first wake, which is run 0. */
 const restOf = ({ asleep_since_run, settings }: AboutCopy, position: CopyPosition | undefined): Rest | undefined => {
-  const isFirstFile = position?.recovery === 0 && position.index === SEED_INDEX
+  const isFirstFile = position?.index === SEED_INDEX && position.recovery % SET_BACK_STEP === 0
   return restAfter(asleep_since_run ?? (isFirstFile ? 0 : undefined), settings)
 }
 

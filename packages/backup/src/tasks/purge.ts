@@ -1,5 +1,6 @@
 import type { HistoryPosition } from '@dbcluster/protocol'
 import type { BackupsComponents } from '../backups-components.js'
+import type { BackupCatalog } from '../catalog/backup-catalog.js'
 import { purgeKeyOf } from '../catalog/purge-mark.js'
 import { erasePurged } from '../erase-deleted.js'
 import type { Merger } from '../history/packs/merger.js'
@@ -37,7 +38,9 @@ export const purgeDatabase = async (
   { signal, onProgress, through }: PurgeOptions,
 ): Promise<Purged> => {
   const { catalog, merger, nowMs } = parts
-  const position = through === undefined ? await imageForPurge(parts, database, signal) : after(through)
+  const position = await (through === undefined
+    ? imageForPurge(parts, database, signal)
+    : after(catalog, { database, generation: through }, signal))
   if (position === undefined) return erasePurged(catalog, database, signal).then(() => ({ backups: 0, segments: 0 }))
   onProgress?.(DONE.image)
   const mark = { network: catalog.network, database, position, purgedAtMs: nowMs() }
@@ -54,7 +57,15 @@ export const purgeDatabase = async (
   return { backups, segments: segments + packed }
 }
 
-const after = (generation: number): HistoryPosition => ({ generation: generation + 1, recovery: 0, index: 0 })
+/** The position after all of a generation. It lists the store for the marks of set-backs. */
+const after = async (
+  catalog: BackupCatalog,
+  of: { readonly database: string; readonly generation: number },
+  signal: AbortSignal,
+): Promise<HistoryPosition> => {
+  await catalog.list(of.database, signal)
+  return { generation: of.generation + 1, recovery: catalog.setBackMarks.storedRecovery(of, 0), index: 0 }
+}
 
 /** Backs up the database, if it still exists. @returns the history position to purge up to; undefined if the database never existed */
 const imageForPurge = async (
@@ -66,7 +77,7 @@ const imageForPurge = async (
     generationOf?.(database) ??
     (await catalog.list(database, signal)).reduce((last, backup) => Math.max(last, backup.generation), 0)
   if (generation === 0) return undefined
-  if (stateOf(database, generation) === 'ended') return after(generation)
+  if (stateOf(database, generation) === 'ended') return after(catalog, { database, generation }, signal)
   const copied = await copier.copy({ database }, { needsPosition: true, signal })
   if (copied?.position === undefined) throw replicaMayLack(database)
   return { generation: copied.about.generation, ...copied.position }

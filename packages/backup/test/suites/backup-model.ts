@@ -15,7 +15,7 @@ import {
   signal,
 } from '../support/backup-node.js'
 import { MemoryStore, type StoreCall, storeIsDown } from '../support/memory-store.js'
-import { Cluster, type Member, type Random } from '../support/model/cluster.js'
+import { Cluster, type Member, type Random, SKEW_MS } from '../support/model/cluster.js'
 import { Oracle } from '../support/model/oracle.js'
 import { playSeeds } from '../support/model/play-seeds.js'
 
@@ -42,6 +42,8 @@ class Play {
   readonly #faults: string[] = []
   /** Of 100 calls to the store. */
   #failing = 0
+  /** Starts all nodes from the last copy of their disks. */
+  #goBack: (() => void) | undefined
 
   constructor(random: Random) {
     this.#random = random
@@ -78,6 +80,13 @@ class Play {
       delete: [2, () => cluster.delete()],
       replace: [1, () => [cluster.delete(), cluster.write()]],
       recover: [1, (member) => cluster.recover(member)],
+      copyDisks: [
+        2,
+        () => {
+          this.#goBack = cluster.copyDisks()
+        },
+      ],
+      setBack: [1, () => this.#setBack()],
       stop: [3, (member) => [cluster.stop(member), this.#nodes.delete(member)]],
       start: [4, (member) => cluster.start(member)],
       wait: [10, () => this.#wait(this.#pick(PAUSES_MS))],
@@ -86,6 +95,16 @@ class Play {
       damage: [2, () => this.#damage()],
       changeStore: [2, () => this.#changeStore()],
     }
+  }
+
+  /** The nodes look at the store within seconds of their start. Some writes may come first. */
+  async #setBack(): Promise<void> {
+    if (this.#goBack === undefined) return
+    this.#goBack()
+    this.#nodes.clear()
+    this.#failing = 0
+    for (let writes = this.#random(4); writes > 0; writes -= 1) this.#cluster.write()
+    await this.#wait(2 * SKEW_MS)
   }
 
   #changeStore(): void {
@@ -132,9 +151,11 @@ class Play {
   async #restore(atMs: number): Promise<void> {
     const backups = this.#node(this.#pick(this.#cluster.up))
     const quarantined = this.#cluster.quarantined()
-    const chosen = await chooseCopy(backups, atMs, [...quarantined.keys()]).catch(unlessStoreFailed)
+    const choose = async () =>
+      chooseCopy(backups, atMs, await backups.unpurged(DATABASE, [...quarantined.keys()], signal))
+    const chosen = await choose().catch(unlessStoreFailed)
     if (chosen === undefined && this.#failing > 0) return
-    const removed = chosen && quarantined.get(chosen.info)
+    const removed = [...quarantined].find(([{ quarantine }]) => quarantine === chosen?.info.quarantine)?.[1]
     const stored = chosen?.stored && this.#oracle.backups.get(recordKeyOf(chosen.stored))
     const copy = removed === undefined ? stored : { ...removed, atMs: removed.removedAtMs }
     try {
@@ -163,7 +184,7 @@ class Play {
     await this.#backUpNow()
     for (let months = 0; months < 2; months += 1) await this.#wait(KEEP_MS + DAY_MS)
     await this.#restore(Number.POSITIVE_INFINITY)
-    const left = this.#store.keys()
+    const left = this.#store.keys().filter((key) => !key.endsWith('.setback'))
     if (left.length !== (cluster.state === undefined ? 0 : 3)) this.#note(`the store is left with ${left.join(' ')}`)
   }
 

@@ -14,7 +14,7 @@ const PAUSES_MS = [60_000, 25 * 60_000, 2 * HOUR_MS, DAY_MS, 3 * DAY_MS]
 
 /**
  * Plays random weeks of a database against the real histories of three nodes. Each moment in the window must restore what the
- * database held then, or fail as a gap; and a gap needs a log that was cut against its hold, a recovery, or a file that the store has refused.
+ * database held then, or fail as a gap; and a gap needs a log that was cut against its hold, a recovery, a set-back, or a file that the store has refused.
  * A purge leaves no entry of its database, and each moment of the other one. A third of the plays begin without packs.
  */
 export const playHistoryModel = (firstSeed: number, count: number): Promise<void> =>
@@ -35,6 +35,8 @@ class Play {
   readonly #mayLose: boolean
   #purgedAtMs = 0
   #exists = false
+  /** Starts all nodes from the last copy of their disks. */
+  #goBack: (() => void) | undefined
   /** Of 100 calls to the store. */
   #failing = 0
 
@@ -92,6 +94,13 @@ class Play {
       start: [3, () => net.start(this.#random(3))],
       cut: [1, () => lose(() => net.snapshot({ ignoresHolds: true }))],
       recover: [1, () => lose(() => net.recover())],
+      copyDisks: [
+        2,
+        () => {
+          this.#goBack = net.copyDisks()
+        },
+      ],
+      setBack: [2, () => this.#setBack()],
       delete: [1, () => this.#delete()],
       replace: [1, () => this.#replace()],
       ship: [1, (id) => net.node(id).shipNow(DATABASE, signal)],
@@ -122,6 +131,20 @@ class Play {
     await this.#net.replace(content)
     this.#birthsMs.push(endedMs)
     this.#truth.push({ fromMs: this.#net.nowMs, content })
+  }
+
+  /** The store has all writes until then. Of others it would have no trace, so no restore could report their loss. */
+  async #setBack(): Promise<void> {
+    const [net, failing] = [this.#net, this.#failing]
+    if (!this.#mayLose || this.#goBack === undefined) return
+    this.#failing = 0
+    for (const id of [0, 1, 2]) if (!net.nodes.has(id)) net.start(id)
+    await this.#wait(HOUR_MS)
+    await this.#wait(HOUR_MS)
+    this.#failing = failing
+    this.#goBack()
+    this.#lossesMs.push(net.nowMs)
+    this.#truth.push({ fromMs: net.nowMs, content: net.database().contentAt() })
   }
 
   #delete(): void {

@@ -5,6 +5,7 @@ import {
   type CopiedState,
   type CopyOptions,
   CreationQueue,
+  confirmPosition,
   copyWhole,
   ReservedNames,
   Stamper,
@@ -172,6 +173,9 @@ export class QueryService {
   copyWhole(name: string, options: CopyOptions): Promise<CopiedState | undefined> {
     return copyWhole(this.#node, name, options)
   }
+
+  /** See {@link confirmPosition}. @internal */
+  readonly confirmPosition = (name: string) => confirmPosition(this.#node, name)
 
   /** Entries of a database's log as its history stores them. */
   annotate(name: string, entries: readonly LogEntry[]): Promise<readonly HistoryRecord[]> {

@@ -1,4 +1,5 @@
 import type { HistoryGap, HistoryPage, HistoryRecord } from '@dbcluster/protocol'
+import { SET_BACK_STEP } from '@dbcluster/protocol/internal'
 import type { Backup } from '../../catalog/listing.js'
 import type { HistoryStore } from '../history-store.js'
 import type { PackStore } from '../packs/pack-store.js'
@@ -98,7 +99,7 @@ export class HistoryReader {
     const { store, timelines } = await this.#open(database, backups, signal)
     for (const timeline of timelines) {
       const images = anchorsOf(backups, timeline).filter(({ backup }) => backup.note?.isImage === true)
-      const began = timeline.recovery === 0 ? await beginningOf({ store, signal }, timeline) : undefined
+      const began = timeline.recovery % SET_BACK_STEP === 0 ? await beginningOf({ store, signal }, timeline) : undefined
       const starts = images[0] !== undefined && began?.index === 1 ? [{ ...images[0], index: 0 }, ...images] : images
       for (const [at, { backup: from, index: afterIndex }] of starts.entries()) {
         const next = starts[at + 1]

@@ -1,3 +1,4 @@
+import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
 import { hasEnded, isSameGeneration, type Restorable, takenAtMs } from '../../restorable.js'
 import { SEED_INDEX } from '../segment-name.js'
 import { beginningOf, gapAfterSeed, hasTableInHistory, lastSeenMs } from './generations.js'
@@ -29,8 +30,11 @@ export const beforeFirstCopy = async (planning: Planning, search: Search): Promi
     if (previous === undefined || !hasEnded(previous) || takenAtMs(copy) <= planning.keptSinceMs) return undefined
     throw inGap(planning, { fromMs: takenAtMs(previous), toMs: undefined })
   }
-  const key = { ...copy.stored, recovery: 0 }
+  const key = { ...copy.stored, recovery: setBacksIn(copy) * SET_BACK_STEP }
   const timeline = timelineOf(planning, key)
+  // A cluster that goes on after a set-back does not begin again, even if its log still has the first entry.
+  if (planning.timelines.some((one) => one.clusterId === timeline?.clusterId && one.recovery < key.recovery))
+    return undefined
   const began = await beginningOf(planning, timeline)
   if (timeline === undefined || began === undefined) return undefined
   const index = began.index - 1
@@ -46,8 +50,10 @@ const firstCopyOfNext = ({ copies, previous, atMs }: Search): Restorable | undef
   const next = copies
     .slice(previous === undefined ? 0 : copies.indexOf(previous))
     .find((one) => one.info.empty !== true && takenAtMs(one) > atMs && !isSameGeneration(one, previous))
-  return next && copies.find((one) => isSameGeneration(one, next))
+  return next && copies.find((one) => isSameGeneration(one, next) && setBacksIn(one) === setBacksIn(next))
 }
+
+const setBacksIn = ({ info }: Restorable): number => setBacksOf(info.position?.recovery)
 
 /** A later generation with a table that may have begun by the time, and of which the store has only segments. */
 export const uncopiedGeneration = async (
@@ -60,6 +66,7 @@ export const uncopiedGeneration = async (
   for (const timeline of planning.timelines) {
     const { generation } = timeline
     if (timeline.network !== network || generation <= previous.info.generation || copied.has(generation)) continue
+    if (setBacksOf(timeline.recovery) < setBacksIn(previous)) continue
     const began = await beginningOf(planning, timeline)
     if (began === undefined) continue
     const stored = planning.backups.findLast((one) => one.network === network && one.generation < generation)

@@ -1,4 +1,5 @@
 import { DbClusterError, formatPosition, type HistoryPosition } from '@dbcluster/protocol'
+import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
 import type { TimelineKey } from './chain.js'
 import { beginningOf } from './generations.js'
 import {
@@ -37,9 +38,12 @@ export const planBefore = async (planning: Planning, before: HistoryPosition): P
 /** Undefined unless the database began empty, and the store still has its first entries. */
 const emptyStart = async (planning: Planning, key: TimelineKey): Promise<Start | undefined> => {
   const copy = planning.copies.find(
-    ({ stored }) => stored?.network === key.network && stored.generation === key.generation,
+    ({ stored }) =>
+      stored?.network === key.network &&
+      stored.generation === key.generation &&
+      setBacksOf(stored.note?.position?.recovery) === setBacksOf(key.recovery),
   )
-  if (copy === undefined || key.recovery > 0) return undefined
+  if (copy === undefined || key.recovery % SET_BACK_STEP > 0) return undefined
   const began = await beginningOf(planning, timelineOf(planning, key))
   return began?.index === 1 ? { copy, key, index: 0, timeMs: began.timeMs } : undefined
 }

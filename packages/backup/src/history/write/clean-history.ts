@@ -1,3 +1,4 @@
+import { setBacksOf } from '@dbcluster/protocol/internal'
 import type { BackupCatalog } from '../../catalog/backup-catalog.js'
 import { comparePositions, groupsOf } from '../../catalog/copy-order.js'
 import type { Backup, Databases } from '../../catalog/listing.js'
@@ -51,7 +52,13 @@ export const cleanHistory = async (cleaning: HistoryCleaning): Promise<void> => 
     if (cleaned.get(database) === ages) return
     let hasBackups = true
     for (const timeline of await segments.timelines({ network: catalog.network, database }, signal)) {
-      const ofGeneration = backupsOf.get(database)?.filter(({ generation }) => generation === timeline.generation)
+      const ofGeneration = backupsOf
+        .get(database)
+        ?.filter(
+          ({ generation, note }) =>
+            generation === timeline.generation &&
+            setBacksOf(note?.position?.recovery) === setBacksOf(timeline.recovery),
+        )
       const untilIndex = await expiredUntil(timeline, ofGeneration ?? [], cleaning)
       if (untilIndex > 0) await deleteSegments(segments, { timeline, untilIndex }, { signal })
       hasBackups &&= (ofGeneration?.length ?? 0) > 0
@@ -71,7 +78,9 @@ export const cleanHistory = async (cleaning: HistoryCleaning): Promise<void> => 
 /** Changes when a backup passes the window of the history or the retention, when such a backup goes, and when the last one of a generation goes. */
 const agesOf = (backups: readonly Backup[], { nowMs, historyKeepMs, keepMs }: HistoryCleaning): string => {
   const olderThan = (ageMs: number): readonly Backup[] => backups.filter(({ takenAtMs }) => nowMs - takenAtMs > ageMs)
-  const generations = new Set(backups.map(({ generation }) => generation))
+  const generations = new Set(
+    backups.map(({ generation, note }) => `${generation} ${setBacksOf(note?.position?.recovery)}`),
+  )
   const ages = [historyKeepMs, keepMs].map(olderThan).map((old) => `${old.length} ${old.at(-1)?.id}`)
   return [...ages, ...generations].join()
 }
@@ -94,7 +103,8 @@ const expiredUntil = async (
   const successors = backups.filter(
     (one) => !one.isFinal && isOlder(one, keepMs) && !oldImages.some(({ backup }) => backup === one),
   )
-  const isGone = backups.length === 0 && stateOf(timeline.database, timeline.generation) === 'ended'
+  const isAbandoned = catalog.setBackMarks.countOf(timeline) > setBacksOf(timeline.recovery)
+  const isGone = backups.length === 0 && (isAbandoned || stateOf(timeline.database, timeline.generation) === 'ended')
   const last = isGone || successors.length > 0 ? await segments.last(timeline, signal) : undefined
   if (last !== undefined) {
     if (isGone && nowMs - last.throughMs > keepEndedMs) return last.last

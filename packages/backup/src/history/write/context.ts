@@ -1,6 +1,7 @@
 import type { Logger } from '@dbcluster/protocol'
 import type { BackupCatalog } from '../../catalog/backup-catalog.js'
 import type { PurgeMark } from '../../catalog/purge-mark.js'
+import type { SetBacks } from '../../catalog/set-backs.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import type { HistoryStore } from '../history-store.js'
 import type { PackStore } from '../packs/pack-store.js'
@@ -17,6 +18,8 @@ export interface HistorySource extends HistoryComponents {
   ended(): Promise<readonly Subject[]>
   /** The other nodes that have a replica of a database. @default none */
   peersOf?(database: string): readonly string[]
+  /** The name of a node in logs. @default its peer id */
+  labelOf?(peerId: string): string
   /** The last index of a database, if its replicas confirm now that it sleeps. */
   confirmAsleep(database: string): Promise<number | undefined>
 }
@@ -41,6 +44,7 @@ export interface WriterContext {
   /** Whether the nodes write packs, and report what they store. A program may leave `report` out. */
   hasPacks(): boolean
   catalog(): BackupCatalog
+  readonly setBacks: SetBacks
   /** Deletes what a purge covers, outside of packs. */
   enforce(mark: PurgeMark, signal: AbortSignal): Promise<void>
   /** The same on all nodes that share this store. */

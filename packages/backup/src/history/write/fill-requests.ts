@@ -1,20 +1,37 @@
 import { encodeMessage, toDbClusterError } from '@dbcluster/protocol'
 import type { HistoryFill } from '@dbcluster/protocol/internal'
 import type { Subject } from '../../schedule/backup-plan.js'
+import { probeStore } from '../../store/probe-store.js'
 import type { WriterContext } from './context.js'
 
 /** How long a node waits for a silent node that may have the missing entries. It covers a restart. No later write is stored meanwhile. */
-const WAIT_MAX_MS = 60_000
+const SILENT_MAX_MS = 60_000
+/** How long it waits for a node that responds, and cannot write to the store although this node can. */
+const WAIT_MAX_MS = 5 * 60_000
+/** Fewer failures may be bad luck with a store that fails now and then. */
+const REQUESTS_MIN = 10
+/** A shorter wait is usual after an election. */
+const WARN_AFTER_MS = 10_000
 
 /** Entries that both the store and the log of this node's replica lack. */
 export type Missing = Omit<HistoryFill, 'database' | 'clusterId'>
+
+/** A wait for the entries after an index. */
+interface Wait {
+  readonly afterIndex: number
+  readonly sinceMs: number
+  /** When another node last reported that its store failed. */
+  silentSinceMs: number
+  requests: number
+  hasWarned: boolean
+}
 
 /** The log of a replica that got a snapshot begins after that snapshot. So its node asks the other nodes to store the earlier entries. */
 export class FillRequests {
   readonly #subject: Subject
   readonly #context: WriterContext
-  /** The wait begins again whenever the store has gained entries. */
-  #waiting: { readonly afterIndex: number; readonly sinceMs: number } | undefined
+  /** It begins again whenever the store has gained entries. */
+  #wait: Wait | undefined
 
   constructor(subject: Subject, context: WriterContext) {
     this.#subject = subject
@@ -23,25 +40,59 @@ export class FillRequests {
 
   /** @returns false if a node may still store them, so that the caller should ask again later */
   async send(missing: Missing, signal: AbortSignal): Promise<boolean> {
-    const { source, nowMs } = this.#context
-    const { database, clusterId, rest } = this.#subject
-    const payload = encodeMessage({ database, clusterId, ...missing })
-    const peers = source.peersOf?.(database) ?? []
-    const responses = await Promise.allSettled(
-      peers.map(async (peerId) => source.requestFill?.(peerId, payload, signal)),
-    )
-    signal.throwIfAborted()
-    const errors = responses.flatMap((one) => (one.status === 'rejected' ? toDbClusterError(one.reason) : []))
-    if (errors.length === 0) return true
-    if (errors.some(({ code }) => code === 'BACKUP_STORE_FAILED')) this.onStoreFailed()
-    const { afterIndex } = missing
-    if (this.#waiting?.afterIndex !== afterIndex) this.#waiting = { afterIndex, sinceMs: nowMs() }
+    const { source, catalog, logger, nowMs } = this.#context
+    const { database, rest } = this.#subject
+    const failures = await this.#request(missing, signal)
+    if (failures.length === 0) return true
+    const [{ afterIndex }, timeMs] = [missing, nowMs()]
+    if (this.#wait?.afterIndex !== afterIndex)
+      this.#wait = { afterIndex, sinceMs: timeMs, silentSinceMs: timeMs, requests: 0, hasWarned: false }
+    const wait = this.#wait
+    wait.requests += 1
+    if (failures.some(({ code }) => code === 'BACKUP_STORE_FAILED')) wait.silentSinceMs = timeMs
+    const waitedMs = Math.abs(timeMs - wait.sinceMs)
+    if (waitedMs >= WARN_AFTER_MS && !wait.hasWarned) {
+      wait.hasWarned = true
+      for (const { peerId, code, message: error } of failures)
+        logger.warn('The history waits for another node to store entries that this replica lacks', {
+          ...{ database, node: source.labelOf?.(peerId) ?? peerId, code, error },
+        })
+    }
     // Later entries are of use only with a new image, which an ended database never gets.
-    return rest !== 'ended' && Math.abs(nowMs() - this.#waiting.sinceMs) >= WAIT_MAX_MS
+    if (rest === 'ended') return false
+    if (Math.abs(timeMs - wait.silentSinceMs) >= SILENT_MAX_MS) return true
+    if (waitedMs < WAIT_MAX_MS || wait.requests < REQUESTS_MIN) return false
+    // If the store refuses the writes of all nodes, a gap would gain nothing.
+    return probeStore(catalog().store, signal).then(
+      () => true,
+      () => {
+        this.onStoreFailed()
+        return false
+      },
+    )
   }
 
-  /** The wait begins again, because no node could store anything. */
+  /** The wait begins again, because this node could not store anything either. */
   onStoreFailed(): void {
-    this.#waiting = undefined
+    this.#wait = undefined
+  }
+
+  /** @returns the nodes that have not stored what they can */
+  async #request(missing: Missing, signal: AbortSignal) {
+    const { source } = this.#context
+    const { database, clusterId } = this.#subject
+    const payload = encodeMessage({ database, clusterId, ...missing })
+    const requests = (source.peersOf?.(database) ?? []).map(async (peerId) => {
+      try {
+        await source.requestFill?.(peerId, payload, signal)
+        return []
+      } catch (thrown) {
+        const { code, message } = toDbClusterError(thrown)
+        return [{ peerId, code, message }]
+      }
+    })
+    const failures = (await Promise.all(requests)).flat()
+    signal.throwIfAborted()
+    return failures
   }
 }

@@ -5,14 +5,14 @@ import {
   type HistoryPosition,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { HistoryFillSchema } from '@dbcluster/protocol/internal'
+import { HistoryFillSchema, setBacksOf } from '@dbcluster/protocol/internal'
 import type { LifeState } from '../../catalog/retention.js'
 import type { LastBackup, Subject } from '../../schedule/backup-plan.js'
 import type { Merger } from '../packs/merger.js'
 import type { HistoryCounts } from './context.js'
 import { imageDueMs, isImageDue } from './image-plan.js'
 import { Images, type ImagesComponents } from './images.js'
-import type { Standing } from './log-tail.js'
+import type { ShipOptions, Standing } from './log-tail.js'
 import { Replicas } from './replicas.js'
 import { Reporter } from './reporter.js'
 import { Shipper } from './shipper.js'
@@ -29,6 +29,8 @@ export const tickMsOf = (intervalMs: number): number => Math.min(intervalMs, TIC
 /** What the writer works with. */
 export interface WriterComponents extends Omit<ImagesComponents, 'counts'> {
   readonly merger: Merger
+  /** Stores the first images that wait for the store. */
+  retryFirstImages(): Promise<void>
   stateOf(database: string, generation: number): LifeState
   /** Whether the node is a member of a network. */
   isMember(): boolean
@@ -100,7 +102,10 @@ export class HistoryWriter {
     if (!this.isActive) return
     this.#replicas.update()
     const shipping = this.#replicas.tracks().map((track) => track.work(signal))
-    const work = Promise.all([...shipping, this.#components.merger.mergeIfDue(signal)]).then(() => this.reporter.sent())
+    const { merger, retryFirstImages } = this.#components
+    const work = Promise.all([...shipping, merger.mergeIfDue(signal), retryFirstImages()]).then(() =>
+      this.reporter.sent(),
+    )
     this.#working.add(work)
     await work.finally(() => this.#working.delete(work))
   }
@@ -135,8 +140,12 @@ export class HistoryWriter {
         : seen
     if (subject === undefined || standing === undefined) return undefined
     const { recovery, throughIndex: index, isLeader, isAsleep } = standing
-    const hasAll = isLeader || (isAsleep && (await this.#components.source.confirmAsleep(database)) === index)
-    return hasAll ? { generation: subject.generation, recovery, index } : undefined
+    if (!isLeader && !(isAsleep && (await this.#components.source.confirmAsleep(database)) === index)) return undefined
+    // Until the new lineage has an image, a restore would take the abandoned one.
+    const { known } = this.#replicas.tailOf(subject)
+    if (setBacksOf(recovery) > 0 && known.image === undefined)
+      await known.survey(() => this.#components.images.review({ subject, recovery, index }, signal))
+    return { generation: subject.generation, recovery, index }
   }
 
   /** Stores the log up to an image that is about to be stored. A log that cannot be read does not hinder the image. */
@@ -154,6 +163,14 @@ export class HistoryWriter {
     const subject = this.#replicas.subjectOf(database)
     const found = subject && (await this.#components.images.survey({ subject, ...position }, signal))
     return found !== undefined
+  }
+
+  /** Compares the log of a sleeping database with the store, once after the node's start. @returns false if the store is ahead of it */
+  async check(subject: Subject, signal: AbortSignal): Promise<boolean> {
+    if (!this.#replicas.isUnchecked(subject)) return true
+    const tail = this.#replicas.tailOf(subject)
+    const continues = await this.#unlessUnreadable(subject, tail.locate(signal), signal)
+    return continues === true || tail.unreadableSinceMs !== undefined
   }
 
   /** Whether the ticks take care of an awake database. */
@@ -236,15 +253,17 @@ export class HistoryWriter {
     }
   }
 
-  async #shipIfReadable(
-    subject: Subject,
-    options: { readonly untilIndex?: number; readonly signal: AbortSignal },
-  ): Promise<Standing | undefined> {
+  #shipIfReadable(subject: Subject, options: Omit<ShipOptions, 'coversAll'>): Promise<Standing | undefined> {
+    const shipping = this.#replicas.tailOf(subject).ship({ coversAll: true, ...options })
+    return this.#unlessUnreadable(subject, shipping, options.signal)
+  }
+
+  async #unlessUnreadable<T>(subject: Subject, reading: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
     try {
-      return await this.#replicas.tailOf(subject).ship({ coversAll: true, ...options })
+      return await reading
     } catch (thrown) {
       const { code, message } = toDbClusterError(thrown)
-      if (options.signal.aborted || code === 'BACKUP_STORE_FAILED') throw thrown
+      if (signal.aborted || code === 'BACKUP_STORE_FAILED') throw thrown
       this.#components.logger.warn('The log of a replica cannot be read', {
         database: subject.database,
         error: message,

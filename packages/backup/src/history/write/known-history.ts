@@ -1,8 +1,12 @@
 import type { HistoryReport, StoredImage } from '@dbcluster/protocol'
+import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
+import type { Verdict } from '../../catalog/set-backs.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import type { SegmentRange, Timeline } from '../segment-name.js'
 import { timelineOf, type WriterContext } from './context.js'
+import { checkContinuity } from './continuity.js'
 import { addGrowth, growthOf, NO_GROWTH } from './image-plan.js'
+import type { ReplicaLog } from './replica-log.js'
 import { findStoredEnd, type StoredEnd } from './stored-end.js'
 
 /** Where the next segment begins. */
@@ -55,7 +59,7 @@ export class KnownHistory {
     return timelineOf(this.#components.catalog(), this.subject, this.#recovery ?? 0)
   }
 
-  /** The log was read. After a recovery the indexes are used again, so what is known of them is void. */
+  /** The log was read. After a recovery or a set-back the indexes are used again, so what is known of them is void. */
   onRead(recovery: number): void {
     if (recovery !== (this.#recovery ?? recovery)) {
       this.#cursor = undefined
@@ -67,20 +71,35 @@ export class KnownHistory {
     if (this.#cursor !== undefined) this.#hold(this.#cursor.index)
   }
 
-  /** Lists the store. @param applied the end of the replica's log @throws DbClusterError `BACKUP_STORE_FAILED` */
-  async locate(applied: number, signal: AbortSignal): Promise<void> {
+  /**
+   * Lists the store, and checks that the log continues it.
+   * @returns false if the replica cannot tell that now. The cursor stays then
+   * @throws DbClusterError `BACKUP_STORE_FAILED`
+   */
+  async locate(log: ReplicaLog, signal: AbortSignal): Promise<boolean> {
+    let verdict: Verdict = 'began'
+    try {
+      while (verdict === 'began') verdict = await this.#compare(log, signal)
+      return verdict === 'continues'
+    } finally {
+      if (verdict !== 'continues') this.isStale = true
+    }
+  }
+
+  async #compare(log: ReplicaLog, signal: AbortSignal): Promise<Verdict> {
+    const standing = await log.read({}, signal)
+    if (standing === undefined) return 'unsure'
+    this.onRead(standing.recovery)
     this.isStale = false
-    const end = await findStoredEnd(this.#components, { timeline: this.timeline, applied }, signal).catch(
-      (error: unknown) => {
-        this.isStale = true
-        throw error
-      },
-    )
     const known = this.#cursor
-    if (known !== undefined && known.index >= end.index) return
+    const search = { timeline: this.timeline, applied: standing.throughIndex, isFirst: known === undefined }
+    const found = await findStoredEnd(this.#components, search, signal)
+    const verdict = await checkContinuity(this.#components, { log, found, knownIndex: known?.index ?? 0 }, signal)
+    if (verdict !== 'continues' || (known !== undefined && known.index >= found.end.index)) return verdict
     // Another node has stored a segment, or the response to one of ours was lost.
     if (known !== undefined) this.doubtImage()
-    this.#moveTo(end)
+    this.#moveTo(found.end)
+    return verdict
   }
 
   /** The log has no write up to an index. */
@@ -132,7 +151,14 @@ export class KnownHistory {
 
   /** Takes the report of another node. A late or repeated report changes nothing. */
   learn({ recovery, index, throughMs, imageIndex, image }: HistoryReport): void {
-    if (recovery !== this.#recovery) return
+    if (this.#recovery === undefined || recovery < this.#recovery || (recovery - this.#recovery) % SET_BACK_STEP > 0)
+      return
+    if (recovery > this.#recovery) {
+      // The sender has found a set-back.
+      const { setBackMarks } = this.#components.catalog()
+      setBackMarks.add({ ...this.timeline, count: setBacksOf(recovery), isNewCluster: false })
+      this.onRead(recovery)
+    }
     const ahead = index - (this.#cursor?.index ?? -1)
     const hasNewImage = image !== undefined && image.takenAtMs >= (this.#image?.takenAtMs ?? 0)
     if (ahead < 0 || (ahead === 0 && !hasNewImage)) return

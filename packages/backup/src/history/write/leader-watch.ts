@@ -29,7 +29,7 @@ export class LeaderWatch {
     try {
       let isStalled = false
       if (lag >= 2 * SILENCE_MAX_INDEXES || (await this.#hasOverdueWrite(signal))) {
-        await tail.locate(standing, signal)
+        await tail.locate(signal)
         this.#listed = tail.storedIndex
         isStalled = tail.storedIndex === listed && (await this.#hasOverdueWrite(signal))
       }

@@ -8,6 +8,7 @@ import { SEED_INDEX, SEGMENT_MAX_BYTES } from '../segment-name.js'
 import type { ReplicaRead } from './components.js'
 import { FillRequests, type Missing } from './fill-requests.js'
 import { type Cursor, type KnownComponents, KnownHistory } from './known-history.js'
+import { ReplicaLog } from './replica-log.js'
 import type { PutSegment, Shipper } from './shipper.js'
 
 /** So many indexes without a write get an empty segment, so that the replicas need not keep their entries. */
@@ -16,8 +17,6 @@ export const SILENCE_MAX_INDEXES = 5_000
 export const OVERDUE_INTERVALS = 7.5
 /** So much of a log shows whether its writes went through this node. */
 const OUTCOME_SAMPLE_BYTES = 64 * 1024
-/** A read after this index has no entries, and only says how the replica stands. */
-const NO_ENTRIES = Number.MAX_SAFE_INTEGER
 
 /** How a replica stood when its log was last read. */
 export type Standing = Omit<ReplicaRead, 'entries' | 'firstIndex'>
@@ -50,6 +49,7 @@ export class LogTail {
   readonly known: KnownHistory
   readonly #subject: Subject
   readonly #components: TailComponents
+  readonly #log: ReplicaLog
   readonly #fills: FillRequests
   /** The cursor moves only in these. */
   readonly #steps = new OneAtATime()
@@ -58,14 +58,18 @@ export class LogTail {
   #isUnconfirmed = false
   /** The time of the oldest write that the store lacks, or since when the store cannot say what it lacks. */
   pendingSinceMs: number | undefined
-  /** Since when the log cannot be read. */
-  unreadableSinceMs: number | undefined
 
   constructor(subject: Subject, components: TailComponents) {
     this.#subject = subject
     this.#components = components
+    this.#log = new ReplicaLog(subject, components)
     this.#fills = new FillRequests(subject, components)
     this.known = new KnownHistory(subject, components)
+  }
+
+  /** Since when the log cannot be read. */
+  get unreadableSinceMs(): number | undefined {
+    return this.#log.unreadableSinceMs
   }
 
   /** The store has the history up to here, or has a gap that ends here. */
@@ -75,7 +79,7 @@ export class LogTail {
 
   /**
    * Stores the new entries of a replica that leads, sleeps or has ended. It gives up its slot after each segment.
-   * @returns undefined if the log cannot be read now, or if another node may still store entries that this log lacks
+   * @returns undefined if the log cannot be read now, if the store is ahead of it, or if another node may still store entries that it lacks
    * @throws DbClusterError `BACKUP_STORE_FAILED`, and why the log cannot be read
    */
   async ship(options: ShipOptions): Promise<Standing | undefined> {
@@ -88,7 +92,7 @@ export class LogTail {
         this.#fills.onStoreFailed()
         throw error
       })
-      if (isDone || this.storedIndex >= untilIndex) return standing
+      if (isDone || (standing !== undefined && this.storedIndex >= untilIndex)) return standing
       if (missing === undefined) continue
       if (passesCut === false) return undefined
       // This waits outside of a turn, because the other node may ask this one at the same time.
@@ -103,11 +107,13 @@ export class LogTail {
    * @throws as {@link ship} does
    */
   async fill({ recovery, afterIndex, untilIndex }: HistoryFill, signal: AbortSignal): Promise<boolean> {
-    const standing = await this.#read({ afterIndex: undefined, maxBytes: 0 }, signal)
-    const first = await this.#read({ afterIndex, maxBytes: 0 }, signal)
+    const standing = await this.#log.read({}, signal)
+    const first = await this.#log.read({ afterIndex }, signal)
     if (standing?.recovery !== recovery || standing.throughIndex < untilIndex || first === undefined) return false
     if (first.firstIndex > afterIndex + 1) return true
-    await this.locate(standing, signal)
+    // After a set-back, the caller learns of the new lineage from its next listing.
+    if (!(await this.locate(signal))) return false
+    if (this.known.timeline.recovery !== recovery) return true
     for (let before = -1; before < this.storedIndex && this.storedIndex < untilIndex; ) {
       before = this.storedIndex
       await this.#inTurn((put) => this.#fillNext({ untilIndex, put }, signal), signal)
@@ -115,12 +121,9 @@ export class LogTail {
     return this.unreadableSinceMs === undefined
   }
 
-  /** Lists the store, and stores nothing. @throws DbClusterError `BACKUP_STORE_FAILED` */
-  locate({ recovery, throughIndex }: Standing, signal: AbortSignal): Promise<void> {
-    return this.#inTurn(() => {
-      this.known.onRead(recovery)
-      return this.known.locate(throughIndex, signal)
-    }, signal)
+  /** Lists the store, and stores no entries. See {@link KnownHistory.locate}. */
+  locate(signal: AbortSignal): Promise<boolean> {
+    return this.#inTurn(() => this.known.locate(this.#log, signal), signal)
   }
 
   /** Takes the report of another node, after the segment that is being stored. */
@@ -130,9 +133,9 @@ export class LogTail {
 
   /** Whether the first writes that the store lacks went through this node. @throws as {@link ship} does */
   async knowsOutcome(signal: AbortSignal): Promise<boolean> {
-    const read = () => this.#read({ afterIndex: this.known.cursor?.scanned, maxBytes: OUTCOME_SAMPLE_BYTES }, signal)
-    const standing = this.known.cursor === undefined ? await read() : undefined
-    if (standing !== undefined) await this.locate(standing, signal)
+    const read = () =>
+      this.#log.read({ afterIndex: this.known.cursor?.scanned, maxBytes: OUTCOME_SAMPLE_BYTES }, signal)
+    if (this.known.cursor === undefined) await this.locate(signal)
     const records = await this.#components.source.annotate(this.#subject.database, (await read())?.entries ?? [])
     return records.some(({ outcome }) => outcome !== undefined)
   }
@@ -151,7 +154,7 @@ export class LogTail {
     const beforeMs = this.#components.nowMs()
     const skipsEntries = this.#follows && options.coversAll !== true
     const afterIndex = skipsEntries ? undefined : known.cursor?.scanned
-    const read = await this.#read({ afterIndex, maxBytes: SEGMENT_MAX_BYTES }, signal)
+    const read = await this.#log.read({ afterIndex, maxBytes: SEGMENT_MAX_BYTES }, signal)
     if (read === undefined) return { isDone: true }
     const { entries, firstIndex: _, ...standing } = read
     known.onRead(read.recovery)
@@ -168,10 +171,7 @@ export class LogTail {
     const needsListing =
       cursor === undefined || known.isStale || (this.#isUnconfirmed && this.#mayBeBehind(cursor, read))
     this.#isUnconfirmed = false
-    if (needsListing) {
-      await known.locate(read.throughIndex, signal)
-      return { standing, isDone: false }
-    }
+    if (needsListing) return (await known.locate(this.#log, signal)) ? { isDone: false } : { isDone: true }
     const missing = { recovery: read.recovery, afterIndex: cursor.index, untilIndex: read.firstIndex - 1 }
     if (options.passesCut !== true && missing.untilIndex > Math.max(cursor.scanned, SEED_INDEX))
       return { standing, isDone: false, missing }
@@ -186,14 +186,14 @@ export class LogTail {
     signal: AbortSignal,
   ): Promise<void> {
     const { cursor, timeline } = this.known
-    const read = await this.#read({ afterIndex: cursor?.scanned, maxBytes: SEGMENT_MAX_BYTES }, signal)
+    const read = await this.#log.read({ afterIndex: cursor?.scanned, maxBytes: SEGMENT_MAX_BYTES }, signal)
     if (cursor === undefined || read?.recovery !== timeline.recovery || read.firstIndex > cursor.scanned + 1) return
     await this.#store(cursor, { read: partUpTo(read, untilIndex), beforeMs: 0, coversAll: true, put })
     // A purge does not wait for this node. It writes its mark before it deletes, so either it or this check sees the other's work.
     const mark = lastPurgeOf((await this.#components.catalog().listing(timeline.database, signal)).purges)
     if (mark === undefined || purgedIndexOf(timeline, [mark]) <= cursor.index) return
     await this.#components.enforce(mark, signal)
-    await this.known.locate(read.throughIndex, signal)
+    await this.known.locate(this.#log, signal)
   }
 
   /** Whether another node may have stored or purged these entries without this node's knowledge. */
@@ -202,26 +202,6 @@ export class LogTail {
     return (
       firstIndex > scanned + 1 || (first !== undefined && nowMs() - first.appendedAtMs > OVERDUE_INTERVALS * intervalMs)
     )
-  }
-
-  async #read(
-    { afterIndex = NO_ENTRIES, maxBytes }: { readonly afterIndex: number | undefined; readonly maxBytes: number },
-    signal: AbortSignal,
-  ): Promise<ReplicaRead | undefined> {
-    const { source, nowMs } = this.#components
-    const { database, clusterId, rest, position, beganEmpty } = this.#subject
-    const range = { afterIndex, maxBytes }
-    const readEnded = async (): Promise<ReplicaRead | undefined> => {
-      const read = position && (await source.removedReplicas.readLog(clusterId, range))
-      return read && { ...read, clusterId, recovery: position?.recovery ?? 0, isLeader: false, isAsleep: false }
-    }
-    this.unreadableSinceMs ??= nowMs()
-    const read = await (rest === 'ended' ? readEnded() : source.logs.read(database, { ...range, signal }))
-    if (read?.clusterId !== clusterId) return undefined
-    this.unreadableSinceMs = undefined
-    // The snapshot of an empty file is like a first entry that writes nothing. A history from index 1 needs no image.
-    const isWhole = beganEmpty === true && read.recovery === 0 && read.firstIndex === SEED_INDEX + 1
-    return isWhole ? { ...read, firstIndex: SEED_INDEX } : read
   }
 
   /** If the log has lost entries that the store lacks, the next segment begins behind them. The hole between the names is the gap. */

@@ -18,6 +18,8 @@ export class Replicas {
   readonly #names = new Map<string, string>()
   readonly #tails = new Map<string, LogTail>()
   readonly #tracks = new Map<string, Track>()
+  /** The cluster ids that this node had at its start. */
+  #inherited: Set<string> | undefined
 
   constructor(components: ReplicasComponents) {
     this.#components = components
@@ -26,6 +28,7 @@ export class Replicas {
   /** Takes the changes of the metadata. */
   update(): void {
     const changes = this.#components.source.changes()
+    this.#inherited ??= new Set(changes.keys())
     for (const [clusterId, subject] of changes) if (subject === undefined) this.#onLeft(clusterId)
     for (const subject of changes.values()) if (subject !== undefined) this.#onPresent(subject)
     for (const [clusterId, { isDone }] of this.#tracks) if (isDone) this.#tracks.delete(clusterId)
@@ -44,6 +47,12 @@ export class Replicas {
   /** Whether the name of a database still belongs to this cluster. */
   isCurrent({ database, clusterId, rest }: Subject): boolean {
     return rest !== 'ended' && this.#subjects.get(database)?.clusterId === clusterId
+  }
+
+  /** Whether a replica was on the disk at the start of this node, and its log has not been compared with the store since. */
+  isUnchecked({ clusterId }: Subject): boolean {
+    this.update()
+    return this.#inherited?.has(clusterId) === true && this.#tails.get(clusterId)?.known.cursor === undefined
   }
 
   /** That of an ended database is new each time: any node may have purged it. */
@@ -112,5 +121,6 @@ export class Replicas {
     this.#subjects.delete(database)
     this.#names.delete(clusterId)
     this.#tails.delete(clusterId)
+    this.#inherited?.delete(clusterId)
   }
 }

@@ -1,5 +1,5 @@
 import { backupsInOrder } from '../../catalog/copy-order.js'
-import type { Backup } from '../../catalog/listing.js'
+import type { Backup, Listing } from '../../catalog/listing.js'
 import { purgedIndexOf } from '../../catalog/purge-mark.js'
 import type { HistoryStore } from '../history-store.js'
 import type { Timeline } from '../segment-name.js'
@@ -28,25 +28,50 @@ export const imagesOf = (backups: readonly Backup[], timeline: Timeline): readon
     return isImage === true && position?.recovery === timeline.recovery ? { backup, index: position.index } : []
   })
 
-/** Finds where a node has to go on: after the last segment, after the image that has outlived all segments, and never before a purge. */
+/** The end of a timeline, and what it was found in. */
+export interface FoundEnd {
+  readonly timeline: Timeline
+  readonly end: StoredEnd
+  readonly listing: Listing
+  readonly segments: HistoryStore
+  /** Where the last segment ends; 0 without one. */
+  readonly lastSegmentIndex: number
+  readonly image: Image | undefined
+}
+
+/**
+ * Finds where a node has to go on: after the last segment, after the image that has outlived all segments, and never before a purge.
+ * @param search with `isFirst`, packs are searched even if merged segments reach `applied`, because they may have abandoned entries
+ */
 export const findStoredEnd = async (
   context: Pick<WriterContext, 'segments' | 'packs' | 'catalog'>,
-  { timeline, applied }: { readonly timeline: Timeline; readonly applied: number },
+  search: { readonly timeline: Timeline; readonly applied: number; readonly isFirst: boolean },
   signal: AbortSignal,
-): Promise<StoredEnd> => {
-  const endIn = async (segments: HistoryStore): Promise<StoredEnd> => {
+): Promise<FoundEnd> => {
+  const { timeline, applied, isFirst } = search
+  const endIn = async (segments: HistoryStore): Promise<FoundEnd> => {
     // A purge and the retention delete segments last, so this order cannot miss both a segment and what has replaced it.
     const last = await segments.last(timeline, signal)
-    const { backups, purges } = await context.catalog().listing(timeline.database, signal)
-    const images = imagesOf(backups, timeline)
+    const listing = await context.catalog().listing(timeline.database, signal)
+    const images = imagesOf(listing.backups, timeline)
     // An image of another database would make this node skip its entries up to that index.
     const ahead = images.filter(({ index }) => index > applied).map(({ backup }) => backup)
     const own = await context.catalog().lastOwn(ahead, signal)
-    const { index: imageIndex = 0, backup: image } =
-      images.findLast(({ index, backup }) => index <= applied || backup === own?.backup) ?? {}
-    const throughMs = last?.throughMs ?? image?.note?.beganAtMs ?? 0
-    return { index: Math.max(last?.last ?? imageIndex, purgedIndexOf(timeline, purges)), throughMs, imageIndex }
+    const image = images.findLast(({ index, backup }) => index <= applied || backup === own?.backup)
+    const imageIndex = image?.index ?? 0
+    const throughMs = last?.throughMs ?? image?.backup.note?.beganAtMs ?? 0
+    const index = Math.max(last?.last ?? imageIndex, purgedIndexOf(timeline, listing.purges))
+    return {
+      timeline,
+      end: { index, throughMs, imageIndex },
+      listing,
+      segments,
+      lastSegmentIndex: last?.last ?? 0,
+      image,
+    }
   }
-  const merged = await endIn(context.segments)
-  return merged.index >= applied ? merged : endIn(await wholeHistoryOf(context, timeline, signal))
+  const merged = isFirst ? undefined : await endIn(context.segments)
+  return merged !== undefined && merged.end.index >= applied
+    ? merged
+    : endIn(await wholeHistoryOf(context, timeline, signal))
 }

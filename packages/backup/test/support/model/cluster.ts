@@ -41,8 +41,9 @@ export class Cluster {
   readonly members: readonly Member[]
   /** Undefined while the name is deleted. */
   state: State | undefined
-  /** The true end of each generation. */
-  readonly endedAtMs = new Map<number, number>()
+  /** Each with the last state before it. */
+  readonly setBacks: { readonly order: number; readonly atMs: number }[] = []
+  readonly #ends: { readonly generation: number; readonly order: number; readonly atMs: number }[] = []
   /** The state that a node copied last. */
   copied: State | undefined
   readonly #random: Random
@@ -92,7 +93,7 @@ export class Cluster {
       if (rank > 0 && mayLag && !this.#isAsleep && this.#random(2) === 0) member.replica = this.#previous
       this.#setAside(member, this.#isAsleep ? member.id : rank)
     }
-    this.endedAtMs.set(generation, this.nowMs)
+    this.#ends.push({ generation, order: this.#order, atMs: this.nowMs })
     this.state = undefined
   }
 
@@ -103,6 +104,28 @@ export class Cluster {
     if (state === undefined || kept?.generation !== state.generation) return
     for (const member of this.members) member.isUp = member === survivor
     this.#become({ ...kept, position: { recovery: state.position.recovery + 1, index: kept.position.index + 1 } })
+  }
+
+  /** Copies the disks of all nodes. @returns a function that starts all nodes from those copies, a minute later */
+  copyDisks(): () => void {
+    const [state, run, isAsleep] = [this.read(), this.#run, this.#isAsleep]
+    return () => {
+      for (const member of this.members) Object.assign(member, { isUp: true, quarantine: [] })
+      this.nowMs += 60_000
+      this.setBacks.push({ order: this.#order, atMs: this.nowMs })
+      this.#generation = state.generation
+      this.#become(state)
+      this.#previous = undefined
+      this.#run = run
+      this.#isAsleep = isAsleep
+    }
+  }
+
+  /** The true end of a state's generation, or the time at which the state was abandoned. */
+  endOf({ generation, order }: State): number {
+    const end = this.#ends.find((one) => one.generation === generation && one.order >= order)
+    const setBack = this.setBacks.find((one) => one.order >= order)
+    return Math.min(end?.atMs ?? Number.POSITIVE_INFINITY, setBack?.atMs ?? Number.POSITIVE_INFINITY)
   }
 
   /** A node that crashes cannot say later how much its replica had applied. */
@@ -145,7 +168,9 @@ export class Cluster {
   componentsOf(member: Member): Partial<BackupsComponents> {
     return {
       nowMs: () => this.nowMs + member.skewMs,
-      stateOf: (_, generation) => (this.endedAtMs.has(generation) ? 'ended' : 'living'),
+      stateOf: (_, generation) =>
+        generation > this.#generation ? 'unknown' : generation === this.state?.generation ? 'living' : 'ended',
+      confirm: async () => (this.#isAsleep || member === this.up[0] ? this.state?.position : undefined),
       subjects: async () => this.#subjectsOf(member),
       copy: async ({ endedCluster }, file) => {
         const removed = member.quarantine.find(({ generation }) => aboutOf(generation).cluster_id === endedCluster)

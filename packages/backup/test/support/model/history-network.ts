@@ -14,6 +14,7 @@ import {
   DATABASE,
   fetchContent,
   HISTORY,
+  logger,
   NETWORK,
   signal,
   writeContent,
@@ -55,6 +56,11 @@ export class HistoryNetwork {
   /** By the number of a write: the node that has led it, as it ran then. */
   readonly #writers = new Map<number, RunningNode['holds'] | undefined>()
   #written = 0
+  #setBacks = 0
+  /** All warnings of the nodes. */
+  readonly warnings: { readonly message: string; readonly fields: unknown }[] = []
+  /** Whether the nodes that start keep a history. */
+  keepsHistory = true
 
   constructor(store: BackupStore) {
     this.store = store
@@ -69,7 +75,7 @@ export class HistoryNetwork {
   database(name = DATABASE): RaftDatabase {
     const last = this.#last.get(name)
     if (last !== undefined && last.endedAtMs === undefined) return last
-    const created = new RaftDatabase(name, (last?.generation ?? 0) + 1)
+    const created = new RaftDatabase(name, (last?.generation ?? 0) + 1, 'y'.repeat(this.#setBacks))
     created.leader = Math.min(...this.nodes.keys())
     if (this.createsByFiles) created.beginFrom(0)
     this.#last.set(name, created)
@@ -158,6 +164,22 @@ export class HistoryNetwork {
     )
   }
 
+  /** Copies what the disks of all nodes have of `DATABASE`. @returns a function that starts all nodes from those copies, a minute later */
+  copyDisks(): () => void {
+    const copies = [...new Set([...this.#ended, ...this.#last.values()])]
+      .filter(({ name }) => name === DATABASE)
+      .map((database) => database.clone())
+    return () => {
+      const databases = copies.map((database) => database.clone())
+      this.#ended.splice(0, this.#ended.length, ...databases.filter(({ endedAtMs }) => endedAtMs !== undefined))
+      this.#last.delete(DATABASE)
+      for (const database of databases) this.#last.set(database.name, database)
+      this.#setBacks += 1
+      this.nowMs += 60_000
+      for (const id of [0, 1, 2]) this.start(id)
+    }
+  }
+
   stop(id: number): void {
     this.nodes.delete(id)
     for (const database of this.#living()) if (database.leader === id) database.leader = Math.min(...this.nodes.keys())
@@ -229,7 +251,18 @@ export class HistoryNetwork {
         return { ...aboutOf(generation), cluster_id: clusterId, sqlite_version: this.sqliteVersion }
       },
       copy: (wanted, file) => this.#copy(id, wanted, file),
-      history: { ...this.#logsOf(id, holds), ended, changes: changesOf(current) },
+      confirm: async (name) => {
+        const database = this.#living().find((one) => one.name === name && (one.isAsleep || one.leader === id))
+        if (database?.replicaOn(id).applied !== database?.lastIndex) return undefined
+        return (
+          database && {
+            recovery: database.recovery,
+            index: (database.isAsleep ? database : this.read(1, name)).lastIndex,
+          }
+        )
+      },
+      logger: { ...logger, warn: (message, fields) => void this.warnings.push({ message, fields }) },
+      history: this.keepsHistory ? { ...this.#logsOf(id, holds), ended, changes: changesOf(current) } : undefined,
     }
   }
 
@@ -286,7 +319,11 @@ export class HistoryNetwork {
     const database = endedCluster
       ? this.#ended.find(({ clusterId }) => clusterId === endedCluster)
       : this.#living().find((one) => one.name === name && (one.isAsleep || one.leader === id))
-    if (database === undefined) return undefined
+    if (
+      database === undefined ||
+      (database.isAsleep && !endedCluster && database.replicaOn(id).applied < database.lastIndex)
+    )
+      return undefined
     const { generation, clusterId, recovery, isAsleep, run, settings, endedAtMs } = database
     // The leader first passes a read through its log.
     if (!isAsleep && endedAtMs === undefined) this.read(1, name)

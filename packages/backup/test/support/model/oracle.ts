@@ -70,8 +70,8 @@ export class Oracle {
   }
 
   /** Whether a generation may have ended before the retention, by the clock of some node. */
-  #isOver({ generation }: State): boolean {
-    return (this.#cluster.endedAtMs.get(generation) ?? Number.POSITIVE_INFINITY) - SKEW_MS < this.earliestMs
+  #isOver(state: State): boolean {
+    return this.#cluster.endOf(state) - SKEW_MS < this.earliestMs
   }
 
   #intact(): readonly KnownCopy[] {

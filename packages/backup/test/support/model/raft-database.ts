@@ -25,16 +25,25 @@ export class RaftDatabase {
   readonly replicas = [0, 1, 2].map(() => ({ firstIndex: 1, applied: 2 }))
   readonly writes: LogEntry[] = []
 
-  constructor(name: string, generation: number) {
+  /** @param suffix sets the cluster apart from an abandoned one of the same generation */
+  constructor(name: string, generation: number, suffix = '') {
     this.name = name
     this.generation = generation
-    this.clusterId = `${name.replaceAll('_', '')}x${generation}`
+    this.clusterId = `${name.replaceAll('_', '')}x${generation}${suffix}`
   }
 
   /** Makes it a database that was created by files: it sleeps in run 0, with a snapshot at index 1 and no log. */
   beginFrom(seed: number): void {
     Object.assign(this, { seed, beganEmpty: seed === 0, lastIndex: 1, run: 0, isAsleep: true })
     for (const replica of this.replicas) Object.assign(replica, { firstIndex: 2, applied: 1 })
+  }
+
+  /** What a copy of the disks has of it. */
+  clone(): RaftDatabase {
+    return Object.assign(new RaftDatabase(this.name, this.generation), this, {
+      replicas: this.replicas.map((replica) => ({ ...replica })),
+      writes: [...this.writes],
+    })
   }
 
   /** 0: it has never had a table. */

@@ -4,11 +4,12 @@ import { eventually, inTurn, startTestCluster, type TestCluster } from '@dbclust
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
+import { copyDisk, startFromCopies } from '../support/disk-copies.js'
 import { hasImage, now } from '../support/history/moments.js'
 import { restoredRows } from '../support/history/restored-rows.js'
 import { createSwitchedStore, type SwitchedStore } from '../support/history/switched-store.js'
 import { killAll, leaderOf, nodeAt } from '../support/placement.js'
-import { makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
+import { deleteAll, makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
 
 const LOSS_MAX_MS = 5_000
 
@@ -90,6 +91,33 @@ test('neither the replica of a node that was down nor an empty database of the s
   await eventually('the empty database is backed up', () => cluster.httpClient().backups.create(database))
   expect(await restoredRows(cluster, database, { client: atAbsent })).toEqual([1, 2, 3])
   expect(await restoredRows(cluster, database, { at, client: atAbsent })).toEqual([1, 2])
+})
+
+test('after all disks were set back, a restore gives the present rows, and the abandoned ones by their time', async () => {
+  const [awake, asleep, { databases, backups }] = ['rewound', 'rewound-sleeper', cluster.httpClient()]
+  const numbers = (first: number, count: number) => Array.from({ length: count }, (_, at) => first + at)
+  await deleteAll(cluster)
+  await makeRowsSoon(cluster, awake, [0])
+  await databases.create(asleep, { from: awake })
+  await hasImage(cluster, awake)
+  await Promise.all(cluster.nodes.map((node) => node.kill('SIGTERM')))
+  for (const node of cluster.nodes) copyDisk(node)
+  await Promise.all(cluster.nodes.map((node) => node.start()))
+  await cluster.settled()
+  for (const n of numbers(100, 30)) await writeSoon(cluster, 0, awake, n)
+  await writeSoon(cluster, 0, asleep, 100)
+  const at = await now()
+  for (const database of [awake, asleep]) await backups.check(database)
+
+  await startFromCopies(cluster.nodes)
+  await cluster.settled()
+  for (const n of numbers(1, 50)) await writeSoon(cluster, 0, awake, n)
+  expect(await restoredRows(cluster, awake, { at: await now() })).toEqual(numbers(0, 51))
+  expect(await restoredRows(cluster, awake, { at })).toEqual([0, ...numbers(100, 30)])
+  expect(await backups.check(awake)).toMatchObject({ damaged: [], gaps: [{ to: expect.any(String) }] })
+  // No request has touched this one.
+  await hasImage(cluster, asleep, 1_000)
+  expect([await restoredRows(cluster, asleep), await restoredRows(cluster, asleep, { at })]).toEqual([[0], [0, 100]])
 })
 
 test('all nodes are destroyed under load, and a new network lacks at most the last 5 s of each database', async () => {

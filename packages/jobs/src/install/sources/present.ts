@@ -32,7 +32,10 @@ import type { Fetched, Source } from './source.js'
 import { copyTemplate, leaseOnTemplate } from './template.js'
 
 /** What a node needs to copy the present state of a database. */
-export type PresentComponents = CopyComponents & JobListComponents & TargetComponents & Pick<AdminComponents, 'nowMs'>
+export type PresentComponents = CopyComponents &
+  JobListComponents &
+  TargetComponents &
+  Pick<AdminComponents, 'backups' | 'nowMs'>
 
 /** How many times to look for an up-to-date replica (about 5 s). The search fails while the database falls asleep, wakes or elects a leader. */
 const ATTEMPTS_MAX = 50
@@ -121,7 +124,9 @@ const copyPresent =
     for (let attempt = 1; attempt <= ATTEMPTS_MAX && isSame(); attempt += 1) {
       const index = await copyOnce(node, name, { to, signal })
       if (index !== undefined && isSame()) {
-        const position = formatPosition({ generation, ...lineageOf(source), index })
+        const own = { ...lineageOf(source), index }
+        const stored = node.backups?.catalog().setBackMarks.storedPosition({ database: name, generation }, own)
+        const position = formatPosition({ generation, ...(stored ?? own) })
         return fetched({ reached: { position, time: new Date(node.nowMs()).toISOString() } })
       }
       await rm(to, { force: true })

@@ -1,0 +1,148 @@
+import { compareHistoryPositions, DbClusterError } from '@dbcluster/protocol'
+import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
+import type { BackupsComponents } from '../backups-components.js'
+import type { BackupCatalog } from './backup-catalog.js'
+import { backupsInOrder } from './copy-order.js'
+import type { Backup, Listing } from './listing.js'
+
+/** The metadata reaches a node within this time. Until then, a deletion or a recovery that only the store shows is no evidence. */
+export const SPREAD_MAX_MS = 10_000
+
+/** The log of a replica on this node. */
+export interface OwnLog {
+  readonly database: string
+  readonly generation: number
+  readonly clusterId: string
+  /** As the store counts it. */
+  readonly recovery: number
+}
+
+/** What a replica is compared with. */
+export interface Comparison {
+  readonly listing: Listing
+  /** Where the stored segments end. @default 0 */
+  readonly storedIndex?: number
+  /** What the replica had applied after the listing. */
+  readonly applied: number
+  /** Whether that was all that the database had. @default false */
+  readonly isConfirmed?: boolean
+  /** Whether the log has other entries than the store. @default false */
+  readonly differs?: boolean
+}
+
+/**
+ * - `continues`: the replica has come as far as the store.
+ * - `unsure`: the store is ahead, and this replica may only lag.
+ * - `began`: a new lineage has begun, so the caller's `recovery` is out of date.
+ */
+export type Verdict = 'continues' | 'unsure' | 'began'
+
+/** What set-backs are found with. */
+export interface SetBacksComponents
+  extends Pick<BackupsComponents, 'confirm' | 'mayMarkSetBack' | 'stateOf' | 'logger' | 'nowMs'> {
+  catalog(): BackupCatalog
+  /** This node has found a set-back. @param ended the name, if that generation has ended */
+  onFound(ended: string | undefined): Promise<void>
+}
+
+/** The set-backs that a node has found since its start. */
+export interface SetBacksStatus {
+  readonly count: number
+  readonly lastAtMs: number
+}
+
+/** Finds databases whose disks went back behind the store, and begins a new lineage for each. */
+export class SetBacks {
+  status: SetBacksStatus | undefined
+  readonly #components: SetBacksComponents
+
+  constructor(components: SetBacksComponents) {
+    this.#components = components
+  }
+
+  /** Compares a replica with the store, and begins a new lineage if it was set back. @throws DbClusterError `BACKUP_STORE_FAILED` */
+  async review(log: OwnLog, comparison: Comparison, signal: AbortSignal): Promise<Verdict> {
+    const { confirm, stateOf } = this.#components
+    const { listing, applied, isConfirmed = false } = comparison
+    if (this.#isOutdated(log)) return 'began'
+    if (await this.#hasOtherCluster(log, listing, signal)) return this.#begin(log, signal, true)
+    if (comparison.differs === true) return this.#begin(log, signal)
+    const isLiving = (): boolean => stateOf(log.database, log.generation) === 'living'
+    if (!isLiving()) return 'continues'
+    const storedIndex = await this.#reachOf(log, comparison, signal)
+    const laterAgeMs = await this.#ageOfLater(log, listing, signal)
+    if (laterAgeMs === undefined && storedIndex <= applied) return 'continues'
+    if (laterAgeMs === undefined && isConfirmed) return this.#begin(log, signal)
+    if (confirm === undefined) return 'continues'
+    if (laterAgeMs !== undefined && laterAgeMs < SPREAD_MAX_MS) return 'unsure'
+    // The confirmation follows the listing, so it includes all that another node can have stored.
+    const confirmed = await confirm(log.database)
+    if (confirmed?.recovery !== log.recovery % SET_BACK_STEP || !isLiving()) return 'unsure'
+    return laterAgeMs !== undefined || confirmed.index < storedIndex ? this.#begin(log, signal) : 'unsure'
+  }
+
+  /** Abandons what the store has of a name, unless a node has just done that. @throws DbClusterError `BACKUP_STORE_FAILED` */
+  async #begin(log: OwnLog, signal: AbortSignal, isNewCluster = false): Promise<'began'> {
+    const { catalog, mayMarkSetBack, stateOf, logger, nowMs, onFound } = this.#components
+    const { database, generation } = log
+    if (this.#isOutdated(log)) return 'began'
+    if (mayMarkSetBack?.() === false) throw upgradeFirst(database)
+    const { network, setBackMarks } = catalog()
+    await setBackMarks.write({ network, database, generation, isNewCluster }, signal)
+    this.status = { count: (this.status?.count ?? 0) + 1, lastAtMs: nowMs() }
+    logger.warn(
+      'The disks of a database were set back: the backup store has writes that it lacks. They can still be restored by their time, and a new lineage of backups begins',
+      { database, lineage: `${generation}.${setBackMarks.storedRecovery(log, log.recovery % SET_BACK_STEP)}` },
+    )
+    await onFound(stateOf(database, generation) === 'ended' ? database : undefined)
+    return 'began'
+  }
+
+  #isOutdated(log: OwnLog): boolean {
+    return this.#components.catalog().setBackMarks.countOf(log) !== setBacksOf(log.recovery)
+  }
+
+  /** A generation has one cluster. Another one was created on disks that no longer exist. */
+  async #hasOtherCluster(log: OwnLog, { backups }: Listing, signal: AbortSignal): Promise<boolean> {
+    const isRival = ({ generation, note }: Backup): boolean =>
+      generation === log.generation && setBacksOf(note?.position?.recovery) === setBacksOf(log.recovery)
+    const last = await this.#components.catalog().lastOwn(backupsInOrder(backups.filter(isRival)), signal)
+    return (last?.record?.cluster_id ?? log.clusterId) !== log.clusterId
+  }
+
+  /** The highest index of this log that the store shows, if that is above the applied one. */
+  async #reachOf(log: OwnLog, { listing, applied, storedIndex = 0 }: Comparison, signal: AbortSignal): Promise<number> {
+    const indexOf = (generation: number, position?: { readonly recovery: number; readonly index: number }): number =>
+      generation === log.generation && position?.recovery === log.recovery ? position.index : 0
+    const reachOf = ({ generation, note, isFinal }: Backup): number =>
+      isFinal ? 0 : indexOf(generation, note?.position)
+    const ahead = backupsInOrder(listing.backups.filter((backup) => reachOf(backup) > applied))
+    const own = await this.#components.catalog().lastOwn(ahead, signal)
+    const purged = listing.purges.map(({ position }) => indexOf(position.generation, position))
+    return Math.max(storedIndex, own === undefined ? 0 : reachOf(own.backup), ...purged)
+  }
+
+  /** Since when the store shows an end of this log: its last copy, a recovery, or a later generation. */
+  async #ageOfLater(log: OwnLog, { backups, purges }: Listing, signal: AbortSignal): Promise<number | undefined> {
+    const { catalog, nowMs } = this.#components
+    const orderOf = (generation: number, recovery = 0): number =>
+      compareHistoryPositions({ generation, recovery, index: 0 }, { ...log, index: 0 })
+    const isLater = ({ generation, note, isFinal }: Backup): boolean =>
+      orderOf(generation, note?.position?.recovery) >= (isFinal ? 0 : 1)
+    const first = (await catalog().lastOwn(backups.filter(isLater).toReversed(), signal))?.backup
+    const timesMs = [
+      ...(first === undefined ? [] : [first.note?.beganAtMs ?? first.takenAtMs]),
+      ...purges
+        .filter(({ position }) => orderOf(position.generation, position.recovery) > 0)
+        .map((one) => one.purgedAtMs),
+    ]
+    return timesMs.length === 0 ? undefined : Math.max(...timesMs.map((timeMs) => Math.abs(nowMs() - timeMs)))
+  }
+}
+
+const upgradeFirst = (database: string): DbClusterError =>
+  new DbClusterError(
+    'BACKUP_STORE_FAILED',
+    `the disks of ${database} were set back behind its backups, and nodes of release 0.5.0 cannot begin a new lineage`,
+    { hint: 'upgrade all nodes; until then, nothing more of this database is stored', details: { database } },
+  )

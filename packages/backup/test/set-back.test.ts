@@ -1,0 +1,131 @@
+import { describe, expect, test } from '@jest/globals'
+import { DATABASE, HOUR_MS, signal } from './support/backup-node.js'
+import { useHistoryWorld } from './support/history-world.js'
+
+const world = useHistoryWorld()
+
+const write = (count: number): number => Array.from({ length: count }, () => world.net.write()).at(-1) ?? 0
+const settle = async (): Promise<void> => {
+  for (let round = 0; round < 3; round += 1) await world.net.pass(HOUR_MS)
+}
+const setBacks = (): number => world.net.warnings.filter(({ message }) => message.includes('were set back')).length
+
+/** Writes 5 rows, copies the disks, writes 30 more, and goes back. */
+const abandon = async (more: () => unknown = () => undefined) => {
+  const kept = write(5)
+  await world.net.tick()
+  const goBack = world.net.copyDisks()
+  const abandoned = write(30)
+  await settle()
+  const abandonedAtMs = world.net.nowMs - 2 * HOUR_MS
+  await more()
+  await settle()
+  goBack()
+  return { kept, abandoned, abandonedAtMs }
+}
+
+describe('after the disks of all nodes were set back', () => {
+  test.each([0, 20, 30, 50])(
+    'a restore gives the %i new writes, and the abandoned ones by their time',
+    async (count) => {
+      const { kept, abandoned, abandonedAtMs } = await abandon()
+      const present = write(count) || kept
+      await world.net.tick()
+      expect(await world.restored()).toBe(present)
+      const later = write(40)
+      await settle()
+      expect(await world.restored(world.net.nowMs)).toBe(later)
+      expect(await world.restored(abandonedAtMs)).toBe(abandoned)
+      expect(setBacks()).toBe(1)
+      expect(world.net.node().status().setBacks).toMatchObject({ count: 1 })
+    },
+  )
+
+  test('a follower that becomes the leader goes on in the new lineage', async () => {
+    await abandon()
+    write(50)
+    await world.net.tick()
+    world.net.elect(2)
+    const present = write(3)
+    await world.net.tick()
+    expect(await world.restored()).toBe(present)
+    expect(setBacks()).toBe(1)
+  })
+
+  test.each([true, false])('a database that sleeps on gets a backup (history: %s)', async (keepsHistory) => {
+    world.net.keepsHistory = keepsHistory
+    for (const id of [0, 1, 2]) world.net.start(id)
+    const kept = write(5)
+    world.net.sleep()
+    await settle()
+    const goBack = world.net.copyDisks()
+    write(30)
+    world.net.sleep()
+    await settle()
+    goBack()
+    await settle()
+    expect(await world.restored()).toBe(kept)
+    expect(setBacks()).toBe(1)
+  })
+
+  test('a backup without a history does not pass for a later sleep with the same number', async () => {
+    world.net.keepsHistory = false
+    for (const id of [0, 1, 2]) world.net.start(id)
+    await abandon(() => world.net.sleep())
+    const present = write(2)
+    world.net.sleep()
+    await settle()
+    expect(await world.restored()).toBe(present)
+  })
+
+  test.each<[string, () => unknown]>([
+    ['deleted', () => world.net.delete()],
+    ['replaced', () => world.net.replace(77)],
+    ['recovered', () => world.net.recover()],
+    ['purged', () => world.net.node().purgeHistory(DATABASE, signal)],
+    ['erased', async () => [world.net.delete(), await world.net.node().purgeHistory(DATABASE, signal)]],
+  ])('a database that was %s meanwhile is backed up again, also in its next generation', async (_, change) => {
+    await abandon(change)
+    const present = write(50)
+    await settle()
+    expect(await world.restored()).toBe(present)
+    await world.net.replace(99)
+    const next = write(1)
+    await settle()
+    expect(await world.restored()).toBe(next)
+    expect(setBacks()).toBe(1)
+  })
+
+  test('a new database does not inherit the backups of an abandoned one with its name', async () => {
+    const goBack = world.net.copyDisks()
+    write(3)
+    await settle()
+    goBack()
+    const present = write(9)
+    await settle()
+    expect(await world.restored()).toBe(present)
+    const { setBackMarks } = world.net.node().catalog()
+    const isOrphan = (recovery: number) => setBackMarks.isOrphan({ database: DATABASE, generation: 1 }, recovery)
+    expect([isOrphan(0), isOrphan(1_000)]).toEqual([true, false])
+  })
+
+  test('a purge also deletes the abandoned lineage', async () => {
+    await abandon(() => world.net.replace(77))
+    write(1)
+    await settle()
+    await world.net.node().purgeHistory(DATABASE, signal)
+    expect(await world.net.node().list(DATABASE, signal)).toHaveLength(1)
+    expect(world.ranges()).toEqual([])
+  })
+})
+
+test('a replica that only lags behind the store begins no lineage', async () => {
+  write(30)
+  await world.net.tick()
+  world.net.sleep()
+  await settle()
+  world.net.start(2)
+  world.net.database().replicaOn(2).applied = 10
+  await settle()
+  expect(setBacks()).toBe(0)
+})
