@@ -39,7 +39,7 @@ const LAYERS = {
   join: { imports: ['protocol', 'network', 'runtime'], types: ['config', 'coordinator'] },
   // For development only; not published
   'dev/testkit': { imports: ['.*'] },
-  'dev/simulation': { imports: ['protocol', 'metadata', 'coordinator'], types: ['rqlite'] },
+  'dev/simulation': { imports: ['base', 'protocol', 'metadata', 'coordinator'], types: ['rqlite'] },
   'dev/acceptance': { imports: ['.*'] },
   'dev/torture': { imports: ['.*'] },
   'dev/benchmarks': { imports: ['.*'] },

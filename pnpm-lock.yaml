@@ -1068,6 +1068,9 @@ importers:
 
   packages/dev/simulation:
     dependencies:
+      '@dbcluster/base':
+        specifier: workspace:*
+        version: link:../../base
       '@dbcluster/coordinator':
         specifier: workspace:*
         version: link:../../coordinator

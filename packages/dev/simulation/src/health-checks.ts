@@ -40,6 +40,7 @@ export class HealthChecks {
     const key = `${node.peerId}>${other.peerId}`
     const before = this.#missed.get(key) ?? 0
     const answers = other.working && this.#world.network.isReachable(node.peerId, other.peerId)
+    if (answers) node.clock.hear(other.clock)
     const missed = answers ? 0 : before + 1
     this.#missed.set(key, missed)
     if (missed === MISSES) node.dispatch({ type: 'peerChecked', peerId: other.peerId, healthy: false })

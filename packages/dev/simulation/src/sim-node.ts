@@ -13,6 +13,7 @@ import { PortPool, RAFT_OFFSET } from './model/port-pool.js'
 import type { Endpoint } from './network.js'
 import { applyWrites, describeNode } from './node-memory.js'
 import type { Sabotage } from './sabotage.js'
+import { SimClock } from './sim-clock.js'
 import { SimGates } from './sim-gates.js'
 import { SimPerformer, type Surroundings } from './sim-performer.js'
 
@@ -37,6 +38,7 @@ export interface SimNodeInit extends Surroundings {
   readonly machine: Machine
   readonly observer: Observer
   readonly sabotage: Sabotage
+  clockOf(peerId: string): SimClock | undefined
 }
 
 /** All that a machine's disk held at one moment. */
@@ -51,6 +53,7 @@ export class SimNode implements Endpoint {
   readonly peerId: string
   readonly zone: string | undefined
   readonly machine: Machine
+  readonly clock: SimClock
   /** What it may rely on: each value that it wrote, in its turn, once that is on the disk. */
   readonly store = new Map<string, unknown>()
   /** What survives its process. Of several values that were written together, only the last one is here. */
@@ -85,6 +88,7 @@ export class SimNode implements Endpoint {
     this.host = init.host
     this.incarnation = init.random.hex(8)
     this.#clockOffsetMs = init.random.integer(0, 1_000_000)
+    this.clock = new SimClock(this, init.schedule)
     this.ports = this.#createPorts()
     this.gates = this.#createGates()
   }
@@ -107,6 +111,7 @@ export class SimNode implements Endpoint {
     this.#life += 1
     this.paused = false
     this.fuse = undefined
+    this.clock.restart()
     this.ports = this.#createPorts()
     this.gates = this.#createGates()
     this.machine.host = this.host
@@ -208,6 +213,9 @@ export class SimNode implements Endpoint {
   }
 
   connected(peerId: string): void {
+    // A node checks a peer's health as soon as it is connected.
+    const other = this.#init.clockOf(peerId)
+    if (other !== undefined) this.clock.hear(other)
     this.dispatch({ type: 'peerConnected', peerId })
   }
 
@@ -226,8 +234,9 @@ export class SimNode implements Endpoint {
     const { core } = this
     for (const told of sabotage.events?.(this, event) ?? [event]) {
       if (this.core !== core) return
-      const wallMs = schedule.nowMs
-      const effects = core.step(told, { nowMs: wallMs + this.#clockOffsetMs, wallMs, entropy: random.hex(16) })
+      const { nowMs, reachedMs } = this.clock.network
+      const times = { nowMs: schedule.nowMs + this.#clockOffsetMs, wallMs: nowMs(), reachedMs: reachedMs() }
+      const effects = core.step(told, { entropy: random.hex(16), ...times })
       this.#performer?.perform(sabotage.effects?.(this, effects) ?? effects)
     }
     this.#setTimer()

@@ -96,6 +96,7 @@ export class World {
         network: this.network,
         machine,
         machineOf: (other) => this.nodes.find((one) => one.peerId === other)?.machine,
+        clockOf: (other) => this.nodes.find((one) => one.peerId === other)?.clock,
         fabric: this.fabric,
         observer: this.monitor,
         sabotage: this.sabotage,

@@ -4,12 +4,13 @@ import { createAll } from './create-all.js'
 
 const [DOOMED, RESCUED] = ['app_doomed', 'app_rescued']
 const LIFE_MS = 8_000
+const FAR_MS = 40 * 86_400_000
 
 /** The monitor fails each deletion that nobody asked for. Here the expiry counts as that request, from its time on. */
 export const expiry: Scenario = {
   name: 'expiry',
   about:
-    'databases expire while nodes fail; none goes early, after a confirmed rescue, or in place of an earlier one of its name',
+    'databases expire while nodes fail and a minority of clocks is wrong; none goes early, after a confirmed rescue, or in place of an earlier one of its name',
   world: (pick) => ({ nodes: pick(3, 5), config: { replicationFactor: 3, hibernationTimeoutMs: pick(0, 1) * 1_500 } }),
   play: (stage) => {
     const { world, clients, faults } = stage
@@ -35,6 +36,12 @@ export const expiry: Scenario = {
       monitor.outcomes.deleteAsked(DOOMED)
       if (!confirmed.has('set rescue')) monitor.outcomes.deleteAsked(RESCUED)
     })
+    // The last of these skews stays until the end.
+    for (const { clock } of random.shuffle(world.nodes).slice(0, Math.floor((world.nodes.length - 1) / 2)))
+      for (let jumps = random.integer(0, 3); jumps > 0; jumps -= 1)
+        schedule.after(random.between(0, LIFE_MS), () => {
+          clock.skewMs = random.pick([FAR_MS, FAR_MS, 5_000, -FAR_MS, 0])
+        })
     if (random.chance(0.8))
       faults.rage(14_000, random.between(500, 3_000), { crash: 2, crashInside: 2, pause: 1, partition: 3, oneWay: 1 })
     world.run(15_000)
