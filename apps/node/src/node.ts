@@ -133,6 +133,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     onRequest: metrics.rqlitedRequest,
     readRows: (file, sql) => reader.hiddenRows(file, sql),
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
+    reopenFile: (path) => reader.reopen(path),
     betweenViews: (path, isRequired, take) =>
       reader.views.checkpoint(path, isRequired, () => query.pageLogs.duringCheckpoint(path, take)),
     beforeVotersChange: (name, committed) => query.leases.beforeVotersChange(name, committed),
@@ -159,7 +160,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     replicas,
     gates,
     endLeases: (database) => query.leases.beforeCopy(database),
-    hashContent: (name) => query.hashContent(name),
+    hashContent: (name) => query.hashes.asleep(name),
+    hashAt: (name, at) => query.hashes.at(name, at),
     clock: { ...systemClock, wallMs: nowMs, reachedMs },
     logger,
     randomHex,

@@ -85,7 +85,14 @@ export interface Copies {
    * What a database holds, while nobody writes it.
    * @param workplace a folder for temporary files; it is made, and disappears. Successive calls with the same one share a process
    */
-  hashContent(file: string, workplace: string, options: Cancellable): Promise<ContentHash>
+  hashContent(
+    file: string,
+    workplace: string,
+    options: Cancellable & {
+      /** Also check its indexes and read its proof, and report a malformed file instead of failing. @internal */
+      readonly isReplica?: boolean
+    },
+  ): Promise<ContentHash>
   /**
    * Runs the statements of one request on a copy that is of no use afterwards.
    * @throws DbClusterError `DISK_FULL`; the signal's reason
@@ -109,9 +116,9 @@ export const createCopies = ({ program, version }: CopiesInit): Copies => ({
 
 const createHasher = ({ program, version }: CopiesInit): Copies['hashContent'] => {
   const spare = new SpareProcess()
-  return async (file, workplace, { signal }) => {
-    const { hash, madeBy } = await runJob({ type: 'hashContent', file }, { program, to: workplace, signal, spare })
-    return { hash, madeBy: `dbcluster ${version}, ${madeBy}` }
+  return async (file, workplace, { signal, isReplica = false }) => {
+    const found = await runJob({ type: 'hashContent', file, isReplica }, { program, to: workplace, signal, spare })
+    return { ...found, madeBy: `dbcluster ${version}, ${found.madeBy}` }
   }
 }
 

@@ -64,7 +64,7 @@ export interface Jobs {
   }
   readonly checkCopy: { readonly file: string }
   readonly countCopy: { readonly file: string; readonly withHidden?: boolean | undefined }
-  readonly hashContent: { readonly file: string }
+  readonly hashContent: { readonly file: string; readonly isReplica?: boolean }
   readonly rehearse: RehearsalInit
 }
 

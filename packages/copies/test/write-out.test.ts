@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { openDatabase } from '../src/open-database.js'
@@ -147,6 +147,19 @@ describe('the hash of what a database holds', () => {
     expect(hashContent({ file: bench.database(`${MAKE} ${change}`) })).not.toEqual(
       hashContent({ file: bench.database(MAKE) }),
     )
+  })
+
+  test.each([
+    ['nothing', undefined],
+    ['a zeroed page of a table', (file: Buffer) => file.fill(0, 4_096, 8_192)],
+    ['a flipped bit in an index', (file: Buffer) => file.write('9', file.lastIndexOf('1100 euros'))],
+    ['a zeroed header', (file: Buffer) => file.fill(0, 0, 100)],
+  ])('of a replica says whether it is malformed by %s', (_, harm) => {
+    const file = bench.database(`${MAKE} INSERT INTO t VALUES ('1100 euros')`)
+    const content = readFileSync(file)
+    harm?.(content)
+    writeFileSync(file, content)
+    expect(hashContent({ file, isReplica: true }).isMalformed).toBe(harm && true)
   })
 })
 

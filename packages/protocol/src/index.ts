@@ -240,7 +240,6 @@ export type { ReplicaMove } from './placement-records.js'
 export type { MoveStatus, RepairProgress } from './placement-status.js'
 export { RAFT_REPORT_PROTOCOL, type RaftPacket, RaftPacketSchema, type RaftReport } from './raft-reports.js'
 export {
-  type ContentHash,
   type DatabaseRecord,
   DatabaseRecordSchema,
   type Decree,
@@ -255,6 +254,7 @@ export {
   recordKey,
   type Stamped,
 } from './records.js'
+export { CHECKSUM_LEVEL, type ContentHash } from './replica-findings.js'
 export { type Roster, type RosterMember, RosterSchema } from './roster-record.js'
 export { SETTING_NAMES } from './settings.js'
 export type { DatabaseSettings, Settings, SettingsChange, SettingsResult } from './settings-forms.js'

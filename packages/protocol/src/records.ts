@@ -6,6 +6,7 @@ import { KeyRecordSchema } from './key-record.js'
 import { LIMITS } from './limits.js'
 import { NODE_NAME_PATTERN } from './names.js'
 import { RepairProgressSchema, ReplicaMoveSchema } from './placement-records.js'
+import { replicaFindings } from './replica-findings.js'
 import { StampRecordSchema, StampSchema } from './schema-stamp.js'
 import { SettingsRecordSchema, SettingValuesSchema } from './settings-record.js'
 import { SyncClaimSchema } from './sync.js'
@@ -125,15 +126,6 @@ export type ReplicaAddress = Static<typeof ReplicaAddressSchema>
 
 const raftEndpoint = { host: Type.String({ minLength: 1, maxLength: 253 }), raftPort: Port }
 
-const contentHash = {
-  hash: Type.String({ pattern: '^[0-9a-f]{64}$' }),
-  /** Versions of dbcluster and SQLite that made the hash. Others may write the same content differently, so their hashes are not compared. */
-  madeBy: Type.String({ maxLength: 100 }),
-}
-/** SHA-256 of a database's content, written as SQL text. */
-export const ContentHashSchema = Type.Object(contentHash, closed)
-export type ContentHash = Static<typeof ContentHashSchema>
-
 /** How one node's replica is doing; written by that node alone. */
 export const ReplicaStateSchema = Type.Object(
   {
@@ -173,8 +165,7 @@ export const ReplicaStateSchema = Type.Object(
     left: Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 128 }), { maxItems: 8 })),
     /** Voters in Raft's configuration, told by the bootstrapping replica while its cluster gathers. */
     voters: Type.Optional(Type.Integer({ minimum: 0, maximum: LIMITS.replicationFactor + 1 })),
-    /** What it holds while it sleeps, and the end of the log that led to it. */
-    content: Type.Optional(Type.Object({ lastIndex: Type.Integer({ minimum: 0 }), ...contentHash }, closed)),
+    ...replicaFindings,
     /** It moves to another node; with the status `lost`, it has moved. */
     move: Type.Optional(ReplicaMoveSchema),
     /** rqlited's own last words when `failed`. */

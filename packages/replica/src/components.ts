@@ -2,13 +2,16 @@ import type { NetworkTime } from '@dbcluster/base'
 import type { Coordinator } from '@dbcluster/coordinator'
 import type { Copies } from '@dbcluster/copies'
 import type { Caller, DatabaseFile, FileReader, ReadOutcome, ReadsJob } from '@dbcluster/reader'
-import type { ReplicaHost } from '@dbcluster/rqlite'
+import type { ReplicaHost, ReplicaHostWithLogs } from '@dbcluster/rqlite'
 import type { SqlPlanner } from '@dbcluster/sql'
 import type { QueryGates } from './gates.js'
 import type { StandingLeases, StandingLeasesComponents } from './leases/standing-leases.js'
 
 /** The replicas that this node hosts. */
-export type LocalReplicas = Pick<ReplicaHost, 'get' | 'file' | 'stopRecord' | 'readFile' | 'seeds'>
+export type LocalReplicas = Pick<ReplicaHost, 'get' | 'file' | 'stopRecord' | 'readFile' | 'seeds'> & {
+  /** @default no file is verified @internal */
+  readonly integrity?: ReplicaHostWithLogs['integrity']
+}
 
 /** The network functions that a node uses to serve queries. */
 export interface QueryNetwork {

@@ -7,6 +7,7 @@ import type { Notebook } from './entries/notebook.js'
 import type { SentWrites } from './entries/sent-writes.js'
 import { SizeWatch } from './entries/size-limit.js'
 import { writeFailure } from './failures.js'
+import { mayReadAsleep } from './integrity.js'
 import { type LeaseHolder, LeaseHolders } from './leases/lease-holders.js'
 import { type HeldLease, LEASE_MS, type ReadLease } from './leases/read-lease.js'
 import { ReplicaLeases } from './leases/replica-leases.js'
@@ -284,6 +285,7 @@ export class LocalDatabase {
   async #sleepingLease(
     consistency: Consistency,
   ): Promise<(SleepingLease & { readonly released: AbortSignal }) | undefined> {
+    if (!(await mayReadAsleep(this.#components, this.name))) return undefined
     const released = this.#release.signal
     const lease = await this.leases.asleep(consistency)
     return lease === undefined || released.aborted ? undefined : { released, ...lease }

@@ -8,6 +8,7 @@ import {
   hasLineage,
   type LocalDatabases,
   lineageOf,
+  mayCopy,
   sizeOf,
 } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
@@ -42,7 +43,7 @@ const LEADER_LIMIT_MS = 5_000
 /**
  * Copies the local replica to a new file, without waking the database or keeping it awake.
  * The copy must have all acknowledged writes. That requires one of three things: this replica leads, the database sleeps, or `isComplete` is set.
- * @returns undefined if another node must make the copy, or if the database fell asleep or woke meanwhile
+ * @returns undefined if another node must make the copy, because this replica is damaged or may lack a write; or if the database fell asleep or woke meanwhile
  * @throws DbClusterError `DISK_FULL`, or the error that made the copy fail
  */
 export const copyWhole = async (
@@ -54,6 +55,7 @@ export const copyWhole = async (
   const record = coordinator.record(name)
   if (record === undefined) return undefined
   const before = lineageOf(record)
+  if (!(await mayCopy(node, name))) return undefined
   const copyRunning = options.asImage === true ? takeImage : copyAwake
   const copied = await (replicas.get(name) === undefined ? copyAsleep : copyRunning)(node, name, options)
   // Discard the copy if the database was replaced or recovered meanwhile.

@@ -8,6 +8,7 @@ import type {
   SettingValues,
   StopRecord,
 } from '@dbcluster/protocol'
+import type { Verification } from './replica/integrity.js'
 
 /** One database, by its internal name. */
 interface Named {
@@ -114,6 +115,14 @@ export interface CallerRequests {
    * is the stop record of the local replica. It is undefined if the database is awake, or if too few nodes answer within 2.5 s.
    */
   proveAsleep(about: Named): { readonly proof: StopRecord | undefined }
+  /**
+   * Verifies the files of this node's replica, asleep or awake, and begins any repair. It wakes nothing. A sleeping replica whose bytes
+   * differ from those of the others is compared with them first. Below level 6, the verdict is `unknown`.
+   * @param about.scrub also compares an awake replica with the others: with `routine` at most once a day
+   * @param about.isForRead compares nothing. A comparison reads the file too, and would wait for itself
+   * @internal
+   */
+  verify(about: Named & { readonly scrub?: 'routine' | 'now' | undefined; readonly isForRead?: true }): Verification
   /**
    * Changes an API key: `grant` creates the key, `without` removes a database from it, and a request with neither revokes it. An
    * existing key keeps its grant, and a revoked key stays revoked. The answer comes when this node has stored the record and sent

@@ -16,10 +16,11 @@ import { onActivity, onIdleOrEviction } from './places/evicting.js'
 import { putErasure, putKey, putStamp } from './record-writes.js'
 import { forgetting, onDrain, recoveringNetwork, resizing } from './repair/operator-requests.js'
 import { onRecover, onSurveyed, recovering } from './repair/recovery.js'
-import { onDialled, onLogShortened, onOffer } from './repair/replacing.js'
+import { onDialled, onLeaderVerified, onLogShortened, onOffer } from './repair/replacing.js'
 import { onRaftSeen, onResize, onVoterRemoved } from './repair/watching.js'
 import { onClaim, onNoted } from './replica/address-claim.js'
 import { onHashed } from './replica/comparing.js'
+import { onStartRefused } from './replica/damage.js'
 import { onRenamed, onWritten } from './replica/forming.js'
 import { lose, onFailed, onNotRemoved } from './replica/leaving.js'
 import { onCancel, onConfirm, onNeeded } from './replica/offering.js'
@@ -29,6 +30,7 @@ import type { ReconcileContext } from './replica/reconcile-context.js'
 import { onProofAsked, onSleepAnswered, onSleepAsked } from './replica/sleep-proofs.js'
 import { hibernating } from './replica/sleep-requests.js'
 import { onEnd, onQueriesHeld, onSlept } from './replica/sleeping.js'
+import { onVerified, onVerifyAsked } from './replica/verifying.js'
 import { onQueryHeld, onReady, onWakeRequest } from './replica/waking.js'
 
 /** The parts that events go to. Only this file sees all of them. */
@@ -171,6 +173,11 @@ const ANSWERS: { readonly [T in HostQuestion['type']]: AnswerHandler<T> } = {
   checkIdle: forReplica(onActivity),
   holdQueries: forReplica(onQueriesHeld),
   sleepReplica: forReplica(onSlept),
+  haltReplica: () => {},
+  verifyReplica: (receivers, answer) => {
+    onVerified(receivers, answer)
+    if (answer.question.repairId !== undefined) forReplica(onLeaderVerified)(receivers, answer)
+  },
   hashContent: forReplica(onHashed),
   lookAtRaft: forReplica(onRaftSeen),
   dialReplica: forReplica(onDialled),
@@ -208,6 +215,7 @@ const REQUESTS: { readonly [K in CallerRequest['kind']]: RequestHandler<K> } = {
   delete: ({ endings }, askId, request) => endings.ask(askId, request),
   hibernate: inSteps(hibernating),
   proveAsleep: onProofAsked,
+  verify: onVerifyAsked,
   putKey,
   putErasure,
   putStamp,
@@ -260,6 +268,7 @@ const EVENTS: { readonly [T in CoordinatorEvent['type']]: EventHandler<T> } = {
     replicas.update(event, (pass) => pass.report({ status: 'active', voters: event.voters })),
   replicaFailed: ({ replicas }, event) => replicas.update(event, (pass) => onFailed(pass, event)),
   replicaLost: ({ replicas }, event) => replicas.update(event, (pass) => lose(pass, event.reason)),
+  replicaDamaged: ({ replicas }, event) => replicas.update(event, (pass) => onStartRefused(pass, event.damage)),
   replicaSealed: ({ creations, deletions }, { name, clusterId, isPending }) =>
     isPending ? creations.close(name) : deletions.onSealed(name, clusterId),
   queryHeld: ({ context, replicas }, { name }) => {

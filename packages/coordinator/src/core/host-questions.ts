@@ -1,5 +1,23 @@
 import type { ContentHash, DbClusterError, Decree, ReplicaAssignment, StopRecord } from '@dbcluster/protocol'
-import type { RaftPeer, RemovalReason, ReplicaDirectory } from '@dbcluster/rqlite'
+import type { RaftPeer, RemovalReason, ReplicaDirectory, ReplicaNews } from '@dbcluster/rqlite'
+
+/** What is wrong with the files of a replica. */
+export type Damage = Extract<ReplicaNews, { readonly type: 'replicaDamaged' }>['damage']
+
+/** What the host has found in the files of a replica. It is empty if they allow no check. */
+export interface Verified {
+  /** Of the SQLite file of a sleeping replica. */
+  readonly checksum?: number
+  readonly damage?: Damage
+  /** The finding about a file that the host has mended, or rebuilds. */
+  readonly mended?: string
+}
+
+/** An entry of a Raft log. */
+export interface LogPosition {
+  readonly index: number
+  readonly term: number
+}
 
 /** The view of a local rqlited: where its log ends, and which voters its configuration lists. */
 export interface RaftSeen {
@@ -74,7 +92,7 @@ export interface HostQuestions {
   renameReplica(about: ReplicaRun): void
   /** The Raft term in the files of a sleeping replica. Fails if they rule a copy out. */
   checkCopy(about: ReplicaRun & { readonly raftId: string; readonly newcomer: string; readonly from: string }): number
-  /** Fetches and syncs the files of the sleeping replica on the node `source`, for the new replica `raftId`. */
+  /** Fetches and syncs the files of the sleeping replica on the node `source`, for the new replica `raftId`. Returns its record, with its own checksum. */
   fetchCopy(
     about: ReplicaRun & {
       readonly raftId: string
@@ -84,7 +102,7 @@ export interface HostQuestions {
       readonly recovery: number
       readonly from: string
     },
-  ): true
+  ): StopRecord
   /** Ends the read leases of all nodes on a sleeping database with these voters. */
   endLeases(about: ReplicaRun & { readonly newcomer: string; readonly voters: readonly RaftPeer[] }): true
   /** Whether the newest snapshot of a sleeping replica names its voters. */
@@ -106,8 +124,29 @@ export interface HostQuestions {
   ): RaftSeen | 'busy' | undefined
   /** Stops the replica once it has applied `lastIndex`. Returns undefined if the replica did not stop cleanly at that index. */
   sleepReplica(about: ReplicaRun & { readonly lastIndex: number }): StopRecord | undefined
-  /** Hashes the content of a sleeping replica; undefined if the database wakes first. */
-  hashContent(about: ReplicaRun): ContentHash | undefined
+  /** Ends the process of a replica that is lost. */
+  haltReplica(about: ReplicaRun): void
+  /**
+   * Verifies the files of a replica, and mends what it can; undefined if the replica starts or stops. `stopped` is the record of a
+   * sleeping replica. `askId` or `repairId` names who waits for the answer.
+   */
+  verifyReplica(
+    about: ReplicaRun & {
+      readonly period: string
+      readonly stopped: StopRecord | undefined
+      readonly askId?: string
+      readonly scrub?: 'routine' | 'now' | undefined
+      readonly isForRead?: true | undefined
+      readonly repairId?: string
+    },
+  ): Verified | undefined
+  /**
+   * Hashes the rows of a replica; undefined if a sleeping one wakes first. An awake one is hashed at the committed entry `at`. If its
+   * snapshot is later, the answer is the position of that snapshot.
+   */
+  hashContent(
+    about: ReplicaRun & { readonly period: string; readonly at: LogPosition; readonly isAwake: boolean },
+  ): ContentHash | { readonly ahead: LogPosition } | undefined
   /**
    * Reads rqlited's view of its cluster; undefined if that fails. With `prove`, a read through Raft confirms the view. `wanted`
    * is the new replication factor, if an operator has requested one.

@@ -3,7 +3,15 @@ import type { Network } from '@dbcluster/network'
 import type { ContentHash, DbClusterError, Logger, NodeInfo, StopRecord } from '@dbcluster/protocol'
 import type { ReplicaNews } from '@dbcluster/rqlite'
 import type { CoordinatorEffect } from '../core/events.js'
-import type { FoundReplica, PortOffer, PortWish, RaftSeen } from '../core/host-questions.js'
+import type {
+  FoundReplica,
+  HostAnswer,
+  LogPosition,
+  PortOffer,
+  PortWish,
+  RaftSeen,
+  Verified,
+} from '../core/host-questions.js'
 
 /** The effects of one or more types. */
 export type EffectOf<T extends CoordinatorEffect['type']> = Extract<CoordinatorEffect, { readonly type: T }>
@@ -63,9 +71,17 @@ export interface ReplicaHost {
     rename(replica: EffectOf<'renameReplica'>): PromiseLike<void>
     readonly copies: {
       check(replica: EffectOf<'checkCopy'>): PromiseLike<number>
-      fetch(replica: EffectOf<'fetchCopy'>): PromiseLike<true>
+      fetch(replica: EffectOf<'fetchCopy'>): PromiseLike<StopRecord>
     }
   }
+  /** @default no replica is verified @internal */
+  readonly integrity?: {
+    verify(
+      replica: Pick<EffectOf<'verifyReplica'>, 'name' | 'stopped'> & { readonly takesSnapshot: boolean },
+    ): PromiseLike<Verified | undefined>
+  }
+  /** Ends the process of a replica, and keeps its directory. @default it runs until it is removed @internal */
+  halt?(name: string): PromiseLike<void>
   /** Removes the replica, and frees its ports. */
   remove(name: string, why: Omit<EffectOf<'removeReplica'>, 'type' | 'name'>): PromiseLike<void>
   view(name: string, mayLag?: boolean): PromiseLike<RaftSeen | undefined>
@@ -101,6 +117,8 @@ export interface CoordinatorComponents {
   readonly gates: QueryGates
   /** Hashes the content of a sleeping replica; undefined if it wakes meanwhile. @default replicas are not compared */
   readonly hashContent?: (name: string) => PromiseLike<ContentHash | undefined>
+  /** Hashes an awake replica at a committed entry. @default awake replicas are not compared @internal */
+  readonly hashAt?: (name: string, at: LogPosition) => PromiseLike<HostAnswer<'hashContent'>['answer']>
   /** Ends the read leases of all nodes on a sleeping database. @default no replica is copied @internal */
   readonly endLeases?: (database: EffectOf<'endLeases'>) => PromiseLike<true | undefined>
   readonly clock: CoordinatorClock

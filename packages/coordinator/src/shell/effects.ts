@@ -9,7 +9,7 @@ import type { CoordinatorComponents, EffectOf } from './components.js'
 export interface PerformerComponents
   extends Pick<
     CoordinatorComponents,
-    'replicas' | 'hashContent' | 'endLeases' | 'logger' | 'onDiskIsOld' | 'onLevelRose' | 'onNetworkIsNewer'
+    'replicas' | 'hashContent' | 'hashAt' | 'endLeases' | 'logger' | 'onDiskIsOld' | 'onLevelRose' | 'onNetworkIsNewer'
   > {
   readonly store: { write(batch: readonly StoreWrite[]): PromiseLike<void> }
   readonly ports: Omit<CoordinatorComponents['ports'], 'host'>
@@ -49,6 +49,7 @@ export class EffectPerformer {
       replicas,
       logger,
       hashContent = async () => undefined,
+      hashAt = async () => undefined,
       endLeases = async () => undefined,
     } = components
     const { onDiskIsOld = ignore, onLevelRose = ignore, onNetworkIsNewer = ignore } = components
@@ -59,6 +60,7 @@ export class EffectPerformer {
       replicas,
       logger,
       hashContent,
+      hashAt,
       endLeases,
       onDiskIsOld,
       onLevelRose,
@@ -198,7 +200,14 @@ type Answers = {
   ) => HostAnswer<T>['answer'] | PromiseLike<HostAnswer<T>['answer']>
 }
 
-const answersOf = ({ gates, ports, replicas, hashContent, endLeases }: Required<PerformerComponents>): Answers => ({
+const answersOf = ({
+  gates,
+  ports,
+  replicas,
+  hashContent,
+  hashAt,
+  endLeases,
+}: Required<PerformerComponents>): Answers => ({
   leasePorts: ({ leaseKey, history }) => ports.lease(leaseKey, { history }),
   findPorts: ({ leaseKey, preferred, history }) => ports.lease(leaseKey, { preferred, history }),
   writeReplica: (replica) => replicas.newReplicas?.write(replica),
@@ -215,7 +224,10 @@ const answersOf = ({ gates, ports, replicas, hashContent, endLeases }: Required<
     return isEmpty ? replicas.view(name) : 'busy'
   },
   sleepReplica: ({ name, run, lastIndex }) => replicas.sleep(name, { run, lastIndex }),
-  hashContent: ({ name }) => hashContent(name),
+  haltReplica: ({ name }) => replicas.halt?.(name),
+  verifyReplica: ({ name, stopped, scrub }) =>
+    replicas.integrity?.verify({ name, stopped, takesSnapshot: scrub !== undefined }) ?? {},
+  hashContent: ({ name, at, isAwake }) => (isAwake ? hashAt(name, at) : hashContent(name)),
   lookAtRaft: ({ name, prove }) => (prove ? replicas.proveVoters(name) : replicas.view(name, true)),
   dialReplica: ({ host, raftPort, name }) => replicas.dial(host, raftPort, name),
   shortenLog: ({ name }) => replicas.shortenLog(name),

@@ -13,6 +13,7 @@ const MAY_GO_ON: Readonly<Record<CallerRequest['kind'], boolean>> = {
   delete: true,
   hibernate: false,
   proveAsleep: false,
+  verify: false,
   putKey: false,
   putErasure: false,
   putStamp: false,

@@ -13,6 +13,7 @@ import type { CallerResult } from '../../src/core/caller-requests.js'
 import { type CoordinatorInit, resolveConfig } from '../../src/core/config.js'
 import { CoordinatorCore } from '../../src/core/core.js'
 import type { CoordinatorEffect, CoordinatorEvent, LocalReplica, Memory, NodeCount } from '../../src/core/events.js'
+import type { Verified } from '../../src/core/host-questions.js'
 import type { LocalRaft } from './local-raft.js'
 
 export const INFO: NodeInfo = {
@@ -59,6 +60,10 @@ export class LocalNode {
   /** What rqlited does when it is started: gather, fail, or nothing at all. */
   rqlited: 'works' | 'fails' | 'hangs'
   readonly peerId: string
+  /** Of its replicas when they fall asleep. */
+  checksum: number | undefined
+  /** What its host finds in the files of a replica. */
+  verified: Verified = {}
   readonly #cluster: LocalCluster
   readonly #unwritten: CoordinatorEffect[] = []
 
@@ -134,6 +139,8 @@ export class LocalNode {
         const { raft } = this.#cluster
         if (this.taken.has(effect.assignment.raftPort))
           return later({ type: 'replicaFailed', ...about, error: 'address already in use', cause: 'portsTaken' })
+        const { damage } = this.verified
+        if (damage !== undefined && !effect.despiteDamage) return later({ type: 'replicaDamaged', ...about, damage })
         if (raft !== undefined && effect.start.kind === 'warm') {
           if (this.rqlited !== 'works') return
           raft.history.push(`warm ${this.peerId}`)
@@ -168,6 +175,9 @@ export class LocalNode {
           ...(this.copyError ? { error: this.copyError } : { answer: 2 }),
         })
       case 'fetchCopy':
+        return later({ type: 'answered', question: effect, answer: effect.stopped })
+      case 'verifyReplica':
+        return later({ type: 'answered', question: effect, answer: this.verified })
       case 'endLeases':
         return later({ type: 'answered', question: effect, answer: true } as CoordinatorEvent)
       case 'checkIdle':
@@ -191,7 +201,14 @@ export class LocalNode {
         if (this.rqlited === 'hangs') return
         const { lastIndex, lastTerm } = this.raft
         const voters = this.raft.voters.map((id) => ({ id, address: `h:${id}` }))
-        const answer = { clusterId, run, lastIndex, lastTerm, voters }
+        const answer = {
+          clusterId,
+          run,
+          lastIndex,
+          lastTerm,
+          voters,
+          ...(this.checksum && { checksum: this.checksum }),
+        }
         return later({ type: 'answered', question: effect, answer })
       }
       case 'removeReplica':
@@ -254,8 +271,9 @@ export class LocalCluster {
   #entropy = 0
 
   /** Nodes that are acceptors of one roster already, and see each other. */
-  static of(peerIds: readonly string[], config: Partial<CoordinatorInit> = {}): LocalCluster {
+  static of(peerIds: readonly string[], config: Partial<CoordinatorInit> = {}, level = OLDEST_LEVEL): LocalCluster {
     const cluster = new LocalCluster()
+    cluster.version = announceVersion('0.5.0', level)
     for (const peerId of peerIds) cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(peerIds) }, config)
     cluster.run()
     return cluster

@@ -47,7 +47,7 @@ export const sleeper = (
 
 const stopRecordOf = (replicas: readonly ReplicaAssignment[]) => {
   const voters = replicas.map(({ raftId, host }) => ({ id: raftId, address: host }))
-  return { clusterId, run: 1, lastIndex: 9, lastTerm: 2, voters }
+  return { clusterId, run: 1, lastIndex: 9, lastTerm: 2, voters, checksum: 7 }
 }
 
 /** Nodes that have just started with these databases on their disks. Large ones are woken for a repair, not copied. */

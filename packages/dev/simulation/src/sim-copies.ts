@@ -30,7 +30,7 @@ export const simCopies = (
         if (original === undefined || machine.full) return fail(new Error('the files could not be fetched'))
         const { log, snapshotIndex } = original
         Object.assign(directory, { log: log.copy(), snapshotIndex, stopRecord: stopped, recovery })
-        after(random.between(0, 5), () => settle(true))
+        after(random.between(0, 5), () => settle(stopped))
       })
     }),
 })

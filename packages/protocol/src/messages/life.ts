@@ -23,6 +23,8 @@ export const StopRecordSchema = Type.Object(
       Type.Object({ id: Type.String({ maxLength: 128 }), address: Type.String({ maxLength: 300 }) }, closed),
       { maxItems: LIMITS.replicationFactor + 1 },
     ),
+    /** Level 6. The CRC-32 of its SQLite file, which is also that of its snapshot. */
+    checksum: Type.Optional(Index),
   },
   closed,
 )

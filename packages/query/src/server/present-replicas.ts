@@ -14,4 +14,5 @@ export const presentReplicas = ({ replicas, coordinator }: NodeComponents): Loca
   stopRecord: (name) => replicas.stopRecord(name),
   readFile: (name, read) => replicas.readFile(name, read),
   seeds: replicas.seeds,
+  ...(replicas.integrity && { integrity: replicas.integrity }),
 })

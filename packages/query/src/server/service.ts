@@ -1,4 +1,3 @@
-import { join } from 'node:path'
 import {
   AuditTrail,
   type Call,
@@ -11,7 +10,6 @@ import {
   Stamper,
   Stamps,
 } from '@dbcluster/admin'
-import { Mutex } from '@dbcluster/base'
 import { JobRunner, withBytes } from '@dbcluster/jobs'
 import {
   type CancelSignal,
@@ -31,6 +29,7 @@ import {
   type ResultMeta,
 } from '@dbcluster/protocol'
 import {
+  ContentHashes,
   type DatabaseActivity,
   type LeaseHolder,
   LocalDatabases,
@@ -84,14 +83,14 @@ export class QueryService {
   readonly remote: RemoteReads
   /** @internal */
   readonly pageLogs: PageLogs
+  /** @internal */
+  readonly hashes: ContentHashes
   readonly #node: QueryNode
   readonly #processes: ProcessLeases
   readonly #admission: Admission
   readonly #clientChecker = createChecker(ClientRequestSchema)
   readonly #forwardChecker = createChecker(ForwardRequestSchema)
   readonly #onIdle: (() => void)[] = []
-  /** Many databases may fall asleep at once. They are hashed one after the other. */
-  readonly #hashing = new Mutex()
   #inFlight = 0
   #draining = false
 
@@ -103,6 +102,7 @@ export class QueryService {
     const dialect = dialectOfNetwork(components)
     this.live = new LiveQueries(components, databases, (context, read) => handleData(this.#node, context, read))
     this.pageLogs = new PageLogs(components)
+    this.hashes = new ContentHashes(components, databases)
     const stamps = new Stamps()
     this.#node = {
       ...components,
@@ -184,11 +184,7 @@ export class QueryService {
 
   /** The hash of the content of a sleeping replica; undefined if the database wakes first. */
   hashContent(name: string): Promise<ContentHash | undefined> {
-    const { copies, databases, transfersDirectory } = this.#node
-    const scratch = join(transfersDirectory, 'hash')
-    return this.#hashing.run(() =>
-      databases.get(name).whileAsleep('none', ({ file }, signal) => copies.hashContent(file.path, scratch, { signal })),
-    )
+    return this.hashes.asleep(name)
   }
 
   /** Ends the leases on a file, and resolves when no task of this node uses it. Call it before rqlited opens, closes or replaces the file. */
@@ -209,6 +205,7 @@ export class QueryService {
     this.#node.creations.drain()
     this.#node.jobs.drain()
     this.live.close()
+    this.hashes.stop()
     this.#node.databases.endLeases()
     return this.#inFlight === 0 ? Promise.resolve() : new Promise((resolve) => this.#onIdle.push(resolve))
   }

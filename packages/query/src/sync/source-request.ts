@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import { type DatabaseRecord, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
 import { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES } from '@dbcluster/protocol/internal'
-import { fileInUse, lineageKeyOf, type RequestContext, sizeOf } from '@dbcluster/replica'
+import { fileInUse, lineageKeyOf, mayCopy, type RequestContext, sizeOf } from '@dbcluster/replica'
 import { type Capture, capture } from './capture.js'
 import type { SyncComponents, SyncOperation, SyncResult } from './components.js'
 import { explain, exportGone, foreignFile, noMajority, notSource, switchedOff } from './errors.js'
@@ -111,6 +111,8 @@ class SourceRequest {
     if (reader.views === undefined) throw switchedOff()
     await reader.views.pendingCheckpoint(path)
     const job = await this.#log.nextCapture(run, pageLogs.roomFor(name, await sizeOf(path)))
+    // Without a trail through the write-ahead log, the capture reads the whole file.
+    if (job.last.trail === undefined && !(await mayCopy(this.#node, name))) throw fileInUse('it is not verified')
     checkHeld(fresh)
     const view = reader.views.open({ path, foreignKeys: false, spillDirectory, tenant: splitInternalName(name).app })
     return capture(view, job).finally(() => view.close())

@@ -111,6 +111,7 @@ export const createHosted = (spec: ReplicaSpec, init: HostedInit): Hosted => {
     writeRunningMs: writes.runningMs,
     proof,
     prove,
+    verifyLog: () => rebuilds.verifyLog(hosted),
   }
   return hosted
 }

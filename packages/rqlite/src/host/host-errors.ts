@@ -29,7 +29,8 @@ export const readProved = async <T>(
 export const tellFailure =
   (listener: HostedReplicaListener) =>
   (thrown: unknown): void => {
-    const { code, message } = toDbClusterError(thrown)
+    const { code, message, details } = toDbClusterError(thrown)
     const cause = code === 'CONFLICT' ? 'portsTaken' : code === 'DISK_FULL' ? 'noRoom' : undefined
-    listener({ type: 'replicaFailed', error: message, ...(cause && { cause }) })
+    const disputes = details?.disputes === true
+    listener({ type: 'replicaFailed', error: message, ...(cause && { cause }), ...(disputes && { disputes }) })
   }

@@ -35,6 +35,8 @@ export interface Hosted {
   readonly proof: ReplicaProof
   /** Whether its file has all that it has applied. If not, it is rebuilt. It never rejects. @param known as for `findMiss` */
   readonly prove: (known?: RaftView) => Promise<boolean>
+  /** Whether its write-ahead log is sound. If not, it is rebuilt. */
+  readonly verifyLog: () => Promise<boolean>
   /** Starts its process, and the first election if this replica is to stand. */
   readonly launch: () => void
   /** Which of all that this host has run. */
@@ -46,12 +48,13 @@ export interface Hosted {
 }
 
 /** What a snapshot needs of it. @param view a status in which it had applied its whole log */
-export const subjectOf = ({ spec, process, watched, prove }: Hosted, view?: RaftView): SnapshotSubject => ({
+export const subjectOf = ({ spec, process, watched, prove, verifyLog }: Hosted, view?: RaftView): SnapshotSubject => ({
   name: spec.database,
   directory: spec.directory,
   client: process.client,
   view,
   prove: () => prove(view),
+  verifyLog,
   restsAt: () => watched?.restingView?.lastLogIndex,
 })
 

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { syncPath } from '@dbcluster/base'
 import { ReplicaCopies } from './copies/replica-copies.js'
+import type { HostedIntegrity } from './hosted-integrity.js'
 import type { HostComponents, NewReplicas, ReplicaHostInit } from './replica-host.js'
 import { noRoom, type RoomWatch } from './room-watch.js'
 import type { Seeds } from './seeds/seeds.js'
@@ -13,6 +14,7 @@ interface Components extends Pick<HostComponents, 'security' | 'fetchFile'> {
   readonly tasks: TaskQueues
   readonly room: RoomWatch
   readonly seeds: Seeds
+  readonly integrity: HostedIntegrity
   /** Ends what runs under a name. */
   readonly stop: (name: string) => Promise<void>
   readonly takeName: (name: string, owner: Owner) => Promise<void>
@@ -21,9 +23,9 @@ interface Components extends Pick<HostComponents, 'security' | 'fetchFile'> {
 /** The part of a host that makes replicas without a process. */
 export const createNewReplicas = (
   { dataDir, timing, dateMs }: ReplicaHostInit,
-  { tasks, room, seeds, security, stop, takeName, fetchFile }: Components,
+  { tasks, room, seeds, security, stop, takeName, fetchFile, integrity }: Components,
 ): NewReplicas => {
-  const copies = new ReplicaCopies(dataDir, { tasks, fetchFile, stop, dateMs })
+  const copies = new ReplicaCopies(dataDir, { tasks, fetchFile, stop, dateMs, integrity })
   return {
     copies,
     write: (replica) =>

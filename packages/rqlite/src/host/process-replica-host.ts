@@ -8,6 +8,7 @@ import { createSystemClock } from '../process/clock.js'
 import { stopStrays } from '../process/stop-strays.js'
 import { readProved, runningHere, tellFailure } from './host-errors.js'
 import { type Hosted, presentViewOf, replicaOf, routineViewOf, subjectOf } from './hosted.js'
+import { HostedIntegrity } from './hosted-integrity.js'
 import { type ReplicaDirectory, replicaDirectories } from './inspect.js'
 import { keepVoters } from './keep-voters.js'
 import { takeLastSnapshot } from './last-snapshot.js'
@@ -57,6 +58,7 @@ export class ProcessReplicaHost implements ReplicaHost {
   readonly seeds: Seeds
   readonly logs: HostedLogs
   readonly newReplicas: NewReplicas
+  readonly integrity: HostedIntegrity
   readonly dial: ReplicaHost['dial'] = async (host, port, name) =>
     (await dial({ host, port }, name === undefined ? undefined : runningHere(this.#hosted, name).spec)) === 'up'
 
@@ -81,7 +83,8 @@ export class ProcessReplicaHost implements ReplicaHost {
     const parts = { hosted: this.#hosted, tasks: this.#tasks, snapshots: this.#snapshots, room: this.#room }
     this.#rebuilds = new Rebuilds({ ...init, ...components, ...parts, end: (name) => this.#end(name, true) })
     this.logs = new HostedLogs(init, { ...components, ...parts })
-    const names = { stop: this.#stop.bind(this), takeName: this.#takeName.bind(this) }
+    this.integrity = new HostedIntegrity({ ...init, ...components, ...parts, logs: this.logs })
+    const names = { stop: this.#stop.bind(this), takeName: this.#takeName.bind(this), integrity: this.integrity }
     this.newReplicas = createNewReplicas(init, { ...components, ...parts, ...names, seeds: this.seeds })
     this.#starter = new ReplicaStarter(init, components, {
       ...{ ...parts, ...names, marks: this.#marks, rebuilds: this.#rebuilds, seeds: this.seeds, logs: this.logs },
@@ -121,7 +124,8 @@ export class ProcessReplicaHost implements ReplicaHost {
   remove(name: string, { clusterId, reason, replaced, ...end }: RemovalReason): Promise<void> {
     return this.#tasks.take(name, async () => {
       if (clusterId !== undefined) await this.#takeName(name, { clusterId })
-      const last = await lastStateOf(this.#directory(name), this.#hosted.get(name), end)
+      const hasSoundRows = (): Promise<boolean> => this.integrity.hasSoundRows(name)
+      const last = await lastStateOf(this.#directory(name), this.#hosted.get(name), { ...end, hasSoundRows })
       await this.#stop(name)
       const kept = await setAside(this.#init, name, replaced === true ? { replaced } : last)
       await this.#forget(name)

@@ -1,7 +1,9 @@
 import { freeBytes } from '@dbcluster/base'
 import { DbClusterError, type Logger } from '@dbcluster/protocol'
+import { DAMAGED_FRAME, MENDED } from '../integrity/verified.js'
 import type { RaftView } from '../internals/raft-view.js'
-import { bytesOf } from '../internals/replica-files.js'
+import { bytesOf, replicaFiles } from '../internals/replica-files.js'
+import { hasDamagedFrame } from '../internals/write-ahead-log.js'
 import type { Verdict } from '../proof/verdict.js'
 import { tellFailure } from './host-errors.js'
 import type { Hosted } from './hosted.js'
@@ -29,6 +31,8 @@ const AMPLE_BYTES = 256 * 1024 * 1024
 interface Suspect {
   /** The entry for which it has given up the leader's role. */
   readonly yieldedFor?: number | undefined
+  /** The claims that it contradicts are those of a damaged leader. So it may replace them with its own. */
+  readonly overrules?: boolean
 }
 
 /**
@@ -79,13 +83,36 @@ export class Rebuilds {
       ? 'a write did not do the same as at the leader'
       : 'its last write has failed, and no leader has confirmed that'
     this.#components.logger.error('A replica may lack a write: it is rebuilt from its log', { database, finding })
+    // A replay has not helped, so the leader may be the one that is wrong.
+    const details = { disputes: differs && this.isSuspect(database) }
     if (leads) this.#suspects.set(database, { yieldedFor: doubts[0] })
-    this.#rebuild(replica, new DbClusterError('DATABASE_UNAVAILABLE', `the replica may lack a write: ${finding}`))
+    const message = `the replica may lack a write: ${finding}`
+    this.#rebuild(replica, new DbClusterError('DATABASE_UNAVAILABLE', message, { details }))
+  }
+
+  /** Notes before a start whether the replica may overrule the claims in its log. That ends when it is proved. */
+  onStart(name: string, overrules: boolean): void {
+    const suspect = this.#suspects.get(name)
+    if (overrules || suspect !== undefined) this.#suspects.set(name, { ...suspect, overrules })
+  }
+
+  /** Whether the write-ahead log of a replica is sound. If not, the replica is rebuilt. @throws Error if the log cannot be read */
+  async verifyLog(replica: Hosted): Promise<boolean> {
+    const { database, directory } = replica.spec
+    if (!(await hasDamagedFrame(replicaFiles(directory).wal))) return true
+    if (this.#isEnding(replica)) return false
+    // Without snapshots, the log would fill the disk. A comparison of the replicas finds what gets through.
+    if (!this.#budget.take(database)) return true
+    this.#components.logger.warn(MENDED, { database, finding: DAMAGED_FRAME })
+    this.#rebuild(replica, new DbClusterError('DATABASE_UNAVAILABLE', `${DAMAGED_FRAME}: the replica restarts`))
+    return false
   }
 
   /** Whether the file of a replica has all that it has applied. If its proof fails, it is rebuilt. Never rejects. */
   async prove(replica: Hosted, known?: RaftView): Promise<boolean> {
     const miss = await replica.proof.findMiss(known).catch(() => null)
+    // Only a leader can send a new claim. A follower waits for it.
+    if (miss?.differs && this.#overrules(replica)) await replica.proof.settle().catch(() => undefined)
     if (miss && this.#isFinal(replica, miss)) this.onUnproved(replica, miss)
     if (miss !== undefined || replica.condemned.signal.aborted) return false
     if (!replica.end.signal.aborted && replica.process.state.phase === 'ready')
@@ -100,11 +127,13 @@ export class Rebuilds {
 
   /**
    * Whether a new leader may declare that a write has failed everywhere. It first gives up its role once, so that a replica that has
-   * the write can take it. And the write must have failed again in a new process, on a disk with room for it.
+   * the write can take it. And the write must have failed again in a new process, on a disk with room for it. A leader whose file
+   * differs needs that room too, and the permission to overrule.
    */
-  async mayAccept(replica: Hosted, { doubts }: Verdict): Promise<boolean> {
+  async mayAccept(replica: Hosted, { differs, doubts }: Verdict): Promise<boolean> {
     const { dataDir, logger, roomFloorBytes = FLOOR_BYTES } = this.#components
-    if (this.#isEnding(replica) || this.#suspects.get(replica.spec.database)?.yieldedFor !== doubts[0]) return false
+    const hasYielded = !differs && this.#suspects.get(replica.spec.database)?.yieldedFor === doubts[0]
+    if (this.#isEnding(replica) || !(hasYielded || this.#overrules(replica))) return false
     const needed_bytes = 2 * roomFloorBytes + Math.min(AMPLE_BYTES, bytesOf(replica.file))
     const free_bytes = await freeBytes(dataDir)
     if (free_bytes >= needed_bytes) return true
@@ -124,9 +153,12 @@ export class Rebuilds {
     const known = this.#doubts.get(replica)
     if (known === undefined || known.number !== number)
       this.#doubts.set(replica, { number, sinceMs: performance.now() })
-    return (
-      differs || (known !== undefined && known.number === number && performance.now() - known.sinceMs >= DOUBT_MAX_MS)
-    )
+    if (differs && !this.#overrules(replica)) return true
+    return known !== undefined && known.number === number && performance.now() - known.sinceMs >= DOUBT_MAX_MS
+  }
+
+  #overrules({ spec }: Hosted): boolean {
+    return this.#suspects.get(spec.database)?.overrules === true
   }
 
   #isEnding(replica: Hosted): boolean {

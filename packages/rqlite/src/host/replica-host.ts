@@ -7,6 +7,8 @@ import type { RqliteClient, RqliteClientInit } from '../client/rqlite-client.js'
 import type { Elections } from '../elections/elections.js'
 import type { Leadership } from '../elections/leadership.js'
 import type { ReplicaLogs } from '../history/replica-logs.js'
+import type { ReplicaIntegrity } from '../integrity/replica-integrity.js'
+import type { Damage } from '../integrity/verified.js'
 import type { RaftView } from '../internals/raft-view.js'
 import type { ProcessHost } from '../process/process-host.js'
 import type { Proof } from '../proof/replica-proof.js'
@@ -52,6 +54,8 @@ export interface ReplicaPorts {
 export interface ReplicaHostComponents {
   /** Resolves when nobody reads a replica's SQLite file: until then its rqlited is neither stopped nor started. @default nobody does */
   readonly releaseFile?: (path: string) => Promise<unknown>
+  /** Called after the host has read the SQLite file of a running replica. That drops this process's locks on it. @internal */
+  readonly reopenFile?: (path: string) => void
   /** Fits snapshots between the private views of a file. @default there are none */
   readonly betweenViews?: BetweenViews
   /** Each change of voters follows a `proveVoters`. That waits for this function, and fails with it. @default nothing to wait for */
@@ -78,7 +82,7 @@ export interface ReplicaHostComponents {
 
 /** The components with their defaults. */
 export type HostComponents = ReplicaHostComponents &
-  Required<Omit<ReplicaHostComponents, 'betweenViews' | 'elections' | 'onRequest' | 'readRows'>>
+  Required<Omit<ReplicaHostComponents, 'betweenViews' | 'elections' | 'onRequest' | 'readRows' | 'reopenFile'>>
 
 /** A replica that the host should start. */
 export interface HostedReplicaRequest {
@@ -102,6 +106,10 @@ export interface HostedReplicaRequest {
   readonly rank?: number
   /** The others are a majority without it, so it lets other waiting starts go first. */
   readonly isSpare?: boolean
+  /** It is the last copy, so it starts unless its rows are known to be wrong. @internal */
+  readonly despiteDamage?: boolean
+  /** The claims of the proof that it contradicts are those of a damaged leader. @internal */
+  readonly overrules?: boolean
 }
 
 /** What becomes of a replica that a host was asked to run; each any number of times. */
@@ -109,8 +117,15 @@ export type ReplicaNews =
   /** It serves: a read through Raft worked. Its directory is of this recovery. A newcomer waits, and names none. */
   | { readonly type: 'replicaReady'; readonly recovery?: number }
   | { readonly type: 'replicaGathered'; readonly voters: number }
-  /** `cause`: another program has its ports, or the disk is full. */
-  | { readonly type: 'replicaFailed'; readonly error: string; readonly cause?: 'portsTaken' | 'noRoom' }
+  /** `cause`: another program has its ports, or the disk is full. `disputes`: it contradicts the leader's proof, also after a replay. */
+  | {
+      readonly type: 'replicaFailed'
+      readonly error: string
+      readonly cause?: 'portsTaken' | 'noRoom'
+      readonly disputes?: true
+    }
+  /** From level 6: it was not started, because its files do not match their checksums. */
+  | { readonly type: 'replicaDamaged'; readonly damage: Damage }
   /** Its directory is not the one it left: it was not started, and must be removed as a voter and added again. */
   | { readonly type: 'replicaLost'; readonly reason: string }
   /** A write has found that an import sealed the database. A pending seal ends with its import. After a final one, the database must be deleted. */
@@ -170,6 +185,8 @@ export interface ReplicaHostWithLogs extends ReplicaHost {
   readonly logs: ReplicaLogs
   /** @internal */
   readonly newReplicas: NewReplicas
+  /** @internal */
+  readonly integrity: ReplicaIntegrity
 }
 
 /** Makes replicas by writing their files. */

@@ -3,6 +3,7 @@ import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import type { ReplicaProcess } from '../process/replica-process.js'
 import { createHosted, type HostedInit } from './create-hosted.js'
 import { type Hosted, subjectOf } from './hosted.js'
+import type { HostedIntegrity } from './hosted-integrity.js'
 import { listenTo } from './listen-to.js'
 import type { HostedLogs } from './logs/hosted-logs.js'
 import type { Rebuilds } from './rebuilds.js'
@@ -11,7 +12,7 @@ import { noRoom, type RoomWatch } from './room-watch.js'
 import type { SeedPreparation, Seeds } from './seeds/seeds.js'
 import type { Snapshots } from './snapshots/snapshots.js'
 import type { LaunchMarks } from './start/launch-mark.js'
-import { prepareStart } from './start/prepare-start.js'
+import { type Preparation, prepareStart } from './start/prepare-start.js'
 import { replicaSpecOf } from './start/replica-spec-of.js'
 import { isOfMember } from './start/start-of.js'
 import { StartQueue } from './start/start-queue.js'
@@ -29,6 +30,7 @@ interface HostParts {
   readonly snapshots: Snapshots
   readonly seeds: Seeds
   readonly logs: HostedLogs
+  readonly integrity: HostedIntegrity
   isStopping(): boolean
   /** Ends the process that this host runs under a name. */
   end(name: string): Promise<void>
@@ -70,7 +72,7 @@ export class ReplicaStarter {
     }
   }
 
-  /** @returns undefined when the replica is lost, or its start was called off */
+  /** @returns undefined when the replica is lost or damaged, or its start was called off */
   async #bring(
     request: HostedReplicaRequest,
     listener: HostedReplicaListener,
@@ -88,8 +90,10 @@ export class ReplicaStarter {
     else await makeRoom(this.#init, name, owner, () => this.#host.stop(name))
     const reservePorts = (): void => void this.#components.ports.reserve(name, assignment)
     const { security, logger } = this.#components
-    const launch = await prepareStart(request, { directory, marks: this.#host.marks, logger, reservePorts, stopStrays })
-    if ('lost' in launch) return void listener({ type: 'replicaLost', reason: launch.lost })
+    const { marks, integrity } = this.#host
+    const verify: Preparation['verify'] = (stopped) => integrity.verifyInTurn({ name, stopped })
+    const launch = await prepareStart(request, { directory, marks, logger, reservePorts, verify, stopStrays })
+    if ('type' in launch) return void listener(launch)
     const { stopped, ...how } = launch
     const spec = replicaSpecOf(request, { directory, ...how, timing: this.#init.timing, security })
     const start = await this.#host.seeds.prepareReplica(spec, request.decree, { stopStrays, ...slot })
@@ -106,6 +110,7 @@ export class ReplicaStarter {
     const { process, end } = hosted
     this.#host.hosted.set(name, hosted)
     this.#host.logs.holds.onLaunch(name, spec.start)
+    rebuilds.onStart(name, request.overrules === true)
     const prove = rebuilds.isSuspect(name) ? hosted.prove : undefined
     listenTo(process, request, { listener, logger, prove, signal: end.signal, recovery: spec.recovery ?? 0 })
     this.#host.snapshots.keep(subjectOf(hosted), end.signal, (work) => this.#host.tasks.queue(name, work))

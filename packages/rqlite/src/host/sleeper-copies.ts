@@ -29,11 +29,11 @@ export interface CopiedVoters {
 /** What a host does for the copy of a sleeping replica. */
 export interface SleeperCopies {
   /**
-   * Checks that a replica can be copied, and that its next start can change its voters.
+   * Checks that a replica is sound and can be copied, and that its next start can change its voters.
    * @returns the Raft term in its files
    * @throws DbClusterError `CONFLICT` with the obstacle
    */
   check(sleeper: Sleeper): Promise<number>
   /** Makes a sleeping replica from that of another node. It gets the log too, with the term and with the history that is not shipped yet. */
-  fetch(newcomer: Newcomer): Promise<true>
+  fetch(newcomer: Newcomer): Promise<StopRecord>
 }

@@ -1,13 +1,18 @@
 import { syncLocalPath } from '@dbcluster/base'
 import type { StopRecord } from '@dbcluster/protocol'
 import { removeSecurityFiles } from '../arguments/security-files.js'
+import { withChecksums } from '../integrity/sleeping-files.js'
+import { readStopFile, writeStopFile } from '../integrity/stop-file.js'
 import { removeLeftovers } from '../internals/leftovers.js'
 import { LiveRaftLog } from '../internals/live-raft-log.js'
+import { raftLogFile } from '../internals/raft-log.js'
 import type { RaftView } from '../internals/raft-view.js'
-import { removeIfPresent, replicaFiles } from '../internals/replica-files.js'
+import { bytesOf, removeIfPresent, replicaFiles } from '../internals/replica-files.js'
 import { snapshotIndexByName } from '../internals/snapshot-files.js'
 import { syncReceived } from '../power/unsynced-snapshot.js'
-import { readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
+
+/** A larger replica gets its checksums once it sleeps. It has given its place up then, and a wake can interrupt that. */
+const CHECKSUMS_AT_STOP_MAX_BYTES = 16 * 1024 * 1024
 
 /**
  * Leaves the record of a replica whose process is gone, if it may leave one; on disk when this resolves, with the database.
@@ -27,8 +32,10 @@ export const leaveStopRecord = async (
   await Promise.all([removeLeftovers(directory), removeSecurityFiles(directory)])
   // rqlited never syncs the SQLite file, because each start rebuilds it. But the file of a sleeping replica is read.
   await Promise.all([syncLocalPath(database), syncLocalPath(data), syncReceived(directory)])
-  await writeMarkedFile(replicaFiles(directory).stopped, record)
-  return record
+  const isSmall = bytesOf(database) + bytesOf(raftLogFile(directory)) <= CHECKSUMS_AT_STOP_MAX_BYTES
+  const stop = isSmall ? await withChecksums(directory, record).catch(() => ({ record })) : { record }
+  await writeStopFile(directory, stop)
+  return stop.record
 }
 
 const stopRecordOf = (
@@ -51,20 +58,5 @@ export const removeStopRecord = (directory: string): Promise<unknown> =>
   removeIfPresent(replicaFiles(directory).stopped)
 
 /** Undefined when there is none, or what is there isn't one. */
-export const readStopRecord = async (directory: string): Promise<StopRecord | undefined> => {
-  const value = await readMarkedFile(replicaFiles(directory).stopped)
-  return isStopRecord(value) ? value : undefined
-}
-
-const isStopRecord = (value: unknown): value is StopRecord => {
-  if (typeof value !== 'object' || value === null) return false
-  const { clusterId, run, lastIndex, lastTerm, voters } = value as Partial<StopRecord>
-  const numbers = [run, lastIndex, lastTerm].every((number) => Number.isSafeInteger(number))
-  return typeof clusterId === 'string' && numbers && Array.isArray(voters) && voters.every(isVoter)
-}
-
-const isVoter = (value: unknown): boolean => {
-  if (typeof value !== 'object' || value === null) return false
-  const { id, address } = value as { id?: unknown; address?: unknown }
-  return typeof id === 'string' && typeof address === 'string'
-}
+export const readStopRecord = async (directory: string): Promise<StopRecord | undefined> =>
+  (await readStopFile(directory))?.record

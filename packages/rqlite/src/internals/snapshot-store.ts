@@ -28,9 +28,12 @@ export const storedSnapshot = async (directory: string): Promise<SnapshotName | 
 /** The SQLite file of a snapshot. */
 export const snapshotFile = (directory: string, id: string): string => join(storeOf(directory), `${id}.db`)
 
+/** Where the `meta.json` of a snapshot is. */
+export const snapshotMetaFile = (directory: string, id: string): string => join(storeOf(directory), id, 'meta.json')
+
 /** The `meta.json` of a snapshot; undefined if it cannot be read. */
 export const snapshotMeta = async (directory: string, id: string): Promise<SnapshotPosition | undefined> => {
-  const meta = (await readJsonFile(join(storeOf(directory), id, 'meta.json'))) as SnapshotPosition | undefined
+  const meta = (await readJsonFile(snapshotMetaFile(directory, id))) as SnapshotPosition | undefined
   return meta?.ID === id && Number.isSafeInteger(meta.ConfigurationIndex) ? meta : undefined
 }
 
@@ -59,7 +62,7 @@ export const replaceSnapshots = async (
     const target = snapshotFile(directory, meta.ID)
     await link(file, target).catch(() => copyFile(file, target))
     await mkdir(join(store, meta.ID), { mode: 0o700 })
-    await writeJsonFile(join(store, meta.ID, 'meta.json'), { ...meta, Size: bytesOf(target) })
+    await writeJsonFile(snapshotMetaFile(directory, meta.ID), { ...meta, Size: bytesOf(target) })
   }
   await Promise.all([syncPath(store), syncSnapshots(directory)])
 }

@@ -16,7 +16,7 @@ export interface ProverComponents extends Proved {
   term(): number
   /** Runs requests so that no handover or pause comes between them. @default they run on `client` */
   asOneRequest?<T>(work: (client: RqliteClient) => Promise<T>): Promise<T>
-  /** Whether a failure that no leader has seen may count as that of every replica. */
+  /** Whether this file may count as right, although it contradicts a claim, or has a failure that no leader has seen. */
   mayAccept(verdict: Verdict): Promise<boolean>
   /** The replica leads, and its file cannot be proved. */
   onUnproved(verdict: Verdict): void
@@ -153,7 +153,7 @@ export class Prover {
     const own = before?.term === term ? before : undefined
     let verdict = await readVerdict(this.#components, view)
     const isUnseen = verdict.doubts.some((number) => own?.hasSeen(number) !== true)
-    if (verdict.differs || (isUnseen && !(await mayAccept(verdict)))) {
+    if ((verdict.differs || isUnseen) && !(await mayAccept(verdict))) {
       onUnproved(verdict)
       throw unproved()
     }
@@ -166,7 +166,7 @@ export class Prover {
     if (!view.isLeader || view.term !== term) throw deposed()
     const number = Math.max(verdict.last + 1, own?.next ?? 0)
     const series = new Series({ launch, term, origin, number, open: number, sum: verdict.sum })
-    const owesClaim = verdict.doubts.length > 0 || verdict.found.size < number - verdict.open
+    const owesClaim = verdict.differs || verdict.doubts.length > 0 || verdict.found.size < number - verdict.open
     try {
       if (owesClaim) await series.send(client, [], OWN)
     } finally {

@@ -23,7 +23,7 @@ import { testSecurity } from './test-security.js'
 export const NAME = 'app_test'
 
 /** What a host told, in order. */
-export type Told = 'ready' | 'gathered' | 'failed' | 'lost'
+export type Told = 'ready' | 'gathered' | 'failed' | 'lost' | 'damaged'
 
 /** One node's host, and what it was told to do and told. */
 export interface TestHost {
@@ -42,6 +42,8 @@ export interface TestHost {
   rank?: number
   /** The outcome of a copy, for its next start. */
   copied?: CopiedVoters
+  despiteDamage?: boolean
+  overrules?: boolean
   /** The file that its database begins from, and its first replicas. */
   seed?: Pick<Decree, 'seed' | 'replicas' | 'byFiles'>
   start(start: ReplicaStart, gather?: number): void
@@ -113,6 +115,7 @@ export const createHostBench = async (
             ...{ name: NAME, assignment: test.assignment, recovery: test.recovery, start },
             decree: test.seed === undefined ? decree : { ...decree, ...test.seed },
             ...(test.copied && { copied: test.copied }),
+            ...{ despiteDamage: test.despiteDamage === true, overrules: test.overrules === true },
             ...(gather === undefined ? {} : { gather }),
             ...(test.rank === undefined ? {} : { rank: test.rank }),
           },

@@ -4,6 +4,7 @@ import { peerOfRaftId } from '../database/placement/repair-facts.js'
 import type { PendingCopy } from '../events.js'
 import type { HostAnswer } from '../host-questions.js'
 import { raftAddress } from '../network/addresses.js'
+import { comparisonOf, wantComparison } from '../replica/comparing.js'
 import { leave } from '../replica/leaving.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { keyOf } from '../replica/replica.js'
@@ -22,8 +23,11 @@ export const onCheck = (pass: ReconcileContext, from: string, message: NodeMessa
   const fallsAsleep = replica.phase === 'stopping' || (replica.phase === 'up' && saved.run === stopped.run)
   if (fallsAsleep || saved.copy !== undefined || !hosting.sync.synced) return
   const about = { ...keyOf(replica), from, newcomer }
-  if (sleepsAt(pass, stopped)) pass.emit({ type: 'checkCopy', ...about, raftId: saved.assignment.raftId })
-  else sendReady(pass, about, 'its replica does not sleep at the same end of the log')
+  if (!sleepsAt(pass, stopped)) return sendReady(pass, about, 'its replica does not sleep at the same end of the log')
+  const comparison = comparisonOf(pass, false)
+  if (comparison === 'pending') return wantComparison(pass)
+  if (comparison === 'agrees') pass.emit({ type: 'checkCopy', ...about, raftId: saved.assignment.raftId })
+  else sendReady(pass, about, 'its replica is not known to have the same rows as the others')
 }
 
 export const onChecked = (pass: ReconcileContext, { question, answer, error }: HostAnswer<'checkCopy'>): void =>

@@ -70,16 +70,16 @@ const begin = (
 }
 
 export const onFetched = ({ replicas }: Components, { question, answer, error }: HostAnswer<'fetchCopy'>): void => {
-  const { raftId: newcomer, stopped, from } = question
+  const { raftId: newcomer, from } = question
   const replica = replicas.get(question)
   if (replica?.saved.assignment.raftId !== newcomer || replica.phase !== 'found') return
-  const obstacle = answer === true ? undefined : (error?.message ?? 'its host cannot copy replicas')
+  const obstacle = error?.message ?? 'its host cannot copy replicas'
   replicas.update(question, (pass) => {
-    if (obstacle !== undefined) return leave(pass, obstacle)
-    pass.save({ stopped })
+    if (answer === undefined) return leave(pass, obstacle)
+    pass.save({ stopped: answer })
     pass.become({ copying: undefined })
     pass.report({ status: 'stopped' })
   })
   // The response needs a second pass, because its record must have the report: no placement may list an unreported voter.
-  replicas.update(question, (pass) => sendReady(pass, { from, newcomer }, obstacle ?? 0))
+  replicas.update(question, (pass) => sendReady(pass, { from, newcomer }, answer === undefined ? obstacle : 0))
 }

@@ -7,6 +7,7 @@ import { abandon } from '../replica/abandoning.js'
 import { reportWait } from '../replica/bootstrapping.js'
 import { catchUp } from '../replica/catching-up.js'
 import { compare, hashedMsAtStart } from '../replica/comparing.js'
+import { giveUpDamaged } from '../replica/damage.js'
 import { disownedBy } from '../replica/disowned.js'
 import { form, resumeForming } from '../replica/forming.js'
 import { clear, leave, leaveWhenDisowned } from '../replica/leaving.js'
@@ -19,6 +20,7 @@ import { NEVER } from '../replica/replica.js'
 import { prove } from '../replica/sleep-proofs.js'
 import { checkIdle, closeAfterRepair, closeWhenIdle, drain, followStopped, stop } from '../replica/sleeping.js'
 import { start } from '../replica/starting.js'
+import { answerVerifiers, verify } from '../replica/verifying.js'
 import { bringUp, followAwake, openWithMajority, wakeSleepers } from '../replica/waking.js'
 
 /** Takes one action on a replica, if that action is due. @returns whether it acted */
@@ -65,6 +67,7 @@ const RULES: readonly Rule[] = [
   stop,
   yieldPorts,
   noteWake,
+  giveUpDamaged,
   keepAwake,
   catchUp,
   seekPlace,
@@ -79,7 +82,9 @@ const RULES: readonly Rule[] = [
   continueCopy,
   closeAfterRepair,
   prove,
+  verify,
   compare,
+  answerVerifiers,
   abandon,
 ]
 

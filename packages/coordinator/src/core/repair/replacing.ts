@@ -8,6 +8,7 @@ import { Tally } from '../network/consensus/proposal.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { pollSoon } from '../replica/repair-wake.js'
 import { keyOf } from '../replica/replica.js'
+import { askHost } from '../replica/verifying.js'
 import type { Repair } from '../replica/watch.js'
 
 /*
@@ -19,7 +20,7 @@ import type { Repair } from '../replica/watch.js'
  * The time limit for each phase of replacing a replica. Most limits are generous, because no client is waiting.
  * `shortening` gets little time, because it is optional: a shorter Raft log only lets the new replica catch up faster.
  */
-const PHASE_MS = { asking: 4_000, starting: 25_000, shortening: 5_000, joining: 30_000 } as const
+const PHASE_MS = { asking: 4_000, starting: 25_000, verifying: 60_000, shortening: 5_000, joining: 30_000 } as const
 /** How often the leader's node repeats its request to the newcomer's node, in case a message is lost. */
 const AGAIN_MS = 1_000
 /** The shortest pause between two attempts to connect to the new replica. The pause grows as the repair goes on, up to `AGAIN_MS`. */
@@ -73,6 +74,20 @@ export const onOffer = (
 export const onDialled = (pass: ReconcileContext, { question, answer: isReached }: HostAnswer<'dialReplica'>): void => {
   const { repair } = pass.replica.watch
   if (isReached !== true || repair?.repairId !== question.repairId || repair.phase !== 'starting') return
+  enter(pass, 'verifying', repair)
+  askHost(pass, { repairId: repair.repairId })
+}
+
+/** The newcomer gets the leader's snapshot, so a damaged leader adds none (I17). */
+export const onLeaderVerified = (pass: ReconcileContext, { question, answer }: HostAnswer<'verifyReplica'>): void => {
+  const { repair } = pass.replica.watch
+  if (repair?.phase !== 'verifying' || repair.repairId !== question.repairId) return
+  if (answer?.damage === undefined) return shorten(pass, repair)
+  if (repair.newcomer !== undefined) cancel(pass, repair.newcomer)
+  pause(pass, `the replica of the leader is damaged: ${answer.damage.finding}`)
+}
+
+const shorten = (pass: ReconcileContext, repair: Repair): void => {
   enter(pass, 'shortening', repair)
   pass.emit({ type: 'shortenLog', ...keyOf(pass.replica) })
 }
@@ -128,6 +143,7 @@ export const continueRepair = (pass: ReconcileContext): boolean => {
   const { phase, repairId, newcomer } = repair
   if (pass.isDue(repair.deadlineMs)) {
     if (phase === 'asking') choose(pass)
+    else if (phase === 'verifying') shorten(pass, repair)
     else if (phase === 'shortening') enter(pass, 'joining', repair)
     else if (phase === 'starting') fail(pass, 'its Raft port cannot be reached from the node of the leader')
     else fail(pass, 'it did not join in time')

@@ -1,13 +1,30 @@
-import type { ContentHash, ReplicaState } from '@dbcluster/protocol'
+import type { ReplicaState } from '@dbcluster/protocol'
+import { CHECKSUM_LEVEL } from '@dbcluster/protocol'
 import type { HostAnswer } from '../host-questions.js'
+import { onDamage } from './damage.js'
 import { DIFFERS } from './disowned.js'
 import { lose } from './leaving.js'
 import type { ReconcileContext } from './reconcile-context.js'
-import { keyOf, runOf } from './replica.js'
+import { keyOf, NEVER, type Report, runOf } from './replica.js'
 
-/** How often the replicas of one database are compared at most. */
+/*
+ * Compares what the replicas of a database hold at one index of the log. They differ if a write has taken a damaged page over, if one
+ * version of SQLite refused a statement that another accepted, or if another program wrote into a file.
+ *
+ * Sleeping replicas with equal checksums need no more. Otherwise each node hashes its rows, and publishes the hash.
+ */
+
+type Content = NonNullable<ReplicaState['content']>
+type Position = NonNullable<ReplicaState['comparesAt']>
+
+/** How often the rows of one database are hashed, unless a caller waits. */
 const COMPARE_EVERY_MS = 24 * 60 * 60_000
 const QUIET_AFTER_START_MS = 10 * 60_000
+const HASHING = { triesMax: 3, againMs: 2_000 } as const
+/** How long callers wait for the checksums of the other replicas. */
+const CHECKSUM_WAIT_MS = 1_000
+/** Callers wait this long for the hashes of the other replicas, plus a multiple of the time that their own has taken. */
+const HASH_WAIT = { ms: 30_000, times: 3 } as const
 
 /**
  * The initial `hashedMs` of a replica that sleeps when its node starts. It makes a comparison due soon, because the node may
@@ -15,54 +32,173 @@ const QUIET_AFTER_START_MS = 10 * 60_000
  */
 export const hashedMsAtStart = (nowMs: number): number => nowMs + QUIET_AFTER_START_MS - COMPARE_EVERY_MS
 
-/**
- * Compares what the replicas of a database hold while it sleeps. They have applied the same log, so they should hold the same. They
- * differ if one version of SQLite refused a statement that another accepted, or if another program wrote into a file. The node reports
- * a replica that differs from the majority as lost, and the leader replaces it.
- */
+/** Whether the rows of the replica were hashed within a day. */
+export const wasComparedToday = ({ replica, nowMs }: ReconcileContext): boolean =>
+  nowMs < replica.hashedMs + COMPARE_EVERY_MS
+
+/** Asks for a comparison now. Attempts that have failed begin again. */
+export const wantComparison = (pass: ReconcileContext): void => {
+  const { hashing } = pass.integrity
+  const hasFailed = hashing !== undefined && hashing.againMs !== NEVER && hashing.tries >= HASHING.triesMax
+  pass.noteIntegrity({ wantsComparison: true, ...(hasFailed && { hashing: { ...hashing, tries: 0 } }) })
+}
+
+/** Hashes the replica's rows if that is due, and judges it by the hashes of the others. */
 export const compare = (pass: ReconcileContext): boolean => {
-  const { replica, saved, placed, context } = pass
-  const stopped = replica.phase === 'asleep' && placed.length > 1 ? pass.stopped : undefined
-  // Replicas that have never run have the same file. So do a copy and its source, which must not outvote a third replica.
-  if (stopped === undefined || stopped.run === 0 || saved.copied !== undefined) return false
-  const contentOf = (state: ReplicaState | undefined): readonly ContentHash[] =>
-    state?.status === 'stopped' && runOf(state) === saved.run && state.content?.lastIndex === stopped.lastIndex
-      ? [state.content]
+  const at = positionOf(pass)
+  if (at === undefined) return false
+  const [own, others] = contentsAt(pass, at)
+  const isAwake = pass.replica.phase === 'up'
+  // An awake replica may have been damaged since its last hash.
+  if (own !== undefined && !(isAwake && pass.integrity.wantsComparison)) return judge(pass, own, others)
+  const isWanted = isAwake ? at.index > 0 || pass.integrity.wantsComparison : others.length > 0 || isHashDue(pass)
+  return isWanted === true && hash(pass, at)
+}
+
+/** Publishes the hash of the replica's rows; or, if its snapshot is past the position, a later position. */
+export const onHashed = (pass: ReconcileContext, { question, answer, error }: HostAnswer<'hashContent'>): void => {
+  const { nowMs, integrity, context } = pass
+  const { hashing } = integrity
+  if (error !== undefined) pass.log('warn', 'A replica could not be compared with the others', { error: error.message })
+  if (question.period !== pass.period || hashing?.index !== question.at.index || positionOf(pass) === undefined) return
+  pass.noteIntegrity({ hashing: { ...hashing, againMs: nowMs + HASHING.againMs } })
+  if (answer === undefined) return
+  if ('ahead' in answer) return pass.publish({ comparesAt: answer.ahead, content: undefined })
+  const { hash, madeBy, isMalformed } = answer
+  if (isMalformed && context.level < CHECKSUM_LEVEL) return pass.log('warn', 'The file of a replica is malformed')
+  const waitsUntilMs = nowMs + HASH_WAIT.ms + HASH_WAIT.times * (nowMs - hashing.sinceMs)
+  pass.become({ hashedMs: nowMs })
+  pass.noteIntegrity({ wantsComparison: false, waitsUntilMs, hashing: { ...hashing, tries: 0, againMs: 0 } })
+  const found = context.level < CHECKSUM_LEVEL ? { hash, madeBy } : answer
+  pass.publish({ content: { lastIndex: hashing.index, ...found } })
+}
+
+/**
+ * How the replica compares with the others, for a caller that has asked for a comparison.
+ * @param isScrub also wait for the hashes if the replica can get no checksum
+ */
+export const comparisonOf = (
+  pass: ReconcileContext,
+  isScrub: boolean,
+): 'agrees' | 'differs' | 'pending' | 'unknown' => {
+  const { integrity, replica, stopped, context } = pass
+  const at = positionOf(pass)
+  if (at === undefined || context.level < CHECKSUM_LEVEL) return 'agrees'
+  const [own, others] = contentsAt(pass, at)
+  if (pass.own?.differs) return 'differs'
+  if (stopped !== undefined && !isContradicted(pass)) {
+    const { verifiedMs } = integrity
+    if (stopped.checksum === undefined && verifiedMs === undefined) return 'pending'
+    if (stopped.checksum !== undefined) {
+      const hasHeardEnough = checksumsOf(pass).length >= pass.majority
+      return hasHeardEnough || pass.isDue((verifiedMs ?? replica.processSinceMs) + CHECKSUM_WAIT_MS)
+        ? 'agrees'
+        : 'pending'
+    }
+    if (!isScrub || stopped.run === 0) return 'agrees'
+  }
+  if (own === undefined || (stopped === undefined && integrity.wantsComparison)) {
+    const { hashing } = integrity
+    return hashing !== undefined && hashing.tries >= HASHING.triesMax && hashing.againMs !== NEVER
+      ? 'unknown'
+      : 'pending'
+  }
+  const agreeing = 1 + others.filter((one) => one.hash === own.hash).length
+  if (agreeing >= pass.majority || others.length >= comparedStates(pass).length) return 'agrees'
+  return pass.isDue(integrity.waitsUntilMs ?? 0) ? 'unknown' : 'pending'
+}
+
+/** Where the replicas are compared: at the end of the log if they sleep, and otherwise at the latest snapshot that any has announced. */
+const positionOf = (pass: ReconcileContext): Position | undefined => {
+  const { replica, saved, placed, stopped, context } = pass
+  if (placed.length < 2 || pass.own === undefined || pass.own.damage !== undefined) return undefined
+  // A copy and its source must not outvote a third replica. They were compared before the copy.
+  if (stopped !== undefined) return saved.copied ? undefined : { index: stopped.lastIndex, term: stopped.lastTerm }
+  if (replica.phase !== 'up' || saved.role !== undefined || context.level < CHECKSUM_LEVEL) return undefined
+  const announced = [pass.own, ...comparedStates(pass)].flatMap(({ comparesAt }) => comparesAt ?? [])
+  return announced.reduce((a, b) => (b.index > a.index ? b : a), { index: 0, term: 0 })
+}
+
+/** The reports of the other replicas that take part. While the replicas that agree are down, the local one may still be needed. */
+const comparedStates = (pass: ReconcileContext): readonly ReplicaState[] =>
+  pass.others.flatMap(({ peerId }) => {
+    const state = pass.context.isLive(peerId) ? pass.stateOf(peerId) : undefined
+    if (state === undefined || state.status === 'lost' || state.damage !== undefined) return []
+    return runOf(state) === pass.saved.run && (state.status === 'stopped') === (pass.replica.phase === 'asleep')
+      ? state
       : []
-  // Count only live nodes. While the replicas that agree are down, the local one may still be needed.
-  const live = placed.filter(({ peerId }) => context.isLive(peerId))
-  const contents = live.flatMap(({ peerId }) => contentOf(pass.stateOf(peerId)))
-  const [own] = contentOf(pass.stateOf(context.self.peerId))
-  if (own === undefined) {
-    // Hash if another node has begun to compare, or if a comparison was due when the replica stopped. Using the current time
-    // instead could make all sleeping replicas hash at once.
-    const isWanted = contents.length > 0 || replica.processSinceMs >= replica.hashedMs + COMPARE_EVERY_MS
-    if (!isWanted || replica.comparison !== undefined) return false
-    pass.become({ comparison: 'hashing' })
-    pass.emit({ type: 'hashContent', ...keyOf(replica) })
-    return true
-  }
-  const hashes = contents.filter(({ madeBy }) => madeBy === own.madeBy).map(({ hash }) => hash)
-  const ofMajority = hashes.find((hash) => hashes.filter((other) => other === hash).length > placed.length / 2)
-  if (ofMajority === own.hash || replica.comparison === 'differing') return false
-  if (ofMajority !== undefined) {
-    lose(pass, DIFFERS)
-    return true
-  }
-  if (hashes.length < placed.length) return false
-  pass.become({ comparison: 'differing' })
-  pass.log('error', 'The replicas of a database differ, and no majority agrees')
+  })
+
+const contentsAt = (
+  pass: ReconcileContext,
+  { index }: Position,
+): readonly [Content | undefined, readonly Content[]] => {
+  const contentOf = (state: Report | undefined): readonly Content[] =>
+    state?.content?.lastIndex === index ? [state.content] : []
+  return [contentOf(pass.own)[0], comparedStates(pass).flatMap(contentOf)]
+}
+
+/** The checksums of all replicas that sleep where this one does, also on nodes that are down. */
+const checksumsOf = ({ own, states, saved, stopped }: ReconcileContext): readonly number[] =>
+  [own, ...states.filter((state) => runOf(state) === saved.run)].flatMap((state) =>
+    state?.checksum?.lastIndex === stopped?.lastIndex ? (state?.checksum?.value ?? []) : [],
+  )
+
+/** Whether another replica has other bytes, and no majority has those of this one. Free space in a page may be all that differs. */
+const isContradicted = (pass: ReconcileContext): boolean => {
+  const [own, all] = [pass.stopped?.checksum, checksumsOf(pass)]
+  const same = all.filter((one) => one === own).length
+  return own !== undefined && same < all.length && same < pass.majority
+}
+
+const isHashDue = (pass: ReconcileContext): boolean => {
+  const { replica, stopped, integrity, context } = pass
+  // The current time instead of that of the stop could make all sleeping replicas hash at once.
+  if (!integrity.wantsComparison && replica.processSinceMs < replica.hashedMs + COMPARE_EVERY_MS) return false
+  if (stopped?.checksum !== undefined) return isContradicted(pass)
+  return stopped?.run !== 0 && (context.level < CHECKSUM_LEVEL || integrity.verifiedMs !== undefined)
+}
+
+const hash = (pass: ReconcileContext, at: Position): boolean => {
+  const { hashing } = pass.integrity
+  const { tries = 0, againMs = 0 } = hashing?.index === at.index ? hashing : {}
+  if (tries >= HASHING.triesMax || !pass.isDue(againMs)) return false
+  pass.noteIntegrity({ hashing: { index: at.index, tries: tries + 1, sinceMs: pass.nowMs, againMs: NEVER } })
+  pass.emit({
+    type: 'hashContent',
+    ...keyOf(pass.replica),
+    period: pass.period,
+    at,
+    isAwake: pass.stopped === undefined,
+  })
   return true
 }
 
-/** Publishes the hash of the replica's content. */
-export const onHashed = (
-  pass: ReconcileContext,
-  { question, answer: found, error }: HostAnswer<'hashContent'>,
-): void => {
-  if (error !== undefined) pass.log('warn', 'A replica could not be compared with the others', { error: error.message })
-  const stopped = pass.stopped
-  if (found === undefined || stopped?.run !== question.run) return
-  pass.become({ hashedMs: pass.nowMs })
-  pass.report({ status: 'stopped', content: { lastIndex: stopped.lastIndex, ...found } })
+/** Gives the replica up if it is malformed beside a sound one, or if a majority has other rows. */
+const judge = (pass: ReconcileContext, own: Content, all: readonly Content[]): boolean => {
+  const others = all.filter(({ madeBy }) => madeBy === own.madeBy)
+  const sound = others.filter(({ isMalformed }) => !isMalformed)
+  if (own.isMalformed && sound.length > 0) return condemn(pass, 'its SQLite file is malformed')
+  // Replicas that have missed the same write have another sum of the proof. They must not outvote one that has the write (I16).
+  const hashes = sound.filter(({ proofSum }) => proofSum === own.proofSum).map(({ hash }) => hash)
+  const isOutvoted = hashes.some((hash) => hash !== own.hash && count(hashes, hash) >= pass.majority)
+  if (isOutvoted) return condemn(pass, DIFFERS)
+  const rivals = own.isMalformed ? others : sound
+  const isAlone = 1 + rivals.filter(({ hash }) => hash === own.hash).length < pass.majority
+  const hasHeardAll = all.length >= comparedStates(pass).length
+  const differs = hasHeardAll && isAlone && rivals.some(({ hash }) => hash !== own.hash)
+  const mayPublish = pass.context.level >= CHECKSUM_LEVEL
+  if (differs === ((mayPublish ? pass.own : pass.integrity)?.differs ?? false)) return false
+  if (differs) pass.log('error', 'The replicas of a database differ, and no majority agrees')
+  if (mayPublish) pass.publish({ differs: differs || undefined })
+  else pass.noteIntegrity({ differs })
+  return true
+}
+
+const count = (hashes: readonly string[], hash: string): number => hashes.filter((one) => one === hash).length
+
+const condemn = (pass: ReconcileContext, finding: string): true => {
+  if (pass.context.level < CHECKSUM_LEVEL) lose(pass, DIFFERS)
+  else onDamage(pass, { kind: 'rows', finding })
+  return true
 }

@@ -22,6 +22,9 @@ export const disownedBy = (record: DatabaseRecord, replica: LocalReplica): strin
 /** The reason for a replica whose rows differ from the majority. It may be the only one with some acknowledged writes. */
 export const DIFFERS = 'it differs from the majority of the replicas'
 
+/** The reason for a damaged replica begins with this. Its rows may differ too. */
+export const DAMAGED = 'it is damaged'
+
 /**
  * Classifies a removed replica for the quarantine. The result is empty if neither case is certain.
  * - `ended`: the database was deleted or replaced. A user may want it back, with its `settings`.
@@ -39,6 +42,6 @@ export const fateOf = (
   if ((isSame && deleted) || decree.generation > generation)
     return { ended: generation, settings: formerSettingValues(record, generation) }
   // After an operator's recovery an old copy may be the only one with some writes.
-  const isKnown = spawned && lost !== DIFFERS && (placement?.recovery ?? 0) === recovery
+  const isKnown = spawned && lost !== DIFFERS && !lost?.startsWith(DAMAGED) && (placement?.recovery ?? 0) === recovery
   return isSame && isKnown ? { replaced: true } : {}
 }

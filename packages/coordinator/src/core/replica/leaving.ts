@@ -1,9 +1,9 @@
 import { backoffMs } from '@dbcluster/base/portable'
-import { finalName } from '@dbcluster/protocol'
+import { CHECKSUM_LEVEL, finalName } from '@dbcluster/protocol'
 import type { CoordinatorEvent } from '../events.js'
 import { disownedBy, fateOf } from './disowned.js'
 import type { ReconcileContext } from './reconcile-context.js'
-import { NEVER } from './replica.js'
+import { keyOf, NEVER } from './replica.js'
 import { startLater } from './starting.js'
 import { reopen } from './waking.js'
 
@@ -70,6 +70,7 @@ export const onNotRemoved = (pass: ReconcileContext, error: string): void => {
 /** Marks a replica as lost, for example because its directory is missing, empty or too old. Its cluster then replaces it. */
 export const lose = (pass: ReconcileContext, reason: string): void => {
   pass.log('error', 'A replica is lost: its cluster removes it and adds a new one', { reason })
+  if (pass.replica.process !== 'down') pass.emit({ type: 'haltReplica', ...keyOf(pass.replica) })
   releaseQueries(pass)
   pass.save({ lost: reason.slice(-500) })
   pass.become({ phase: 'lost', hasPlace: false })
@@ -79,10 +80,10 @@ export const lose = (pass: ReconcileContext, reason: string): void => {
 /** Handles the failure of the replica's rqlited. */
 export const onFailed = (
   pass: ReconcileContext,
-  { error, cause }: Extract<CoordinatorEvent, { type: 'replicaFailed' }>,
+  { error, cause, disputes }: Extract<CoordinatorEvent, { type: 'replicaFailed' }>,
 ): void => {
   const { replica, saved, nowMs } = pass
-  if (replica.phase === 'removing') return
+  if (replica.phase === 'removing' || replica.phase === 'lost') return
   pass.log('error', 'Database instance failed', { error })
   if (saved.role === undefined && cause !== 'noRoom' && isHopeless(pass)) return lose(pass, error)
   pass.become({ processSinceMs: nowMs, recovering: undefined, hasPlace: false })
@@ -90,6 +91,11 @@ export const onFailed = (
   if (saved.role === 'warm') return leave(pass, error)
   pass.report({ status: 'failed', error: error.slice(-2_000) })
   if (replica.phase !== 'up') return
+  if (disputes && pass.context.level >= CHECKSUM_LEVEL && !pass.own?.disputes) {
+    // A comparison of the rows shows whether this replica or the leader is wrong.
+    pass.publish({ disputes })
+    pass.noteIntegrity({ wantsComparison: true })
+  }
   if (replica.closing !== undefined) reopen(pass)
   // Change the ports only from the second failure on, because the program that uses them may end soon.
   if (cause === 'portsTaken' && replica.failures > 0 && pass.record !== undefined)

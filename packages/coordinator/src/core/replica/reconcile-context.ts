@@ -14,6 +14,8 @@ import type { CoordinatorEffect, LocalReplica, LogEffect } from '../events.js'
 import type { Leases } from '../network/consensus/leases.js'
 import type { Health } from '../network/health.js'
 import type { Sync } from '../network/sync.js'
+import { type Findings, lastingFindings, withoutUndefined } from './findings.js'
+import type { Integrity } from './integrity.js'
 import { NEVER, type Replica, type ReplicaKey, type Report, runOf } from './replica.js'
 import type { Watch } from './watch.js'
 
@@ -175,6 +177,22 @@ export class ReconcileContext {
     return holds ? saved.stopped : undefined
   }
 
+  /** What this node reports about the replica in its present run, after this pass. */
+  get own(): Report | undefined {
+    const state = this.stateOf(this.context.self.peerId)
+    return this.reported ?? (state !== undefined && runOf(state) === this.saved.run ? state : undefined)
+  }
+
+  /** Names the replica's present sleep or awake period. */
+  get period(): string {
+    return `${this.saved.run} ${this.replica.phase}`
+  }
+
+  get integrity(): Integrity {
+    const { period, replica } = this
+    return replica.integrity?.period === period ? replica.integrity : { period }
+  }
+
   /** Whether `atMs` has been reached. If not, schedules another pass for that time. */
   isDue(atMs: number): boolean {
     if (this.nowMs >= atMs) return true
@@ -197,6 +215,10 @@ export class ReconcileContext {
     this.become({ watch: { ...this.replica.watch, ...change } })
   }
 
+  noteIntegrity(change: Partial<Integrity>): void {
+    this.become({ integrity: { ...this.integrity, ...change } })
+  }
+
   /** Updates the stored state of the replica. It is written after this pass. */
   save(change: Partial<LocalReplica>): void {
     this.become({ saved: { ...this.saved, ...change } })
@@ -206,7 +228,19 @@ export class ReconcileContext {
   report(reported: Report): void {
     const isNew = this.saved.role === 'warm' || this.saved.role === 'copy'
     const move = isNew ? undefined : this.stateOf(this.context.self.peerId)?.move
-    this.reported = move === undefined ? reported : { move, ...reported }
+    const { stopped, run } = this.saved
+    const value = reported.status === 'stopped' && stopped?.run === run ? stopped.checksum : undefined
+    const checksum = value === undefined ? undefined : { lastIndex: stopped?.lastIndex ?? 0, value }
+    this.reported = withoutUndefined({ move, checksum, ...lastingFindings(this.own, reported.status), ...reported })
+  }
+
+  /** Changes findings in the replica's report. Does nothing before the first report of its run. */
+  publish(change: Findings): void {
+    const { own } = this
+    if (own === undefined) return
+    const { status, error, seenEpoch } = own
+    this.report(withoutUndefined({ status, error, seenEpoch }))
+    this.reported = withoutUndefined({ status, ...this.reported, ...change })
   }
 
   /** Sends a message at once, before the changes of this pass are on disk. */

@@ -30,7 +30,8 @@ export const staysAwakeFor = (view: NetworkView, { saved, watch }: Replica): str
 export const keepsPlaceFor = (pass: ReconcileContext): string | undefined => {
   const { repair, woken } = pass.replica.watch
   const reason = staysAwakeFor(pass.hosting, pass.replica)
-  if (reason === undefined || repair?.phase === 'shortening' || repair?.phase === 'joining') return reason
+  const hasNewcomer = repair !== undefined && repair.phase !== 'asking' && repair.phase !== 'starting'
+  if (reason === undefined || hasNewcomer) return reason
   // Allow eviction after a while. Otherwise two repairs could deadlock: each database would hold the place that the other one needs.
   const sinceMs = repair?.startedMs ?? woken?.atMs ?? 0
   return pass.isDue(sinceMs + KEEPS_PLACE_MS * (1 + pass.context.stagger)) ? undefined : reason

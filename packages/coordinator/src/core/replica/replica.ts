@@ -2,6 +2,7 @@ import type { DatabaseRecord, ReplicaAssignment, ReplicaState, StopRecord } from
 import type { CoordinatorEffect, LocalReplica } from '../events.js'
 import type { PortOffer, ReplicaRun } from '../host-questions.js'
 import type { CopyStep } from './copy-steps.js'
+import type { Integrity, Verifier } from './integrity.js'
 import { UNWATCHED, type Watch } from './watch.js'
 
 /** A deadline that never comes. */
@@ -154,8 +155,8 @@ export interface Replica {
   readonly question?: Question | undefined
   /** When the replica's content was last hashed for a comparison with the other replicas. */
   readonly hashedMs: number
-  /** The state of the comparison in this sleep: hashing has begun, or the replicas differ and no majority agrees. */
-  readonly comparison?: 'hashing' | 'differing' | undefined
+  readonly integrity?: Integrity
+  readonly verifiers?: readonly Verifier[] | undefined
 }
 
 /** The fields that are reset for each run. */
@@ -167,7 +168,6 @@ export const NEW_RUN = {
   idleReportedMs: new Map(),
   refusal: undefined,
   checkAtMs: 0,
-  comparison: undefined,
 } satisfies Partial<Replica>
 
 /** A replica that starts for the first time. */

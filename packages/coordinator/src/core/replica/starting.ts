@@ -5,6 +5,7 @@ import type { RaftPeer, ReplicaStart } from '@dbcluster/rqlite'
 import { standingsOf } from '../database/placement/repair-facts.js'
 import { raftAddress, replicasKnown } from '../network/addresses.js'
 import { awaitsBootstrap, firstStart } from './bootstrapping.js'
+import { leniencyOf } from './damage.js'
 import { disownedBy } from './disowned.js'
 import { awaitsAddresses, hasAddress, hasReported, takeAddress } from './ports.js'
 import type { ReconcileContext } from './reconcile-context.js'
@@ -33,6 +34,8 @@ export const start = (pass: ReconcileContext): boolean => {
   // An obsolete replica is removed once the metadata is synced. It must not start before that, or it could rejoin as a voter just
   // before its removal.
   if (known === undefined || disownedBy(known, saved) !== undefined || replica.unwantedMs !== undefined) return false
+  const leniency = leniencyOf(pass)
+  if (leniency === undefined) return false
   const { name, assignment } = saved
   if (!hasAddress(pass)) return takeAddress(pass, known)
   if (!isRecovering(replica) && awaitsAddresses(pass)) return false
@@ -55,6 +58,7 @@ export const start = (pass: ReconcileContext): boolean => {
     decree,
     assignment,
     start: how,
+    ...leniency,
     ...(saved.copied && { copied: saved.copied }),
     ...(recovery === 0 ? {} : { recovery }),
     ...(bootstraps && !established ? { gather: decree.replicas.length } : {}),

@@ -8,10 +8,11 @@ export interface Repair {
   /**
    * - `asking`: this node asks other nodes whether they can host the new replica (the newcomer)
    * - `starting`: the chosen node starts the newcomer's rqlited
-   * - `shortening`: the newcomer is reachable, and the leader truncates its log
+   * - `verifying`: the newcomer is reachable, and the leader's node verifies the files that it will get
+   * - `shortening`: the leader truncates its log
    * - `joining`: the newcomer joins, after any dead voter has been removed
    */
-  readonly phase: 'asking' | 'starting' | 'shortening' | 'joining'
+  readonly phase: 'asking' | 'starting' | 'verifying' | 'shortening' | 'joining'
   readonly startedMs: number
   /** The deadline of the current phase. */
   readonly deadlineMs: number

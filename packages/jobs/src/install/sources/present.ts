@@ -23,6 +23,7 @@ import {
   checkFreeSpace,
   hasLineage,
   lineageOf,
+  mayCopy,
   type ReadLease,
   type RequestContext,
   sizeOf,
@@ -44,6 +45,9 @@ const PAUSE_MS = 100
 const ATTEMPTS_BEFORE_READ = 10
 /** An install needs `COPIES * file size` of disk space. rqlited keeps one copy as its snapshot and one as its database. */
 const COPIES = 2
+
+/** A file up to this size is verified before the job begins. That includes all files that `copySmallFile` takes. */
+const VERIFIED_FIRST_MAX_BYTES = 64 * 1024 * 1024
 
 /** The database that is copied. */
 interface Original {
@@ -68,6 +72,7 @@ export const fromPresent = async <T>(
   const first = node.coordinator.database(name)
   if (first === undefined) throw notFound(database, 'list shows the databases; a branch of a deleted one needs a time')
   const here = async (): Promise<T> => {
+    await requireVerified(node, name)
     const lease = isTemplate ? await leaseOnTemplate(node, name) : undefined
     if (lease !== undefined) requireSound(node, name, lease)
     const isHere = lease === undefined ? await isComplete(node, context, name) : lease.role !== 'follower'
@@ -100,7 +105,13 @@ const isComplete = async (node: PresentComponents, { deadline }: RequestContext,
   )
 }
 
-/** A damaged page would reach all replicas of the new database, so another node must make the copy. */
+/** Damage would reach all replicas of the new database, so another node must make the copy. The job verifies a large file. */
+const requireVerified = async (node: PresentComponents, name: string): Promise<void> => {
+  if ((await sizeOf(node.replicas.file(name))) > VERIFIED_FIRST_MAX_BYTES || (await mayCopy(node, name))) return
+  throw new DbClusterError('NOT_REPLICA', `the replica of ${name} on this node is missing, damaged or not ready`)
+}
+
+/** Finds a malformed page in a file that has had no checksum. */
 const requireSound = ({ databases }: PresentComponents, name: string, { file }: Pick<ReadLease, 'file'>): true => {
   if (!databases.files.isDamaged(file)) return true
   throw new DbClusterError('NOT_REPLICA', `the file of ${name} on this node is damaged`)

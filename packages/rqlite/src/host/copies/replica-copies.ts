@@ -1,8 +1,12 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { syncLocalPath } from '@dbcluster/base'
-import { createChecker, DbClusterError, decodeMessage, encodeMessage } from '@dbcluster/protocol'
+import { createChecker, DbClusterError, decodeMessage, encodeMessage, type StopRecord } from '@dbcluster/protocol'
 import { type CopyPiece, CopyPieceSchema, type PieceRequest } from '@dbcluster/protocol/internal'
+import type { VerifyRequest } from '../../integrity/replica-integrity.js'
+import { withChecksums } from '../../integrity/sleeping-files.js'
+import { createStopFile } from '../../integrity/stop-file.js'
+import type { Verified } from '../../integrity/verified.js'
 import { FIRST_SNAPSHOT_ID } from '../../internals/first-snapshot.js'
 import { currentTerm, raftLogSize } from '../../internals/raft-log.js'
 import { bytesOf, replicaFiles } from '../../internals/replica-files.js'
@@ -27,6 +31,7 @@ const COPY_MAX_BYTES = 32 * 1024 * 1024
 interface Components extends Pick<QuarantinePlace, 'dateMs'> {
   readonly tasks: TaskQueues
   readonly fetchFile: FetchFile
+  readonly integrity: { verifyInTurn(request: VerifyRequest): Promise<Verified | undefined> }
   /** Ends what runs under a name. */
   stop(name: string): Promise<void>
 }
@@ -53,6 +58,8 @@ export class ReplicaCopies implements SleeperCopies {
       if (isMarked(directory) || (await votersOnDisk(directory)) === undefined)
         throw obstacle('no finished snapshot has its voters')
       if (totalBytes(filesIn(data)) > COPY_MAX_BYTES) throw obstacle(`its files have more than ${COPY_MAX_BYTES} bytes`)
+      const { damage } = (await this.#components.integrity.verifyInTurn({ name: sleeper.name, stopped: sleeper })) ?? {}
+      if (damage !== undefined) throw obstacle(damage.finding)
       if ((await raftLogSize(directory)).entries > WHOLE_LOG_MAX.entries) throw obstacle('its log is too long')
       return currentTerm(directory)
     })
@@ -65,11 +72,11 @@ export class ReplicaCopies implements SleeperCopies {
     )
   }
 
-  fetch({ name, clusterId, run, raftId, source, decree, stopped, recovery }: Newcomer): Promise<true> {
+  fetch({ name, clusterId, run, raftId, source, decree, stopped, recovery }: Newcomer): Promise<StopRecord> {
     const { tasks, fetchFile, stop, dateMs } = this.#components
     const directory = join(this.#dataDir, name)
     const files = replicaFiles(directory)
-    return tasks.take(name, async (signal): Promise<true> => {
+    return tasks.take(name, async (signal) => {
       if (existsSync(directory)) await stop(name).then(() => setAside({ dataDir: this.#dataDir, dateMs }, name))
       mkdirSync(directory, { recursive: true, mode: 0o700 })
       // This file comes first, so that an erasure recognizes a half-made copy.
@@ -79,9 +86,11 @@ export class ReplicaCopies implements SleeperCopies {
       await receiveFiles(files.data, fetchPiece)
       const lineage = recovery === 0 ? [] : [files.history]
       for (const path of lineage) createMarkedFile(path, { recovery })
-      createMarkedFile(files.stopped, stopped)
+      const { damage, ...own } = await withChecksums(directory, stopped, signal)
+      if (damage !== undefined) throw obstacle(damage.finding)
+      createStopFile(directory, own)
       await Promise.all([files.member, ...lineage, files.stopped, directory, this.#dataDir].map(syncLocalPath))
-      return true
+      return own.record
     })
   }
 

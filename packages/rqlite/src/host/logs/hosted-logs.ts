@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { LruMap } from '@dbcluster/base'
 import { readCommitted, type VerifiedRun } from '../../history/read-committed.js'
 import type {
@@ -9,6 +10,8 @@ import type {
   ReplicaLogRead,
   ReplicaLogs,
 } from '../../history/replica-logs.js'
+import { findDamagedState } from '../../integrity/sleeping-files.js'
+import { readStopFile } from '../../integrity/stop-file.js'
 import { BoltBusyError } from '../../internals/live-bolt-file.js'
 import { readMember } from '../../process/raft-state.js'
 import type { Hosted } from '../hosted.js'
@@ -114,14 +117,19 @@ export class HostedLogs implements ReplicaLogs {
 
   async #readAsleep(name: string, range: LogRange): Promise<ReplicaLogRead | undefined> {
     const directory = this.#directory(name)
-    const record = await readStopRecord(directory)
-    if (record === undefined) return undefined
-    const { clusterId, lastIndex: appliedIndex } = record
+    const stop = await readStopFile(directory)
+    if (stop === undefined) return undefined
+    const { clusterId, lastIndex: appliedIndex } = stop.record
     const recovery = await recoveryOnDisk(directory)
     const verified = this.#run(clusterId, (await readMember(directory))?.raftId, recovery)
     const read = await readCommitted({ directory, appliedIndex, verified }, range)
-    const after = await readStopRecord(directory)
-    const isSame = after?.clusterId === clusterId && after.lastIndex === appliedIndex
+    // A damaged entry must not reach the history.
+    const finding = read.entries.length > 0 ? await findDamagedState(directory, stop) : undefined
+    const after = await readStopFile(directory)
+    if (finding !== undefined && isDeepStrictEqual(after, stop))
+      throw new Error(`the replica of ${name} is damaged: ${finding}`)
+    const isSame =
+      finding === undefined && after?.record.clusterId === clusterId && after.record.lastIndex === appliedIndex
     return isSame ? { ...read, clusterId, recovery, isLeader: false, isAsleep: true } : undefined
   }
 

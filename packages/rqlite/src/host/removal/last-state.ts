@@ -28,13 +28,20 @@ export interface Replaced {
 /** The `rank` with the lowest priority. A replica gets this rank if its state is unknown, or if its file may have missed a write. */
 const LAST_RANK = 15
 
-/** Reads a replica's state just before the replica is removed. Returns undefined unless the whole database was deleted or replaced. */
+interface Ending extends Pick<RemovalReason, 'ended' | 'settings' | 'voters'> {
+  readonly hasSoundRows: () => Promise<boolean>
+}
+
+/**
+ * Reads a replica's state just before the replica is removed.
+ * @returns undefined unless the last backup of a deleted or replaced database may come from this replica
+ */
 export const lastStateOf = async (
   directory: string,
   hosted: Hosted | undefined,
-  { ended: generation, settings, voters }: Pick<RemovalReason, 'ended' | 'settings' | 'voters'>,
+  { ended: generation, settings, voters, hasSoundRows }: Ending,
 ): Promise<LastState | undefined> => {
-  if (generation === undefined) return undefined
+  if (generation === undefined || !(await hasSoundRows())) return undefined
   const view = hosted && (await viewOf(hosted.process.client))
   if (hosted !== undefined && view !== undefined && !(await hosted.prove()))
     return { generation, rank: LAST_RANK, ...(settings && { settings }) }

@@ -3,6 +3,8 @@ import { dirname } from 'node:path'
 import { syncLocalPath } from '@dbcluster/base'
 import { DbClusterError, type Decree, type ReplicaAssignment, type StopRecord } from '@dbcluster/protocol'
 import type { ReplicaSpec } from '../../arguments/replica-spec.js'
+import { withChecksums } from '../../integrity/sleeping-files.js'
+import { createStopFile } from '../../integrity/stop-file.js'
 import { completeFirstSnapshot, FIRST_SNAPSHOT } from '../../internals/first-snapshot.js'
 import type { RaftPeer } from '../../internals/raft-peer.js'
 import { linkOrCopy, replicaFiles } from '../../internals/replica-files.js'
@@ -41,13 +43,24 @@ export const writeReplica = async (
   mkdirSync(directory, { recursive: true, mode: 0o700 })
   createMarkedFile(files.member, { clusterId, raftId, ...originOf(decree) })
   const sorted = [...voters].sort((a, b) => (a.id < b.id ? -1 : 1))
-  const record = { clusterId, run: 0, lastIndex: FIRST_SNAPSHOT.index, lastTerm: FIRST_SNAPSHOT.term, voters: sorted }
+  let record: StopRecord = {
+    clusterId,
+    run: 0,
+    lastIndex: FIRST_SNAPSHOT.index,
+    lastTerm: FIRST_SNAPSHOT.term,
+    voters: sorted,
+  }
   const keep = async (snapshot: string): Promise<void> => {
     // Reads use this name. rqlited deletes it at its start, so it never writes into the snapshot through it.
     await linkOrCopy(snapshot, files.database)
-    createMarkedFile(files.stopped, record)
-    const paths = [files.database, files.member, files.stopped, directory, dirname(directory)]
-    await Promise.all([completeFirstSnapshot(directory, voters), ...paths.map(syncLocalPath)])
+    // `completeFirstSnapshot` writes its files before it waits for the disk, so the checksums cover them.
+    await Promise.all([completeFirstSnapshot(directory, voters), leaveRecord()])
+  }
+  const leaveRecord = async (): Promise<void> => {
+    const stop = await withChecksums(directory, record)
+    record = stop.record
+    createStopFile(directory, stop)
+    await Promise.all([files.database, files.member, files.stopped, directory, dirname(directory)].map(syncLocalPath))
   }
   await seeds.install(spec, decree, { keep, signal })
   return record

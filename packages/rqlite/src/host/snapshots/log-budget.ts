@@ -1,5 +1,6 @@
 import { freeBytes } from '@dbcluster/base'
 import { readCommitted } from '../../history/read-committed.js'
+import { whileChanging } from '../../integrity/sleeping-files.js'
 import { LiveRaftLog } from '../../internals/live-raft-log.js'
 import { raftLogFile, raftLogSize } from '../../internals/raft-log.js'
 import { bytesOf, replicaFiles } from '../../internals/replica-files.js'
@@ -79,10 +80,11 @@ export const freeLog = async (directory: string, heldAfter: number | undefined):
   if (bytesOf(raftLogFile(directory)) <= allowedBytes(directory, ASLEEP_BYTES)) return
   const index = await snapshotIndexOnDisk(directory)
   if (index === undefined) return
-  if (heldAfter === undefined || heldAfter >= index) return rewriteRaftLog(directory, index)
+  const keepFrom = (first: number): Promise<void> => whileChanging(directory, () => rewriteRaftLog(directory, first))
+  if (heldAfter === undefined || heldAfter >= index) return keepFrom(index)
   if (index - heldAfter > ASLEEP_READS_MAX) return
   const { entries } = await readCommitted({ directory, appliedIndex: index }, { afterIndex: heldAfter, maxBytes: 0 })
-  if (entries.length === 0) await rewriteRaftLog(directory, heldAfter + 1)
+  if (entries.length === 0) await keepFrom(heldAfter + 1)
 }
 
 /** Returns the log's size limit: max(database size, `atLeast`). If the log outgrows the database, a snapshot is the cheaper way to catch up. */

@@ -55,6 +55,8 @@ export interface SnapshotSubject {
   readonly restsAt?: () => number | undefined
   /** Checks that the file has every applied write. A snapshot of a faulty file would make the fault permanent. @default no check */
   readonly prove?: () => Promise<boolean>
+  /** Checks the write-ahead log, whose damage a snapshot would bring into both twins. @default no check */
+  readonly verifyLog?: () => Promise<boolean>
 }
 
 /** Before a new replica joins, the Raft log is truncated to about `trailingEntries`, but only if the last log index has reached `worthFrom`. */
@@ -143,14 +145,14 @@ export class Snapshots {
   }
 
   async #take(
-    { name, directory, client, prove, view: known }: SnapshotSubject,
+    { name, directory, client, prove, verifyLog, view: known }: SnapshotSubject,
     entriesMax: number,
     mustWait: (view: RaftView) => boolean | Promise<boolean>,
   ): Promise<boolean> {
     const { capabilities, logger, onStuck, roomFloorBytes = FLOOR_BYTES } = this.#init
     try {
       const view = known ?? (await client.status({ timeoutMs: STATUS_LIMIT_MS }))
-      if (await mustWait(view)) return false
+      if ((await mustWait(view)) || (await verifyLog?.()) === false) return false
       const budget = await this.#budget(name, directory)
       const trailingEntries = budget.heldEntries + Math.min(budget.trailingEntries, entriesMax)
       const of = { directory, client, capabilities, trailingEntries, prove }

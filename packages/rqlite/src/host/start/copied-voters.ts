@@ -1,3 +1,4 @@
+import { whileChanging } from '../../integrity/sleeping-files.js'
 import { currentTerm } from '../../internals/raft-log.js'
 import { writeCurrentTerm } from '../../internals/rewrite-raft-log.js'
 import { replaceVoters } from '../../internals/voters-on-disk.js'
@@ -19,6 +20,8 @@ export const writeCopiedVoters = async (
   // A log that changes while it is read may show no term.
   await stopStrays?.()
   if (await isDone()) return
-  await replaceVoters(directory, voters)
-  await writeCurrentTerm(directory, term)
+  await whileChanging(directory, async () => {
+    await replaceVoters(directory, voters)
+    await writeCurrentTerm(directory, term)
+  })
 }

@@ -1,10 +1,11 @@
 import type { Logger, StopRecord } from '@dbcluster/protocol'
+import type { Verified } from '../../integrity/verified.js'
 import { beginLog, FIRST_SNAPSHOT } from '../../internals/first-snapshot.js'
 import { hostAndPort } from '../../internals/raft-peer.js'
 import { checkAfterPowerCut, settleSnapshot } from '../../power/go-back.js'
 import { syncReceived } from '../../power/unsynced-snapshot.js'
 import { keepSleepingFile } from '../../power/way-back.js'
-import type { HostedReplicaRequest } from '../replica-host.js'
+import type { HostedReplicaRequest, ReplicaNews } from '../replica-host.js'
 import { readStopRecord, removeStopRecord } from '../stop-record.js'
 import { writeCopiedVoters } from './copied-voters.js'
 import type { LaunchMarks } from './launch-mark.js'
@@ -18,28 +19,35 @@ export interface Preparation {
   readonly marks: LaunchMarks
   readonly logger: Logger
   readonly reservePorts: () => void
+  /** Verifies the files of the replica while it still has this stop record, and mends what it can. */
+  readonly verify: (stopped: StopRecord) => Promise<Verified | undefined>
   /** Stops any process that still uses the directory. */
   readonly stopStrays: () => Promise<void>
 }
 
+type Refusal = Extract<ReplicaNews, { readonly type: 'replicaLost' | 'replicaDamaged' }>
+
 /**
  * Prepares a replica's directory for a start.
- * @returns how to start the replica and the stop record that it had, or `{ lost: reason }` if its data is lost. The directory of a lost replica stays unchanged
+ * @returns how to start the replica and the stop record that it had, or the news that it is lost or damaged. Its directory then stays as it is
  * @throws DbClusterError `RQLITED_REFUSED` if a power cut may have damaged the snapshot, and there is no fallback copy
  */
 export const prepareStart = async (
   request: HostedReplicaRequest,
-  { directory, marks, logger, reservePorts, stopStrays }: Preparation,
-): Promise<(Launch & { readonly stopped: StopRecord | undefined }) | { readonly lost: string }> => {
+  { directory, marks, logger, reservePorts, verify, stopStrays }: Preparation,
+): Promise<(Launch & { readonly stopped: StopRecord | undefined }) | Refusal> => {
   const { name, decree, assignment } = request
   const member = { clusterId: decree.clusterId, raftId: assignment.raftId }
+  const stopped = await readStopRecord(directory)
+  const damage = stopped?.clusterId === decree.clusterId ? (await verify(stopped))?.damage : undefined
+  if (damage !== undefined && (damage.kind === 'rows' || !request.despiteDamage))
+    return { type: 'replicaDamaged', damage }
   const start = await startOf(request, directory)
-  if (start === undefined) return { lost: `its Raft state is gone (${directory})` }
+  if (start === undefined) return { type: 'replicaLost', reason: `its Raft state is gone (${directory})` }
   const mismatch = isOfMember(start) ? await marks.mismatch(name, member) : undefined
-  if (mismatch !== undefined) return { lost: `${mismatch} (${directory})` }
+  if (mismatch !== undefined) return { type: 'replicaLost', reason: `${mismatch} (${directory})` }
   await checkAfterPowerCut(directory, logger)
   reservePorts()
-  const stopped = await readStopRecord(directory)
   if (stopped?.lastIndex === FIRST_SNAPSHOT.index) await beginLog(directory)
   if (request.copied) await writeCopiedVoters(directory, request.copied, stopped ? undefined : stopStrays)
   // Keep the SQLite file as a fallback in case a power cut damages the next snapshot. If this fails, a fallback can still be made later.

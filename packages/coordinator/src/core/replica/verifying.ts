@@ -1,0 +1,150 @@
+import { CHECKSUM_LEVEL } from '@dbcluster/protocol'
+import type { CallerRequest } from '../caller-requests.js'
+import type { HostAnswer, HostQuestion, Verified } from '../host-questions.js'
+import { comparisonOf, wantComparison, wasComparedToday } from './comparing.js'
+import { isAskedToVerify, isLastCopy, onDamage } from './damage.js'
+import type { Verification, Verifier } from './integrity.js'
+import type { Hosting, ReconcileContext } from './reconcile-context.js'
+import { keyOf, NEVER } from './replica.js'
+
+/* Lets the host verify the files of a replica: for a caller, for another node, or because they have no checksums yet. */
+
+type Components = Pick<Hosting, 'context' | 'replicas'>
+type Purpose = Pick<HostQuestion<'verifyReplica'>, 'askId' | 'scrub' | 'isForRead' | 'repairId'>
+
+/** The pause after the host could not verify a replica. */
+const VERIFY_AGAIN_MS = 1_000
+/** Callers that may wait at once for the comparison of one replica. */
+const VERIFIERS_MAX = 2_000
+
+const UNKNOWN: Verification = { verdict: 'unknown', mayCopy: false }
+
+/** Handles a caller's request. */
+export const onVerifyAsked = (
+  { context, replicas }: Components,
+  askId: string,
+  { name, scrub, isForRead }: CallerRequest<'verify'>,
+): void => {
+  const reply = (result: Verification): void => context.emit({ type: 'answer', askId, result: { ok: true, ...result } })
+  if (context.level < CHECKSUM_LEVEL) return reply({ ...UNKNOWN, mayCopy: true })
+  if (replicas.get(name) === undefined) return reply(UNKNOWN)
+  replicas.update(name, (pass) =>
+    mayVerify(pass) ? askHost(pass, { askId, scrub, isForRead }) : reply(afterPeriod(pass)),
+  )
+}
+
+/** Asks the host to verify the replica. */
+export const askHost = (pass: ReconcileContext, purpose: Purpose): void =>
+  pass.emit({ type: 'verifyReplica', ...keyOf(pass.replica), period: pass.period, stopped: pass.stopped, ...purpose })
+
+/** Verifies a replica that lacks checksums, or whose database has a damaged replica elsewhere. */
+export const verify = (pass: ReconcileContext): boolean => {
+  const own = mayVerify(pass) ? pass.own : undefined
+  if (own === undefined) return false
+  const isAsked = isAskedToVerify(pass)
+  if (own.verified && !isAsked) {
+    pass.publish({ verified: undefined })
+    return true
+  }
+  const owesAnswer = isAsked && !own.verified && own.damage === undefined
+  if (!(owesAnswer || needsChecksum(pass)) || !pass.isDue(pass.integrity.verifyAtMs ?? 0)) return false
+  pass.noteIntegrity({ verifyAtMs: NEVER })
+  askHost(pass, {})
+  return true
+}
+
+/** Handles the host's answer. The caller gets its answer also if the replica is gone. */
+export const onVerified = ({ context, replicas }: Components, event: HostAnswer<'verifyReplica'>): void => {
+  const { question, error } = event
+  const { askId, name: database } = question
+  if (error !== undefined) context.log('warn', 'A replica could not be verified', { database, error: error.message })
+  let result: Verification | undefined = { ...UNKNOWN, finding: error?.message }
+  replicas.update(question, (pass) => {
+    if (pass.period !== question.period || !mayVerify(pass)) return
+    noteAnswer(pass, event)
+    if (askId !== undefined && event.answer !== undefined) result = resultOf(pass, { ...question, askId }, event.answer)
+  })
+  if (askId !== undefined && result !== undefined)
+    context.emit({ type: 'answer', askId, result: { ok: true, ...result } })
+}
+
+/** Answers the callers whose comparison has ended. */
+export const answerVerifiers = (pass: ReconcileContext): boolean => {
+  const { verifiers = [] } = pass.replica
+  for (const verifier of verifiers) {
+    const result = verifier.period === pass.period ? afterComparison(pass, verifier) : afterPeriod(pass)
+    if (result !== undefined) pass.emit({ type: 'answer', askId: verifier.askId, result: { ok: true, ...result } })
+    if (result !== undefined) pass.become({ verifiers: pass.replica.verifiers?.filter((one) => one !== verifier) })
+  }
+  return (pass.replica.verifiers ?? []).length < verifiers.length
+}
+
+const mayVerify = (pass: ReconcileContext): boolean => {
+  const { context, replica, saved, record } = pass
+  if (context.level < CHECKSUM_LEVEL || record === undefined) return false
+  return pass.stopped !== undefined || (replica.phase === 'up' && saved.role === undefined)
+}
+
+/** A large replica falls asleep without checksums. One of an earlier release gets them together with the other replicas. */
+const needsChecksum = ({ stopped, integrity, replica, states }: ReconcileContext): boolean => {
+  if (stopped === undefined || stopped.checksum !== undefined || integrity.verifiedMs !== undefined) return false
+  const hasJustSlept = replica.processSinceMs > 0
+  return hasJustSlept || integrity.wantsComparison === true || states.some(({ checksum }) => checksum !== undefined)
+}
+
+const noteAnswer = (pass: ReconcileContext, { question, answer, error }: HostAnswer<'verifyReplica'>): void => {
+  const { stopped, nowMs, replica } = pass
+  if (question.askId === undefined && question.repairId === undefined)
+    pass.noteIntegrity({ verifyAtMs: answer === undefined ? nowMs + VERIFY_AGAIN_MS : 0 })
+  if (stopped !== undefined && stopped.checksum === undefined) {
+    pass.noteIntegrity({ verifiedMs: nowMs })
+    if (answer?.checksum !== undefined) {
+      pass.save({ stopped: { ...stopped, checksum: answer.checksum } })
+      pass.report({ status: 'stopped' })
+      // Its files are those of an earlier release, and may have been damaged for long.
+      if (replica.processSinceMs === 0) wantComparison(pass)
+    }
+  }
+  if (answer?.damage !== undefined) return onDamage(pass, answer.damage)
+  if (answer !== undefined && pass.own?.damage !== undefined) pass.publish({ damage: undefined })
+  // A replica that cannot serve without the damaged one has only the checks of its start.
+  const isStarting = replica.phase === 'up' && replica.process !== 'ready' && error === undefined
+  const isSound = answer !== undefined || (isStarting && pass.own?.damage === undefined)
+  if (isSound && isAskedToVerify(pass)) pass.publish({ verified: true })
+}
+
+/** @returns undefined if the caller waits for a comparison */
+const resultOf = (
+  pass: ReconcileContext,
+  { askId, scrub, isForRead }: Purpose & { readonly askId: string },
+  { damage, mended }: Verified,
+): Verification | undefined => {
+  const { replica, period } = pass
+  if (damage !== undefined)
+    return { verdict: 'damaged', finding: damage.finding, mayCopy: damage.kind === 'state' && isLastCopy(pass) }
+  const verifier = { askId, period, isScrub: scrub !== undefined, mended }
+  if (replica.phase === 'up') {
+    if (mended !== undefined) return { verdict: 'mended', finding: mended, mayCopy: false }
+    if (scrub === undefined || (scrub === 'routine' && wasComparedToday(pass))) return sound(verifier)
+  } else if (isForRead || comparisonOf(pass, verifier.isScrub) === 'agrees') return sound(verifier)
+  const { verifiers = [] } = replica
+  if (verifiers.length >= VERIFIERS_MAX) return UNKNOWN
+  wantComparison(pass)
+  pass.become({ verifiers: [...verifiers, verifier] })
+  return undefined
+}
+
+const afterComparison = (pass: ReconcileContext, verifier: Verifier): Verification | undefined => {
+  const comparison = comparisonOf(pass, verifier.isScrub)
+  if (comparison === 'pending') return undefined
+  if (comparison === 'agrees') return sound(verifier)
+  // No replica is known to be better than this one.
+  return comparison === 'differs' ? { verdict: 'differing', mayCopy: true } : UNKNOWN
+}
+
+/** The result for a replica that has been lost, or has woken or fallen asleep. */
+const afterPeriod = ({ own }: ReconcileContext): Verification =>
+  own?.damage === undefined ? UNKNOWN : { verdict: 'damaged', finding: own.damage, mayCopy: false }
+
+const sound = ({ mended }: Verifier): Verification =>
+  mended === undefined ? { verdict: 'sound', mayCopy: true } : { verdict: 'mended', finding: mended, mayCopy: true }

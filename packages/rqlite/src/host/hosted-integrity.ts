@@ -1,0 +1,148 @@
+import { join } from 'node:path'
+import { LruMap } from '@dbcluster/base'
+import type { Logger } from '@dbcluster/protocol'
+import type { ReplicaLogs } from '../history/replica-logs.js'
+import { collectState, type LogPosition } from '../history/state-at.js'
+import { checksumNow } from '../integrity/checksum.js'
+import type { CopyAtRequest, ReplicaIntegrity, VerifyRequest } from '../integrity/replica-integrity.js'
+import { hasChecksums, verifySleeper } from '../integrity/sleeping-files.js'
+import { readStopFile } from '../integrity/stop-file.js'
+import { checksumsOfTwins, twinsOf } from '../integrity/twins.js'
+import { DAMAGED_FRAME, MENDED, TWINS_DIFFER, type Verified } from '../integrity/verified.js'
+import { bytesOf, replicaFiles, statOf } from '../internals/replica-files.js'
+import { storedSnapshot } from '../internals/snapshot-store.js'
+import { isMarked } from '../power/snapshot-records.js'
+import { type Hosted, subjectOf } from './hosted.js'
+import type { Snapshots } from './snapshots/snapshots.js'
+import { hasOpenSnapshot } from './snapshots/take-snapshot.js'
+import type { TaskQueues } from './task-queues.js'
+import { viewOf } from './view-of.js'
+
+/** A sleeping file up to this size is verified before reads. That blocks the node for less than a millisecond. */
+const READ_CHECK_MAX_BYTES = 1024 * 1024
+/** While reads go on, an unchanged file is verified again after this time. */
+const READ_CHECK_HOLDS_MS = 10_000
+const READ_CHECKS_REMEMBERED = 1_000
+
+interface Components {
+  readonly dataDir: string
+  readonly logger: Logger
+  readonly hosted: ReadonlyMap<string, Hosted>
+  readonly tasks: TaskQueues
+  readonly snapshots: Snapshots
+  readonly logs: Pick<ReplicaLogs, 'replay'>
+  readonly releaseFile: (path: string) => Promise<unknown>
+  readonly reopenFile?: (path: string) => void
+}
+
+/** Verifies the replicas of one host, each in its turn. */
+export class HostedIntegrity implements ReplicaIntegrity {
+  readonly #components: Components
+  readonly #readChecks = new LruMap<{ readonly version: string; readonly untilMs: number }>(READ_CHECKS_REMEMBERED)
+
+  constructor(components: Components) {
+    this.#components = components
+  }
+
+  verify(request: VerifyRequest): Promise<Verified | undefined> {
+    return this.#components.tasks.queue(request.name, (signal) =>
+      this.verifyInTurn(request, signal).catch((error: unknown) =>
+        signal.aborted ? undefined : Promise.reject(error),
+      ),
+    )
+  }
+
+  /** As {@link verify}, for a task that has the replica's turn. */
+  async verifyInTurn(request: VerifyRequest, signal?: AbortSignal): Promise<Verified | undefined> {
+    const { name, stopped, takesSnapshot = false } = request
+    const { dataDir, hosted } = this.#components
+    if (!hasChecksums(dataDir)) return {}
+    const running = hosted.get(name)
+    if (running !== undefined) return this.#verifyRunning(running, takesSnapshot, signal)
+    return stopped && this.#verifyAsleep(name, stopped, signal)
+  }
+
+  /** Whether nothing shows that the rows of a replica are damaged, for a task that has its turn. Never rejects. */
+  async hasSoundRows(name: string): Promise<boolean> {
+    const verify = async (): Promise<Verified | undefined> =>
+      this.verifyInTurn({ name, stopped: (await readStopFile(join(this.#components.dataDir, name)))?.record })
+    const { damage, mended } = (await verify().catch(() => undefined)) ?? {}
+    return (damage === undefined || damage.kind === 'state') && mended !== DAMAGED_FRAME
+  }
+
+  mayRead(name: string, checksum: number): boolean {
+    const { database, wal } = replicaFiles(join(this.#components.dataDir, name))
+    const found = statOf(database)
+    if (found === undefined || bytesOf(wal) > 0) return false
+    if (found.size > READ_CHECK_MAX_BYTES) return true
+    const [version, known] = [`${checksum} ${found.ino} ${found.ctimeMs}`, this.#readChecks.get(name)]
+    if (known?.version === version && performance.now() < known.untilMs) return true
+    try {
+      if (checksumNow(database, true) !== checksum) return false
+    } catch {
+      return true // This process lacks descriptors or memory, which the read reports.
+    }
+    this.#readChecks.set(name, { version, untilMs: performance.now() + READ_CHECK_HOLDS_MS })
+    return true
+  }
+
+  async copyAt(name: string, { at, to, foreignKeys, signal }: CopyAtRequest): Promise<LogPosition | undefined> {
+    const { dataDir, tasks, logs } = this.#components
+    const parts = await tasks.queue(name, (superseded) =>
+      collectState({ directory: join(dataDir, name), at, to, signal: AbortSignal.any([signal, superseded]) }),
+    )
+    if ('ahead' in parts) return parts.ahead
+    await logs.replay({ file: to, foreignKeys, entries: parts.entries, signal })
+    return undefined
+  }
+
+  async #verifyAsleep(
+    name: string,
+    expected: NonNullable<VerifyRequest['stopped']>,
+    signal?: AbortSignal,
+  ): Promise<Verified> {
+    const { dataDir, logger, releaseFile } = this.#components
+    const directory = join(dataDir, name)
+    const stop = await readStopFile(directory).catch((error: { code?: string }) => {
+      // The data directory has passed this check, so the level in the file is damaged.
+      if (error.code !== 'VERSION_TOO_OLD') throw error
+    })
+    if (stop?.record.clusterId !== expected.clusterId || stop.record.run !== expected.run)
+      return { damage: { kind: 'state', finding: 'stopped.json is missing, damaged or of an earlier run' } }
+    const verified = await verifySleeper(directory, stop, { releaseFile, signal })
+    if (verified.mended !== undefined) logger.warn(MENDED, { database: name, finding: verified.mended })
+    return verified
+  }
+
+  async #verifyRunning(hosted: Hosted, takesSnapshot: boolean, signal?: AbortSignal): Promise<Verified | undefined> {
+    const { snapshots, reopenFile } = this.#components
+    const { directory } = hosted.spec
+    const before = await versionOf(hosted)
+    if (before === undefined) return undefined
+    if (!(await hosted.verifyLog())) return { mended: DAMAGED_FRAME }
+    // A failed snapshot may have changed only one twin.
+    const snapshot = isMarked(directory) || hasOpenSnapshot(directory) ? undefined : await storedSnapshot(directory)
+    if (snapshot !== undefined) {
+      const sums = await checksumsOfTwins(twinsOf(directory, snapshot.id), signal).finally(() =>
+        reopenFile?.(hosted.file),
+      )
+      if (sums.database === undefined || sums.database !== sums.snapshot) {
+        // A snapshot from the leader is on disk before rqlited loads it.
+        const { snapshotIndex = 0 } = (await viewOf(hosted.process.client)) ?? {}
+        const isSteady = snapshotIndex >= snapshot.index && before === (await versionOf(hosted))
+        return isSteady ? { damage: TWINS_DIFFER } : undefined
+      }
+    }
+    if (takesSnapshot && (snapshot === undefined || bytesOf(replicaFiles(directory).wal) > 0))
+      await snapshots.takeAmidWrites(subjectOf(hosted))
+    return {}
+  }
+}
+
+/** Changes whenever rqlited writes a twin. Undefined unless rqlited has built its file. */
+const versionOf = async ({ process, spec, file, condemned }: Hosted): Promise<string | undefined> => {
+  const { phase, answered, launches } = process.state
+  if (!(phase === 'ready' || (phase === 'starting' && answered)) || condemned.signal.aborted) return undefined
+  const { ino, mtimeMs } = statOf(file) ?? {}
+  return `${launches} ${(await storedSnapshot(spec.directory))?.id} ${ino} ${mtimeMs}`
+}

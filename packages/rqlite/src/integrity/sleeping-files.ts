@@ -1,0 +1,114 @@
+/** Records the checksums of a replica that falls asleep, and verifies them while it sleeps. */
+import { dirname, join, relative } from 'node:path'
+import type { StopRecord } from '@dbcluster/protocol'
+import { CHECKSUM_LEVEL } from '@dbcluster/protocol'
+import { readCommitted } from '../history/read-committed.js'
+import { raftLogFile } from '../internals/raft-log.js'
+import { bytesOf, replicaFiles } from '../internals/replica-files.js'
+import { snapshotMetaFile, storedSnapshot } from '../internals/snapshot-store.js'
+import { readDataLevel } from '../process/marked-files.js'
+import { checksumOf } from './checksum.js'
+import { readStopFile, type StopFile, writeStopFile } from './stop-file.js'
+import { checksumsOfTwins, mendTwin, twinsOf } from './twins.js'
+import { type Damage, TWINS_DIFFER, type Verified } from './verified.js'
+
+/** What a verification needs besides the replica. */
+export interface SleeperTools {
+  /** Resolves when nobody reads the SQLite file. */
+  readonly releaseFile: (path: string) => Promise<unknown>
+  readonly signal?: AbortSignal | undefined
+}
+
+/** Whether the replicas of a data directory get checksums. Release 0.5.0 would change their files, and keep the checksums. */
+export const hasChecksums = (dataDir: string): boolean => readDataLevel(dataDir) >= CHECKSUM_LEVEL
+
+/**
+ * Adds checksums to the record of a replica whose process is gone. It gets none if its twins differ, or cannot be compared.
+ * @throws as `checksumOf`
+ */
+export const withChecksums = async (
+  directory: string,
+  { checksum: _, ...record }: StopRecord,
+  signal?: AbortSignal,
+): Promise<StopFile & { readonly damage?: Damage }> => {
+  const snapshot = hasChecksums(dirname(directory)) ? await storedSnapshot(directory) : undefined
+  if (snapshot === undefined || bytesOf(replicaFiles(directory).wal) > 0) return { record }
+  const { database: checksum, snapshot: other } = await checksumsOfTwins(twinsOf(directory, snapshot.id), signal)
+  if (checksum !== undefined && checksum === other)
+    return { record: { ...record, checksum }, snapshot: snapshot.id, files: await stateOf(directory, snapshot.id) }
+  // An earlier release may have stopped with writes after its snapshot.
+  const range = { afterIndex: snapshot.index, maxBytes: 0 }
+  const { entries } = await readCommitted({ directory, appliedIndex: record.lastIndex }, range)
+  return entries.length > 0 ? { record } : { record, damage: TWINS_DIFFER }
+}
+
+/**
+ * Verifies all files of a sleeping replica, and mends a twin from the other one. A replica without checksums gets them.
+ * @throws as `checksumOf`; why a file could not be written
+ */
+export const verifySleeper = async (directory: string, stop: StopFile, tools: SleeperTools): Promise<Verified> => {
+  const { record, snapshot } = stop
+  const { checksum } = record
+  if (checksum === undefined || snapshot === undefined) return addChecksums(directory, record, tools.signal)
+  const paths = twinsOf(directory, snapshot)
+  const sums = await checksumsOfTwins(paths, tools.signal)
+  const isDatabaseSound = sums.database === checksum && bytesOf(replicaFiles(directory).wal) === 0
+  const isSnapshotSound = sums.snapshot === checksum
+  if (!isDatabaseSound && !isSnapshotSound)
+    return { damage: { kind: 'rows', finding: 'its SQLite file and its snapshot do not match their checksum' } }
+  const finding = await findDamagedState(directory, stop, tools.signal)
+  // It may be the last copy, so a twin is mended in any case.
+  const state = finding === undefined ? { checksum } : { checksum, damage: { kind: 'state', finding } as const }
+  if (!isDatabaseSound) {
+    await tools.releaseFile(paths.database)
+    await mendTwin(paths.database, paths.snapshot)
+    return { ...state, mended: 'its SQLite file did not match its checksum' }
+  }
+  if (isSnapshotSound) return state
+  await mendTwin(paths.snapshot, paths.database)
+  return { ...state, mended: 'its snapshot did not match its checksum' }
+}
+
+/**
+ * Changes the Raft state of a replica that may sleep. Its checksums are void meanwhile, so an interruption does not look like damage.
+ * @throws Error if that state is damaged: the change would hide it
+ */
+export const whileChanging = async (directory: string, change: () => Promise<void>): Promise<void> => {
+  const stop = await readStopFile(directory)
+  if (stop?.snapshot === undefined) return change()
+  const finding = await findDamagedState(directory, stop)
+  if (finding !== undefined) throw new Error(`the replica in ${directory} is damaged: ${finding}`)
+  await writeStopFile(directory, { ...stop, files: undefined })
+  await change()
+  await writeStopFile(directory, { ...stop, files: await stateOf(directory, stop.snapshot) })
+}
+
+/** Verifies the Raft log and the small files of a sleeping replica. @returns the first finding */
+export const findDamagedState = async (
+  directory: string,
+  { files = {} }: StopFile,
+  signal?: AbortSignal,
+): Promise<string | undefined> => {
+  for (const [name, sum] of Object.entries(files))
+    if ((await checksumOf(join(directory, name), { signal })) !== sum) return `${name} does not match its checksum`
+  return undefined
+}
+
+const addChecksums = async (directory: string, before: StopRecord, signal?: AbortSignal): Promise<Verified> => {
+  const { damage, ...stop } = await withChecksums(directory, before, signal)
+  const { checksum } = stop.record
+  if (checksum === undefined) return damage === undefined ? {} : { damage }
+  await writeStopFile(directory, stop)
+  return { checksum }
+}
+
+/** The checksums of the files that a start relies on, besides the twins. An empty log has none, because the first start fills it. */
+const stateOf = async (directory: string, snapshot: string): Promise<Record<string, number>> => {
+  const { member, launch, history } = replicaFiles(directory)
+  const sums: Record<string, number> = {}
+  for (const path of [raftLogFile(directory), snapshotMetaFile(directory, snapshot), member, launch, history]) {
+    const sum = bytesOf(path) > 0 ? await checksumOf(path) : undefined
+    if (sum !== undefined) sums[relative(directory, path)] = sum
+  }
+  return sums
+}

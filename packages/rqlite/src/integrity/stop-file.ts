@@ -1,0 +1,50 @@
+import { crc32 } from 'node:zlib'
+import type { StopRecord } from '@dbcluster/protocol'
+import { replicaFiles } from '../internals/replica-files.js'
+import { createMarkedFile, readMarkedFile, writeMarkedFile } from '../process/marked-files.js'
+
+/** What `stopped.json` holds. Before level 6, it has only a record without `checksum`. */
+export interface StopFile {
+  readonly record: StopRecord
+  /** The id of the snapshot. Its file has the same checksum as the SQLite file. */
+  readonly snapshot?: string | undefined
+  /** The checksums of the other files, by their paths in the replica's directory. */
+  readonly files?: Readonly<Record<string, number>> | undefined
+}
+
+/** Undefined if the replica has none, or the file is damaged. */
+export const readStopFile = async (directory: string): Promise<StopFile | undefined> => {
+  const { seal, ...content } = ((await readMarkedFile(replicaFiles(directory).stopped)) ?? {}) as { seal?: unknown }
+  const { snapshot, files, ...record } = content as Omit<StopFile, 'record'>
+  if (!isStopRecord(record)) return undefined
+  // A flipped bit in a checksum must not condemn the file that it describes.
+  const isSealed = seal !== undefined || record.checksum !== undefined
+  return isSealed && seal !== sealOf(content) ? undefined : { record, snapshot, files }
+}
+
+/** Replaces the file durably. */
+export const writeStopFile = (directory: string, stop: StopFile): Promise<void> =>
+  writeMarkedFile(replicaFiles(directory).stopped, contentOf(stop))
+
+/** Writes the file of a new replica, without a sync. */
+export const createStopFile = (directory: string, stop: StopFile): void =>
+  createMarkedFile(replicaFiles(directory).stopped, contentOf(stop))
+
+const contentOf = ({ record, snapshot, files }: StopFile): object => {
+  const content = { ...record, snapshot, files }
+  return record.checksum === undefined ? record : { ...content, seal: sealOf(content) }
+}
+
+const sealOf = (content: object): number => crc32(JSON.stringify(content))
+
+const isStopRecord = (value: object): value is StopRecord => {
+  const { clusterId, run, lastIndex, lastTerm, voters } = value as Partial<StopRecord>
+  const numbers = [run, lastIndex, lastTerm].every((number) => Number.isSafeInteger(number))
+  return typeof clusterId === 'string' && numbers && Array.isArray(voters) && voters.every(isVoter)
+}
+
+const isVoter = (value: unknown): boolean => {
+  if (typeof value !== 'object' || value === null) return false
+  const { id, address } = value as { id?: unknown; address?: unknown }
+  return typeof id === 'string' && typeof address === 'string'
+}

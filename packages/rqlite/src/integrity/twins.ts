@@ -1,0 +1,44 @@
+/*
+ * A replica has its rows twice: in its SQLite file, without the write-ahead log, and in its snapshot. Only a snapshot changes either,
+ * and it gives both the same pages. So these twins have the same checksum, awake and asleep.
+ */
+import { constants } from 'node:fs'
+import { copyFile, mkdir } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { syncPath } from '@dbcluster/base'
+import { removeIfPresent, replicaFiles, statOf } from '../internals/replica-files.js'
+import { snapshotFile } from '../internals/snapshot-store.js'
+import { checksumOf } from './checksum.js'
+
+/** One value for each twin. */
+export interface Twins<T> {
+  readonly database: T
+  readonly snapshot: T
+}
+
+/** The paths of a replica's twins. @param id of its snapshot */
+export const twinsOf = (directory: string, id: string): Twins<string> => ({
+  database: replicaFiles(directory).database,
+  snapshot: snapshotFile(directory, id),
+})
+
+/** Their checksums; undefined for a file that cannot be read. @throws as `checksumOf` */
+export const checksumsOfTwins = async (
+  paths: Twins<string>,
+  signal: AbortSignal | undefined,
+): Promise<Twins<number | undefined>> => {
+  const how = { isSqlite: true, signal }
+  const database = await checksumOf(paths.database, how)
+  // Until its first start, a replica has one file with both names.
+  const isOneFile = statOf(paths.database)?.ino === statOf(paths.snapshot)?.ino
+  return { database, snapshot: isOneFile ? database : await checksumOf(paths.snapshot, how) }
+}
+
+/** Replaces a damaged twin with a copy of the sound one. After an interruption, the twin is still damaged, and is mended again. */
+export const mendTwin = async (damaged: string, sound: string): Promise<void> => {
+  // The disk may have no room for a third file.
+  for (const suffix of ['-wal', '-shm', '']) await removeIfPresent(`${damaged}${suffix}`)
+  await mkdir(dirname(damaged), { recursive: true, mode: 0o700 })
+  await copyFile(sound, damaged, constants.COPYFILE_FICLONE)
+  await Promise.all([syncPath(damaged), syncPath(dirname(damaged))])
+}

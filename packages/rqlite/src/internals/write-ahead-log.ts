@@ -1,0 +1,78 @@
+/** Checks the write-ahead log of a SQLite file (https://sqlite.org/fileformat2.html#the_write_ahead_log). */
+import { type FileHandle, open } from 'node:fs/promises'
+import { setTimeout as pause } from 'node:timers/promises'
+import { bytesOf } from './replica-files.js'
+
+const LOG = { headerBytes: 32, pageSizeAt: 8, saltsAt: 16, sumAt: 24 } as const
+const FRAME = { headerBytes: 24, pagesAt: 4, saltsAt: 8, sumAt: 16 } as const
+const FRAMES_PER_READ = 256
+const MEMORY_PAGE_BYTES = 4_096
+
+/** A frame that is being written looks damaged for a moment. */
+const CONFIRM_MS = 100
+
+type Sum = readonly [number, number]
+
+/**
+ * Whether a log has a damaged frame that SQLite would use. SQLite verifies frames only after a crash, so it reads such a frame as it
+ * is, and a snapshot takes it over. The log may grow meanwhile, but it must not start over.
+ */
+export const hasDamagedFrame = async (path: string): Promise<boolean> => {
+  const offset = await findDamage(path)
+  if (offset === undefined) return false
+  await pause(CONFIRM_MS)
+  return (await findDamage(path)) === offset
+}
+
+const findDamage = async (path: string): Promise<number | undefined> => {
+  if (bytesOf(path) <= LOG.headerBytes) return undefined
+  const file = await open(path, 'r')
+  return findIn(file).finally(() => file.close())
+}
+
+/** @returns the offset of the first damaged part */
+const findIn = async (file: FileHandle): Promise<number | undefined> => {
+  const { size } = await file.stat()
+  const { buffer: header } = await file.read(Buffer.alloc(LOG.headerBytes), 0, LOG.headerBytes, 0)
+  const isLittleEndian = (header.readUInt32BE() & 1) === 0
+  const add = (sum: Sum, bytes: Buffer): Sum => extend(sum, bytes, isLittleEndian)
+  const frameBytes = FRAME.headerBytes + header.readUInt32BE(LOG.pageSizeAt)
+  let previous = sumAt(header, LOG.sumAt)
+  if (frameBytes === FRAME.headerBytes || !isSame(add([0, 0], header.subarray(0, LOG.sumAt)), previous)) return 0
+  const salts = header.subarray(LOG.saltsAt, LOG.sumAt)
+  const piece = Buffer.allocUnsafe(Math.min(size, FRAMES_PER_READ * frameBytes))
+  let firstWrong: number | undefined
+  for (let start: number = LOG.headerBytes; start < size; start += piece.length) {
+    const { bytesRead } = await file.read(piece, 0, Math.min(piece.length, size - start), start)
+    for (let at = 0; at < bytesRead; at += frameBytes) {
+      const frame = piece.subarray(at, at + frameBytes)
+      if (at + frameBytes > bytesRead) return isBetweenWrites(size, bytesRead - at) ? undefined : start + at
+      if (frame.readUInt32BE() === 0) return start + at
+      const computed = add(add(previous, frame.subarray(0, FRAME.saltsAt)), frame.subarray(FRAME.headerBytes))
+      const isOfThisLog = salts.equals(frame.subarray(FRAME.saltsAt, FRAME.sumAt))
+      previous = sumAt(frame, FRAME.sumAt)
+      if (!isOfThisLog || !isSame(computed, previous)) firstWrong ??= start + at
+      // After the last commit, a transaction that was rolled back may have left wrong frames.
+      if (firstWrong !== undefined && isOfThisLog && frame.readUInt32BE(FRAME.pagesAt) > 0) return firstWrong
+    }
+  }
+  return undefined
+}
+
+/** A log ends within a frame after SQLite has written its header, or the kernel has written one page of memory. */
+const isBetweenWrites = (size: number, lastFrameBytes: number): boolean =>
+  lastFrameBytes === FRAME.headerBytes || size % MEMORY_PAGE_BYTES === 0
+
+const extend = ([first, second]: Sum, bytes: Buffer, isLittleEndian: boolean): Sum => {
+  const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  let [a, b] = [first | 0, second | 0]
+  for (let at = 0; at < bytes.length; at += 8) {
+    a = (a + words.getInt32(at, isLittleEndian) + b) | 0
+    b = (b + words.getInt32(at + 4, isLittleEndian) + a) | 0
+  }
+  return [a, b]
+}
+
+const sumAt = (bytes: Buffer, at: number): Sum => [bytes.readInt32BE(at), bytes.readInt32BE(at + 4)]
+
+const isSame = (a: Sum, b: Sum): boolean => a[0] === b[0] && a[1] === b[1]
