@@ -1,8 +1,9 @@
 /** The fixtures are data directories and backup stores that the earlier releases wrote. `long/stored-data.test.ts` makes them. */
 import { test } from '@jest/globals'
-import { ENCRYPTED, expectData, FORMATS, loadFixture } from './suites/stored-data.js'
+import { COPIED, ENCRYPTED, expectData, FORMATS, loadFixture } from './suites/stored-data.js'
 import { expectFeatures } from './suites/stored-features.js'
 import { expectHistories } from './suites/stored-history.js'
+import { expectCopied, expectSleepers } from './suites/stored-sleepers.js'
 import { createStoredNetwork } from './support/stored-network.js'
 
 test.concurrent.each([...FORMATS])(
@@ -14,6 +15,7 @@ test.concurrent.each([...FORMATS])(
       await expectData(await network.start(), format)
       if (format >= 3) await expectHistories(network.access)
       if (format >= 4) await expectFeatures(network.access)
+      if (format >= 5) await expectSleepers(network)
     } finally {
       await network.dispose()
     }
@@ -26,6 +28,16 @@ test.concurrent('an encrypted store opens with its key, and gives each moment', 
     loadFixture(network, ENCRYPTED.format, ENCRYPTED.variant)
     await network.start()
     await expectHistories(network.access)
+  } finally {
+    await network.dispose()
+  }
+})
+
+test.concurrent('replicas that were copied in their sleep wake with their new voters', async () => {
+  const network = await createStoredNetwork(COPIED.nodes)
+  try {
+    loadFixture(network, COPIED.format, COPIED.variant)
+    await expectCopied(network, await network.start())
   } finally {
     await network.dispose()
   }

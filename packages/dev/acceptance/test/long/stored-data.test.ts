@@ -2,9 +2,10 @@
 import { earlierRelease, inTurn, PLAYS_ALL } from '@dbcluster/testkit'
 import { test } from '@jest/globals'
 import { expectCopies } from '../suites/stored-copies.js'
-import { ENCRYPTED, expectData, FORMATS, saveFixture, writeData } from '../suites/stored-data.js'
+import { COPIED, ENCRYPTED, expectData, FORMATS, saveFixture, writeData } from '../suites/stored-data.js'
 import { expectFeatures, writeFeatures } from '../suites/stored-features.js'
 import { expectHistories, writeHistories } from '../suites/stored-history.js'
+import { expectSleepers, writeCopied, writeSleepers } from '../suites/stored-sleepers.js'
 import { createStoredNetwork } from '../support/stored-network.js'
 
 const writesFixtures = process.env.DBCLUSTER_WRITE_FIXTURES === '1'
@@ -23,12 +24,14 @@ test.each(writesFixtures ? [...FORMATS] : inTurn(FORMATS, FORMATS.length - 1))(
       await writeData(await network.start(release), contents)
       if (contents >= 3) await writeHistories(network, { hasPacks: format >= 4 })
       if (contents >= 4) await writeFeatures(network.access)
+      if (contents >= 5) await writeSleepers(network)
       await network.kill()
       if (writesFixtures) saveFixture(network, format)
       const http = await network.start()
       await expectData(http, contents)
       if (contents >= 3) await expectHistories(network.access)
       if (contents >= 4) await expectFeatures(network.access)
+      if (contents >= 5) await expectSleepers(network)
       if (!writesFixtures) await expectCopies(network, http)
     } finally {
       await network.dispose()
@@ -48,6 +51,24 @@ if (PLAYS_ALL)
         if (writesFixtures) saveFixture(network, format, variant)
         await network.start()
         await expectHistories(network.access)
+      } finally {
+        await network.dispose()
+      }
+    },
+  )
+
+if (writesFixtures)
+  test.each([COPIED])(
+    'nodes of $commit copy the replicas of a drained node',
+    async ({ format, commit, variant, nodes }) => {
+      const release = await earlierRelease(commit)
+      const sets = [`database.replication_factor=${nodes}`, 'database.balance=false']
+      const network = await createStoredNetwork(nodes + 1, { sets })
+      try {
+        await network.start(release)
+        await writeCopied(network, release)
+        await network.kill()
+        saveFixture({ ...network, nodes: network.nodes.slice(0, nodes) }, format, variant)
       } finally {
         await network.dispose()
       }

@@ -109,14 +109,6 @@ export const testRollingUpgrade = ({ old, level, tooNew }: Upgrade): void => {
     await expect(cluster.ask(0, tooNew)).rejects.toMatchObject({ code: 'UPGRADE_REQUIRED' })
   })
 
-  test('no node or gateway makes a wide token in place of a narrow one', async () => {
-    for (const client of [clientAt(0), clientAt(2), cluster.httpClient(), cluster.client()])
-      for (const options of [{ rowsOnly: true }, { tables: ['rows'] }])
-        await expect(client.tokens.create('busy', options)).rejects.toMatchObject({
-          code: expect.stringMatching(/UPGRADE_REQUIRED|INVALID_REQUEST/),
-        })
-  })
-
   test.each<Way>([
     ['new-node', () => clientAt(0)],
     ...inTurn<Way>([

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { Client } from '@dbcluster/client'
+import { type Client, createClient } from '@dbcluster/client'
 import { LEVEL } from '@dbcluster/protocol'
 import { appProgram, eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -15,7 +15,7 @@ import { manage, rowsOf, type Upgrade } from './rolling-upgrade.js'
 
 const NODES = [0, 1, 2]
 const DATABASES = ['asleep', 'awake']
-const THE_WAY = /one at a time to 0\.4\.0 first, or stop all nodes/
+const THE_WAY = /one at a time to each release up to 0\.5\.0 first, or stop all nodes/
 /** What each start of a node writes, and the cached hash of its rqlited. */
 const OF_A_START = /^(metadata\/|node\.json|node\.lock|audit\.log|rqlited-hash\.json)/
 
@@ -114,6 +114,15 @@ export const testStoppedUpgrade = ({ old, level }: Omit<Upgrade, 'tooNew'>): voi
     if (level >= 3) await manage(cluster.client(), 'new-sdk')
   })
 
+  if (level === 4)
+    test('no old node or gateway makes a wide token in place of a narrow one', async () => {
+      for (const client of [cluster.httpClient(), cluster.client()])
+        for (const options of [{ rowsOnly: true }, { tables: ['rows'] }])
+          await expect(client.tokens.create('awake', options)).rejects.toMatchObject({
+            code: expect.stringMatching(/UPGRADE_REQUIRED|INVALID_REQUEST/),
+          })
+    })
+
   test('doctor names the way before the restart', async () => {
     const { stdout } = await runCommand(cluster, ['doctor', '--config', join(cluster.directory, 'node-2.yaml')])
     expect(stdout).toContain(`${node(2).dataDir} has level ${level}`)
@@ -126,7 +135,7 @@ export const testStoppedUpgrade = ({ old, level }: Omit<Upgrade, 'tooNew'>): voi
     filesBefore = filesOf(node(2).dataDir)
     await node(2).start(NEW)
     await cluster.settled()
-    const reason = new RegExp(`has level ${level}, and this release needs level 4; .+ is too old, .+ is too old`)
+    const reason = new RegExp(`has level ${level}, and this release needs level 5; .+ is too old, .+ is too old`)
     await eventually('its log names the way', () => THE_WAY.test(node(2).output))
     await expect(
       cluster.ask(2, { op: 'query', database: 'asleep', statement: { sql: 'SELECT 1' } }),
@@ -214,6 +223,15 @@ export const testStoppedUpgrade = ({ old, level }: Omit<Upgrade, 'tooNew'>): voi
     expect((await runCommand(init, ['db', 'list', '--url', cluster.gateway.url])).stdout).toMatch(/^awake +active/m)
     expect(complaints()).toEqual([])
   })
+
+  if (level === 4)
+    test('a narrow token stays narrow at the gateway of the release', async () => {
+      const { token } = await cluster.client().tokens.create('awake', { rowsOnly: true })
+      await using client = createClient({ url: cluster.gateway.url, token })
+      const db = await client.database('awake')
+      await db.query('SELECT count(*) FROM rows')
+      await expect(db.query('SELECT * FROM sqlite_schema')).rejects.toMatchObject({ code: 'SQL_FORBIDDEN' })
+    })
 
   test('a node that goes back now is refused, and returns when it is upgraded again', async () => {
     await node(2).kill('SIGTERM')

@@ -1,6 +1,6 @@
 /** What an earlier release stores, and what today's nodes must find of it. */
 import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { eventually, type HttpAnswer, type HttpHelper, type TestNode } from '@dbcluster/testkit'
@@ -8,17 +8,22 @@ import { expect } from '@jest/globals'
 import { keyOf, type StoredNetwork } from '../support/stored-network.js'
 import { FEATURES } from './stored-features.js'
 import { HISTORIES } from './stored-history.js'
+import { SLEEPERS } from './stored-sleepers.js'
 
-/** Each format of a data directory, and the release that writes it. Imports came with format 2, the history with 3, and packs with 4. */
+/** Each format of a data directory, and the release that writes it. Imports came with format 2, the history with 3, packs with 4, and creation by files with 5. */
 export const FORMATS = [
   { format: 1, commit: '01cdc4c' },
   { format: 2, commit: 'f5d3292' },
   { format: 3, commit: 'ef6d3d2d' },
   { format: 4, commit: '7a77591d' },
+  { format: 5, commit: 'bc3295a3' },
 ] as const
 
 /** The fixture with an encrypted store. It has only histories. */
 export const ENCRYPTED = { format: 4, commit: '7a77591d', variant: '-encrypted' } as const
+
+/** The fixture of three nodes whose replicas were copied in their sleep. It has no store. */
+export const COPIED = { format: 5, commit: 'bc3295a3', variant: '-copied', nodes: 3 } as const
 
 const SCHEMA = 'CREATE TABLE t (id INTEGER PRIMARY KEY AUTOINCREMENT, value, at TEXT DEFAULT CURRENT_TIMESTAMP)'
 /** Arguments, and how SQLite quotes each. */
@@ -72,7 +77,11 @@ export const writeData = async (http: HttpHelper, format: number): Promise<void>
 /** All that {@link writeData} wrote is there, and each database takes a write. */
 export const expectData = async (http: HttpHelper, format: number): Promise<void> => {
   const databases = ['asleep', 'awake', ...(format >= 2 ? ['imported'] : [])]
-  const others = [...(format >= 3 ? HISTORIES : []), ...(format >= 4 ? [FEATURES] : [])]
+  const others = [
+    ...(format >= 3 ? HISTORIES : []),
+    ...(format >= 4 ? [FEATURES] : []),
+    ...(format >= 5 ? SLEEPERS : []),
+  ]
   expect(await ok(http.get('list'))).toEqual({ databases: [...databases, ...others].sort() })
   if (format >= 3) expect(await ok(http.get('settings?database=asleep'))).toMatchObject(SETTINGS)
   expect((await http.get('status?database=deleted')).status).toBe(404)
@@ -99,7 +108,7 @@ const fixtureOf = (format: number, suffix: string): string =>
   fileURLToPath(new URL(`../fixtures/format-${format}${suffix}.tar.gz`, import.meta.url))
 
 /** Keys, what a node derives from them at each start, and logs, which name the machine. */
-const LEFT_OUT = ['keys', 'security', '*.log.*', 'rqlited.log', 'audit.log', 'LOG', 'LOG.old']
+const LEFT_OUT = ['keys', 'security', '*.log.*', 'rqlited.log', 'audit.log', 'rqlited-hash.json', 'LOG', 'LOG.old']
 
 /** A node remembers the path and the identity of its store in this file. */
 const KNOWN_STORE = 'backup-store.json'
@@ -107,24 +116,41 @@ const KNOWN_STORE = 'backup-store.json'
 const replaceIn = (file: string, text: string, by: string): void =>
   writeFileSync(file, readFileSync(file, 'utf8').replaceAll(text, by))
 
-/** Keeps the data directory of a single node, and its store, as the fixture of its format. Needs GNU tar. */
-export const saveFixture = ({ nodes, store }: StoredNetwork, format: number, variant = ''): void => {
-  const { dataDir } = nodes[0] as TestNode
-  // The record of a process has its arguments, with paths of this machine.
-  for (const name of readdirSync(dataDir, { recursive: true, encoding: 'utf8' })) {
-    if (name.endsWith('process.json')) replaceIn(join(dataDir, name), dataDir, 'data')
-  }
-  if (format >= 4) replaceIn(join(dataDir, KNOWN_STORE), store, 'STORE')
+/** The first node's file has no number. */
+const suffixOf = (variant: string, { index }: TestNode): string => (index === 0 ? variant : `${variant}-${index}`)
+
+/** Keeps the data directories of the nodes, and their store, as the fixture of its format. Needs GNU tar. */
+export const saveFixture = (
+  { nodes, store }: Pick<StoredNetwork, 'nodes' | 'store'>,
+  format: number,
+  variant = '',
+): void => {
   const options = ['--owner=0', '--group=0', '--numeric-owner', ...LEFT_OUT.map((name) => `--exclude=${name}`)]
-  execFileSync('tar', [...options, '-czf', fixtureOf(format, variant), '-C', dataDir, '.'])
-  if (format >= 3) execFileSync('tar', [...options, '-czf', fixtureOf(format, `${variant}-store`), '-C', store, '.'])
+  const pack = (directory: string, suffix: string) =>
+    execFileSync('tar', [...options, '-czf', fixtureOf(format, suffix), '-C', directory, '.'])
+  for (const node of nodes) {
+    const { dataDir } = node
+    // The record of a process has its arguments, with paths of this machine.
+    for (const name of readdirSync(dataDir, { recursive: true, encoding: 'utf8' })) {
+      if (name.endsWith('process.json')) replaceIn(join(dataDir, name), dataDir, 'data')
+    }
+    nameStore(node, store, 'STORE')
+    pack(dataDir, suffixOf(variant, node))
+    nameStore(node, 'STORE', store)
+  }
+  if (readdirSync(store).length > 0) pack(store, `${variant}-store`)
 }
 
 /** Unpacks the fixture of a format. */
 export const loadFixture = ({ nodes, store }: StoredNetwork, format: number, variant = ''): void => {
-  for (const { dataDir } of nodes) {
-    execFileSync('tar', ['-xzf', fixtureOf(format, variant), '-C', dataDir])
-    if (format >= 4) replaceIn(join(dataDir, KNOWN_STORE), 'STORE', store)
+  for (const node of nodes) {
+    execFileSync('tar', ['-xzf', fixtureOf(format, suffixOf(variant, node)), '-C', node.dataDir])
+    nameStore(node, 'STORE', store)
   }
-  if (format >= 3) execFileSync('tar', ['-xzf', fixtureOf(format, `${variant}-store`), '-C', store])
+  const packed = fixtureOf(format, `${variant}-store`)
+  if (existsSync(packed)) execFileSync('tar', ['-xzf', packed, '-C', store])
+}
+
+const nameStore = ({ dataDir }: TestNode, before: string, after: string): void => {
+  if (existsSync(join(dataDir, KNOWN_STORE))) replaceIn(join(dataDir, KNOWN_STORE), before, after)
 }
