@@ -44,7 +44,7 @@ import {
   type OperationName,
   stateOfKeyLife,
 } from '@dbcluster/protocol'
-import { FILES_LEVEL, levelFor, OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+import { levelFor, OLDEST_LEVEL } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { routeSync } from '../sync/route-sync.js'
 import { listBehind, schemaDiff } from './compare-databases.js'
@@ -71,7 +71,6 @@ export const handle = (node: QueryNode, context: RequestContext): Promise<Handle
   if ('database' in operation) authorize(principal, readersToo === true ? 'read' : scope, operation.database)
   else authorize(principal, scope)
   if (principal.life !== undefined) checkOwner(node, context)
-  if (node.coordinator.level < FILES_LEVEL && 'wake' in operation) return handle(node, withoutWake(context, operation))
   // During an upgrade, the node that the client reached refuses what an older node would not understand.
   if (context.hops === 0 && node.coordinator.level < LEVEL && levelFor(operation) > OLDEST_LEVEL)
     node.coordinator.requireLevel(levelFor(operation), `this request for ${operation.op}`)
@@ -81,15 +80,6 @@ export const handle = (node: QueryNode, context: RequestContext): Promise<Handle
     .wait(checkUnreserved(node, context, operation.database))
     .then(() => handler(node, context, operation))
 }
-
-/** During an upgrade, each new database begins awake, and an older node would refuse the field. */
-const withoutWake = (
-  context: RequestContext,
-  { wake: _, ...operation }: Operation & { wake?: boolean },
-): RequestContext => ({
-  ...context,
-  request: { ...context.request, operation },
-})
 
 /** Checks that the credential's database still exists. This node's metadata may be newer or older than that of the node that accepted the credential. */
 const checkOwner = ({ coordinator, reserved }: QueryNode, { principal, hops }: RequestContext): void => {
