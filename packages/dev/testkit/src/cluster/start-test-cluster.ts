@@ -8,6 +8,7 @@ import { eventually } from '../eventually.js'
 import { findPortRanges, type PortRange } from '../free-ports.js'
 import { processesIn, signalProcess } from '../process/process-table.js'
 import { startReaper } from '../process/reaper.js'
+import { REPOSITORY } from '../repository.js'
 import { type DirectLine, openDirectLine } from './direct-line.js'
 import { createHttpHelper } from './http-helper.js'
 import { MAX_DATABASES, nodeConfigText } from './node-config.js'
@@ -17,8 +18,9 @@ import { TestNode } from './test-node.js'
 
 const APP = 'demo'
 const KEY_FILES = ['network.key', 'cluster.key']
-/** With the founder's record, the other nodes need not hash rqlited. */
-const HASH_FILE = 'rqlited-hash.json'
+/** With the record of an earlier node, a node need not read its rqlited. It ignores a record of another binary, and a damaged one. */
+const FACTS_FILE = 'rqlited-hash.json'
+const KEPT_FACTS = join(REPOSITORY, 'node_modules', '.dbcluster')
 
 /**
  * Starts real processes: nodes, and a gateway, with keys, free ports and a directory of their own. When it fails,
@@ -79,12 +81,13 @@ const build = async (init: TestClusterInit, { directory, onStop, stop }: Surroun
 
   const [founder, ...others] = nodes
   if (founder === undefined) throw new Error('a cluster has at least one node')
+  copyFacts(KEPT_FACTS, founder.dataDir)
   await startNode(founder, [])
+  copyFacts(founder.dataDir, KEPT_FACTS)
   for (const node of others) {
     mkdirSync(keys(node), { recursive: true, mode: 0o700 })
     for (const file of KEY_FILES) copyFileSync(join(keys(founder), file), join(keys(node), file))
-    const hash = join(founder.dataDir, HASH_FILE)
-    if (existsSync(hash)) copyFileSync(hash, join(node.dataDir, HASH_FILE))
+    copyFacts(founder.dataDir, node.dataDir)
   }
   await Promise.all(others.map((node) => startNode(node, founder.multiaddrs)))
   const peers = nodes.flatMap((node) => node.multiaddrs)
@@ -139,6 +142,12 @@ const build = async (init: TestClusterInit, { directory, onStop, stop }: Surroun
     stop,
     [Symbol.asyncDispose]: stop,
   }
+}
+
+const copyFacts = (from: string, to: string): void => {
+  if (!existsSync(join(from, FACTS_FILE))) return
+  mkdirSync(to, { recursive: true, mode: 0o700 })
+  copyFileSync(join(from, FACTS_FILE), join(to, FACTS_FILE))
 }
 
 /** Ports for libp2p and HTTP first, then an HTTP and a Raft range for each node. */

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from '@jest/globals'
-import { rememberedSha256Of, sha256Of } from '../src/checks/binary-hash.js'
+import { rememberedSha256Of, sha256Of } from '../src/binary/binary-facts.js'
 
 test('the hash of a binary is remembered until the binary changes, and needs no intact record', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'dbcluster-hash-'))
