@@ -18,6 +18,10 @@ const SOURCE_MIN_BYTES = 100_000
 const FILES_MAX = 40
 /** Before V8's data: the checksum of the rest of the file, the checksum of the source, and the number of `require` calls. */
 const HEAD_BYTES = 12
+/** A program that has run so long has also compiled the code that serves requests. */
+const WARM_AFTER_S = 20
+/** Stands for the number of `require` calls in the cache of such a run. No start replaces that cache. */
+const WARM = 0xffff_ffff
 
 /** @param meta the `import.meta` that the program sees */
 export const runProgram = async (bundle, meta) => {
@@ -39,6 +43,14 @@ export const runProgram = async (bundle, meta) => {
   // V8 compiles a function at its first call. A run that has loaded more of the program gives a more complete cache.
   if (cache !== undefined && required > requiredBefore)
     orNothing(() => write(cache, script.createCachedData(), required))
+  if (cache !== undefined && requiredBefore !== WARM) process.once('exit', () => orNothing(() => warmUp(cache, script)))
+}
+
+/** It runs at the exit, because it blocks the process for a moment. V8 drops unused code, so a later cache can also be less complete. */
+const warmUp = (cache, script) => {
+  if (process.uptime() < WARM_AFTER_S || cachedDataVersionTag() !== cache.tag) return
+  const data = script.createCachedData()
+  if (HEAD_BYTES + data.length > fs.statSync(cache.file).size) write(cache, data, WARM)
 }
 
 const orNothing = (attempt) => {
@@ -58,8 +70,9 @@ const cacheOf = (filename, source) => {
   if (fs.statSync(base).uid !== process.getuid()) return undefined
   const folder = join(base, 'dbcluster', 'code')
   // The tag stands for V8's version and flags, and the processor's features.
-  const name = [basename(filename).split('.')[0], zlib.crc32(filename), cachedDataVersionTag()].join('-')
-  return { folder, file: join(folder, name), sourceSum: zlib.crc32(source) }
+  const tag = cachedDataVersionTag()
+  const name = [basename(filename).split('.')[0], zlib.crc32(filename), tag].join('-')
+  return { tag, folder, file: join(folder, name), sourceSum: zlib.crc32(source) }
 }
 
 /** V8 checks neither its data nor more than the length of the source, and crashes on wrong data. */

@@ -26,9 +26,12 @@ beforeEach(() => {
 afterEach(() => rmSync(home, { recursive: true }))
 
 /** A program that prints a word, and requires its arguments. */
-const install = (word: string): void => {
+const install = (word: string, more = ''): void => {
   const code = `process.argv.slice(2).forEach((name) => require(name)); process.stdout.write('${word}')`
-  writeFileSync(join(home, 'app.bundle.js'), `(async function (require) { ${code} /* ${'-'.repeat(100_000)} */ })`)
+  writeFileSync(
+    join(home, 'app.bundle.js'),
+    `(async function (require) { ${code}; ${more} /* ${'-'.repeat(100_000)} */ })`,
+  )
 }
 
 const run = (...args: readonly string[]): string => {
@@ -57,6 +60,15 @@ test('a start uses the cache, and replaces it only if it has loaded more of the 
   run()
   expect([rewritesCache(), rewritesCache('node:os'), rewritesCache()]).toEqual([false, true, false])
   expect(readdirSync(home).sort()).toEqual(['app.bundle.js', 'app.mjs', 'cache', 'run-program.mjs'])
+})
+
+test('the first long run adds the code that it has compiled, and no later run replaces that cache', () => {
+  install('old', 'if (process.argv[2]) { process.uptime = () => 60; setImmediate(() => [1, 2].map((n) => n + 1)) }')
+  run()
+  const { size } = statSync(cacheFile())
+  run('node:os')
+  expect(statSync(cacheFile()).size).toBeGreaterThan(size)
+  expect([rewritesCache('node:os', 'node:path'), rewritesCache()]).toEqual([false, false])
 })
 
 test('a changed program of the same length does not run the cached code', () => {

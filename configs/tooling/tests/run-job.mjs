@@ -14,8 +14,11 @@ import { measureProcessorTime } from './processor-time.mjs'
 const OPTIMIZE_LATER = process.versions.node.startsWith('20.')
   ? '--interrupt-budget=1350000'
   : '--invocation-count-for-turbofan=30000'
+/** V8 would drop the code of a node's start, so the node could not leave a complete code cache for later nodes. */
+const KEEP_CODE = '--no-flush-bytecode'
 const JEST = [
   OPTIMIZE_LATER,
+  KEEP_CODE,
   '--experimental-vm-modules',
   '--no-warnings',
   join(ROOT, 'node_modules', 'jest', 'bin', 'jest.js'),
