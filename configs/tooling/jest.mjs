@@ -19,7 +19,7 @@ const LONG_LIMIT_MS = 15 * MINUTE_MS
  * Tests run the TypeScript sources of every workspace package (the `@dbcluster/source` condition of its exports map),
  * so that one package's tests need no build of the others.
  */
-export const jestConfig = (overrides = {}) => ({
+export const jestConfig = ({ moduleNameMapper, ...overrides } = {}) => ({
   testEnvironment: tool('tests/environment.mjs'),
   testEnvironmentOptions: { customExportConditions: ['@dbcluster/source', 'node', 'node-addons'] },
   extensionsToTreatAsEsm: ['.ts'],
@@ -37,7 +37,7 @@ export const jestConfig = (overrides = {}) => ({
       },
     ],
   },
-  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1', ...bundledLibraries() },
+  moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1', ...bundledLibraries(), ...moduleNameMapper },
   testMatch: ['<rootDir>/test/**/*.test.ts', '<rootDir>/src/**/*.test.ts'],
   testPathIgnorePatterns: ['/node_modules/', ...(namesLong ? [] : [`<rootDir>/${LONG}`])],
   testTimeout: namesLong ? LONG_LIMIT_MS : 5 * MINUTE_MS,

@@ -12,7 +12,7 @@ import { MEMORY, ROOT } from '../bootstrap/paths.mjs'
 const IMPORT = /^(?:import(?! type)|\}).* from '(?!\.|node:|@dbcluster\/)([^']+)'$/gm
 
 /** CommonJS packages inside an ES module still call `require` for Node's own modules. */
-const REQUIRE =
+export const REQUIRE =
   "import { createRequire as createRequireForBundle } from 'node:module'; const require = createRequireForBundle(import.meta.url);"
 
 /** Each library, with a package that depends on it. Those of the network share their modules, so none may be missing. */
@@ -28,24 +28,26 @@ const libraries = () => {
   }
 }
 
+/** CommonJS libraries. Their bundles are CommonJS too, so that jest finds their named exports. */
+const COMMON = { 'ajv/dist/2020.js': 'protocol', 'prom-client': 'gateway', yaml: 'config' }
+
 const build = (names, folder) => {
   mkdirSync(MEMORY, { recursive: true })
   const draft = mkdtempSync(`${folder}-`)
   try {
-    const entryPoints = Object.fromEntries(Object.keys(names).map((name) => [name, name]))
-    createRequire(import.meta.url)('esbuild').buildSync({
-      entryPoints,
-      absWorkingDir: draft,
-      nodePaths: [...new Set(Object.values(names))].map((name) => join(ROOT, 'packages', name, 'node_modules')),
-      outdir: draft,
-      outExtension: { '.js': '.mjs' },
-      bundle: true,
-      splitting: true,
-      format: 'esm',
-      platform: 'node',
-      banner: { js: REQUIRE },
-      logLevel: 'error',
-    })
+    const bundle = (some, options) =>
+      createRequire(import.meta.url)('esbuild').buildSync({
+        entryPoints: Object.fromEntries(Object.keys(some).map((name) => [name, name])),
+        absWorkingDir: draft,
+        nodePaths: [...new Set(Object.values(some))].map((name) => join(ROOT, 'packages', name, 'node_modules')),
+        outdir: draft,
+        bundle: true,
+        platform: 'node',
+        logLevel: 'error',
+        ...options,
+      })
+    bundle(names, { format: 'esm', splitting: true, outExtension: { '.js': '.mjs' }, banner: { js: REQUIRE } })
+    bundle(COMMON, { format: 'cjs', outExtension: { '.js': '.cjs' } })
     renameSync(draft, folder)
   } catch (error) {
     rmSync(draft, { recursive: true, force: true })
@@ -63,5 +65,6 @@ export const bundledLibraries = () => {
     .update(JSON.stringify(names))
   const folder = fileURLToPath(new URL(`libraries-${hash.digest('hex').slice(0, 12)}`, MEMORY))
   if (!existsSync(folder)) build(names, folder)
-  return { [`^(${Object.keys(names).join('|')})$`]: join(folder, '$1.mjs') }
+  const anyOf = (some) => `^(${Object.keys(some).join('|')})$`
+  return { [anyOf(names)]: join(folder, '$1.mjs'), [anyOf(COMMON)]: join(folder, '$1.cjs') }
 }
