@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { copyFile, mkdir, readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import type { LogEntry } from '@dbcluster/protocol'
 import { afterEach, expect, test } from '@jest/globals'
 import { createNodeProcessHost, createReplicaHost, type RqliteStatement } from '../../src/index.js'
@@ -156,6 +157,8 @@ test('a log that is written all the time is read without a wrong entry, and a lo
     const read = await readLog(one, through)
     shipped.push(...read.entries)
     through = read.throughIndex
+    // The writes go on meanwhile. Without a pause, the reads would take a processor.
+    if (!isLast) await pause(25)
   }
   await writes
   const image = await imageOf(one)
