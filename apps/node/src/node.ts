@@ -110,7 +110,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const readers = { program: programs.reader, processesPerTenant, processesMax: 4 * processesPerTenant }
   const reader = new FileReader(readers)
   onStop(() => reader.close())
-  const sqliteOptions = await sqliteOptionsOf(binary.path)
+  const sqliteOptions = await sqliteOptionsOf(binary.path, config.node.dataDir)
   const keepsHistory = config.backup?.history !== undefined && binary.shipsLog !== false
   const elections = openElections(
     {
