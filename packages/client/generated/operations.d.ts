@@ -558,6 +558,10 @@ export interface ReplicaStatus {
   readonly raftPort: number
   /** @deprecated Use `raftPort`. */ readonly raft_port: number
   readonly leader: boolean
+  /** Present while it is known to be damaged: what is wrong. With the status `lost` it is being replaced; otherwise it is kept. */
+  readonly damage?: string
+  /** Present while the replicas differ, and no majority agrees. */
+  readonly differs?: true
   /** Present if its node has the log of pages from which embedded replicas sync. */
   readonly pageLog?: {
     readonly generation: number

@@ -90,6 +90,8 @@ const ReplicaStatus = {
   http_port: { type: "integer", description: "Both ports are 0 for a replica that has never run." },
   raft_port: { type: "integer" },
   leader: { type: "boolean" },
+  damage: { type: "string", description: "Present while it is known to be damaged: what is wrong. With the status `lost` it is being replaced; otherwise it is kept." },
+  differs: { type: "boolean", description: "Present while the replicas differ, and no majority agrees." },
   page_log: {
     type: "object",
     properties: { generation: { type: "integer" }, size_bytes: { type: "integer" }, last_sync: { type: "string", format: "date-time", description: "RFC 3339." } },

@@ -1,4 +1,5 @@
 import type { DatabaseRecord, DatabaseStatus, ReplicaState } from '@dbcluster/protocol'
+import { toldState } from './damage.js'
 import { effectiveReplicas, wantedReplicas } from './effective-replicas.js'
 
 /** What is known of one replica: what its node says of it, or that this node does not answer. */
@@ -31,7 +32,11 @@ export const databaseHealth = (
   const sleeps = status === 'hibernating' || (status === 'unavailable' && count('active') === 0 && count('stopped') > 0)
   const replicasUp = count('active') + (status === 'hibernating' || status === 'unavailable' ? count('stopped') : 0)
   const replicasWanted = wantedReplicas(record)
-  const replicasMissing = Math.max(0, replicasWanted - conditions.filter((one) => SOUND.has(one)).length)
+  // A damaged replica that is kept may serve, and is missing all the same.
+  const sound = effectiveReplicas(record).filter(
+    ({ peerId }) => SOUND.has(conditionOf(peerId)) && toldState(record, peerId)?.damage === undefined,
+  )
+  const replicasMissing = Math.max(0, replicasWanted - sound.length)
   // While a replica moves there is one more than wanted for a moment.
   const summary = `${replicasUp} of ${Math.max(replicasWanted, replicasUp)} replicas ${sleeps ? 'asleep' : 'up'}`
   return { status, replicasUp, replicasWanted, replicasMissing, summary }
@@ -49,7 +54,5 @@ const statusOf = (conditions: readonly ReplicaCondition[]): DatabaseStatus => {
 }
 
 /** What a node last told the others of its replica; `starting` while it has told nothing of this cluster. */
-export const toldCondition = ({ decree, replicas }: DatabaseRecord, peerId: string): ReplicaState['status'] => {
-  const state = replicas[peerId]?.value
-  return state?.clusterId === decree.clusterId ? state.status : 'starting'
-}
+export const toldCondition = (record: DatabaseRecord, peerId: string): ReplicaState['status'] =>
+  toldState(record, peerId)?.status ?? 'starting'

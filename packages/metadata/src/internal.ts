@@ -1,3 +1,4 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
+export { type Damage, damageOf, toldState } from './damage.js'
 export { originalOf, stampOf, templateIn, templateOf } from './schema-stamp.js'

@@ -76,6 +76,7 @@ export const ERROR_CODES = {
   OUTCOME_UNKNOWN: traits(504),
   INTERNAL: traits(500),
   BACKUP_DAMAGED: traits(500),
+  DATABASE_DAMAGED: traits(500),
   // Starting a process.
   CONFIG_INVALID: traits(500),
   KEY_MISSING: traits(500),

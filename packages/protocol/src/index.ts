@@ -256,6 +256,7 @@ export {
 } from './records.js'
 export { CHECKSUM_LEVEL, type ContentHash } from './replica-findings.js'
 export { type Roster, type RosterMember, RosterSchema } from './roster-record.js'
+export type { DamagedDatabase, DamageRepair, NodeScrub, RequestedScrub, ScrubStatus } from './scrub.js'
 export { SETTING_NAMES } from './settings.js'
 export type { DatabaseSettings, Settings, SettingsChange, SettingsResult } from './settings-forms.js'
 export { formatMaxSize } from './settings-forms.js'

@@ -36,9 +36,7 @@ export interface Passed {
   readonly woke: boolean
 }
 
-interface Waiter {
-  pass(passed: Passed): void
-}
+type Waiter = { pass(passed: Passed): void; fail(error: unknown): void }
 
 interface Gate {
   inFlight: number
@@ -123,15 +121,16 @@ export class QueryGates {
         gate.waiters = gate.waiters.filter((other) => other !== waiter)
         if (gate.waiters.length === 0) this.#stopNotifying(gate)
       }
+      const fail = (error: unknown): void => {
+        end()
+        reject(error)
+      }
       const waiter: Waiter = {
         pass: (passed) => {
           end()
           resolve(passed)
         },
-      }
-      const fail = (error: unknown): void => {
-        end()
-        reject(error)
+        fail,
       }
       const onAbort = (): void => fail(signal.reason)
       const timer = setTimeout(() => fail(late(name, this.#waitsBecause(name))), HELD_LIMIT_MS)
@@ -187,6 +186,11 @@ export class QueryGates {
     if (gate.holds > 0) return
     if (passed.woke) gate.busyAtMs = performance.now()
     for (const waiter of gate.waiters) waiter.pass(passed)
+  }
+
+  /** Fails the operations that wait at a gate, because the database cannot wake. @internal */
+  refuse(name: string, error: DbClusterError): void {
+    for (const waiter of this.#gates.get(name)?.waiters ?? []) waiter.fail(error)
   }
 
   /**

@@ -5,6 +5,7 @@ export { type CheckedOperation, type CheckedStatement, checkStatements } from '.
 export type { DatabaseComponents, LocalReplicas, QueryLimits, QueryNetwork } from './components.js'
 export { ContentHashes } from './content-hashes.js'
 export { type CopyTarget, copyFile } from './copy-file.js'
+export { damageError } from './damage-error.js'
 export { checkFreeSpace, checkImportSize, sizeOf, usedBytesOf } from './disk.js'
 export { raiseVersion } from './entries/data-version.js'
 export { noteIn, SHOWN_SQL_MAX_CHARS, withNote } from './entries/note.js'

@@ -5,6 +5,7 @@ import {
   type ReplicaCondition,
   toldCondition,
 } from '@dbcluster/metadata'
+import { toldState } from '@dbcluster/metadata/internal'
 import { isWriteStuck, labelsField, summaryWithStuck } from '@dbcluster/monitor'
 import { databaseAwakeBecause, replicaAwakeBecause } from '@dbcluster/monitor/usage'
 import {
@@ -23,6 +24,7 @@ import {
 } from '@dbcluster/protocol'
 import {
   atOneHolder,
+  damageError,
   holdersOf,
   type LocalDatabases,
   majorityGone,
@@ -68,7 +70,13 @@ export const databaseStatus = async (
   ])
   const replicas = placed.map((replica): ReplicaStatus => {
     const { peerId } = replica
-    const assigned = { ...portsOf(replica), leader: replica.raftId === view?.raft.leaderId }
+    const { damage, differs } = toldState(record, peerId) ?? {}
+    const assigned = {
+      ...portsOf(replica),
+      leader: replica.raftId === view?.raft.leaderId,
+      ...(damage !== undefined && { damage }),
+      ...(differs && { differs }),
+    }
     if (peerId === network.peerId)
       return { ...own, ...assigned, ...portsOf(ownAddress(record, replica)), ...node.pageLogs.statusOf(record.name) }
     const reported = answers.get(peerId)?.replicas.find((one) => one.peer_id === peerId)
@@ -111,6 +119,8 @@ export const sleepOrWake = async (
 ): Promise<DatabaseStatusResult> => {
   const { coordinator, network, gates, databases } = node
   const { name } = record
+  const damaged = wanted === 'wake' ? damageError(record) : undefined
+  if (damaged !== undefined) throw damaged
   const change = async (): Promise<void> => {
     if (wanted === 'hibernate') return void (await context.deadline.wait(coordinator.ask({ kind: wanted, name })))
     // Wake the database as a query would. `gates.pass` asks the coordinator to wake it, and waits until it is awake.

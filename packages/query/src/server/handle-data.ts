@@ -8,6 +8,7 @@ import {
   DbClusterError,
   internalName,
   isKeyed,
+  needsLeader,
   OPERATIONS,
   type Principal,
   type ResultMeta,
@@ -18,6 +19,7 @@ import {
   type CheckedOperation,
   checkStatements,
   checkWritable,
+  damageError,
   type RequestContext,
   withIntegerArguments,
 } from '@dbcluster/replica'
@@ -48,6 +50,8 @@ export const handleData = async (node: QueryNode, context: RequestContext, given
   }
   const { onlyReads, readOnly } = checked
   if (!onlyReads) authorizeWrites(checks, context, { operation, record: known })
+  const damaged = damageError(known, !needsLeader(operation))
+  if (damaged !== undefined) throw damaged
   const record = known ?? (await create(node, context, operation))
   // Check again for a new database, because only its record shows whether foreign keys are enforced.
   const { statements } = record === known ? checked : checkStatements(checksFor(node, record, principal), operation)

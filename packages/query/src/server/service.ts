@@ -42,6 +42,7 @@ import { Router } from '../routing/router.js'
 import { PageLogs } from '../sync/page-logs.js'
 import { Admission, type Admitted, IN_PROGRESS_MAX } from './admission.js'
 import type { QueryNode } from './components.js'
+import { BackupAdvice, refuseDamagedWakes } from './damaged-databases.js'
 import { deadlineOf } from './deadline-of.js'
 import { type QueryComponents, withDefaults } from './defaults.js'
 import { isDormant, refuseIfDormant } from './dormancy.js'
@@ -88,6 +89,7 @@ export class QueryService {
   readonly #node: QueryNode
   readonly #processes: ProcessLeases
   readonly #admission: Admission
+  readonly #backupAdvice: BackupAdvice
   readonly #clientChecker = createChecker(ClientRequestSchema)
   readonly #forwardChecker = createChecker(ForwardRequestSchema)
   readonly #onIdle: (() => void)[] = []
@@ -120,6 +122,8 @@ export class QueryService {
       trail: new AuditTrail(components.audit, components.nowMs),
     }
     this.#admission = new Admission(components.admission, () => performance.now())
+    this.#backupAdvice = new BackupAdvice(components)
+    refuseDamagedWakes(components)
     this.#processes = new ProcessLeases(this.#node, this.#admission)
     this.remote = new RemoteReads(this.#node, this.#admission)
     this.leases = createLeaseService(this.#node, this.#processes)
@@ -267,7 +271,7 @@ export class QueryService {
       const reported: ResultMeta = { servedBy: this.#node.network.peerId, durationMs, ...meta }
       response = { ok: true, result, meta: rate === undefined ? reported : { rate, ...reported } }
     } catch (thrown) {
-      response = failureOf(this.#node.logger, thrown, served.request?.requestId)
+      response = failureOf(this.#node.logger, await this.#backupAdvice.addTo(thrown, served), served.request?.requestId)
     } finally {
       served.deadline?.end()
       admitted?.leave()

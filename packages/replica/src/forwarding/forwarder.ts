@@ -1,3 +1,4 @@
+import { damageOf } from '@dbcluster/metadata/internal'
 import {
   type ClientRequest,
   type ClientResponse,
@@ -15,6 +16,7 @@ import {
 } from '@dbcluster/protocol'
 import type { Leadership } from '@dbcluster/rqlite'
 import type { QueryNetwork } from '../components.js'
+import { damageError } from '../damage-error.js'
 import { readFailure, writeFailure } from '../failures.js'
 import { holdersOf } from '../placement.js'
 import { takeOwnTimes } from './own-times.js'
@@ -171,7 +173,7 @@ export const atOneHolder = async <T>(
   )
 }
 
-/** Returns a `DATABASE_UNAVAILABLE` error if this node cannot reach a majority of the database's replicas, and undefined otherwise. */
+/** Returns a `DATABASE_UNAVAILABLE` or `DATABASE_DAMAGED` error if this node cannot reach a majority of the database's replicas, and undefined otherwise. */
 export const majorityGone = (
   network: QueryNetwork,
   record: DatabaseRecord,
@@ -181,10 +183,12 @@ export const majorityGone = (
   const reached = new Set([network.peerId, ...network.connectedPeers()])
   const placed = holdersOf(record)
   const missing = placed.filter((peerId) => !reached.has(peerId))
-  if (missing.length < placed.length / 2) return undefined
+  const stopped = damageError(record)
+  const lost = damageOf(record)?.lost.filter((peerId) => reached.has(peerId)).length ?? 0
+  if (stopped !== undefined || missing.length + lost < placed.length / 2) return stopped
   return new DbClusterError(
     'DATABASE_UNAVAILABLE',
-    `${name} is unavailable: ${missing.length} of the ${placed.length} nodes that hold it cannot be reached from here`,
+    `${name} is unavailable: ${missing.length} of the ${placed.length} nodes that hold it cannot be reached from here${lost > 0 ? `, and the replicas on ${lost} more are damaged or lost` : ''}`,
     {
       hint: `nothing was applied. Bring one of the missing nodes back; if their data is lost for good, see "dbcluster db recover ${name}"`,
       details: { ...cause.details, lastCode: cause.code, missing_nodes: missing },

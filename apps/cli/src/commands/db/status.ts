@@ -57,7 +57,11 @@ export const describeStatus = (
       ? ''
       : `\nEmbedded replicas sync from ${labelOf(peer_id)}, last ${formatAge(nowMs - Date.parse(log.last_sync))}. Their log of pages takes ${formatBytes(log.size_bytes)}.`,
   )
-  return `${name} is ${status}: ${summary}, rqlite ${rqlite_version}, cluster ${cluster_id}${pairs.length === 0 ? '' : `\nSettings: ${pairs.join(', ')}`}${move}${logs.join('')}
+  const damages = replicas.flatMap(({ peer_id, damage, differs }) => [
+    ...(damage === undefined ? [] : [`\nThe replica on ${labelOf(peer_id)} is damaged: ${damage}`]),
+    ...(differs ? [`\nThe replica on ${labelOf(peer_id)} differs from the others, and no majority agrees.`] : []),
+  ])
+  return `${name} is ${status}: ${summary}, rqlite ${rqlite_version}, cluster ${cluster_id}${pairs.length === 0 ? '' : `\nSettings: ${pairs.join(', ')}`}${move}${logs.join('')}${damages.join('')}
 
 ${table([['NODE', 'REPLICA', 'HTTP PORT', 'RAFT PORT', 'LAST QUERY'], ...rows])}`
 }

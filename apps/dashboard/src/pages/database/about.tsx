@@ -63,7 +63,9 @@ const REPLICA_STATES: Readonly<Record<string, readonly [Tone, string]>> = {
   unreachable: ['critical', 'Node does not answer'],
 }
 
-const ReplicaBadge = ({ status, write_stuck }: ReplicaStatus): JSX.Element => {
+const ReplicaBadge = ({ status, write_stuck, damage, differs }: ReplicaStatus): JSX.Element => {
+  if (damage !== undefined) return <Badge tone="critical">Damaged</Badge>
+  if (differs) return <Badge tone="critical">Differs</Badge>
   if (write_stuck) return <Badge tone="critical">Stuck in a write</Badge>
   const [tone, text] = REPLICA_STATES[status] ?? ['critical', status]
   return <Badge tone={tone}>{text}</Badge>
