@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
 import type { CountedRequest } from '@dbcluster/monitor/usage'
 import type { JsonRows } from '@dbcluster/protocol'
 import {
@@ -522,6 +525,43 @@ describe('a query that waits for a database to wake', () => {
           details: { missing_nodes: ['nodeA', 'nodeB'], retry_after: 2 },
         },
       })
+  })
+})
+
+describe('at the limit of awake databases', () => {
+  test('a read that arrived while its database fell asleep gets the sleeping file, without a wake', async () => {
+    const file = join(mkdtempSync(join(tmpdir(), 'dbcluster-router-')), 'db.sqlite')
+    writeFileSync(file, Buffer.alloc(4_096))
+    files.set(file, async () => ({ columns: ['a'], count: 1, rows: '[[1]]' }))
+    const { ask, components } = world({}, [HERE])
+    const { coordinator, replicas, gates } = components
+    gates.close('app_users')
+    const isHeld = new Promise((resolve) => gates.onHeld(resolve))
+    const answer = ask(READ, { timeoutMs: 3_000 })
+    await isHeld
+    const voters = [{ id: raftIdOf(HERE), address: 'here:1' }]
+    const stopped = { clusterId: 'c'.repeat(32), run: 1, lastIndex: 5, lastTerm: 1, voters }
+    const ownReplica = () => ({ awakeBecause: undefined, leaderless: false, stopped })
+    Object.assign(coordinator, { ownReplica, ask: async () => ({ proof: stopped }) })
+    Object.assign(replicas, { file: () => file, stopRecord: async () => stopped })
+    expect(await answer.finally(() => rmSync(dirname(file), { recursive: true }))).toMatchObject({
+      result: { rows: [[1]] },
+    })
+    expect(gates.hold('app_users', 0)).toBe(true)
+  })
+
+  test('a database is busy from its wake until the request that woke it has run on another node', async () => {
+    const busy: number[] = []
+    const steps = scripted([refused('NOT_LEADER'), answered({ rowsAffected: 1, lastInsertId: 0 }, 'nodeA')])
+    const answer: Answer = (...given) => {
+      busy.push(components.gates.activity('app_users').inFlight)
+      return steps.answer(...given)
+    }
+    const { ask, components } = world({ answer, replicas: { app_users: fakeReplica({ leaderId: raftIdOf('nodeA') }) } })
+    components.gates.close('app_users')
+    components.gates.onHeld((name) => components.gates.open(name, { woke: true }))
+    expect(await ask(WRITE)).toMatchObject({ ok: true })
+    expect([busy, components.gates.activity('app_users').inFlight]).toEqual([[1, 1], 0])
   })
 })
 

@@ -30,6 +30,7 @@ import {
   throwNoLeader,
   unavailable,
 } from './retry-policy.js'
+import { Stay, wakeOrRead } from './waking.js'
 
 const REMEMBERED_LEADERS_MAX = 10_000
 /** Reads that leave nothing behind on a node, so that another node may take over. */
@@ -65,7 +66,16 @@ export class Router implements Routing {
     return isHeard ? leader : undefined
   }
 
-  async route(first: Route): Promise<Routed> {
+  async route(route: Route): Promise<Routed> {
+    const stay = new Stay(this.#components.gates, route)
+    try {
+      return await this.#route(route, stay)
+    } finally {
+      stay.end()
+    }
+  }
+
+  async #route(first: Route, stay: Stay): Promise<Routed> {
     const { deadline } = first
     const { name } = first.record
     let wokeMs = 0
@@ -79,8 +89,11 @@ export class Router implements Routing {
       try {
         let served: Served | undefined
         if (this.#components.gates.isClosed(name) && !this.#continuesTransaction(route)) {
-          served = await this.#whileAsleep(route, attempt)
-          if (served === undefined) wokeMs += await this.#wake(route)
+          const outcome = (await this.#whileAsleep(route, attempt)) ?? (await this.#wakeOrRead(route))
+          if (typeof outcome === 'number') {
+            wokeMs += outcome
+            stay.begin()
+          } else served = outcome
         }
         served ??= await this.#whileAwake(route, attempt)
         return { result: served.result, servedBy: served.servedBy, wokeMs: served.wokeMs + wokeMs, attempts: attempt }
@@ -183,11 +196,18 @@ export class Router implements Routing {
   }
 
   /** Waits at the gate of the replica here. @returns how long the wake took; 0 if the database was only kept awake */
-  async #wake({ record: { name }, deadline }: Route): Promise<number> {
+  async #wake({ record: { name }, deadline }: Route, signal = deadline.signal): Promise<number> {
     const sinceMs = performance.now()
-    const { woke } = await this.#components.gates.pass(name, deadline.signal)
+    const { woke } = await this.#components.gates.pass(name, signal)
     this.#databases.running(name)?.forget()
     return woke ? performance.now() - sinceMs : 0
+  }
+
+  async #wakeOrRead(route: Route): Promise<Served | number> {
+    if (!route.readOnly) return this.#wake(route)
+    const { coordinator } = this.#components
+    const read = async () => coordinator.ownReplica(route.record.name).stopped && this.#whileAsleep(route, 1)
+    return wakeOrRead(route, (signal) => this.#wake(route, signal), read)
   }
 
   /** Checks that the credential's database still exists. While the request waited, another owner may have taken the name. */
