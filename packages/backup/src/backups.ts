@@ -185,6 +185,7 @@ export class Backups {
   /** The same; with `through`, only of generations that have ended. */
   async purge(database: string, options: PurgeOptions): Promise<Purged> {
     const parts = { ...this.#components, ...this.#history, catalog: this.catalog(), copier: this.#copier }
+    await this.#firstImages.drop(database, options.through)
     return purgeDatabase(parts, database, options).finally(() => this.#writer?.recheck({ database }))
   }
 
@@ -210,6 +211,11 @@ export class Backups {
     this.#keeper.retryNow()
     this.#writer?.retryNow()
     return failingOf(this.#keeper, this.#history)
+  }
+
+  /** See {@link BackupKeeper.hasLastCopy}. @internal */
+  hasLastCopy(clusterId: string): boolean {
+    return this.#keeper.hasLastCopy(clusterId)
   }
 
   status(): BackupsStatus {

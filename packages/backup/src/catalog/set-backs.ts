@@ -65,9 +65,10 @@ export class SetBacks {
     const { confirm, stateOf } = this.#components
     const { listing, applied, isConfirmed = false } = comparison
     if (this.#isOutdated(log)) return 'began'
-    if (await this.#hasOtherCluster(log, listing, signal)) return this.#begin(log, signal, true)
-    if (comparison.differs === true) return this.#begin(log, signal)
     const isLiving = (): boolean => stateOf(log.database, log.generation) === 'living'
+    // A quarantine may have the cluster of an attempt that was never chosen.
+    if (isLiving() && (await this.#hasOtherCluster(log, listing, signal))) return this.#begin(log, signal, true)
+    if (comparison.differs === true) return this.#begin(log, signal)
     if (!isLiving()) return 'continues'
     const storedIndex = await this.#reachOf(log, comparison, signal)
     const laterAgeMs = await this.#ageOfLater(log, listing, signal)

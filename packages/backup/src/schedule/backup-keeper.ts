@@ -111,6 +111,11 @@ export class BackupKeeper {
     )
   }
 
+  /** Whether the store has all that this node keeps of a deleted or replaced database, or is not meant to have it. */
+  hasLastCopy(clusterId: string): boolean {
+    return this.#known.get(clusterId)?.last?.rest === 'ended'
+  }
+
   /** Ends the pauses after failures, because the store works again. */
   retryNow(): void {
     for (const known of this.#pending.values())

@@ -94,6 +94,12 @@ export class FirstImages {
     }
   }
 
+  /** Deletes the waiting files of a database up to a generation, because it is being purged. */
+  async drop(database: string, through = Number.POSITIVE_INFINITY): Promise<void> {
+    for (const image of [...this.#waiting.all()])
+      if (image.about.database === database && image.about.generation <= through) await this.#waiting.remove(image)
+  }
+
   /** Resolves when the first images of a database, or of all, are stored or have failed. */
   async settled(database?: string): Promise<void> {
     if (database === undefined) await this.#retrying
