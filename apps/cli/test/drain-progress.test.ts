@@ -74,11 +74,9 @@ describe('the progress of a drain', () => {
     expect(() => progress.look([node('A')], 3_000)).toThrow(expect.objectContaining({ code: 'CONFLICT' }))
   })
 
-  test('does not take a node that is not seen for an empty one', () => {
-    const progress = start(1)
-    expect(progress.look([node('B')], 1_000)).toEqual([])
-    expect(progress.isEmpty).toBe(false)
-    expect(progress.look([node('B')], MINUTE_MS)[1]).toBe('  A does not answer: look at that node first')
+  test('ends with an error when its node is forgotten', () => {
+    expect(() => start(1).look([node('B')], 1_000)).toThrow('A was forgotten')
+    expect(() => quarantineOf({ nodes: [node('B')], level: 6 }, 'A', 0)).toThrow('A was forgotten')
   })
 })
 

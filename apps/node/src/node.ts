@@ -10,7 +10,7 @@ import { type Inviter, openInviter } from '@dbcluster/join'
 import { hasStoreAside, openStore } from '@dbcluster/metadata'
 import { createMonitor, createNodeMetrics, LogTap, type Monitor, serveMetrics } from '@dbcluster/monitor/node'
 import { createNetPortProbe, createPortAllocator, rangeSize } from '@dbcluster/ports'
-import { Eraser, openLeaseMemory, QueryGates, QueryService, Throttle } from '@dbcluster/query'
+import { openLeaseMemory, QueryGates, QueryService, Throttle } from '@dbcluster/query'
 import { Connection, FileReader } from '@dbcluster/reader'
 import {
   createReplicaHost,
@@ -50,6 +50,7 @@ import { openAuthenticator } from './open-authenticator.js'
 import { openBackups } from './open-backups.js'
 import { openClock } from './open-clock.js'
 import { openElections } from './open-elections.js'
+import { openEraser } from './open-eraser.js'
 import { openNetwork } from './open-network.js'
 import { openServing } from './open-serving.js'
 import { portSource } from './port-source.js'
@@ -262,8 +263,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => coordinator.stopOffering())
   onStop(followRoster(coordinator, network))
   const { peerId } = network
-  const files = { remains, backups, jobs: query.jobs, pageLogs: query.pageLogs }
-  const eraser = new Eraser({ coordinator, network, peerId, logger, ...files })
+  const files = { remains, removedReplicas, backups, jobs: query.jobs, pageLogs: query.pageLogs }
+  const eraser = openEraser({ coordinator, network, peerId, logger, ...files })
   const startUpkeep = async (): Promise<() => Promise<void>> => {
     await backups?.start()
     eraser.start()

@@ -17,12 +17,19 @@ export {
   ANCESTORS_LEVEL,
   FILES_LEVEL,
   OLDEST_LEVEL,
+  QUARANTINE_QUESTION_LEVEL,
   SET_BACK_LEVEL,
   UPGRADE_ADVICE,
 } from './levels.js'
 export type { CopyPlan } from './messages/copy.js'
 export { type FieldForm, type FieldTable, levelFor, OPERATION_FIELDS } from './operations/field-traits.js'
 export { endOfString } from './parse-json.js'
+export {
+  QUARANTINE_PROTOCOL,
+  QUARANTINE_QUESTION_MAX,
+  type QuarantinedReplicas,
+  QuarantinedReplicasSchema,
+} from './quarantine-question.js'
 export {
   REMOTE_READ_MAX_BYTES,
   REMOTE_READ_PROTOCOL,

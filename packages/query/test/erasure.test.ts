@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { judge, quarantineLeft } from '@dbcluster/admin'
+import { answerQuarantine, copiedElsewhere, judge, type OtherCopiesComponents, quarantineLeft } from '@dbcluster/admin'
 import { asOwners, Eraser, findCopies, goesWith, isErased, nextAncestors } from '@dbcluster/jobs'
 import { COPY_OF, inheritedSources, MetadataTable } from '@dbcluster/metadata'
-import type { DatabaseRecord, Decree, NodeRecord } from '@dbcluster/protocol'
+import { type DatabaseRecord, type Decree, LEVEL, type NodeRecord } from '@dbcluster/protocol'
 import { Remains, type Remnant } from '@dbcluster/rqlite'
 import { expect, test } from '@jest/globals'
 import { silentLogger } from './support/logger.js'
@@ -127,12 +127,34 @@ test.each<[string, string, Remnant, DatabaseRecord | undefined, readonly string[
   ['a moved replica while a node is down', 'waits', moved, living, ['nodeA', 'nodeB']],
   ['a moved replica while the others start', 'waits', moved, { ...living, replicas: {} }, THREE],
   ['a moved replica of a database that was deleted since', 'goes', moved, { ...living, deleted: true }, []],
-  ['one of three replicas of a deleted database', 'goes', ended, { ...living, deleted: true }, THREE],
-  ['the only replica of a deleted database', 'kept', ended, { ...recordOf(name), deleted: true }, THREE],
+  ['a replica of a deleted database with another copy', 'goes', { ...ended, clusterId: 'copied' }, living, THREE],
+  ['the last of three replicas of a deleted database', 'kept', ended, { ...living, deleted: true }, THREE],
   ['a replica that differed from its cluster', 'kept', { ...moved, isReplaced: false }, living, THREE],
   ['a replica without a record', 'kept', moved, undefined, THREE],
 ])('in the quarantine of a drained node, %s %s', (_, verdict, remnant, record, up) => {
-  expect(judge(remnant, record, new Set(up))).toBe(verdict)
+  expect(judge(remnant, record, { others: new Set(up), copied: new Set(['copied']) })).toBe(verdict)
+})
+
+test.each([
+  ['keeps a replica that is as new', {}, 7, false, true],
+  ['keeps an older replica', {}, 6, false, false],
+  ['is being drained too', { draining: true }, 7, false, false],
+  ['keeps an older replica, and the store has the last copy', {}, 6, true, true],
+])('another node that %s: a deleted database has another copy', async (_, info, index, isStored, hasCopy) => {
+  const nodeOf = (peerId: string, position: object, network: object = {}) =>
+    ({
+      coordinator: {
+        level: LEVEL,
+        roster: { members: [{ peerId: 'other' }] },
+        nodes: () => [{ peerId: 'other', info: { value: info } }],
+      },
+      network: { peerId, connectedPeers: () => ['other'], ...network },
+      removedReplicas: { list: async () => [{ clusterId: 'c', position: { recovery: 0, ...position } }] },
+      backups: { hasLastCopy: () => isStored },
+    }) as unknown as OtherCopiesComponents
+  const request = (_to: string, _protocol: string, payload: Uint8Array) =>
+    answerQuarantine(nodeOf('other', { index }), payload)
+  expect((await copiedElsewhere(nodeOf(HERE, { index: 7 }, { request }))).has('c')).toBe(hasCopy)
 })
 
 test.each([
@@ -166,7 +188,7 @@ test.each([
     eraser.start()
     await looked
     await eraser.stop()
-    expect(await quarantineLeft(remains, coordinator)).toEqual({ waiting, kept: [name] })
+    expect(await quarantineLeft(remains, coordinator, new Set())).toEqual({ waiting, kept: [name] })
   } finally {
     rmSync(dataDir, { recursive: true })
   }

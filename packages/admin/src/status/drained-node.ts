@@ -16,21 +16,24 @@ const KEPT_MAX = 100
  */
 type Verdict = 'goes' | 'waits' | 'kept'
 
+/** What is known of the other nodes. */
+type Elsewhere = Readonly<Record<'others' | 'copied', ReadonlySet<string>>>
+
 /** Whether a node is being drained, and has no replica left. */
 export const isDrained = ({ info: { value } }: NodeRecord): boolean => value.draining === true && value.databases === 0
 
 /**
  * What a drained node does with a directory in its quarantine.
- * @param others the other nodes that are up
+ * @param elsewhere the other nodes that are up, and the cluster ids of deleted or replaced databases that have another copy
  */
 export const judge = (
   { clusterId, generation, isReplaced }: Remnant,
   record: DatabaseRecord | undefined,
-  others: ReadonlySet<string>,
+  { others, copied }: Elsewhere,
 ): Verdict => {
   if (record === undefined || (generation === undefined && isReplaced !== true)) return 'kept'
-  // `generation` is set if the whole database was deleted or replaced. Any other replica is then in its own node's quarantine, so ours can go.
-  if (generation !== undefined) return wantedReplicas(record) > 1 ? 'goes' : 'kept'
+  // `generation` is set if the whole database was deleted or replaced.
+  if (generation !== undefined) return clusterId !== undefined && copied.has(clusterId) ? 'goes' : 'kept'
   if (record.deleted || record.decree.clusterId !== clusterId) return 'goes'
   const isSafe = (peerId: string): boolean =>
     others.has(peerId) && ['active', 'stopped'].includes(toldCondition(record, peerId))
@@ -41,8 +44,9 @@ export const judge = (
 export const quarantineLeft = async (
   quarantine: Pick<Remains, 'list'>,
   coordinator: Pick<Coordinator, 'record'>,
+  copied: ReadonlySet<string>,
 ): Promise<NonNullable<NodeStatus['quarantine']>> => {
   const all = await quarantine.list()
-  const kept = all.filter((one) => judge(one, coordinator.record(one.name), new Set()) === 'kept')
+  const kept = all.filter((one) => judge(one, coordinator.record(one.name), { others: new Set(), copied }) === 'kept')
   return { waiting: all.length - kept.length, kept: [...new Set(kept.map(({ name }) => name))].slice(0, KEPT_MAX) }
 }

@@ -5,6 +5,7 @@ import { peerAnswers, type RequestContext } from '@dbcluster/replica'
 import { readBuild } from '@dbcluster/sql'
 import type { AdminComponents } from '../components.js'
 import { quarantineLeft } from './drained-node.js'
+import { copiedElsewhere } from './other-copies.js'
 
 /** The maximum number of databases that the status lists for a node that is being drained. */
 const MAX_LEAVING = 100
@@ -61,7 +62,10 @@ export const answerNetworkStatus = async (node: AdminComponents, context: Reques
   if (!forOperator || drained.length === 0) return status
   const others = drained.map(({ peer_id }) => peer_id).filter((peerId) => peerId !== network.peerId)
   const answers = await peerAnswers<NetworkStatus>(network, others, context)
-  const own = remains && others.length < drained.length ? await quarantineLeft(remains, coordinator) : undefined
+  const own =
+    remains && others.length < drained.length
+      ? await quarantineLeft(remains, coordinator, await copiedElsewhere(node))
+      : undefined
   const nodes = status.nodes.map((one) => {
     const { peer_id } = one
     const answered = answers.get(peer_id)?.nodes.find((other) => other.peer_id === peer_id)

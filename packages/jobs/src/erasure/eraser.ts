@@ -1,10 +1,18 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { isDrained, judge, nodesUp } from '@dbcluster/admin'
+import {
+  answerQuarantine,
+  copiedElsewhere,
+  isDrained,
+  judge,
+  nodesUp,
+  type OtherCopiesComponents,
+} from '@dbcluster/admin'
 import type { Backups } from '@dbcluster/backup'
 import { backoffMs } from '@dbcluster/base'
 import type { Coordinator } from '@dbcluster/coordinator'
 import {
   type DatabaseRecord,
+  encodeMessage,
   finalName,
   type Logger,
   splitInternalName,
@@ -21,6 +29,8 @@ export interface EraserComponents {
     Partial<Pick<Coordinator, 'nodes'>>
   /** Shows which other nodes are up. Without this information, a drained node keeps its quarantined replicas. */
   readonly network?: QueryNetwork | undefined
+  /** Without it, a drained node keeps all replicas of deleted databases. @internal */
+  readonly quarantine?: OtherCopiesComponents
   readonly remains: Remains
   readonly backups: Pick<Backups, 'purge'> | undefined
   readonly jobs: Pick<JobRunner, 'erase'>
@@ -71,6 +81,12 @@ export class Eraser {
     this.#stopping.abort()
     this.#wakeUp.abort()
     await this.#running
+  }
+
+  /** Handles a request on `QUARANTINE_PROTOCOL`. Accept it from members only. @internal */
+  async answerDrainedNode(payload: Uint8Array): Promise<Uint8Array> {
+    const { quarantine } = this.#components
+    return quarantine === undefined ? encodeMessage([]) : answerQuarantine(quarantine, payload)
   }
 
   #onRecord({ name, erasure }: DatabaseRecord): void {
@@ -130,12 +146,16 @@ export class Eraser {
 
   /** If this node is drained, deletes the quarantined replicas that are no longer needed. @returns whether this node is drained */
   async #eraseDrained(): Promise<boolean> {
-    const { coordinator, network, remains, peerId, logger } = this.#components
+    const { coordinator, network, remains, quarantine, peerId, logger } = this.#components
     const isDue = (): boolean => coordinator.nodes?.().some((one) => one.peerId === peerId && isDrained(one)) === true
     if (network === undefined || !isDue()) return false
     const others = new Set([...nodesUp(network)].filter((one) => one !== peerId))
     try {
-      const count = await remains.erase(isDue, (one) => judge(one, coordinator.record(one.name), others) === 'goes')
+      const copied = quarantine === undefined ? new Set<string>() : await copiedElsewhere(quarantine)
+      const count = await remains.erase(
+        isDue,
+        (one) => judge(one, coordinator.record(one.name), { others, copied }) === 'goes',
+      )
       if (count > 0) logger.info('This drained node has deleted directories in quarantine', { count })
     } catch (error) {
       logger.warn('Quarantine could not be purged', { error: toDbClusterError(error).message })

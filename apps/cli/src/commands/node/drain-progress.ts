@@ -34,15 +34,15 @@ export class DrainProgress {
 
   /**
    * Updates the progress from the current status of the nodes, and returns the lines to print for the operator.
-   * @throws DbClusterError `CONFLICT` when an operator undid the drain, `TIMEOUT` when nothing moved for 15 minutes
+   * @throws DbClusterError `CONFLICT` when an operator undid the drain, `NODE_NOT_FOUND` when the node was forgotten, `TIMEOUT` when nothing moved for 15 minutes
    */
   look(nodes: readonly NodeStatus[], nowMs: number, repairs?: RepairProgress): readonly string[] {
     const queue = repairs === undefined ? [] : [`  ${describeRepairs(repairs)}`]
     const node = nodes.find((one) => one.peer_id === this.#peerId)
-    if (node?.draining === true) this.#wasDraining = true
-    else if (node !== undefined && this.#wasDraining) throw undone(node, nodes)
-    // If the draining node is missing from `nodes`, assume that its replica count is unchanged.
-    const left = node?.databases ?? this.#left
+    if (node === undefined) throw forgotten(this.#peerId)
+    if (node.draining === true) this.#wasDraining = true
+    else if (this.#wasDraining) throw undone(node, nodes)
+    const left = node.databases
     if (left !== this.#left) {
       this.#left = left
       this.#movedMs = nowMs
@@ -66,7 +66,7 @@ export class DrainProgress {
 /**
  * Describes the data that remains in the quarantine folder of a drained node, after all its replicas have moved.
  * @returns undefined while the node still has files to delete from that folder
- * @throws DbClusterError `CONFLICT` when an operator undid the drain, `TIMEOUT` after 15 minutes
+ * @throws DbClusterError `CONFLICT` when an operator undid the drain, `NODE_NOT_FOUND` when the node was forgotten, `TIMEOUT` after 15 minutes
  */
 export const quarantineOf = (
   { nodes, level = 1 }: NetworkStatus,
@@ -74,14 +74,15 @@ export const quarantineOf = (
   waitedMs: number,
 ): string | undefined => {
   const node = nodes.find((one) => one.peer_id === peerId)
-  const { waiting, kept = [] } = node?.quarantine ?? {}
+  if (node === undefined) throw forgotten(peerId)
+  const { waiting, kept = [] } = node.quarantine ?? {}
   if (waiting === 0 && kept.length === 0) return 'It is empty.'
   if (waiting === 0)
     return `It has no replicas. Its data_dir/quarantine may have the only copy of rows of ${kept.join(', ')}: save what you need.`
   if (waiting === undefined && level < QUARANTINE_LEVEL)
     return 'It has no replicas. Before release 0.5.0, their rows stay in its data_dir/quarantine.'
   // If the node is no longer draining, an operator undid the drain. Wait `TELL_MS` before reporting that, because the status may be stale.
-  if (node !== undefined && node.draining !== true && waitedMs >= TELL_MS) throw undone(node, nodes)
+  if (node.draining !== true && waitedMs >= TELL_MS) throw undone(node, nodes)
   if (waitedMs < GIVE_UP_MS) return undefined
   throw new DbClusterError(
     'TIMEOUT',
@@ -124,6 +125,11 @@ const refusalOf = ({ health, draining, databases, max_databases, disk_low }: Nod
   if (disk_low === true) return 'has a nearly full disk'
   return databases >= max_databases ? `is full with ${databases}/${max_databases}` : undefined
 }
+
+const forgotten = (peerId: string): DbClusterError =>
+  new DbClusterError('NODE_NOT_FOUND', `${peerId} was forgotten before its drain had ended`, {
+    hint: 'the other nodes replace its replicas. Its disk may still have rows, also the only copy of a deleted database',
+  })
 
 const undone = (node: NodeStatus, nodes: readonly NodeStatus[]): DbClusterError =>
   new DbClusterError(
