@@ -112,6 +112,22 @@ tests:
         exp_samples:
           - { labels: '{alertname="DbclusterBackupStoreWrong", instance="db2"}', value: 1 }
 
+  - name: disks were set back, and a clone runs
+    interval: 1m
+    input_series:
+      - { series: 'dbcluster_node_old_disks{job="dbcluster", instance="db1"}', values: "0 0 2x8" }
+      - { series: 'dbcluster_node_clones{job="dbcluster", instance="db1"}', values: "0 0 1x8" }
+      - { series: 'dbcluster_node_databases_set_back{job="dbcluster", instance="db2"}', values: "0 0 7x8" }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 2m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="DbclusterDisksSetBack"}', value: 1 }
+          - { labels: '{alertname="DbclusterNodeCloned"}', value: 1 }
+          - { labels: '{alertname="DbclusterDatabasesSetBack"}', value: 1 }
+
   - name: the clock of a node is behind
     interval: 1m
     input_series:

@@ -98,6 +98,39 @@ groups:
             `dbcluster node drain`.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#a-disk-is-almost-full
 
+      - alert: DbclusterDisksSetBack
+        expr: max by (job) (dbcluster_node_old_disks) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Nodes run on older copies of their disks"
+          description: >-
+            Start all nodes, and run `dbcluster network recover` on one of them.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#disks-were-set-back
+
+      - alert: DbclusterNodeCloned
+        expr: max by (job) (dbcluster_node_clones) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Two machines run as the same node"
+          description: >-
+            `dbcluster status` names the node. Stop the copy, and wipe its data directory.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#a-node-runs-twice
+
+      - alert: DbclusterDatabasesSetBack
+        expr: max by (job) (dbcluster_node_databases_set_back) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Databases were set back to an earlier state"
+          description: >-
+            Only the backup store has their later writes. The logs name the databases: "The disks of a database were set back".
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#disks-were-set-back
+
       - alert: DbclusterClockWrong
         expr: max by (job, instance) (abs(dbcluster_node_clock_skew_seconds)) > 1
         for: 1m

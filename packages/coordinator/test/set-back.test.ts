@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals'
-import { EMPTY_MEMORY, type LocalCluster, type LocalNode } from './support/local-cluster.js'
+import { EMPTY_MEMORY, LocalCluster, type LocalNode, rosterOf } from './support/local-cluster.js'
 import { NAME, recordAt, rememberedAt, start } from './support/repaired.js'
 
 let cluster: LocalCluster
@@ -38,6 +38,71 @@ describe('a node whose machine was set back to an older copy of its disk', () =>
     expect(node.all('startReplica')).toEqual([])
     const promises = node.all('send').flatMap(({ message }) => ('promised' in message ? [message.promised] : []))
     expect(promises).not.toContain(true)
+  })
+})
+
+describe('at level 6', () => {
+  const NODES = ['NodeA', 'NodeB', 'NodeC']
+  const memberOf = (peerId: string) => rosterOf([peerId]).members[0] ?? { peerId, incarnation: '' }
+  /** Starts a node from a copy of its disk that was made when each node had counted so far. */
+  const startAt = (peerId: string, count: number): LocalNode => {
+    const counts = NODES.map((one) => ({ member: memberOf(one), count }))
+    return cluster.add(peerId, { ...EMPTY_MEMORY, roster: rosterOf(NODES), level: 6, counts })
+  }
+  const recover = (peerId: string) => {
+    cluster.node(peerId).dispatch({ type: 'asked', askId: 'recover', request: { kind: 'recoverNetwork' } })
+    cluster.pass(10_000)
+    return cluster.node(peerId).answers.get('recover')
+  }
+  const givenUp = (): readonly string[] => NODES.filter((one) => cluster.nodes.get(one)?.all('diskIsOld').length)
+
+  beforeEach(() => {
+    cluster = new LocalCluster()
+    cluster.version = '0.6.0+6'
+  })
+
+  test('one old node gives its store up, but only when a majority can admit it again', () => {
+    startAt('NodeA', 9)
+    startAt('NodeC', 1)
+    cluster.pass(30_000)
+    expect(givenUp()).toEqual([])
+    startAt('NodeB', 9)
+    cluster.pass(5_000)
+    expect(givenUp()).toEqual(['NodeC'])
+  })
+
+  test.each(NODES)('an old majority waits, also across a restart, until an operator recovers it on %s', (peerId) => {
+    for (const [at, one] of NODES.entries()) startAt(one, 9 - 3 * at)
+    cluster.pass(30_000)
+    expect(cluster.node('NodeA').core.parts.setBack.doubtedMembers.old).toEqual(['NodeB', 'NodeC'])
+    cluster.drop('NodeA')
+    for (const one of ['NodeB', 'NodeC']) cluster.restart(one)
+    cluster.pass(30_000)
+    expect(['NodeB', 'NodeC'].map((one) => cluster.node(one).core.mayVote)).toEqual([false, false])
+    startAt('NodeA', 9)
+    cluster.pass(1_000)
+    expect(recover(peerId)).toMatchObject({ ok: true })
+    cluster.pass(30_000)
+    expect([givenUp(), NODES.map((one) => cluster.node(one).core.mayVote)]).toEqual([[], [true, true, true]])
+    expect(recover(peerId)).toMatchObject({ ok: false, error: { code: 'CONFLICT' } })
+  })
+
+  test('a second process of a node is reported while it runs, and a restart is not', () => {
+    const [node] = NODES.map((one) => startAt(one, 1))
+    const cloned = () => node?.core.parts.setBack.doubtedMembers.cloned
+    cluster.pass(20_000)
+    cluster.restart('NodeB')
+    cluster.pass(20_000)
+    expect(cloned()).toEqual([])
+    const member = memberOf('NodeB')
+    const sender = { process: 'clone', incarnation: member.incarnation, disk: 'current', seen: 3, lineage: 0 } as const
+    for (let round = 0; round < 5; round += 1) {
+      cluster.deliver({ from: 'NodeB', to: 'NodeA', message: { type: 'NODE_COUNT', member, count: 1, sender } })
+      cluster.pass(5_000)
+    }
+    expect(cloned()).toEqual(['NodeB'])
+    cluster.pass(60_000)
+    expect(cloned()).toEqual([])
   })
 })
 

@@ -66,6 +66,18 @@ export interface RosterVote {
 export interface NodeCount {
   readonly member: RosterMember
   readonly count: number
+  /** Level 6. Only in a node's own counter, while its disk is old and it waits for a majority or an operator. */
+  readonly old?: OldDisk
+}
+
+/** What a node knows about its old disk. */
+export interface OldDisk {
+  /** Of the roster when the node found out. A later one shows that an operator has recovered the network. */
+  readonly lineage: number
+  /** The sum of the counts on the disk. */
+  readonly seen: number
+  /** The nodes whose disks are newer. */
+  readonly newer: readonly string[]
 }
 
 /** Everything that must survive a restart, as read from the store. */

@@ -12,6 +12,7 @@ import { Moves } from './moves/moves.js'
 import { Leases } from './network/consensus/leases.js'
 import { Voting } from './network/consensus/voting.js'
 import { Health } from './network/health.js'
+import { Clones } from './network/roster/clones.js'
 import { Levels } from './network/roster/levels.js'
 import { Membership } from './network/roster/membership.js'
 import { RosterChanges } from './network/roster/roster-changes.js'
@@ -21,6 +22,7 @@ import { Places } from './places/places.js'
 import { Replicas } from './reconcile/replicas.js'
 import { RepairQueue } from './repair/repair-queue.js'
 import { declineReason } from './replica/decline-reason.js'
+import { keepOrLose } from './replica/outdated.js'
 
 /** Builds the parts of a core. A part gets the earlier ones that it uses, and calls later ones only through a callback. */
 export const createParts = (context: CoreContext, memory: Memory) => {
@@ -41,8 +43,13 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   const settings = new Settings(context, { endings, creations })
   const expiries = new Expiries(context, { settings, endings })
   const setBack: SetBack = new SetBack(context, memory.counts, {
+    clones: new Clones(context),
     hasAwakeReplicas: () => replicas.count('up') > 0,
     onMayStart: () => replicas.onChange(),
+    onAccepted: (newer) => {
+      for (const { saved } of replicas.inPhase('up', 'asleep'))
+        replicas.update(saved, (pass) => keepOrLose(pass, newer))
+    },
   })
   const sync: Sync = new Sync(context, { levels, setBack, onSynced: () => replicas.onSynced() })
   const rosterChanges: RosterChanges = new RosterChanges(context, memory.rosterVote, (next) => membership.adopt(next))

@@ -92,11 +92,8 @@ export class Coordinator extends DeprecatedMethods {
         if (state !== 'suspect') this.#dispatch({ type: 'peerChecked', peerId, healthy: state === 'healthy' })
       }),
     ]
-    this.#dispatch({
-      type: 'started',
-      founder: founder && memory.roster === undefined,
-      info: this.#withStore(describeSelf()),
-    })
+    const info = this.#withStore(describeSelf())
+    this.#dispatch({ type: 'started', founder: founder && memory.roster === undefined, info })
     for (const peerId of messenger.connectedPeers()) this.#dispatch({ type: 'peerConnected', peerId })
   }
 
@@ -115,10 +112,8 @@ export class Coordinator extends DeprecatedMethods {
 
   /** Stops accepting new replicas. Creations in progress continue. */
   stopOffering(): void {
-    this.#dispatch({
-      type: 'selfChanged',
-      info: { ...this.#withStore(this.#components.describeSelf()), stopping: true },
-    })
+    const info = this.#withStore(this.#components.describeSelf())
+    this.#dispatch({ type: 'selfChanged', info: { ...info, stopping: true } })
   }
 
   /** Performs the queued effects, then stops listening. The host stops the replicas. */
@@ -182,6 +177,11 @@ export class Coordinator extends DeprecatedMethods {
   /** This node's places for awake replicas; undefined unless it runs. */
   get places(): PlaceCounts | undefined {
     return this.#core?.parts.places.counts
+  }
+
+  /** @internal The members that wait with an old disk, and those that run twice. */
+  get doubtedMembers(): Readonly<Record<'old' | 'cloned', readonly string[]>> | undefined {
+    return this.#core?.parts.setBack.doubtedMembers
   }
 
   nodes(): readonly NodeRecord[] {

@@ -17,6 +17,7 @@ import { expiry } from './scenarios/expiry.js'
 import { guards } from './scenarios/guards.js'
 import { lostMajority } from './scenarios/lost-majority.js'
 import { onMajority, rollingCreations } from './scenarios/majority.js'
+import { majoritySetBack } from './scenarios/majority-set-back.js'
 import { fadingMemory, lostStore, rosters } from './scenarios/memory.js'
 import { forgotten, operators } from './scenarios/operators.js'
 import { balancing, repairQueue, zones } from './scenarios/placement.js'
@@ -70,6 +71,7 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     lostDirectories,
     fullDisk,
     setBack,
+    majoritySetBack,
     operators,
     forgotten,
     repairQueue,

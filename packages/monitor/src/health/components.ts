@@ -34,7 +34,15 @@ export interface HealthComponents {
   readonly measure: () => Promise<
     Pick<
       Vitals,
-      'disk' | 'backupLateMs' | 'backupStore' | 'history' | 'acceptsAnyAudience' | 'stuckWrites' | 'clockSkewMs'
+      | 'disk'
+      | 'backupLateMs'
+      | 'backupStore'
+      | 'history'
+      | 'acceptsAnyAudience'
+      | 'stuckWrites'
+      | 'clockSkewMs'
+      | 'doubtedMembers'
+      | 'setBacks'
     >
   >
   /** Absent: this node has no webhook. */

@@ -1,6 +1,7 @@
 import { BACKUP_STORE_WRONG, BACKUPS_LATE, HISTORY_HAS_GAP, HISTORY_LAGS } from './backup-conditions.js'
 import { CLOCK_WRONG } from './clock-wrong.js'
 import { type Condition, isSilent, measured } from './condition.js'
+import { DATABASES_SET_BACK, DISKS_SET_BACK, NODE_CLONED } from './disk-conditions.js'
 import { NETWORK_ALMOST_FULL, NETWORK_FULL } from './room-conditions.js'
 import { countIn, type Member, namesIn, type Situation } from './situation.js'
 import { WRITES_STUCK } from './stuck-writes.js'
@@ -228,7 +229,9 @@ const DATABASES_BEHIND: Condition = {
 
 /** Everything that can be wrong, the worst first. */
 export const CONDITIONS: readonly Condition[] = [
+  DISKS_SET_BACK,
   MAJORITY_LOST,
+  NODE_CLONED,
   DATABASES_UNAVAILABLE,
   WRITES_STUCK,
   NETWORK_FULL,
@@ -240,6 +243,7 @@ export const CONDITIONS: readonly Condition[] = [
   REQUESTS_FAIL,
   CLOCK_WRONG,
   BACKUP_STORE_WRONG,
+  DATABASES_SET_BACK,
   HISTORY_LAGS,
   HISTORY_HAS_GAP,
   BACKUPS_LATE,

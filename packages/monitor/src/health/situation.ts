@@ -19,6 +19,10 @@ export interface Vitals {
   readonly history?: { readonly lagMs: number; readonly gapAgeMs?: number }
   /** How far its clock is ahead of the other nodes; 0 within the tolerance. */
   readonly clockSkewMs?: number
+  /** The members that it knows to wait with an old disk, and to run twice. */
+  readonly doubtedMembers?: Readonly<Record<'old' | 'cloned', readonly string[]>> | undefined
+  /** The databases that it has recently found set back behind their backups. */
+  readonly setBacks?: number
   /** One of its JWT issuers has no audience. */
   readonly acceptsAnyAudience?: boolean
   /** Databases whose replica on this node is stuck in a write. */

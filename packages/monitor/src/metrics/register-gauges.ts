@@ -22,6 +22,8 @@ export interface BackupsStatus {
   readonly store?: { readonly ids: readonly string[]; readonly isWrong: boolean }
   /** Since the start of the node. Absent: the store is no bucket. */
   readonly requests?: StoreRequests
+  /** The databases that the node has found set back since its start. @internal */
+  readonly setBacks?: { readonly count: number; readonly lastAtMs: number }
   /** Absent: the node keeps no history. The counts are since its start. */
   readonly history?: {
     /** Age of the oldest write that the node has not stored. */
@@ -64,6 +66,8 @@ export interface NodeGauges {
   disk(): Promise<{ readonly free: number; readonly size: number }>
   /** @internal */
   clockSkewMs?(): number
+  /** @internal */
+  diskCopies?(): Readonly<Record<'old' | 'cloned' | 'setBacks', number>>
   /** Whether this node is a member of the network. */
   admitted(): boolean
   /** The level in use. */
@@ -120,6 +124,16 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     'How far the clock of this node is ahead of the other nodes; 0 within a second',
     () => (gauges.clockSkewMs?.() ?? 0) / 1_000,
   )
+  for (const [name, help, key] of [
+    ['dbcluster_node_old_disks', 'Members that wait with an older copy of their disk', 'old'],
+    ['dbcluster_node_clones', 'Members that run on two machines', 'cloned'],
+    [
+      'dbcluster_node_databases_set_back',
+      'Databases that this node has recently found behind their backups',
+      'setBacks',
+    ],
+  ] as const)
+    gauge(name, help, () => gauges.diskCopies?.()[key] ?? 0)
   gauge('dbcluster_node_admitted', '1 while this node is a member of the network, else 0', () =>
     Number(gauges.admitted()),
   )

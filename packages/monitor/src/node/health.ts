@@ -1,5 +1,6 @@
 import { diskSpace } from '@dbcluster/base'
 import type { Census } from '../census.js'
+import { recentSetBacks } from '../health/disk-conditions.js'
 import { Health } from '../health/health.js'
 import type { Vitals } from '../health/situation.js'
 import { isWriteStuck } from '../health/stuck-writes.js'
@@ -28,6 +29,7 @@ export const watchHealth = (watched: Watched): Health => {
         () => null,
       ),
       ...backupVitalsOf(backups?.status(), nowMs()),
+      doubtedMembers: coordinator.doubtedMembers,
       clockSkewMs: clock?.skewMs ?? 0,
     }),
     post: webhookUrl === undefined ? undefined : postTo(webhookUrl),
@@ -43,9 +45,13 @@ export const stuckWritesOf = ({ network, replicas }: Watched, census: Census): r
 const backupVitalsOf = (
   status: BackupsStatus | undefined,
   nowMs: number,
-): Pick<Vitals, 'backupLateMs' | 'backupStore' | 'history'> => {
+): Pick<Vitals, 'backupLateMs' | 'backupStore' | 'history' | 'setBacks'> => {
   const { lateMs: backupLateMs = 0, history, store } = status ?? {}
-  const ofBackups = { backupLateMs, ...(store && { backupStore: store }) }
+  const ofBackups = {
+    backupLateMs,
+    setBacks: recentSetBacks(status?.setBacks, nowMs),
+    ...(store && { backupStore: store }),
+  }
   if (history === undefined) return ofBackups
   const { lagMs, lastGapAtMs } = history
   return { ...ofBackups, history: { lagMs, ...(lastGapAtMs !== undefined && { gapAgeMs: nowMs - lastGapAtMs }) } }

@@ -1,5 +1,6 @@
 import type { MonitorOperation } from '@dbcluster/protocol'
 import { OLDEST_LEVEL } from '@dbcluster/protocol/internal'
+import { recentSetBacks } from '../health/disk-conditions.js'
 import { REPORT_PROTOCOL, Reports } from '../reports.js'
 import { watchCapacity } from './capacity.js'
 import { stuckWritesOf, watchHealth } from './health.js'
@@ -43,6 +44,11 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
           diskBytes,
           dataDir: given.config.node.dataDir,
           replicationFactor,
+        }),
+        diskCopies: () => ({
+          old: given.coordinator.doubtedMembers?.old.length ?? 0,
+          cloned: given.coordinator.doubtedMembers?.cloned.length ?? 0,
+          setBacks: recentSetBacks(given.backups?.status().setBacks, (given.clock?.nowMs ?? Date.now)()),
         }),
         clockSkewMs: () => given.clock?.skewMs ?? 0,
         stuckWrites: () => stuckWritesOf(watched, health.census).length,

@@ -2,6 +2,7 @@ import type { DatabaseRecord, Logger, MonitorOperation } from '@dbcluster/protoc
 import type { Answers } from '../answers.js'
 import type { CapacityReport } from '../capacity/report.js'
 import type { HealthComponents } from '../health/components.js'
+import type { Vitals } from '../health/situation.js'
 import type { LogTap } from '../metrics/log-tap.js'
 import type { NodeMetrics } from '../metrics/node-metrics.js'
 import type { BackupsStatus, PlacesStatus } from '../metrics/register-gauges.js'
@@ -37,6 +38,8 @@ interface WatchedConfig {
 interface WatchedCoordinator
   extends Omit<HealthComponents['coordinator'], 'ownReplica'>,
     Pick<ReportsComponents['coordinator'], 'requireLevel'> {
+  /** @internal */
+  readonly doubtedMembers?: Vitals['doubtedMembers']
   readonly places?: PlacesStatus | undefined
   database(name: string): DatabaseRecord | undefined
   countDatabases?(app?: string): number

@@ -1,6 +1,7 @@
 import type { DatabaseRecord, Logger, NodeInfo, NodeRecord, Principal, ReplicaState } from '@dbcluster/protocol'
 import type { Change } from '../../src/health/components.js'
 import { Health, type WebhookBody } from '../../src/health/index.js'
+import type { Vitals } from '../../src/health/situation.js'
 import { Reports } from '../../src/reports.js'
 
 const ROUND_MS = 2_500
@@ -57,6 +58,7 @@ export class FakeNetwork {
   readonly history = new Map<string, { readonly lagMs: number; readonly gapAgeMs?: number }>()
   readonly backupStores = new Map<string, { ids: string[]; isWrong: boolean }>()
   readonly backupLateMs = new Map<string, number>()
+  readonly vitals = new Map<string, Pick<Vitals, 'doubtedMembers' | 'setBacks'>>()
   readonly clockSkewMs = new Map<string, number>()
   readonly stuckWrites = new Map<string, readonly string[]>()
   /** Nodes with a JWT issuer that has no audience. */
@@ -147,6 +149,7 @@ export class FakeNetwork {
       replicationFactor: 3,
       measure: async () => ({
         acceptsAnyAudience: this.anyAudience.has(peerId),
+        ...this.vitals.get(peerId),
         clockSkewMs: this.clockSkewMs.get(peerId) ?? 0,
         stuckWrites: this.stuckWrites.get(peerId) ?? [],
         disk: { free: this.diskFree.get(peerId) ?? 50, size: 100 },

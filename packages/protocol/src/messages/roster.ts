@@ -49,7 +49,27 @@ export const RosterAnnounceSchema = Type.Object({ type: Type.Literal('NODE_ROSTE
  * back to an older copy of it.
  */
 export const NodeCountSchema = Type.Object(
-  { type: Type.Literal('NODE_COUNT'), member: RosterMemberSchema, count: Type.Integer({ minimum: 0 }) },
+  {
+    type: Type.Literal('NODE_COUNT'),
+    member: RosterMemberSchema,
+    count: Type.Integer({ minimum: 0 }),
+    /** Level 6. */
+    sender: Type.Optional(
+      Type.Object(
+        {
+          /** Random, and new at each start. Two at the same time show a clone. */
+          process: Type.String({ maxLength: 64 }),
+          incarnation: Type.String({ maxLength: 64 }),
+          disk: Type.Union([Type.Literal('unproven'), Type.Literal('current'), Type.Literal('old')]),
+          /** The sum of the counts that its disk had at its start. */
+          seen: Type.Integer({ minimum: 0 }),
+          /** How often the network has been recovered. */
+          lineage: Type.Integer({ minimum: 0 }),
+        },
+        closed,
+      ),
+    ),
+  },
   closed,
 )
 

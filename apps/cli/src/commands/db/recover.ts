@@ -54,7 +54,7 @@ const recoverOne = async (line: OperatorLine, name: string, given: string | unde
 }
 
 /** Recovers all unavailable databases. A failed recovery does not stop the others; the command can be repeated. */
-const recoverAll = async (line: OperatorLine, isSure: boolean): Promise<void> => {
+export const recoverAll = async (line: OperatorLine, isSure: boolean): Promise<void> => {
   const databases = (await fetchPages<'inventory'>(line.ask, { op: 'inventory' })).flatMap((page) => page.databases)
   const names = databases.filter(({ status }) => status === 'unavailable').map(({ database }) => database)
   const of = `of ${databases.length} databases`

@@ -6,6 +6,7 @@ import { type Answer, notFound, type Steps } from '../database/operating.js'
 import type { Membership } from '../network/roster/membership.js'
 import { withoutMember } from '../network/roster/next-roster.js'
 import type { RosterChanges } from '../network/roster/roster-changes.js'
+import type { SetBack } from '../network/roster/set-back.js'
 
 /** How long a request may take. */
 const LIMIT_MS = 15_000
@@ -17,6 +18,7 @@ interface Components {
   readonly replicas: { readonly size: number }
   readonly membership: Pick<Membership, 'readSurvivors' | 'recover'>
   readonly rosterChanges: Pick<RosterChanges, 'propose' | 'advancedAtMs'>
+  readonly setBack: Pick<SetBack, 'oldMembers'>
 }
 
 /** The error for a request that timed out. Its code is `OUTCOME_UNKNOWN`, because other nodes may have received the request. */
@@ -65,9 +67,14 @@ export function* forgetting(
   return membersOf(context)
 }
 
-/** Makes this node the only member of the network, after a majority was lost. */
-export function* recoveringNetwork({ context, membership }: Pick<Components, 'context' | 'membership'>): Steps {
-  const hasMajority = (): boolean => context.isMajority(context.liveMembers().length, context.roster?.epoch ?? 0)
+/** Makes this node the only member of the network, after a majority was lost or set back. */
+export function* recoveringNetwork({
+  context,
+  membership,
+  setBack,
+}: Pick<Components, 'context' | 'membership' | 'setBack'>): Steps {
+  const hasMajority = (): boolean =>
+    context.isMajority(context.liveMembers().length - setBack.oldMembers.length, context.roster?.epoch ?? 0)
   if (hasMajority()) {
     const up = `${context.liveMembers().length} of the ${context.members.length} members are up`
     return new DbClusterError('CONFLICT', `${up}: the network has its majority, and needs no recovery`, {

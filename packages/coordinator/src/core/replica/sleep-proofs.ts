@@ -98,8 +98,9 @@ const answer = (pass: ReconcileContext, count: number, proof?: StopRecord): true
   return true
 }
 
-/** Whether the answer must wait: the replica is forming, stopping or held for a copy, or this node has not compared its metadata yet. */
-const isUnsure = ({ replica: { phase, saved }, hosting }: ReconcileContext): boolean =>
+/** Whether the answer must wait: the replica is forming, stopping or held for a copy, or this node has not compared its metadata yet, or has an old disk. */
+const isUnsure = ({ replica: { phase, saved }, hosting, context }: ReconcileContext): boolean =>
+  context.disk === 'old' ||
   saved.copy !== undefined ||
   phase === 'forming' ||
   phase === 'stopping' ||

@@ -1,4 +1,4 @@
-import { closeSync, cpSync, openSync, rmSync, statSync, writeSync } from 'node:fs'
+import { closeSync, cpSync, openSync, readdirSync, rmSync, statSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
@@ -6,6 +6,9 @@ import { eventually, startTestCluster, type TestCluster, type TestNode } from '@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { allActive, hibernate } from '../support/asleep.js'
+import { runCommand } from '../support/command.js'
+import { copyDisk, startFromCopies } from '../support/disk-copies.js'
+import { fourthNode } from '../support/fourth-node.js'
 import { leaderOf, nodeAt, settledOn } from '../support/placement.js'
 import { deleteAll, makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
 import { membersOf, replicasOf } from '../support/rqlite-view.js'
@@ -169,5 +172,62 @@ describe('a whole machine', () => {
     await eventually('it is admitted again', () => founder.output.includes('Admitted to the network', logged))
     expect(founder.output.slice(logged)).not.toContain('Founded a network')
     await eventually('it has every row', async () => String(await rowsAt(cluster, 0, database, 'strong')) === '1,2')
+  })
+})
+
+describe('several machines', () => {
+  const dbcluster = (...args: string[]) => runCommand(cluster, [...args, '--data-dir', nodeAt(cluster, 0).dataDir])
+
+  test('three nodes that are drained in turn keep the last copy of a deleted database', async () => {
+    await make('gone')
+    await cluster.ask(0, { op: 'delete', database: 'gone' })
+    const hasIt = ({ dataDir }: TestNode) =>
+      readdirSync(join(dataDir, 'quarantine')).some((one) => one.startsWith('demo_gone.'))
+    await eventually('all have set it aside', async () => {
+      const { nodes } = await cluster.ask(0, { op: 'networkStatus' })
+      return nodes.every(({ databases }) => databases === 0) && cluster.nodes.every(hasIt)
+    })
+    const said: string[] = []
+    for (const { peerId } of cluster.nodes) said.push((await dbcluster('node', 'drain', peerId)).stdout)
+    for (const { peerId } of cluster.nodes) await dbcluster('node', 'drain', peerId, '--undo')
+    expect(said.map((text) => /only copy of rows of .*demo_gone/.test(text))).toEqual(cluster.nodes.map(hasIt))
+    expect(cluster.nodes.filter(hasIt).length).toBeLessThan(3)
+    await eventually('it is restored', () => cluster.client(0).backups.restore('gone'))
+    expect(await rowsAt(cluster, 0, 'gone')).toEqual([1])
+  })
+
+  test('all start from snapshots of different ages: none gives its metadata up, and one command brings all databases back', async () => {
+    await make('early')
+    for (const node of cluster.nodes) {
+      await writeSoon(cluster, 0, 'early', 2 + node.index)
+      if (node.index === 2) await make('late')
+      // From one count of its changes to the next.
+      await pause(2 * HEALTH_CHECK_MS)
+      copyDisk(node)
+    }
+    const logged = cluster.nodes.map(({ output }) => output.length)
+    await startFromCopies(cluster.nodes)
+    await eventually('the status shows the way', async () =>
+      (await dbcluster('status')).stdout.includes('network recover'),
+    )
+    expect(await dbcluster('network', 'recover', '--yes')).toMatchObject({ code: 0 })
+    for (const database of ['early', 'late']) await writeSoon(cluster, 0, database, 9)
+    expect([await rowsAt(cluster, 0, 'early'), await rowsAt(cluster, 0, 'late')]).toEqual([
+      [1, 2, 3, 4, 9],
+      [1, 9],
+    ])
+    for (const database of ['early', 'late']) await settledOn(cluster, database, { nodes: [0, 1, 2], ask: 0 })
+    expect(cluster.nodes.filter(({ output }, at) => output.includes('joins as a new one', logged[at]))).toEqual([])
+  }, 240_000)
+
+  test('a copy that runs beside its original is a problem in the status', async () => {
+    await eventually('no replica runs', () => cluster.rqliteds().length === 0)
+    const clone = await fourthNode(cluster)
+    copyDisk(victim(), clone.dataDir)
+    // On another machine, the process of this lock would not exist.
+    rmSync(join(clone.dataDir, 'process.lock'))
+    await clone.start()
+    const isShown = async () => (await dbcluster('status')).stdout.includes('Two machines run as')
+    await eventually('the status shows the clone', isShown, { everyMs: 2_000 }).finally(() => clone.kill('SIGKILL'))
   })
 })

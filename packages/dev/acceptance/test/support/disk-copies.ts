@@ -5,11 +5,12 @@ import { killAll } from './placement.js'
 const copyOf = ({ dataDir }: TestNode): string => `${dataDir}-copy`
 
 /** Copies the data directory of a node. A node that runs is frozen meanwhile, with its rqlited, as by a provider's snapshot. */
-export const copyDisk = (node: TestNode, running: readonly number[] = []): void => {
+export const copyDisk = (node: TestNode, to = copyOf(node)): void => {
+  const running = node.running ? [node.pid, ...node.rqliteds().map(({ pid }) => pid)] : []
   for (const pid of running) process.kill(pid, 'SIGSTOP')
   try {
-    rmSync(copyOf(node), { recursive: true, force: true })
-    cpSync(node.dataDir, copyOf(node), { recursive: true, filter: (path) => !path.endsWith('.sock') })
+    rmSync(to, { recursive: true, force: true })
+    cpSync(node.dataDir, to, { recursive: true, filter: (path) => !path.endsWith('.sock') })
   } finally {
     for (const pid of running) process.kill(pid, 'SIGCONT')
   }

@@ -57,6 +57,7 @@ export const checkSetAside = (
   const { votes } = world.monitor
   const generation = votes.generationOf(name, clusterId)
   if (generation === undefined || votes.hasEnded(name, generation)) return
+  if (record.setBackIds.has(raftId)) return
   if (directory.log.lastIndex < record.heldBy(raftId) || node.machine.isOutdated(name, directory)) return
   fail('I5 disowned', `${node.peerId} sets the directory of ${raftId} aside, a voter of ${name}, which lives`)
 }

@@ -1,14 +1,26 @@
 import type { NodeMessageOf, RosterMember } from '@dbcluster/protocol'
+import { SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
 import { type CoreContext, Part } from '../../context.js'
-import type { NodeCount } from '../../events.js'
+import type { NodeCount, OldDisk } from '../../events.js'
+import type { Clones } from './clones.js'
+import { lineageOf } from './next-roster.js'
 
 /** With many databases, the start keeps a node busy for longer than this. It cannot connect to others meanwhile. */
 const STALL_MS = 3_000
+/** Nodes that start together learn within this time which of their disks are old. */
+const SETTLE_MS = 2_000
+/** After a recovery the count leaps, so that it is above all counts that were lost with the newer disk. */
+const COUNT_LEAP = 2 ** 24
+
+type Sender = NonNullable<NodeMessageOf<'NODE_COUNT'>['sender']>
 
 interface SetBackComponents {
+  readonly clones: Clones
   hasAwakeReplicas(): boolean
   /** Replicas may start from now on. */
   onMayStart(): void
+  /** An operator lets this node go on with its old disk. @param newer the nodes whose disks are newer */
+  onAccepted(newer: readonly string[]): void
 }
 
 /**
@@ -16,43 +28,74 @@ interface SetBackComponents {
  * consistent, so only other nodes can notice. Each node increments a stored counter while its disk changes, and the other nodes
  * remember the highest value. After a start, a node neither votes nor starts replicas until a majority (itself included) confirms
  * that it knows no higher value.
+ *
+ * A node with an old disk gives its store up only if a majority of the roster has current disks. Otherwise it waits for an operator.
  */
 export class SetBack extends Part {
   /** The highest known counter of each node, including this one. */
   readonly #counts: Map<string, NodeCount>
   /** The members that have confirmed that they know no higher counter for this node. */
   readonly #answeredBy = new Set<string>()
+  /** What each member has last said about its disk. */
+  readonly #senders = new Map<string, Sender>()
   readonly #components: SetBackComponents
+  /** The sum of the counts on this disk at the start. A later copy of any machine has a higher sum. */
+  readonly #seen: number
+  #old: OldDisk | undefined
+  #process: string | undefined
   #countAtMs: number | undefined
+  #askAtMs = 0
+  #giveUpAtMs: number | undefined
+  #hasGivenUp = false
   #tickedAtMs = Number.POSITIVE_INFINITY
 
   constructor(context: CoreContext, memory: readonly NodeCount[] | undefined, components: SetBackComponents) {
     super(context)
     this.#components = components
     this.#counts = new Map(memory?.map((count) => [count.member.peerId, count]))
+    this.#old = this.#knownOf(context.self)?.old
+    this.#seen = this.#old?.seen ?? [...this.#counts.values()].reduce((sum, { count }) => sum + count, 0)
+    if (this.#old !== undefined) context.disk = 'old'
     // A node that is not a member yet has no votes or replicas that it could have lost.
-    if (!context.admitted) context.disk = 'current'
+    else if (!context.admitted) context.disk = 'current'
+  }
+
+  /** The live members that cannot vote, because their disks are old or they have given their stores up. */
+  get oldMembers(): readonly string[] {
+    const { members, self, disk, connected } = this.context
+    const isOld = ({ peerId, incarnation }: RosterMember): boolean => {
+      if (peerId === self.peerId) return disk === 'old'
+      const sender = this.#senders.get(peerId)
+      return (
+        connected.has(peerId) && sender !== undefined && (sender.disk === 'old' || sender.incarnation !== incarnation)
+      )
+    }
+    return members.filter(isOld).map(({ peerId }) => peerId)
+  }
+
+  /** For the monitor. */
+  get doubtedMembers(): Readonly<Record<'old' | 'cloned', readonly string[]>> {
+    return { old: this.oldMembers, cloned: this.#components.clones.peerIds }
   }
 
   /** Sends this node's count. The answer has the highest count that the receiver has seen from this node. */
   sendCount(peerId: string): void {
-    const { self } = this.context
-    this.context.send(peerId, { type: 'NODE_COUNT', member: self, count: this.#countOf(self) })
+    this.#send(peerId, this.context.self, this.#countOf(this.context.self))
   }
 
-  onCount(from: string, { member, count }: NodeMessageOf<'NODE_COUNT'>): void {
+  onCount(from: string, { member, count, sender }: NodeMessageOf<'NODE_COUNT'>): void {
     const known = this.#countOf(member)
-    if (member.peerId === this.context.self.peerId) {
-      if (count > known) this.#giveUp(from)
-      else this.#answeredBy.add(from)
-      return
-    }
-    if (count > known) this.#remember({ member, count })
-    this.context.send(from, { type: 'NODE_COUNT', member, count: Math.max(count, known) })
+    if (member.peerId !== this.context.self.peerId) {
+      if (count > known) this.#remember({ member, count })
+      this.#send(from, member, Math.max(count, known))
+    } else if (count > known) this.#onOld(from, sender)
+    else this.#answeredBy.add(from)
+    if (sender !== undefined) this.#onSender(from, sender)
   }
 
   tick(): void {
     const { nowMs, config, connected, self, hasChanged } = this.context
+    if (this.#old !== undefined) this.#waitAsOld(this.#old)
     if (this.#hasStalled()) this.#countAtMs = undefined
     this.#countAtMs ??= nowMs + config.healthCheckIntervalMs
     const isDue = this.context.isDue(this.#countAtMs)
@@ -63,7 +106,7 @@ export class SetBack extends Part {
     if (isDue && disk === 'current' && (hasChanged || this.#components.hasAwakeReplicas())) {
       this.#remember({ member: self, count: this.#countOf(self) + 1 })
       this.context.hasChanged = false
-      for (const peerId of this.context.liveMembers()) if (peerId !== self.peerId) this.sendCount(peerId)
+      this.#sendToAll()
     }
     // A node that reaches no majority cannot check its disk. It starts its replicas anyway, because they cannot elect a leader alone.
     const isAlone = isDue && disk === 'unproven' && !this.context.isMajorityWithUs(connected)
@@ -82,10 +125,36 @@ export class SetBack extends Part {
     return gapMs > STALL_MS
   }
 
-  /** 0 for an unknown node, or for a node that has another store now. */
-  #countOf({ peerId, incarnation }: RosterMember): number {
+  #send(to: string, member: RosterMember, count: number): void {
+    const { disk, level, self } = this.context
+    if (level < SET_BACK_LEVEL) return this.context.send(to, { type: 'NODE_COUNT', member, count })
+    this.#process ??= this.context.freshId()
+    const sender = {
+      process: this.#process,
+      incarnation: self.incarnation,
+      disk,
+      seen: this.#seen,
+      lineage: this.#lineage,
+    }
+    this.context.send(to, { type: 'NODE_COUNT', member, count, sender })
+  }
+
+  #sendToAll(): void {
+    for (const peerId of this.context.liveMembers()) if (peerId !== this.context.self.peerId) this.sendCount(peerId)
+  }
+
+  get #lineage(): number {
+    return lineageOf(this.context.roster?.epoch ?? 0)
+  }
+
+  /** Undefined for an unknown node, or for a node that has another store now. */
+  #knownOf({ peerId, incarnation }: RosterMember): NodeCount | undefined {
     const known = this.#counts.get(peerId)
-    return known?.member.incarnation === incarnation ? known.count : 0
+    return known?.member.incarnation === incarnation ? known : undefined
+  }
+
+  #countOf(member: RosterMember): number {
+    return this.#knownOf(member)?.count ?? 0
   }
 
   #remember(counted: NodeCount): void {
@@ -94,14 +163,70 @@ export class SetBack extends Part {
     this.context.persist(`count/${peerId}`, counted)
   }
 
-  #giveUp(from: string): void {
-    if (this.context.disk === 'old') return
-    this.context.disk = 'old'
-    this.context.mayStart = false
+  /** It is stored, because two old nodes that restart without the third would confirm each other. */
+  #rememberOld(old: OldDisk): void {
+    const { self } = this.context
+    this.#old = old
+    this.#remember({ member: self, count: this.#countOf(self), old })
+  }
+
+  #onOld(from: string, sender: Sender | undefined): void {
+    const { context } = this
+    if (context.disk === 'old') return
+    context.disk = 'old'
+    context.mayStart = false
+    // Below the level, nodes do not report their disks.
+    if (sender === undefined) return this.#giveUp()
+    this.#rememberOld({ lineage: Math.max(this.#lineage, sender.lineage), seen: this.#seen, newer: [] })
+    context.log('warn', 'The disk of this machine is older than another node remembers', {
+      known_to: context.labelOf(from),
+      advice: 'if most machines were set back, start all nodes, and run `dbcluster network recover`',
+    })
+  }
+
+  #onSender(from: string, sender: Sender): void {
+    this.#senders.set(from, sender)
+    this.#components.clones.onHeard(from, sender.process)
+    const old = this.#old
+    // After the recovery, a disk that was old counts as current.
+    if (old === undefined || sender.lineage > old.lineage) return
+    const isNewer = sender.disk !== 'old' || (sender.seen - old.seen || (from > this.context.self.peerId ? 1 : -1)) > 0
+    if (isNewer === old.newer.includes(from)) return
+    this.#rememberOld({ ...old, newer: isNewer ? [...old.newer, from] : old.newer.filter((one) => one !== from) })
+  }
+
+  #waitAsOld(old: OldDisk): void {
+    const { nowMs, config, members, connected, admitted } = this.context
+    if (this.#hasGivenUp) return
+    if (this.#lineage > old.lineage) return admitted ? this.#accept(old) : undefined
+    if (this.context.isDue(this.#askAtMs)) {
+      this.#askAtMs = nowMs + config.retryMs
+      this.#sendToAll()
+    }
+    const current = members.filter(({ peerId, incarnation }) => {
+      const sender = this.#senders.get(peerId)
+      return connected.has(peerId) && sender?.disk === 'current' && sender.incarnation === incarnation
+    })
+    this.#giveUpAtMs = current.length > members.length / 2 ? (this.#giveUpAtMs ?? nowMs + SETTLE_MS) : undefined
+    if (this.#giveUpAtMs !== undefined && this.context.isDue(this.#giveUpAtMs)) this.#giveUp()
+  }
+
+  #accept({ newer }: OldDisk): void {
+    const { self } = this.context
+    // The replicas come first. After a crash in between, the node would otherwise start all of them.
+    this.#components.onAccepted(newer)
+    this.#old = undefined
+    this.#remember({ member: self, count: this.#countOf(self) + COUNT_LEAP })
+    this.context.disk = 'current'
+    this.context.log('warn', 'An operator recovered the network: this node goes on with the older copy of its disk')
+    this.#sendToAll()
+  }
+
+  #giveUp(): void {
+    this.#hasGivenUp = true
     this.context.log(
       'error',
       'This machine was set back to an older copy of its disk. The node joins as a new one, and its replicas are rebuilt',
-      { known_to: this.context.labelOf(from) },
     )
     this.context.emit({ type: 'diskIsOld' })
   }

@@ -17,6 +17,8 @@ export class ClusterRecord {
   bootstraps = 0
   /** The most voters that were ever in its committed configuration. */
   peakVoters = 0
+  /** The members whose disks were set back together with a majority. */
+  readonly setBackIds = new Set<string>()
   readonly #onBroken: OnBroken
   readonly #committed: Entry[] = []
   readonly #leaders = new Map<number, string>()
@@ -62,6 +64,16 @@ export class ClusterRecord {
   /** How much of what was committed this member ever acknowledged to hold. */
   heldBy(raftId: string): number {
     return this.#held.get(raftId) ?? 0
+  }
+
+  /** The disks of these nodes were set back, and an operator will accept that. What was committed must still stay. */
+  setBack(peerIds: readonly string[]): void {
+    for (const raftId of this.#voters
+      .map(({ id }) => id)
+      .filter((id) => peerIds.some((peerId) => id.startsWith(`${peerId}.`)))) {
+      this.#held.set(raftId, 0)
+      this.setBackIds.add(raftId)
+    }
   }
 
   holds(server: RaftServer): void {

@@ -1,4 +1,4 @@
-import { cp, rename, rm } from 'node:fs/promises'
+import { cp, lstat, rename, rm } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { eventually } from '@dbcluster/testkit'
 import type { Member } from '../../cluster/member.js'
@@ -10,6 +10,8 @@ import { allServe, crowdIsWhole, PATIENCE } from '../settle.js'
 const COUNTS = 3
 /** What a node logs when it learns that its disk is old. */
 const NOTICED = 'This machine was set back'
+/** What a node logs when all disks of a database went back. */
+const ABANDONED = 'The disks of a database were set back'
 /** What it logs at each start, also when it restarts within its process. */
 const STARTED = 'The HTTP API is served'
 
@@ -29,9 +31,7 @@ export const rollBackMachine: Fault = {
     const copy = `${node.dataDir}-copy`
     begin(name)
     try {
-      await node.kill('SIGTERM')
-      await cp(node.dataDir, copy, { recursive: true })
-      await field.start([member])
+      await (field.random.chance(0.5) ? copyRunning : copyStopped)(field, member, copy)
       await countsOn(field, member)
       await member.powerCut()
       await rm(node.dataDir, { recursive: true, maxRetries: 3 })
@@ -46,7 +46,22 @@ export const rollBackMachine: Fault = {
     await eventually(`${name} starts anew`, () => node.output.includes(STARTED, noticed), PATIENCE)
     await isHealthy(field, member)
     await allServe(field)
+    const misled = field.members.find((one) => one.node.output.includes(ABANDONED))
+    if (misled !== undefined) throw new Error(`${misled.name} has abandoned backups, although no database was set back`)
   },
+}
+
+const copyStopped = async (field: Field, member: Member, to: string): Promise<void> => {
+  await member.node.kill('SIGTERM')
+  await cp(member.node.dataDir, to, { recursive: true })
+  await field.start([member])
+}
+
+/** Like the snapshot of a provider: the copy has what a power cut would leave. */
+const copyRunning = async (_field: Field, member: Member, to: string): Promise<void> => {
+  member.signalAll('SIGSTOP')
+  const isCopied = async (path: string): Promise<boolean> => !(await lstat(path)).isSocket()
+  await cp(member.node.dataDir, to, { recursive: true, filter: isCopied }).finally(() => member.signalAll('SIGCONT'))
 }
 
 /**
