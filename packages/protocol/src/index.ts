@@ -254,7 +254,7 @@ export {
   recordKey,
   type Stamped,
 } from './records.js'
-export { CHECKSUM_LEVEL, type ContentHash } from './replica-findings.js'
+export type { ContentHash } from './replica-findings.js'
 export { type Roster, type RosterMember, RosterSchema } from './roster-record.js'
 export type { DamagedDatabase, DamageRepair, NodeScrub, RequestedScrub, ScrubStatus } from './scrub.js'
 export { SETTING_NAMES } from './settings.js'

@@ -15,6 +15,7 @@ export { SET_BACK_STEP, setBacksOf } from './history.js'
 export { HISTORY_FILL_PROTOCOL, type HistoryFill, HistoryFillSchema } from './history-fill.js'
 export {
   ANCESTORS_LEVEL,
+  CHECKSUM_LEVEL,
   FILES_LEVEL,
   OLDEST_LEVEL,
   QUARANTINE_QUESTION_LEVEL,

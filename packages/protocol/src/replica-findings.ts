@@ -33,6 +33,3 @@ export const replicaFindings = {
   /** Level 6. The replicas have different rows, and no majority has those of this one. */
   differs: Type.Optional(Type.Literal(true)),
 }
-
-/** The level from which replicas have checksums, and their nodes report what they find. */
-export const CHECKSUM_LEVEL = 6

@@ -1,7 +1,7 @@
 /** Records the checksums of a replica that falls asleep, and verifies them while it sleeps. */
 import { dirname, join, relative } from 'node:path'
 import type { StopRecord } from '@dbcluster/protocol'
-import { CHECKSUM_LEVEL } from '@dbcluster/protocol'
+import { CHECKSUM_LEVEL } from '@dbcluster/protocol/internal'
 import { readCommitted } from '../history/read-committed.js'
 import { raftLogFile } from '../internals/raft-log.js'
 import { bytesOf, replicaFiles } from '../internals/replica-files.js'

@@ -1,5 +1,6 @@
 import { backoffMs } from '@dbcluster/base/portable'
-import { CHECKSUM_LEVEL, finalName } from '@dbcluster/protocol'
+import { finalName } from '@dbcluster/protocol'
+import { CHECKSUM_LEVEL } from '@dbcluster/protocol/internal'
 import type { CoordinatorEvent } from '../events.js'
 import { disownedBy, fateOf } from './disowned.js'
 import type { ReconcileContext } from './reconcile-context.js'

@@ -1,4 +1,4 @@
-import { CHECKSUM_LEVEL } from '@dbcluster/protocol'
+import { CHECKSUM_LEVEL } from '@dbcluster/protocol/internal'
 import type { CallerRequest } from '../caller-requests.js'
 import type { HostAnswer, HostQuestion, Verified } from '../host-questions.js'
 import { comparisonOf, wantComparison, wasComparedToday } from './comparing.js'
