@@ -16,7 +16,6 @@ export { HISTORY_FILL_PROTOCOL, type HistoryFill, HistoryFillSchema } from './hi
 export {
   ANCESTORS_LEVEL,
   CHECKSUM_LEVEL,
-  FILES_LEVEL,
   OLDEST_LEVEL,
   QUARANTINE_QUESTION_LEVEL,
   SET_BACK_LEVEL,

@@ -22,9 +22,6 @@ export const OLDEST_LEVEL = 5
 export const UPGRADE_ADVICE =
   'upgrade the nodes one at a time to each release up to 0.5.0 first, or stop all nodes and start the new release on all of them (docs/upgrading.md)'
 
-/** The level from which nodes create a replica by writing its files, without a process. */
-export const FILES_LEVEL = 5
-
 // Nodes of level 5 need the constants of level 6 below. They go, with all branches on them, in the release after 0.6.0.
 
 /** The level from which the decree of a copy has the generations of its ancestors. */
