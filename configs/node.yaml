@@ -119,6 +119,8 @@ discovery:
 #   # encryption_key_file: "/etc/dbcluster/backup.key"
 #   # Days for which any second can be restored. 0 = no history.
 #   history_days: 7
+#   # How often this node tests the restore of one database. 0 = never.
+#   check_interval: 3h
 #   # How often the new writes of a database are stored.
 #   history_interval: 2s
 #   # How often the stored writes are merged into one object for each database.

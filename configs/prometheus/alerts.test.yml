@@ -153,6 +153,20 @@ tests:
         exp_samples:
           - { labels: '{alertname="DbclusterBackupsLate", instance="db2"}', value: 1 }
 
+  - name: a test of a restore fails on one node, and another node finishes none
+    interval: 1m
+    input_series:
+      - { series: 'dbcluster_node_restore_tests_failing{job="dbcluster", instance="db1"}', values: "0x10 1x20" }
+      - { series: 'dbcluster_node_restore_test_late_seconds{job="dbcluster", instance="db2"}', values: "85800+60x30" }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 10m
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - { labels: '{alertname="DbclusterRestoreTestFailed", instance="db1"}', value: 1 }
+          - { labels: '{alertname="DbclusterRestoreTestLate", instance="db2"}', value: 1 }
+
   - name: a node cannot store the history for 20 minutes, and then finds a gap
     interval: 1m
     input_series:

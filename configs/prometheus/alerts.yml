@@ -199,6 +199,29 @@ groups:
             that the node reaches the store, and that the store has room.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#backups-are-late
 
+      - alert: DbclusterRestoreTestFailed
+        expr: max by (job, instance) (dbcluster_node_restore_tests_failing) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A test of a restore has failed on the node {{ $labels.instance }}"
+          description: >-
+            A backup is damaged or missing. `dbcluster status` names the database and the reason.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#a-test-of-a-restore-fails
+
+      - alert: DbclusterRestoreTestLate
+        expr: max by (job, instance) (dbcluster_node_restore_test_late_seconds) > 86400
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The node {{ $labels.instance }} has not finished a test of a restore for {{ $value | humanizeDuration }}"
+          description: >-
+            The log of the node says why: "A test of a restore could not be finished". Check that the node may read from
+            the backup store.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#a-test-of-a-restore-fails
+
       - alert: DbclusterHistoryLags
         expr: max by (job, instance) (dbcluster_node_history_lag_seconds) > 60
         for: 5m

@@ -52,6 +52,7 @@ import { openClock } from './open-clock.js'
 import { openElections } from './open-elections.js'
 import { openEraser } from './open-eraser.js'
 import { openNetwork } from './open-network.js'
+import { openRestoreTests } from './open-restore-tests.js'
 import { openServing } from './open-serving.js'
 import { portSource } from './port-source.js'
 import { replicaSecrets } from './replica-secrets.js'
@@ -181,6 +182,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const remains = new Remains(dataDir)
   const forBackups = { coordinator, network, copies, removedReplicas, logger, binary, logs: replicas.logs }
   const backups = await openBackups(config, { ...forBackups, peerId: identity.peerId, query: () => query })
+  const restoreTests = openRestoreTests(config, { ...forBackups, backups, nowMs, peerId: identity.peerId })
   const audit = createAuditLog({ logger, ...config.audit })
   onStop(() => audit.close())
   const inviter: Inviter = await openInviter(
@@ -190,6 +192,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const monitor: Monitor = createMonitor(
     {
       ...{ config, coordinator, network, replicas, sizes, gates, backups, logTap, metrics, logger, clock },
+      restoreTests,
       version: VERSION,
       rqliteVersion: binary.version,
       machine: { measureMachine, measureProcessTree, listeningPorts },
@@ -267,11 +270,12 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const eraser = openEraser({ coordinator, network, peerId, logger, ...files })
   const startUpkeep = async (): Promise<() => Promise<void>> => {
     await backups?.start()
+    await restoreTests?.start()
     eraser.start()
     const stopPurging = keepQuarantinePurged(dataDir, { retentionMs, logger, reachedMs })
     return async () => {
       stopPurging()
-      await eraser.stop()
+      await Promise.all([eraser.stop(), restoreTests?.stop()])
       await backups?.stop()
     }
   }

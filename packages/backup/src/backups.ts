@@ -22,7 +22,9 @@ import { NetworkBackups } from './network/network-backups.js'
 import { BackupKeeper } from './schedule/backup-keeper.js'
 import type { Subject } from './schedule/backup-plan.js'
 import { KnownStore } from './store/known-store.js'
+import { type Meter, meteredStore } from './store/metered-store.js'
 import { probeStore } from './store/probe-store.js'
+import { notAMember } from './store/store-errors.js'
 import { planRound } from './tasks/cleaning-round.js'
 import { Copier, replicaMayLack } from './tasks/copier.js'
 import { type PurgeOptions, purgeDatabase } from './tasks/purge.js'
@@ -273,22 +275,22 @@ export class Backups {
     return { backups, damages }
   }
 
+  /** The same backups for reading, with each request to the store passing a meter. Do not start them. @internal */
+  metered(meter: Meter): Backups {
+    return new Backups({ ...this.#init, store: meteredStore(this.#init.store, meter) }, this.#components)
+  }
+
   /** @throws DbClusterError `NOT_ADMITTED` while this node is a member of no network */
   catalog(): BackupCatalog {
     const network = this.#components.network()
-    if (network !== undefined) {
-      // A catalog remembers the marks that it has read.
-      if (this.#catalog?.network !== network.id) this.#catalog = new BackupCatalog(this.#init.store, network.id)
-      return this.#catalog
-    }
-    throw new DbClusterError('NOT_ADMITTED', 'this node is not a member of a network yet, so it has no backups', {
-      hint: '`dbcluster node list` says what it waits for',
-    })
+    if (network === undefined) throw notAMember()
+    // A catalog remembers the marks that it has read.
+    if (this.#catalog?.network !== network.id) this.#catalog = new BackupCatalog(this.#init.store, network.id)
+    return this.#catalog
   }
 
   async #subjects(): Promise<readonly Subject[]> {
-    const network = this.networks.subjects()
-    const source = this.#components.followed ?? this.#components
+    const [network, source] = [this.networks.subjects(), this.#components.followed ?? this.#components]
     return network.length === 0 ? [] : [...network, ...(await source.subjects())]
   }
 

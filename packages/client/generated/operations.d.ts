@@ -1052,6 +1052,21 @@ export interface OverviewResult {
   readonly problems: ReadonlyArray<Problem>
   /** Risky settings of nodes, each with its next step. Only for operators, and absent if there are none. */
   readonly warnings?: ReadonlyArray<string>
+  /** The last scheduled test of a restore, by any node. Only for operators, and absent before the first. */
+  readonly restoreTest?: {
+    /** RFC 3339. */
+    readonly at: string
+    readonly passed: boolean
+    /** How many databases have failed their last test. `problems` names them. */
+    readonly failing: number
+  }
+  /** @deprecated Use `restoreTest`. */ readonly restore_test?: {
+    /** RFC 3339. */
+    readonly at: string
+    readonly passed: boolean
+    /** How many databases have failed their last test. `problems` names them. */
+    readonly failing: number
+  }
   /** The newest first, at most 50. */
   readonly events: ReadonlyArray<NetworkEvent>
 }

@@ -29,6 +29,8 @@ export interface BackupConfig {
   readonly history?:
     | { readonly intervalMs: number; readonly mergeIntervalMs?: number; readonly keepMs: number }
     | undefined
+  /** The scheduled tests of restores. Absent: there are none. @internal */
+  readonly tests?: { readonly intervalMs: number; readonly requestsMax: number } | undefined
 }
 
 type BackupFile = Static<typeof BackupSection>
@@ -45,11 +47,13 @@ export const toBackupConfig = (file: BackupFile, directory: string): BackupConfi
     mergeIntervalMs: parseDuration(String(file.merge_interval)) ?? 0,
     keepMs: Math.min(file.history_days, file.retention_days) * DAY_MS,
   }
+  const tests = { intervalMs: parseDuration(String(file.check_interval)) ?? 0, requestsMax: file.check_requests }
   const { encryption_key_file: keyFile, encrypted_only: isStrict } = file
   return {
     ...{ store, intervalMs, keepMs: file.retention_days * DAY_MS },
     ...(keyFile !== undefined && { encryption: { keyFile: resolve(directory, keyFile), isStrict } }),
     ...(history.keepMs > 0 && { history }),
+    ...(tests.intervalMs > 0 && { tests }),
   }
 }
 

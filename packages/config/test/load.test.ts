@@ -62,6 +62,7 @@ describe('the sample files', () => {
         intervalMs: 3_600_000,
         keepMs: 30 * 86_400_000,
         history: { intervalMs: 2_000, mergeIntervalMs: 900_000, keepMs: 7 * 86_400_000 },
+        tests: { intervalMs: 3 * 3_600_000, requestsMax: 1_000 },
       },
       http: expect.objectContaining({ listen: { host: '0.0.0.0', port: 8080 } }),
       metrics: { listen: { host: '127.0.0.1', port: 9100 } },

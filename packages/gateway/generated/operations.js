@@ -400,6 +400,16 @@ const OverviewResult = {
   nodes: { type: "object", properties: { total: { type: "integer" }, up: { type: "integer" } }, required: ["total", "up"] },
   problems: { type: "array", items: { type: "object", properties: Problem, required: ["condition", "severity", "summary", "next_step", "since"] }, description: "The worst first. Empty when all is well." },
   warnings: { type: "array", items: { type: "string" }, description: "Risky settings of nodes, each with its next step. Only for operators, and absent if there are none." },
+  restore_test: {
+    type: "object",
+    properties: {
+      at: { type: "string", format: "date-time", description: "RFC 3339." },
+      passed: { type: "boolean" },
+      failing: { type: "integer", description: "How many databases have failed their last test. `problems` names them." },
+    },
+    required: ["at", "passed", "failing"],
+    description: "The last scheduled test of a restore, by any node. Only for operators, and absent before the first.",
+  },
   events: { type: "array", items: { type: "object", properties: NetworkEvent, required: ["at", "kind", "text"] }, description: "The newest first, at most 50." },
 }
 

@@ -1,4 +1,5 @@
 export { beginJob } from './begin-job.js'
+export { RestoreTests } from './checks/restore-tests.js'
 export { Eraser, type EraserComponents, isErased } from './erasure/eraser.js'
 export { findCopies } from './erasure/find-copies.js'
 export { asOwners, goesWith, nextAncestors } from './erasure/owners.js'

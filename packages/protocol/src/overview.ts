@@ -60,6 +60,13 @@ export interface OverviewResult {
   readonly problems: readonly Problem[]
   /** Risky settings of nodes, each with its next step. Only for operators, and absent if there are none. */
   readonly warnings?: readonly string[]
+  /** The last scheduled test of a restore, by any node. Only for operators, and absent before the first. */
+  readonly restore_test?: {
+    readonly at: Timestamp
+    readonly passed: boolean
+    /** How many databases have failed their last test. `problems` names them. */
+    readonly failing: number
+  }
   /** The newest first, at most 50. */
   readonly events: readonly NetworkEvent[]
 }

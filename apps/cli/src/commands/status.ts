@@ -30,7 +30,12 @@ export const addStatusCommand = (program: Command, environment: ProcessInit): vo
 
 /** The sentence, the nodes, the problems and the warnings. */
 export const describeStatus = (
-  { summary, problems, warnings = [] }: Pick<OverviewResult, 'summary' | 'problems' | 'warnings'>,
+  {
+    summary,
+    problems,
+    warnings = [],
+    restore_test,
+  }: Pick<OverviewResult, 'summary' | 'problems' | 'warnings' | 'restore_test'>,
   // The problems say why a node waits, also if the level is the reason.
   { waiting, level, ...network }: NetworkStatus,
   nowMs: number,
@@ -40,9 +45,13 @@ export const describeStatus = (
     ...(network.nodes.length > 0
       ? [describeNodes(waiting === undefined && level !== undefined ? { ...network, level } : network)]
       : []),
+    ...(restore_test === undefined ? [] : [describeRestoreTest(restore_test, nowMs)]),
     ...problems.map((problem) => describeProblem(problem, nowMs)),
     ...warnings.map((warning) => `WARNING: ${warning}`),
   ].join('\n\n')
+
+const describeRestoreTest = ({ at, passed }: NonNullable<OverviewResult['restore_test']>, nowMs: number): string =>
+  `Last test of a restore: ${passed ? 'passed' : 'FAILED'}, ${formatAge(nowMs - Date.parse(at))}`
 
 const describeProblem = ({ severity, summary, since, next_step }: Problem, nowMs: number): string =>
   `${severity.toUpperCase()}: ${summary}\n  First seen: ${formatAge(nowMs - Date.parse(since))}\n  What to do: ${next_step}`

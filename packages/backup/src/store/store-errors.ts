@@ -40,3 +40,9 @@ const reasonOf = (thrown: unknown): string => {
   if (name === 'TimeoutError') return `no answer within ${ANSWER_MS / 1_000} s`
   return cause === undefined ? (message ?? String(thrown)) : reasonOf(cause)
 }
+
+/** The error of a node that has no folder in the store yet. */
+export const notAMember = (): DbClusterError =>
+  new DbClusterError('NOT_ADMITTED', 'this node is not a member of a network yet, so it has no backups', {
+    hint: '`dbcluster node list` says what it waits for',
+  })

@@ -90,5 +90,14 @@ export const BackupSection = section(
         'For how many days nodes keep the history of writes, which lets you restore to any second. The history is ' +
         'never kept longer than retention_days. 0 = nodes store only full backups.',
     }),
+    check_interval: duration(
+      0,
+      { default: '3h', description: 'How often each node tests the restore of one database, up to 168h. 0 = never.' },
+      604_800_000,
+    ),
+    check_requests: integer(20, 1_000_000, {
+      default: 1_000,
+      description: 'The most requests that one such test sends to the store.',
+    }),
   },
 )

@@ -41,6 +41,7 @@ export interface HealthComponents {
       | 'acceptsAnyAudience'
       | 'stuckWrites'
       | 'clockSkewMs'
+      | 'restoreTests'
       | 'doubtedMembers'
       | 'setBacks'
     >

@@ -2,6 +2,7 @@ import { BACKUP_STORE_WRONG, BACKUPS_LATE, HISTORY_HAS_GAP, HISTORY_LAGS } from 
 import { CLOCK_WRONG } from './clock-wrong.js'
 import { type Condition, isSilent, measured } from './condition.js'
 import { DATABASES_SET_BACK, DISKS_SET_BACK, NODE_CLONED } from './disk-conditions.js'
+import { RESTORE_TEST_FAILED, RESTORE_TEST_LATE } from './restore-tests.js'
 import { NETWORK_ALMOST_FULL, NETWORK_FULL } from './room-conditions.js'
 import { countIn, type Member, namesIn, type Situation } from './situation.js'
 import { WRITES_STUCK } from './stuck-writes.js'
@@ -247,6 +248,8 @@ export const CONDITIONS: readonly Condition[] = [
   HISTORY_LAGS,
   HISTORY_HAS_GAP,
   BACKUPS_LATE,
+  RESTORE_TEST_FAILED,
+  RESTORE_TEST_LATE,
   NETWORK_ALMOST_FULL,
   DATABASES_BEHIND,
 ]

@@ -17,6 +17,7 @@ import { EventLog, type Happening } from './event-log.js'
 import { overviewOf, warningsOf } from './overview.js'
 import { forApp, ProblemFinder } from './problems.js'
 import { hasActiveReplica, replicaMapOf } from './replica-map.js'
+import { restoreTestOf } from './restore-tests.js'
 import { membersUp } from './situation.js'
 import { Survey } from './survey.js'
 import { Webhook } from './webhook.js'
@@ -145,8 +146,11 @@ export class Health {
     const situation = { behind, ...this.#survey.situation(reports, this.census.groupsIn(view)) }
     const found = this.#finder.find(situation, this.#components.nowMs())
     const overview = overviewOf(situation, principal.operator === true ? found : forApp(found))
-    const warnings = principal.operator === true && warningsOf(situation)
-    return { ...overview, ...warnings, events: this.#events.recent(view, situation.names) }
+    const forOperator = principal.operator === true && {
+      ...warningsOf(situation),
+      ...restoreTestOf(situation, this.#components.nowMs()),
+    }
+    return { ...overview, ...forOperator, events: this.#events.recent(view, situation.names) }
   }
 
   async #replicaMap(view: View, request: ListRequest): Promise<ReplicaMap> {

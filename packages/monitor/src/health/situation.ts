@@ -4,6 +4,16 @@ import type { GroupPart } from '../census.js'
 import type { RequestCounts } from './request-window.js'
 import type { Room } from './room.js'
 
+/** How the scheduled tests of restores on one node are doing. */
+export interface RestoreTestsStatus {
+  /** Absent: the node has finished no test yet. */
+  readonly last?: { readonly ageMs: number; readonly hasPassed: boolean }
+  /** The databases whose last test has failed, the latest last. */
+  readonly failed: readonly { readonly name: string; readonly fault: string }[]
+  /** For how long the node has tried to finish a test. */
+  readonly lateMs: number
+}
+
 /** What one node measures, and no other node can know. */
 export interface Vitals {
   /** Members that answered this node's last health check. */
@@ -23,6 +33,8 @@ export interface Vitals {
   readonly doubtedMembers?: Readonly<Record<'old' | 'cloned', readonly string[]>> | undefined
   /** The databases that it has recently found set back behind their backups. */
   readonly setBacks?: number
+  /** Absent: the node tests no restores. @internal */
+  readonly restoreTests?: RestoreTestsStatus | undefined
   /** One of its JWT issuers has no audience. */
   readonly acceptsAnyAudience?: boolean
   /** Databases whose replica on this node is stuck in a write. */

@@ -1,5 +1,6 @@
 import type { NodeInfo, StoreRequests } from '@dbcluster/protocol'
 import { Counter, Gauge, type Registry } from 'prom-client'
+import type { RestoreTestsStatus } from '../health/situation.js'
 import { DATABASE_LABELS_MAX, type DatabaseLabels } from './database-labels.js'
 
 /** How the databases of the whole network are, as one node sees it. */
@@ -66,6 +67,8 @@ export interface NodeGauges {
   disk(): Promise<{ readonly free: number; readonly size: number }>
   /** @internal */
   clockSkewMs?(): number
+  /** @internal */
+  restoreTests?(): RestoreTestsStatus | undefined
   /** @internal */
   diskCopies?(): Readonly<Record<'old' | 'cloned' | 'setBacks', number>>
   /** Whether this node is a member of the network. */
@@ -178,6 +181,21 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     'dbcluster_node_backup_late_seconds',
     'How long the store has lacked a backup that this node should have made',
     () => gauges.backups().lateMs / 1_000,
+  )
+  gauge(
+    'dbcluster_node_restore_test_age_seconds',
+    'Time since this node has finished a test of a restore; -1 before the first',
+    () => (gauges.restoreTests?.()?.last?.ageMs ?? -1_000) / 1_000,
+  )
+  gauge(
+    'dbcluster_node_restore_tests_failing',
+    'Databases whose last test of a restore by this node failed',
+    () => gauges.restoreTests?.()?.failed.length ?? 0,
+  )
+  gauge(
+    'dbcluster_node_restore_test_late_seconds',
+    'How long this node has tried to finish a test of a restore',
+    () => (gauges.restoreTests?.()?.lateMs ?? 0) / 1_000,
   )
   gauge('dbcluster_node_backup_store_wrong', '1 while the backup store lacks the id that this node remembers', () =>
     Number(gauges.backups().store?.isWrong === true),

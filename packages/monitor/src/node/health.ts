@@ -30,6 +30,7 @@ export const watchHealth = (watched: Watched): Health => {
       ),
       ...backupVitalsOf(backups?.status(), nowMs()),
       doubtedMembers: coordinator.doubtedMembers,
+      ...(watched.restoreTests && { restoreTests: watched.restoreTests.status() }),
       clockSkewMs: clock?.skewMs ?? 0,
     }),
     post: webhookUrl === undefined ? undefined : postTo(webhookUrl),

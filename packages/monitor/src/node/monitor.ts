@@ -50,6 +50,7 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
           cloned: given.coordinator.doubtedMembers?.cloned.length ?? 0,
           setBacks: recentSetBacks(given.backups?.status().setBacks, (given.clock?.nowMs ?? Date.now)()),
         }),
+        restoreTests: () => given.restoreTests?.status(),
         clockSkewMs: () => given.clock?.skewMs ?? 0,
         stuckWrites: () => stuckWritesOf(watched, health.census).length,
       })

@@ -2,7 +2,7 @@ import type { DatabaseRecord, Logger, MonitorOperation } from '@dbcluster/protoc
 import type { Answers } from '../answers.js'
 import type { CapacityReport } from '../capacity/report.js'
 import type { HealthComponents } from '../health/components.js'
-import type { Vitals } from '../health/situation.js'
+import type { RestoreTestsStatus, Vitals } from '../health/situation.js'
 import type { LogTap } from '../metrics/log-tap.js'
 import type { NodeMetrics } from '../metrics/node-metrics.js'
 import type { BackupsStatus, PlacesStatus } from '../metrics/register-gauges.js'
@@ -94,6 +94,8 @@ export interface MonitorComponents extends Pick<HealthComponents, 'admissionWait
   readonly gates: { of(name: string): { readonly inFlight: number; readonly lastQueryAt: Date | undefined } }
   /** Undefined without a store for them. */
   readonly backups: { status(): BackupsStatus } | undefined
+  /** Undefined on a node that tests no restores. @internal */
+  readonly restoreTests?: { status(): RestoreTestsStatus } | undefined
   readonly logTap: LogTap
   readonly metrics: Pick<NodeMetrics, 'clientRequests' | 'watch'>
   readonly logger: Logger

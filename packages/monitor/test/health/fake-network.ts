@@ -1,7 +1,7 @@
 import type { DatabaseRecord, Logger, NodeInfo, NodeRecord, Principal, ReplicaState } from '@dbcluster/protocol'
 import type { Change } from '../../src/health/components.js'
 import { Health, type WebhookBody } from '../../src/health/index.js'
-import type { Vitals } from '../../src/health/situation.js'
+import type { RestoreTestsStatus, Vitals } from '../../src/health/situation.js'
 import { Reports } from '../../src/reports.js'
 
 const ROUND_MS = 2_500
@@ -59,6 +59,7 @@ export class FakeNetwork {
   readonly backupStores = new Map<string, { ids: string[]; isWrong: boolean }>()
   readonly backupLateMs = new Map<string, number>()
   readonly vitals = new Map<string, Pick<Vitals, 'doubtedMembers' | 'setBacks'>>()
+  readonly restoreTests = new Map<string, RestoreTestsStatus>()
   readonly clockSkewMs = new Map<string, number>()
   readonly stuckWrites = new Map<string, readonly string[]>()
   /** Nodes with a JWT issuer that has no audience. */
@@ -150,6 +151,7 @@ export class FakeNetwork {
       measure: async () => ({
         acceptsAnyAudience: this.anyAudience.has(peerId),
         ...this.vitals.get(peerId),
+        restoreTests: this.restoreTests.get(peerId),
         clockSkewMs: this.clockSkewMs.get(peerId) ?? 0,
         stuckWrites: this.stuckWrites.get(peerId) ?? [],
         disk: { free: this.diskFree.get(peerId) ?? 50, size: 100 },

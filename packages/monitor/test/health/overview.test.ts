@@ -156,6 +156,21 @@ describe('problems', () => {
     expect(await network.overview('a', keyOf('x'))).toMatchObject({ problems: [] })
   })
 
+  test('operators see the last test of a restore of any node, and those that have failed or are late', async () => {
+    start()
+    expect((await network.overview('a')).restore_test).toBeUndefined()
+    const failed = ['x_one', 'x_two'].map((name) => ({ name, fault: 'it has no backup' }))
+    network.restoreTests.set('b', { last: { ageMs: 9_000, hasPassed: false }, failed, lateMs: 86_400_000 })
+    network.restoreTests.set('c', { last: { ageMs: 2_000, hasPassed: true }, failed: [], lateMs: 86_400_001 })
+    expect(await summaries('a')).toEqual([
+      'The test of a restore of x_two failed on db-b: it has no backup. So did the tests of 1 other database.',
+      'db-c has been unable to finish a test of a restore for more than a day.',
+    ])
+    expect((await network.overview('a')).restore_test).toEqual({ at: expect.any(String), passed: true, failing: 2 })
+    const { problems, restore_test } = await network.overview('a', keyOf('x'))
+    expect([problems, restore_test]).toEqual([[], undefined])
+  })
+
   test('disks, backups and failed requests of other nodes count from their thresholds on, for operators only', async () => {
     start()
     network.diskFree.set('b', 10)

@@ -44,7 +44,7 @@ export const OverviewPage = ({ query }: { readonly query: URLSearchParams }): JS
 }
 
 const Verdict = ({
-  overview: { summary, problems, nodes, databases },
+  overview: { summary, problems, nodes, databases, restoreTest },
 }: {
   readonly overview: OverviewResult
 }): JSX.Element => {
@@ -61,6 +61,12 @@ const Verdict = ({
             <>
               {' · '}
               <a href={hrefOf('databases', { filter: 'unhealthy' })}>{formatNumber(unhealthy)} unhealthy</a>
+            </>
+          )}
+          {restoreTest !== undefined && (
+            <>
+              {` · the last test of a restore ${restoreTest.passed ? 'passed' : 'failed'} `}
+              <Age time={restoreTest.at} />
             </>
           )}
         </span>

@@ -12,7 +12,7 @@ let store: string
 beforeAll(async () => {
   store = await mkdtemp(join(tmpdir(), 'dbcluster-backups-'))
   // These tests are about whole copies. `moments` and `history-commands` have restores from the history.
-  const sets = [`backup.directory=${store}`, 'backup.history_days=0']
+  const sets = [`backup.directory=${store}`, 'backup.history_days=0', 'backup.check_interval=1s']
   cluster = await startTestCluster(ofAnySize({ sets }))
 })
 afterAll(async () => {
@@ -120,7 +120,7 @@ test('a database is replaced by its backup, and what it held until then can be r
   expect(await rowsAt(cluster, 0, 'books-until-then')).toEqual([1, 2])
 })
 
-test('a check of the backups finds a damaged one', async () => {
+test('a check of the backups finds a damaged one, and so do the scheduled tests of restores', async () => {
   await makeRows(cluster, 'notes', [1])
   await dbcluster('backup', 'now', 'demo_notes')
   expect(await dbcluster('backup', 'check', 'demo_notes')).toMatch(/^demo_notes +\d+ +\d+ s ago +ok$/m)
@@ -134,9 +134,14 @@ test('a check of the backups finds a damaged one', async () => {
   expect(stdout).toContain('it cannot be decompressed')
   expect(stdout).toMatch(/^demo_users .* ok$/m)
   expect(code).toBe(1)
+  const problem = async () =>
+    (await run('status')).stdout.split('\n').find((line) => line.includes('restore of demo_notes failed'))
+  await eventually('a scheduled test fails', async () => (await problem()) !== undefined, { everyMs: 1_000 })
+  expect((await run('status')).stdout).toMatch(/^Last test of a restore: /m)
 
   expect(await dbcluster('backup', 'now', 'demo_notes')).toMatch(/ stored\n$/)
   expect(await dbcluster('backup', 'check', 'demo_notes')).toMatch(/ ok$/m)
+  await eventually('its test passes again', async () => (await problem()) === undefined, { everyMs: 1_000 })
 })
 
 test('a backup is imported as it is, and unpacked into a plain file without a node', async () => {
