@@ -80,8 +80,10 @@ interface RemovedReplica {
 }
 
 /** The parts of a node that its backups use. */
-export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComponents, 'checkRoom' | 'confirm'> {
+export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComponents, 'checkRoom'> {
   readonly coordinator: Coordinator
+  /** @internal */
+  readonly confirm?: BackupsComponents['confirm']
   /**
    * Copies a database. Resolves to undefined if the replica on this node may lack something. With `asImage`, the copy of an awake
    * database is exactly the state at its position, and the result says `isImage`. That of a sleeping one always is.

@@ -1,9 +1,9 @@
-import { compareHistoryPositions, DbClusterError } from '@dbcluster/protocol'
+import { type CopyPosition, compareHistoryPositions, DbClusterError, type Logger } from '@dbcluster/protocol'
 import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
-import type { BackupsComponents } from '../backups-components.js'
 import type { BackupCatalog } from './backup-catalog.js'
 import { backupsInOrder } from './copy-order.js'
 import type { Backup, Listing } from './listing.js'
+import type { LifeState } from './retention.js'
 
 /** The metadata reaches a node within this time. Until then, a deletion or a recovery that only the store shows is no evidence. */
 export const SPREAD_MAX_MS = 10_000
@@ -38,8 +38,13 @@ export interface Comparison {
 export type Verdict = 'continues' | 'unsure' | 'began'
 
 /** What set-backs are found with. */
-export interface SetBacksComponents
-  extends Pick<BackupsComponents, 'confirm' | 'mayMarkSetBack' | 'stateOf' | 'logger' | 'nowMs'> {
+export interface SetBacksComponents {
+  /** See `BackupsComponents`. */
+  confirm?(database: string): Promise<CopyPosition | undefined>
+  mayMarkSetBack?(): boolean
+  stateOf(database: string, generation: number): LifeState
+  readonly logger: Logger
+  nowMs(): number
   catalog(): BackupCatalog
   /** This node has found a set-back. @param ended the name, if that generation has ended */
   onFound(ended: string | undefined): Promise<void>

@@ -107,7 +107,11 @@ test('after all disks were set back, a restore gives the present rows, and the a
   for (const n of numbers(100, 30)) await writeSoon(cluster, 0, awake, n)
   await writeSoon(cluster, 0, asleep, 100)
   const at = await now()
-  for (const database of [awake, asleep]) await backups.check(database)
+  for (const database of [awake, asleep]) {
+    // The abandoned history ends with its last write.
+    await writeSoon(cluster, 0, database, 999)
+    await backups.check(database)
+  }
 
   await startFromCopies(cluster.nodes)
   await cluster.settled()
