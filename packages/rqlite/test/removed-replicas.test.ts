@@ -9,11 +9,12 @@ import { binaryUnderTest } from './support/rqlited.js'
 const bench = await createHostBench(await binaryUnderTest())
 afterAll(() => bench.dispose())
 
-const removed = async (of: TestHost) => {
-  await of.host.remove(NAME, { reason: 'deleted', ended: 1, settings: { max_size: 1 } })
+const removed = async (of: TestHost, lostSettings = false) => {
+  await of.host.remove(NAME, { reason: 'deleted', ended: 1, settings: { max_size: 1 }, lostSettings })
   const [replica] = await new RemovedReplicas(of.dataDir).list()
   expect(replica?.settings).toEqual({ max_size: 1 })
   expect(replica?.foreignKeys).toBe(true)
+  if (lostSettings) expect(replica?.rank).toBe(15)
   return replica?.position
 }
 
@@ -38,7 +39,7 @@ test('a replica in quarantine says how much of the log its file holds, whether i
   const late = await applied(running)
   await halted.host.halt(NAME)
 
-  expect(await removed(sleeper)).toEqual({ recovery: 0, index: stop?.lastIndex })
+  expect(await removed(sleeper, true)).toEqual({ recovery: 0, index: stop?.lastIndex })
   expect(await removed(running)).toEqual({ recovery: 0, index: late })
   expect(await removed(halted)).toEqual({ recovery: 0, index: late, estimated: true })
   expect(late).toBeGreaterThanOrEqual(early + 9)

@@ -143,6 +143,8 @@ export interface RemovalReason {
   readonly ended?: number | undefined
   /** The settings of the generation that has ended. They are kept with its files. */
   readonly settings?: SettingValues | undefined
+  /** This node has missed those settings, so the copies of other nodes come first. @internal */
+  readonly lostSettings?: boolean
   /** Its voters after a copy, which its stop record on disk lacks. @internal */
   readonly voters?: CopiedVoters['voters']
   /** A majority of its cluster holds all that it held: what is kept of it goes first when the disk is full. */

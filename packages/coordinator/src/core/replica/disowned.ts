@@ -25,6 +25,14 @@ export const DIFFERS = 'it differs from the majority of the replicas'
 /** The reason for a damaged replica begins with this. Its rows may differ too. */
 export const DAMAGED = 'it is damaged'
 
+interface Fate {
+  readonly ended?: number
+  readonly settings?: SettingValues | undefined
+  /** A later database of the name has overwritten the settings. */
+  readonly lostSettings?: true
+  readonly replaced?: true
+}
+
 /**
  * Classifies a removed replica for the quarantine. The result is empty if neither case is certain.
  * - `ended`: the database was deleted or replaced. A user may want it back, with its `settings`.
@@ -33,14 +41,20 @@ export const DAMAGED = 'it is damaged'
 export const fateOf = (
   record: DatabaseRecord | undefined,
   { generation, clusterId, spawned, role, lost, recovery = 0 }: LocalReplica,
-): { readonly ended?: number; readonly settings?: SettingValues | undefined; readonly replaced?: true } => {
+): Fate => {
   // A copy that never became a member may be half made, so no backup may come from it.
   if (role === 'copy') return { replaced: true }
   if (record === undefined || record.decree.generation < generation) return {}
   const { decree, deleted, established, placement } = record
   const isSame = established && decree.clusterId === clusterId
-  if ((isSame && deleted) || decree.generation > generation)
-    return { ended: generation, settings: formerSettingValues(record, generation) }
+  if ((isSame && deleted) || decree.generation > generation) {
+    const isLost = (record.settings?.origin ?? 0) > generation
+    return {
+      ended: generation,
+      settings: formerSettingValues(record, generation),
+      ...(isLost && { lostSettings: true }),
+    }
+  }
   // After an operator's recovery an old copy may be the only one with some writes.
   const isKnown = spawned && lost !== DIFFERS && !lost?.startsWith(DAMAGED) && (placement?.recovery ?? 0) === recovery
   return isSame && isKnown ? { replaced: true } : {}

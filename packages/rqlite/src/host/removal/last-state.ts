@@ -25,10 +25,10 @@ export interface Replaced {
   readonly replaced: true
 }
 
-/** The `rank` with the lowest priority. A replica gets this rank if its state is unknown, or if its file may have missed a write. */
+/** The `rank` with the lowest priority. A replica gets this rank if its state or its settings are unknown, or if its file may have missed a write. */
 const LAST_RANK = 15
 
-interface Ending extends Pick<RemovalReason, 'ended' | 'settings' | 'voters'> {
+interface Ending extends Pick<RemovalReason, 'ended' | 'settings' | 'lostSettings' | 'voters'> {
   readonly hasSoundRows: () => Promise<boolean>
 }
 
@@ -39,7 +39,7 @@ interface Ending extends Pick<RemovalReason, 'ended' | 'settings' | 'voters'> {
 export const lastStateOf = async (
   directory: string,
   hosted: Hosted | undefined,
-  { ended: generation, settings, voters, hasSoundRows }: Ending,
+  { ended: generation, settings, lostSettings, voters, hasSoundRows }: Ending,
 ): Promise<LastState | undefined> => {
   if (generation === undefined || !(await hasSoundRows())) return undefined
   const view = hosted && (await viewOf(hosted.process.client))
@@ -47,7 +47,7 @@ export const lastStateOf = async (
     return { generation, rank: LAST_RANK, ...(settings && { settings }) }
   const order = hosted === undefined ? await orderAsleep(directory, voters) : orderAwake(view)
   const own = hosted?.raftId ?? (await readMember(directory))?.raftId
-  const at = own === undefined ? -1 : order.indexOf(own)
+  const at = own === undefined || lostSettings ? -1 : order.indexOf(own)
   // Record the applied index, not the log's last index. The SQLite file can lag behind the log, because a restart resets the file to a snapshot.
   const applied = view && { appliedIndex: Math.max(view.fsmIndex, view.snapshotIndex) }
   return { generation, rank: at < 0 ? LAST_RANK : at, ...applied, ...(settings && { settings }) }
