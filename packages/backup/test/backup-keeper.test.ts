@@ -1,11 +1,14 @@
 import type { Logger } from '@dbcluster/protocol'
-import { expect, test } from '@jest/globals'
+import { expect, jest, test } from '@jest/globals'
 import { BackupKeeper } from '../src/schedule/backup-keeper.js'
 import type { LastBackup, Subject } from '../src/schedule/backup-plan.js'
 
 const MINUTE_MS = 60_000
 
-const createKeeper = (subjects: Subject[], backUp: (subject: Subject) => LastBackup | undefined) => {
+const createKeeper = (
+  subjects: Subject[],
+  backUp: (subject: Subject) => LastBackup | undefined | Promise<LastBackup>,
+) => {
   const clock = { nowMs: 1_000_000 }
   const lines: string[] = []
   const log = (message: string): void => void lines.push(message)
@@ -88,4 +91,55 @@ test('what is left of a deleted database is copied once, beside the new one of t
   clock.nowMs += 61 * MINUTE_MS
   await keeper.look()
   expect(copied).toEqual(['ended', undefined, undefined])
+})
+
+const record = (rest: number, rank: number): Subject => ({ ...awake('(network)'), rest, rank, isUrgent: true })
+
+test('the second node stores the record of the network a minute after its first change, however many follow', async () => {
+  const subjects = [record(0, 1)]
+  const stored: unknown[] = []
+  const { keeper, clock } = createKeeper(subjects, (subject) => {
+    stored.push(subject.rest)
+    return copyOf(subject, clock.nowMs)
+  })
+  for (let change = 0; change <= 6; change += 1) {
+    subjects[0] = record(change, 1)
+    await keeper.look()
+    clock.nowMs += 10_000
+  }
+  expect(stored).toEqual([6])
+})
+
+test('the record of the network does not wait for the copy of a database', async () => {
+  jest.useFakeTimers()
+  const subjects = [record(0, 0), asleep('a_large')]
+  const stored: unknown[] = []
+  let finish = (): void => undefined
+  const { keeper, clock } = createKeeper(subjects, async (subject) => {
+    if (subject.isUrgent) stored.push(subject.rest)
+    else await new Promise<void>((resolve) => (finish = resolve))
+    return copyOf(subject, clock.nowMs)
+  })
+  const looking = keeper.look()
+  await jest.advanceTimersByTimeAsync(0)
+  subjects[0] = record(1, 0)
+  clock.nowMs += MINUTE_MS
+  await jest.advanceTimersByTimeAsync(MINUTE_MS)
+  jest.useRealTimers()
+  expect(stored).toEqual([0, 1])
+  finish()
+  await looking
+})
+
+test('after the clock was set back by 40 days, the next copy is due in its interval', async () => {
+  let copies = 0
+  const { keeper, clock } = createKeeper([awake('a_1')], (subject) => {
+    copies += 1
+    return copyOf(subject, clock.nowMs)
+  })
+  for (const minutes of [40 * 24 * 60, -40 * 24 * 60, 60]) {
+    clock.nowMs += minutes * MINUTE_MS
+    await keeper.look()
+  }
+  expect(copies).toBe(2)
 })

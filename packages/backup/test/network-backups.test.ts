@@ -60,6 +60,30 @@ test('a database that is younger than the last record is found by its backup', a
   expect(content.databases).toEqual([{ ...users, replication_factor: 5 }])
 })
 
+test.each<[string, { life: number; stored: number; replaced?: Record<string, number> }, number, boolean]>([
+  ['its own life', { life: 1, stored: 1, replaced: {} }, 1_000, false],
+  ['a later life', { life: 1, stored: 2, replaced: {} }, 1_000, true],
+  ['a later life, by a record whose node was cut off', { life: 1, stored: 2, replaced: {} }, -1_000, true],
+  ['only an earlier life', { life: 2, stored: 1, replaced: {} }, -1_000, true],
+  ['a replacement that the record knows', { life: 1, stored: 2, replaced: { myapp_users: 2 } }, 1_000, false],
+  ['a generation after that replacement', { life: 1, stored: 3, replaced: { myapp_users: 2 } }, 1_000, true],
+  ['a generation from before a record of 0.5.0', { life: 1, stored: 2 }, -1_000, false],
+  ['a generation from after a record of 0.5.0', { life: 1, stored: 2 }, 1_000, true],
+])(
+  'a key that ends with its database, where the store has %s',
+  async (_, { life, stored, replaced }, laterMs, revoked) => {
+    const hash = `sha256:${'0'.repeat(64)}`
+    const made = { hash, mayCreate: false, createdAtMs: 1, createdBy: 'me' }
+    const grant = { app: 'myapp', scope: 'read' as const, databases: ['users'], life, ...made }
+    await networkOf('a', { keys: [{ ...key, id: 'aaaaaaaaaaa', grant }], ...(replaced && { replaced }) }).backUp(signal)
+    const file = join(store.place, 'copy.sqlite')
+    writeContent(file, 1)
+    const about = { ...aboutOf(1), generation: stored }
+    await new BackupCatalog(store, 'a'.repeat(32)).save({ file, takenAtMs: nowMs + laterMs, about }, signal)
+    expect((await networkOf('b').find(undefined, signal)).content.keys).toMatchObject([{ revoked }])
+  },
+)
+
 test('with several networks in the store one has to be named; without any the answer says where to look', async () => {
   await expect(networkOf('c').find(undefined, signal)).rejects.toMatchObject({ code: 'BACKUP_NOT_FOUND' })
   await networkOf('a').backUp(signal)

@@ -9,6 +9,7 @@ import { runAhead } from '../store/fetch-ahead.js'
 import { unlessDamaged } from '../store/store-errors.js'
 import { NetworkCatalog, type SavedNetwork } from './network-catalog.js'
 import { digestOfContent, leastOf, type NetworkContent } from './network-record.js'
+import { withoutOutlived } from './outlived-keys.js'
 
 /** The record lists all databases, so a large one is made less often: every 200 s for 100,000. */
 const PAUSE_PER_DATABASE_MS = 2
@@ -27,7 +28,7 @@ export interface OwnNetwork {
   readonly content: () => NetworkContent
   /** The content stays the same as long as this number does. @default unknown */
   readonly revision?: number | undefined
-  /** Which of its nodes writes the record: that with rank 0; the others if it does not. */
+  /** Which of its nodes writes the record: that with rank 0; the others a minute apart, if it does not. */
   readonly rank: number
 }
 
@@ -55,7 +56,7 @@ export class NetworkBackups {
     if (own === undefined) return []
     const { id, content, rank, revision } = own
     const rest = this.#recentDigest(revision) ?? this.#digest(content(), revision)
-    return [{ database: NETWORK, generation: 1, clusterId: id, rest, rank }]
+    return [{ database: NETWORK, generation: 1, clusterId: id, rest, rank, isUrgent: true }]
   }
 
   /** Makes sure that the store has the record as it is now. */
@@ -139,7 +140,7 @@ export class NetworkBackups {
     const content = {
       nodes: newest.content.nodes,
       databases: [...named.values()].filter(({ name }) => listed.has(name) || unended.has(name)),
-      keys: keys.map(leastOf),
+      keys: await withoutOutlived(keys.map(leastOf), { catalog, records, signal }),
     }
     return { ...newest, content }
   }

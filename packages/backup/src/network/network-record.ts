@@ -17,6 +17,8 @@ export const NetworkContentSchema = Type.Object({
     }),
   ),
   keys: Type.Array(Type.Pick(KeyRecordSchema, ['id', 'grant', 'revoked', 'without'])),
+  /** The generation of each database that has replaced another one within its life. Absent: a version up to 0.5.0 wrote the record. */
+  replaced: Type.Optional(Type.Record(Type.String(), Type.Integer())),
 })
 export type NetworkContent = Static<typeof NetworkContentSchema>
 

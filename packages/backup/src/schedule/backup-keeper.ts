@@ -64,7 +64,9 @@ export class BackupKeeper {
   readonly #ending = new AbortController()
   #timer: NodeJS.Timeout | undefined
   #working: Promise<void> = Promise.resolve()
+  #urgentWork: Promise<unknown> | undefined
   #failures = 0
+  #lookedAtMs = 0
   /** When `#known` first changed after it was saved. */
   #unsavedSinceMs: number | undefined
 
@@ -142,15 +144,54 @@ export class BackupKeeper {
   async look(): Promise<void> {
     const { nowMs, subjects } = this.#components
     this.#update(await subjects())
+    this.#followClockBack(nowMs())
+    await this.#tryUrgent()
     const due = [...this.#pending.values()]
+      .filter(({ subject }) => subject.isUrgent !== true)
       .map((known) => ({ known, dueMs: nextTryMs(known.subject, known, this.#config) }))
       .filter(({ dueMs }) => dueMs <= nowMs())
       .sort((a, b) => a.dueMs - b.dueMs)
-    for (const { known } of due) {
-      if (this.#ending.signal.aborted) return
-      await this.#try(known)
+    // A large database or a backlog can take hours.
+    const timer = setInterval(() => void this.#lookForUrgent().catch(() => undefined), LOOK_EVERY_MS)
+    try {
+      for (const { known } of due) {
+        if (this.#ending.signal.aborted) return
+        await this.#try(known)
+      }
+    } finally {
+      clearInterval(timer)
+      await this.#urgentWork
     }
     await this.#saveAfter(SAVE_EVERY_MS)
+  }
+
+  async #lookForUrgent(): Promise<void> {
+    const subjects = await this.#components.subjects()
+    if (this.#urgentWork !== undefined || this.#ending.signal.aborted) return
+    for (const subject of subjects) if (subject.isUrgent) this.#remember(subject)
+    await this.#tryUrgent()
+  }
+
+  async #tryUrgent(): Promise<void> {
+    const nowMs = this.#components.nowMs()
+    const due = [...this.#pending.values()].filter(
+      (known) => known.subject.isUrgent && nextTryMs(known.subject, known, this.#config) <= nowMs,
+    )
+    this.#urgentWork ??= Promise.all(due.map((known) => this.#try(known))).finally(() => {
+      this.#urgentWork = undefined
+    })
+    await this.#urgentWork
+  }
+
+  /** After the clock was set back, nothing waits for its old time. */
+  #followClockBack(nowMs: number): void {
+    const backMs = this.#lookedAtMs - nowMs
+    this.#lookedAtMs = nowMs
+    if (backMs <= 0) return
+    for (const known of [...this.#pending.values()]) {
+      const last = known.last && { ...known.last, currentAtMs: Math.min(known.last.currentAtMs, nowMs) }
+      this.#set({ ...known, last, sinceMs: Math.min(known.sinceMs, nowMs), triedAtMs: known.triedAtMs - backMs })
+    }
   }
 
   async #saveAfter(delayMs: number): Promise<void> {
@@ -200,7 +241,8 @@ export class BackupKeeper {
   /** A replica that fell asleep, woke or ended begins its new state now. */
   #remember(subject: Subject): void {
     const known = this.#known.get(subject.clusterId)
-    const sinceMs = known?.subject.rest === subject.rest ? known?.sinceMs : undefined
+    const isWaiting = subject.isUrgent && known?.last?.rest !== known?.subject.rest
+    const sinceMs = isWaiting || known?.subject.rest === subject.rest ? known?.sinceMs : undefined
     this.#set({
       ...(known ?? {
         failures: 0,

@@ -25,6 +25,8 @@ export interface Subject {
    * An awake one is copied by its leader's node.
    */
   readonly rank: number
+  /** @internal It waits for no other copy, and its further changes do not restart the wait of a higher rank. */
+  readonly isUrgent?: boolean | undefined
   /** The database's own settings. Absent: it has none. */
   readonly settings?: SettingValues | undefined
   /** @internal Its log begins after a snapshot of an empty file. */
@@ -67,6 +69,7 @@ export const SLEEPERS_VISITED_MAX = 2_000
 
 /** A node of the next rank begins so much later: it looks first whether there is a backup by then. */
 const RANK_MS = 10 * 60_000
+const URGENT_RANK_MS = 60_000
 /** The delay between two checks of the same database. It doubles with each failure. */
 const CHECK_BACKOFF = { firstMs: 30_000, maxMs: 3_600_000 }
 
@@ -76,7 +79,7 @@ const CHECK_BACKOFF = { firstMs: 30_000, maxMs: 3_600_000 }
 export const backupDueMs = (subject: Subject, { last, sinceMs }: Remembered, { intervalMs }: PlanConfig): number => {
   if (subject.rest === undefined) return last === undefined ? sinceMs : last.currentAtMs + intervalMs
   const firstMs = last?.rest === subject.rest ? (last.nextDueMs ?? Number.POSITIVE_INFINITY) : sinceMs
-  return Math.max(firstMs, sinceMs) + subject.rank * RANK_MS
+  return Math.max(firstMs, sinceMs) + subject.rank * (subject.isUrgent ? URGENT_RANK_MS : RANK_MS)
 }
 
 /** When to try that: at once, but not again and again. */
