@@ -11,7 +11,7 @@ import { readSecretFile } from '@dbcluster/runtime'
 /** A node responds when it has stored its own segment of those databases. */
 const REPORT_WITHIN_MS = 5_000
 
-interface Parts extends Pick<NodeBackupsComponents, 'copies' | 'logger' | 'peerId'> {
+interface Parts extends Pick<NodeBackupsComponents, 'clock' | 'copies' | 'logger' | 'peerId'> {
   readonly coordinator: Coordinator
   readonly network: Network
   readonly removedReplicas: RemovedReplicas
@@ -31,6 +31,7 @@ export const openBackups = async ({ node, backup }: NodeConfig, parts: Parts): P
       ...shared,
       copyWhole: (name, how) => query().copyWhole(name, how),
       confirm: (name) => query().confirmPosition(name),
+      isUp: (peerId) => network.health(peerId).state === 'healthy',
       checkRoom: checkFreeSpace,
       readSecretFile,
       history: {

@@ -1,4 +1,5 @@
 import type { CopyPosition, Logger, StoreRequests } from '@dbcluster/protocol'
+import type { BackupClock } from './backup-clock.js'
 import type { AboutCopy } from './catalog/backup-record.js'
 import type { LifeState } from './catalog/retention.js'
 import type { SetBacksStatus } from './catalog/set-backs.js'
@@ -41,6 +42,8 @@ export interface CopiedDatabase {
   readonly about: AboutCopy
   /** When the database was deleted or replaced. Absent: it exists. */
   readonly endedAtMs?: number | undefined
+  /** @internal Its node knows of no settings, and may have missed them. */
+  readonly mayLackSettings?: boolean
   readonly position?: CopyPosition | undefined
   /** Whether it is exactly the state at `position`. `about` then has the version of SQLite. */
   readonly isImage?: boolean | undefined
@@ -82,6 +85,8 @@ export interface BackupsComponents {
   readonly history?: HistorySource | undefined
   readonly logger: Logger
   nowMs(): number
+  /** Its `nowMs` is the one above. Without it, that one clock decides what is deleted. @internal */
+  readonly clock?: BackupClock | undefined
   /** From 0 to 1. */
   random(): number
 }

@@ -1,4 +1,6 @@
-import { DbClusterError, type Logger } from '@dbcluster/protocol'
+import { DbClusterError } from '@dbcluster/protocol'
+import { clockOf } from './backup-clock.js'
+import type { BackupsComponents } from './backups-components.js'
 import type { BackupCatalog } from './catalog/backup-catalog.js'
 import { folderOf } from './catalog/backup-name.js'
 import { packsFolderOf } from './history/packs/pack-name.js'
@@ -29,11 +31,12 @@ export const erasePurged = async (catalog: BackupCatalog, database: string, sign
 /** Erases what a versioned bucket still has of this network's deleted backups, segments and packs. An operator may forbid that, so a failure is only logged. */
 export const eraseExpired = async (
   catalog: BackupCatalog,
-  { nowMs, logger }: { readonly nowMs: () => number; readonly logger: Logger },
+  node: Pick<BackupsComponents, 'clock' | 'logger' | 'nowMs'>,
   signal: AbortSignal,
 ): Promise<void> => {
+  const { logger } = node
   try {
-    const { count, reason } = await erase(catalog, { beforeMs: nowMs() - GRACE_MS }, signal)
+    const { count, reason } = await erase(catalog, { beforeMs: clockOf(node).reachedMs() - GRACE_MS }, signal)
     if (count > 0) logger.info('The backup store keeps versions of deleted objects', { versions: count, reason })
   } catch (error) {
     signal.throwIfAborted()

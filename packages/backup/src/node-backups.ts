@@ -6,6 +6,7 @@ import {
   databasesOfKey,
   hasKeyEnded,
   type KeyRecord,
+  lifeOf,
   type NodeRecord,
   nodeLabel,
   type Roster,
@@ -84,6 +85,8 @@ export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComp
   readonly coordinator: Coordinator
   /** @internal */
   readonly confirm?: BackupsComponents['confirm']
+  /** @internal */
+  readonly clock?: BackupsComponents['clock']
   /**
    * Copies a database. Resolves to undefined if the replica on this node may lack something. With `asImage`, the copy of an awake
    * database is exactly the state at its position, and the result says `isImage`. That of a sleeping one always is.
@@ -101,6 +104,8 @@ export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComp
   }
   readonly removedReplicas: { list(): Promise<readonly RemovedReplica[]> }
   readonly peerId: string
+  /** Whether another member answers its health checks. @default all do @internal */
+  isUp?(peerId: string): boolean
   /** Absent: the node stores only whole copies. */
   readonly history?: HistoryComponents | undefined
 }
@@ -141,7 +146,7 @@ export const createNodeBackups = async (
       sleepers,
     },
     {
-      network: () => ownNetwork(coordinator, peerId, follower?.revision),
+      network: () => ownNetwork(components, follower?.revision),
       ...(follower && { followed: { subjects: ended, changes: () => follower.takeChanges() } }),
       subjects: async () => [...subjectsOf(coordinator.databases(''), peerId), ...(await ended())],
       copy: async ({ database, endedCluster, asImage }, file, signal) => {
@@ -171,7 +176,8 @@ export const createNodeBackups = async (
         return record.decree.generation > generation || record.deleted ? 'ended' : 'living'
       },
       logger,
-      nowMs: Date.now,
+      nowMs: components.clock?.nowMs ?? Date.now,
+      clock: components.clock,
       random: Math.random,
     },
   )
@@ -212,10 +218,16 @@ const storesOfPeers = (coordinator: Coordinator, self: string): readonly string[
   return peers.flatMap(({ peerId }) => infos.get(peerId)?.backupStore ?? [])
 }
 
-const ownNetwork = (coordinator: Coordinator, peerId: string, revision: number | undefined): OwnNetwork | undefined => {
+const ownNetwork = (
+  { coordinator, peerId, isUp }: NodeBackupsComponents,
+  revision: number | undefined,
+): OwnNetwork | undefined => {
   const { roster } = coordinator
   if (roster === undefined) return undefined
-  const rank = roster.members.findIndex((member) => member.peerId === peerId)
+  const rank = roster.members
+    .map((member) => member.peerId)
+    .filter((member) => member === peerId || isUp?.(member) !== false)
+    .indexOf(peerId)
   return { id: roster.networkId, rank: Math.max(0, rank), revision, content: () => contentOf(coordinator, roster) }
 }
 
@@ -226,7 +238,10 @@ const contentOf = (coordinator: Coordinator, { members }: Roster): NetworkConten
     const { name = '', address = '' } = infos.get(peerId) ?? {}
     return { peer_id: peerId, name, address }
   })
-  const databases = coordinator.databases('').map((record) => {
+  const records = coordinator.databases('')
+  const replacements = records.filter((record) => record.decree.generation > lifeOf(record))
+  const replaced = Object.fromEntries(replacements.map(({ name, decree }) => [name, decree.generation]))
+  const databases = records.map((record) => {
     const { replication_factor, foreign_keys } = aboutOf(record)
     return { name: record.name, replication_factor, foreign_keys }
   })
@@ -237,7 +252,7 @@ const contentOf = (coordinator: Coordinator, { members }: Roster): NetworkConten
     const left = databasesOfKey(grant, key)
     return { id, revoked, grant: { ...grant, ...(left && { databases: left }) } }
   })
-  return { nodes, databases, keys }
+  return { nodes, databases, keys, replaced }
 }
 
 /** Copies what a database held in the end. Its replication factor is that of the last database of this name. */
@@ -253,7 +268,7 @@ const copyEnded = async (
   await copies.copyDatabase(replica.file, file, { signal })
   const foreign_keys = replica.foreignKeys ?? record.decree.foreignKeys
   const about = { ...aboutOf(record, settings), generation, cluster_id, foreign_keys }
-  return { about, endedAtMs: removedAtMs, position }
+  return { about, endedAtMs: removedAtMs, position, mayLackSettings: settings === undefined }
 }
 
 const aboutOf = ({ name, decree, placement }: DatabaseRecord, settings: SettingValues = {}): AboutCopy => {

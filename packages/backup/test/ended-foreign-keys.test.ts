@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from '@jest/globals'
 import { createNodeBackups, type NodeBackupsComponents } from '../src/index.js'
-import { DATABASE, HOUR_MS, KEEP_MS, logger, NETWORK, signal } from './support/backup-node.js'
+import { aboutOf, DATABASE, HOUR_MS, KEEP_MS, logger, NETWORK, signal, writeContent } from './support/backup-node.js'
 
 const dataDir = mkdtempSync(join(tmpdir(), 'dbcluster-ended-'))
 afterAll(() => rmSync(dataDir, { recursive: true }))
 
-test('the last backup of a replaced database has its own foreign keys, not those of its successor', async () => {
+test('the last backup of a replaced database has its own foreign keys, and the settings that its node has missed', async () => {
   const none = () => []
   const decree = { generation: 2, clusterId: 'd'.repeat(32), replicationFactor: 1, foreignKeys: true, rqliteMajor: 8 }
   const ended = { name: DATABASE, clusterId: 'c'.repeat(32), generation: 1, foreignKeys: false }
@@ -27,7 +27,11 @@ test('the last backup of a replaced database has its own foreign keys, not those
   for (const folder of ['store', 'backups']) mkdirSync(join(dataDir, folder))
   const init = { dataDir, store: { directory: join(dataDir, 'store') }, intervalMs: HOUR_MS, keepMs: KEEP_MS }
   const backups = await createNodeBackups(init, components as unknown as NodeBackupsComponents)
+  const [file, settings] = [join(dataDir, 'earlier'), { 'labels.plan': 'pro' }]
+  writeContent(file, 1)
+  const about = { ...aboutOf(1), cluster_id: ended.clusterId, settings }
+  await backups.catalog().save({ file, about, takenAtMs: Date.now() - 2 * HOUR_MS }, signal)
   await backups.backUpDue()
   const records = (await backups.list(DATABASE, signal)).map((backup) => backups.catalog().read(backup, signal))
-  expect(await Promise.all(records)).toMatchObject([{ generation: 1, foreign_keys: false }])
+  expect(await Promise.all(records)).toMatchObject([about, { generation: 1, foreign_keys: false, settings }])
 })

@@ -56,6 +56,8 @@ interface Period {
   readonly skewMs: number
   readonly fromMs: number
   toMs: number
+  /** Whether the clock has been seen right since. */
+  isOver: boolean
 }
 
 interface Comparison {
@@ -74,6 +76,7 @@ interface Comparison {
  */
 export class NetworkClock implements NetworkTime {
   readonly #init: NetworkClockInit
+  readonly #startedMs: number
   readonly #peers = new Map<string, PeerClock>()
   readonly #periods = new Map<string, Period[]>()
   /** The offset of the network's time, as it was last known. */
@@ -84,6 +87,7 @@ export class NetworkClock implements NetworkTime {
 
   constructor(init: NetworkClockInit) {
     this.#init = init
+    this.#startedMs = init.steadyMs()
   }
 
   readonly nowMs = (): number => {
@@ -136,20 +140,22 @@ export class NetworkClock implements NetworkTime {
   }
 
   /**
-   * The network's time of a recent event that the clock of a member's machine has dated.
-   * @param isOwn whether it was this machine. Otherwise the result is the latest time that any member's clock explains
+   * The times of the network at which a member's machine may have shown this time, the earliest first. None is in the future.
+   * @param isOwn whether it was this machine, since the start of this node
    */
-  dateOf(machineMs: number, isOwn: boolean): number {
-    const { self, freshMs } = this.#init
-    const latestMs = this.nowMs() + CLOCK_TOLERANCE_MS
-    if (this.#periods.size === 0) return machineMs
+  timesOf(machineMs: number, isOwn: boolean): readonly number[] {
+    const { self, freshMs, steadyMs } = this.#init
+    const nowMs = this.nowMs()
     const periods = isOwn ? (this.#periods.get(self) ?? []) : [...this.#periods.values()].flat()
-    const explained = periods.flatMap(({ skewMs, fromMs, toMs }) => {
+    const corrected = periods.flatMap(({ skewMs, fromMs, toMs }) => {
       const atMs = machineMs - skewMs
-      return atMs >= fromMs - freshMs && atMs <= Math.min(toMs + freshMs, latestMs) ? atMs : []
+      return atMs >= fromMs - freshMs && atMs <= toMs + freshMs ? atMs : []
     })
-    if (explained.length === 0) return machineMs
-    return Math.max(...explained, !isOwn && machineMs <= latestMs ? machineMs : 0)
+    const startedMs = nowMs - (steadyMs() - this.#startedMs)
+    const wasWrong =
+      machineMs < startedMs || periods.some(({ fromMs, toMs }) => machineMs > fromMs && machineMs <= toMs)
+    const times = isOwn && wasWrong && corrected.length > 0 ? corrected : [machineMs, ...corrected]
+    return times.filter((atMs) => atMs <= nowMs + CLOCK_TOLERANCE_MS).sort((a, b) => a - b)
   }
 
   #current(machineMs = this.#init.machineMs()): Comparison {
@@ -178,8 +184,7 @@ export class NetworkClock implements NetworkTime {
     const bounds = boundsOf([...clocks.values()], Math.floor(roster.length / 2) + 1)
     const time = this.#choose(own, bounds)
     const skews = new Map([...clocks].map(([peerId, clock]) => [peerId, skewOf(clock, time)]))
-    if (this.#agreed !== undefined)
-      for (const [peerId, skewMs] of skews) if (skewMs !== 0) this.#remember(peerId, skewMs, atMs + time)
+    if (this.#agreed !== undefined) for (const [peerId, skewMs] of skews) this.#remember(peerId, skewMs, atMs + time)
     return { atMs, own, reached: bounds?.least, skews: [...skews.values()], ownSkewMs: Math.round(own - time) }
   }
 
@@ -201,9 +206,12 @@ export class NetworkClock implements NetworkTime {
   #remember(peerId: string, skewMs: number, nowMs: number): void {
     const periods = this.#periods.get(peerId) ?? []
     const last = periods.at(-1)
-    const goesOn = last && Math.abs(last.skewMs - skewMs) < CLOCK_TOLERANCE_MS && nowMs - last.toMs < this.#init.freshMs
-    if (goesOn) last.toMs = nowMs
-    else this.#periods.set(peerId, [...periods, { skewMs, fromMs: nowMs, toMs: nowMs }].slice(-PERIODS_MAX))
+    if (last?.isOver === false && Math.abs(last.skewMs - skewMs) < CLOCK_TOLERANCE_MS) last.toMs = nowMs
+    else {
+      if (last !== undefined) last.isOver = true
+      const next = { skewMs, fromMs: nowMs, toMs: nowMs, isOver: false }
+      if (skewMs !== 0) this.#periods.set(peerId, [...periods, next].slice(-PERIODS_MAX))
+    }
   }
 }
 

@@ -112,16 +112,21 @@ describe.each([FAR_MS, -FAR_MS])('a clock that is off by %d ms', (skewMs) => {
     world.skews[2] = 0
     round()
     for (const at of [0, 2]) {
-      const dated = [beforeMs, duringMs + skewMs].map((machineMs) => clock(at).dateOf(machineMs, at === 2))
+      const dated = [beforeMs, duringMs + skewMs].map((machineMs) =>
+        clock(at)
+          .timesOf(machineMs, at === 2)
+          .at(-1),
+      )
       expect(dated).toEqual([beforeMs, duringMs])
     }
   })
 })
 
-test('a slow follower does not move the events of a right leader', () => {
+test('a slow follower does not move the events of a right leader, but other nodes cannot tell', () => {
   const { world, clock, round } = networkOf(0, 0, -3_000)
   round()
-  expect(clock(0).dateOf(world.trueMs - 5_000, true)).toBe(world.trueMs - 5_000)
+  expect(clock(0).timesOf(world.trueMs - 5_000, true)).toEqual([world.trueMs - 5_000])
+  expect(clock(1).timesOf(world.trueMs - 5_000, false)).toEqual([world.trueMs - 5_000, world.trueMs - 2_000])
 })
 
 test('late responses make no clock wrong', () => {

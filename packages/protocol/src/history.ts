@@ -86,6 +86,10 @@ export interface EntryOutcome {
 /** An entry as the history stores it. */
 export interface HistoryRecord extends LogEntry {
   readonly outcome?: EntryOutcome | undefined
+  /** The time in the Raft log, if a wrong clock has dated the entry and `appendedAtMs` is corrected. @internal */
+  readonly machineMs?: number | undefined
+  /** Present if that correction is a guess. The true time is between this and `appendedAtMs`. @internal */
+  readonly notBeforeMs?: number | undefined
 }
 
 const POSITION = /^([1-9]\d{0,8})\.(\d{1,9})\.(\d{1,15})$/

@@ -52,10 +52,10 @@ export const rebuild = async (
   const read = () => backups.historyReader.replay({ chain, end }, signal)
   const mayLackVersion = chain.afterIndex > 0 && record.asleep_since_run !== undefined
   const notes = mayLackVersion ? await recoverVersion(to, read().entries) : []
-  const { entries: records, reached } = read()
+  const { entries: records, reached, notes: ofReplay } = read()
   const entries = withVersions(records)
   await node.logs.replay({ file: to, foreignKeys, entries, signal, onProgress: (done) => onProgress(done / writes) })
   const differs = reached().index > chain.afterIndex && written !== undefined && own !== undefined && written !== own
   const note = `the history was written with SQLite ${written} and replayed with ${own}: a statement that failed then may have succeeded`
-  return { ...about, reached: reached(), notes: differs ? [...notes, note] : notes }
+  return { ...about, reached: reached(), notes: [...notes, ...ofReplay(), ...(differs ? [note] : [])] }
 }

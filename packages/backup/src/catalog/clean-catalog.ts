@@ -6,6 +6,8 @@ import { expiredBackups, type LifeState, type Retention } from './retention.js'
 
 /** What a node cleans the store by. */
 export interface Cleaning extends Pick<Retention<Backup>, 'nowMs' | 'keepMs' | 'keepEndedMs'> {
+  /** The time that the clocks of a majority have reached. Backups expire by it, and `nowMs` only dates marks. @default `nowMs` */
+  readonly reachedMs?: number
   readonly databases: Databases
   stateOf(database: string, generation: number): LifeState
   readonly signal: AbortSignal
@@ -19,7 +21,7 @@ const WRITING_MAX_MS = 86_400_000
  * @throws DbClusterError `BACKUP_STORE_FAILED`: the first failure, after all other generations were cleaned
  */
 export const cleanCatalog = async (catalog: BackupCatalog, cleaning: Cleaning): Promise<void> => {
-  const { databases, nowMs, signal } = cleaning
+  const { databases, nowMs, reachedMs = nowMs, signal } = cleaning
   const { backups, ends } = await catalog.listing(databases, signal)
   const failures: unknown[] = []
   const setBacksIn = (entry: Backup | EndMark): number =>
@@ -40,7 +42,7 @@ export const cleanCatalog = async (catalog: BackupCatalog, cleaning: Cleaning): 
       failures.push(error),
     )
   }
-  await catalog.removeHalves(nowMs - WRITING_MAX_MS, signal, databases)
+  await catalog.removeHalves(reachedMs - WRITING_MAX_MS, signal, databases)
   if (failures.length > 0) throw failures[0]
 }
 
@@ -64,10 +66,12 @@ const cleanGeneration = async (
     return
   }
   const hasEnded = stateOf(database, generation) === 'ended'
-  if (hasEnded && ends.length === 0)
+  // Without the clocks of a majority, this node's time may be far too early.
+  if (hasEnded && ends.length === 0 && retention.reachedMs !== 0)
     await catalog.markEnd({ network, database, generation, endedAtMs: retention.nowMs }, signal)
   const expired = await expiredBackups(backups, {
     ...retention,
+    nowMs: retention.reachedMs ?? retention.nowMs,
     endedAtMs: hasEnded && ends.length > 0 ? Math.max(...ends) : undefined,
     isIntact: (backup) => catalog.isIntact(backup, signal),
   })

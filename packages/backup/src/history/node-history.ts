@@ -1,3 +1,4 @@
+import { clockOf } from '../backup-clock.js'
 import type { BackupsComponents, BackupsInit } from '../backups-components.js'
 import type { BackupCatalog } from '../catalog/backup-catalog.js'
 import type { PurgeMark } from '../catalog/purge-mark.js'
@@ -39,6 +40,7 @@ export const createNodeHistory = (init: BackupsInit, components: BackupsComponen
   const { logger, stateOf, history: source } = components
   const { catalog, signal } = shared
   const [network, nowMs] = [() => catalog().network, () => components.nowMs()]
+  const clock = clockOf(components)
   const [segments, packs] = [new HistoryStore(store), new PackStore(store)]
   // Without a history of its own, this node leaves those of other nodes for as long as backups stay.
   const historyKeepMs = Math.min(history?.keepMs ?? init.keepMs, init.keepMs)
@@ -49,7 +51,7 @@ export const createNodeHistory = (init: BackupsInit, components: BackupsComponen
     if (purged.segments + purged.backups > 0) await erasePurged(catalog(), mark.database, ending).catch(() => undefined)
   }
   const merger = new Merger({
-    ...{ packs, packer, segments, network, enforce, logger, nowMs },
+    ...{ packs, packer, segments, network, enforce, logger, nowMs, reachedMs: clock.reachedMs },
     intervalMs: history?.mergeIntervalMs ?? MERGE_INTERVAL_MS,
     keepMs: historyKeepMs,
   })
@@ -58,7 +60,7 @@ export const createNodeHistory = (init: BackupsInit, components: BackupsComponen
     history &&
     source &&
     new HistoryWriter({
-      ...{ ...shared, source, segments, packs, packer, merger, enforce, stateOf, logger, nowMs },
+      ...{ ...shared, source, segments, packs, packer, merger, enforce, stateOf, logger, nowMs, clock },
       ...{ intervalMs: history.intervalMs, settingsIntervalMs: init.intervalMs },
       hasPacks: () => source.report !== undefined,
       isMember: () => components.network() !== undefined,

@@ -6,8 +6,8 @@ import { type SegmentName, type SegmentRange, segmentKeyOf } from './segment-nam
 /** Raised when an older version could not read what a newer one writes. */
 const SEGMENT_FORMAT = 1
 
-/** Index, term, time, length of the command, and outcome. Index and time count from the entry before, which compresses better. */
-type EntryHead = readonly [number, number, number, number, EntryOutcome?]
+/** Index, term, time, length of the command, outcome, `machineMs` and `notBeforeMs`. Index and time count from the entry before, which compresses better. */
+type EntryHead = readonly [number, number, number, number, (EntryOutcome | null)?, number?, (number | null)?]
 
 /** The first line of a segment, as JSON. The commands follow it without separators. */
 interface Head {
@@ -41,11 +41,14 @@ export const partAfter = (segment: Segment, index: number): Segment | undefined 
 
 /** The content of a segment, before compression. */
 export const contentOf = ({ name, records }: Segment): Buffer => {
-  const entries = records.map(({ index, term, appendedAtMs, command, outcome }, at): EntryHead => {
-    const before = records[at - 1] ?? { index: 0, appendedAtMs: 0 }
-    const numbers = [index - before.index, term, appendedAtMs - before.appendedAtMs, command.length] as const
-    return outcome === undefined ? numbers : [...numbers, outcome]
-  })
+  const entries = records.map(
+    ({ index, term, appendedAtMs, command, outcome, machineMs, notBeforeMs }, at): EntryHead => {
+      const before = records[at - 1] ?? { index: 0, appendedAtMs: 0 }
+      const numbers = [index - before.index, term, appendedAtMs - before.appendedAtMs, command.length] as const
+      if (machineMs !== undefined) return [...numbers, outcome ?? null, machineMs, notBeforeMs ?? null]
+      return outcome === undefined ? numbers : [...numbers, outcome]
+    },
+  )
   const head: Head = { format: SEGMENT_FORMAT, key: segmentKeyOf(name), entries }
   return Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), ...records.map((one) => one.command)])
 }
@@ -57,11 +60,15 @@ export const readContent = (name: SegmentName, content: Buffer): readonly Histor
   if (head.format > SEGMENT_FORMAT) throw versionTooOld(`the segment ${key}`, head.format, SEGMENT_FORMAT)
   if (head.key !== key) throw misplacedEntry(key)
   let [index, appendedAtMs, end] = [0, 0, 0]
-  const records = head.entries.map(([indexStep, term, timeStep, bytes, outcome]) => {
+  const records = head.entries.map(([indexStep, term, timeStep, bytes, outcome, machineMs, notBeforeMs]) => {
     index += indexStep
     appendedAtMs += timeStep
     end += bytes
-    return { index, term, appendedAtMs, command: commands.subarray(end - bytes, end), ...(outcome && { outcome }) }
+    const extras = {
+      ...(outcome && { outcome }),
+      ...(machineMs && { machineMs, notBeforeMs: notBeforeMs ?? undefined }),
+    }
+    return { index, term, appendedAtMs, command: commands.subarray(end - bytes, end), ...extras }
   })
   if (end !== commands.length) throw damagedEntry(key, `it has ${commands.length} bytes of commands, not ${end}`)
   return records

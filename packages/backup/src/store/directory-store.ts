@@ -136,9 +136,11 @@ export class DirectoryStore implements BackupStore {
   }
 
   async #sweep(incoming: string): Promise<void> {
+    // The file server has dated the last change of the folder. Its clock must agree that a file is old.
+    const nowMs = Math.min(Date.now(), (await stat(incoming)).mtimeMs)
     for (const name of await readdir(incoming)) {
-      const { mtimeMs } = await stat(join(incoming, name)).catch(() => ({ mtimeMs: Date.now() }))
-      if (Date.now() - mtimeMs > ABANDONED_MS) await rm(join(incoming, name), { force: true })
+      const { mtimeMs } = await stat(join(incoming, name)).catch(() => ({ mtimeMs: nowMs }))
+      if (nowMs - mtimeMs > ABANDONED_MS) await rm(join(incoming, name), { force: true })
     }
     this.#sweptAtMs = performance.now()
   }

@@ -1,3 +1,4 @@
+import { clockOf } from '../backup-clock.js'
 import type { BackupsComponents } from '../backups-components.js'
 import type { BackupCatalog } from '../catalog/backup-catalog.js'
 import { type BackupName, folderOf } from '../catalog/backup-name.js'
@@ -21,23 +22,25 @@ export const WHOLE_ROUND: CleaningRound = { databases: undefined, skipped: new S
 
 /**
  * Chooses all awake and deleted databases, and one slice of the sleeping ones. The clock selects the slice, so a restart loses no progress.
+ * @returns also the time that a majority has reached, by which the round deletes
  * @throws DbClusterError `BACKUP_STORE_FAILED`
  */
 export const planRound = async (
   { store, network }: BackupCatalog,
-  node: Pick<BackupsComponents, 'isAsleep' | 'network' | 'nowMs'>,
+  node: Pick<BackupsComponents, 'clock' | 'isAsleep' | 'network' | 'nowMs'>,
   signal: AbortSignal,
-): Promise<CleaningRound> => {
-  if (node.isAsleep === undefined) return WHOLE_ROUND
+): Promise<CleaningRound & { readonly reachedMs: number }> => {
+  const reachedMs = clockOf(node).reachedMs()
+  if (node.isAsleep === undefined) return { ...WHOLE_ROUND, reachedMs }
   const names = await foldersIn(store, folderOf({ network }), signal)
   const sleepers = names.filter(node.isAsleep)
-  if (sleepers.length <= SLEEPERS_VISITED_MAX) return WHOLE_ROUND
+  if (sleepers.length <= SLEEPERS_VISITED_MAX) return { ...WHOLE_ROUND, reachedMs }
   // With a power of two, the slices stay the same until the number of databases has doubled.
   const slices = 2 ** Math.ceil(Math.log2(sleepers.length / SLEEPERS_VISITED_MAX))
   const offset = Math.floor((node.network()?.rank ?? 0) * GOLDEN_RATIO * slices)
   const slice = (Math.floor(node.nowMs() / CLEAN_EVERY_MS) + offset) % slices
   const skipped = new Set(sleepers.filter((name) => hashOf(name) % slices !== slice))
-  return { databases: names.filter((name) => !skipped.has(name)), skipped }
+  return { databases: names.filter((name) => !skipped.has(name)), skipped, reachedMs }
 }
 
 /** Like `presence` of the catalog. A backup of a skipped database counts as present. */

@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type CopyPosition, DbClusterError } from '@dbcluster/protocol'
 import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
+import { clockOf } from '../backup-clock.js'
 import type { BackupsComponents, WantedCopy } from '../backups-components.js'
 import type { BackupCatalog, SavedBackup } from '../catalog/backup-catalog.js'
 import type { AboutCopy } from '../catalog/backup-record.js'
@@ -26,7 +27,7 @@ export interface CopierConfig {
 }
 
 /** The dependencies of a copier. */
-export interface CopierComponents extends Pick<BackupsComponents, 'copy' | 'confirm' | 'nowMs'> {
+export interface CopierComponents extends Pick<BackupsComponents, 'copy' | 'confirm' | 'clock' | 'nowMs'> {
   readonly setBacks: SetBacks
   catalog(): BackupCatalog
   /** Returns the writer that archives writes in the backup store, or undefined while this node archives none. */
@@ -86,7 +87,9 @@ export class Copier {
     const { signal, onStored } = options
     const { database, endedCluster } = wanted
     const history = endedCluster === undefined ? this.#components.history() : undefined
-    const nowMs = this.#components.nowMs()
+    const clock = clockOf(this.#components)
+    await clock.settled()
+    const nowMs = clock.nowMs()
     const file = join(this.#config.directory, `${database}.${randomBytes(4).toString('hex')}.sqlite`)
     try {
       // A copy that is made after the listing cannot be behind it, unless the disks were set back.
@@ -94,12 +97,15 @@ export class Copier {
       // The history of writes can be replayed only on an image: a copy of the exact state at one Raft index.
       const copied = await this.#components.copy({ ...wanted, ...(history && { asImage: true }) }, file, signal)
       if (copied === undefined) return undefined
-      const { about, endedAtMs } = copied
+      const { endedAtMs } = copied
+      const about = copied.mayLackSettings ? await this.#withStoredSettings(copied.about, signal) : copied.about
       const applied = copied.position?.index
       const isImage = history !== undefined && applied !== undefined && copied.isImage === true
       // For an image, use the time at which copying finished. A point-in-time restore assumes that no write in it is newer than `takenAtMs`.
-      const takenAtMs = endedAtMs ?? (isImage ? this.#components.nowMs() : nowMs)
-      if (isImage) await history.cover(database, applied, signal)
+      const copiedMs = isImage ? clock.nowMs() : nowMs
+      // A node with a faster clock may have dated its last write.
+      const writtenMs = isImage ? await history.cover(database, applied, signal) : 0
+      const takenAtMs = endedAtMs ?? Math.max(copiedMs, writtenMs)
       const { position, isUnsure } = await this.#place(
         copied,
         { listing, isConfirmed: endedAtMs === undefined },
@@ -124,6 +130,12 @@ export class Copier {
     const { position } = await this.#place(copy, { listing, applied: Number.POSITIVE_INFINITY }, signal)
     if (isPurged({ ...copy, generation: copy.about.generation, position }, lastPurgeOf(listing.purges))) return
     await this.#save({ ...copy, position, listed: listing.backups }, signal)
+  }
+
+  /** A node that was away when a name got its next owner never learns the last settings of the earlier one. The store has them. */
+  async #withStoredSettings(about: AboutCopy, signal: AbortSignal): Promise<AboutCopy> {
+    const settings = (await this.#components.catalog().latest(about, signal))?.record.settings
+    return { ...about, ...(settings && { settings }) }
   }
 
   /** The position of a copy in the store. A new lineage begins first if the store has what the database has lost. */
@@ -200,7 +212,7 @@ export class Copier {
     const nowMs = this.#components.nowMs()
     const { database, generation, rank, removedAtMs: takenAtMs = nowMs } = subject
     const last = { rest: 'ended', currentAtMs: takenAtMs }
-    if (nowMs - takenAtMs > this.#config.keepEndedMs) return last
+    if ((clockOf(this.#components).reachedMs() || nowMs) - takenAtMs > this.#config.keepEndedMs) return last
     // First archive the writes that remain in the replica's Raft log.
     await this.#components.history()?.shipEnded(subject, signal)
     const listing = await catalog.listing(database, signal)

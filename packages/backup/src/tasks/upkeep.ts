@@ -28,6 +28,7 @@ const keepCleaning = async (
   for (let pauseMs = FIRST_CLEAN_MS * (1 + random()); await pause(pauseMs, signal); ) {
     try {
       await deleteExpired().finally(() => store?.renewMark(signal))
+      logger.debug('Old backups were deleted')
       failures = 0
       pauseMs = CLEAN_EVERY_MS
     } catch (error) {

@@ -92,6 +92,7 @@ class Play {
       wait: [10, () => this.#wait(this.#pick(PAUSES_MS))],
       clean: [2, (member) => member.isUp && this.#clean(member)],
       backUpNow: [3, () => this.#backUpNow()],
+      shiftClock: [3, () => cluster.shiftClock()],
       damage: [2, () => this.#damage()],
       changeStore: [2, () => this.#changeStore()],
     }

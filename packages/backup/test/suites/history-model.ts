@@ -3,8 +3,9 @@ import { parsePurgeKey, purgedIndexOf } from '../../src/catalog/purge-mark.js'
 import { parseSegmentName } from '../../src/history/segment-name.js'
 import { DATABASE, DAY_MS, HISTORY, HOUR_MS, KEEP_MS, NETWORK, signal } from '../support/backup-node.js'
 import { MemoryStore, storeIsDown } from '../support/memory-store.js'
+import { FAR_MS } from '../support/model/clocks.js'
 import type { Random } from '../support/model/cluster.js'
-import { HistoryNetwork } from '../support/model/history-network.js'
+import { HistoryNetwork, type Restored } from '../support/model/history-network.js'
 import { playSeeds } from '../support/model/play-seeds.js'
 
 const STEPS = 60
@@ -33,6 +34,8 @@ class Play {
   readonly #lossesMs: number[] = []
   readonly #birthsMs: number[] = []
   readonly #mayLose: boolean
+  /** The node whose clock may be wrong. */
+  readonly #erratic: number
   #purgedAtMs = 0
   #exists = false
   /** Starts all nodes from the last copy of their disks. */
@@ -43,6 +46,7 @@ class Play {
   constructor(random: Random) {
     this.#random = random
     this.#mayLose = random(2) === 0
+    this.#erratic = random(3)
     const mayFail = (): void => {
       if (this.#failing > 0 && random(100) < this.#failing) throw storeIsDown()
     }
@@ -108,6 +112,7 @@ class Play {
       backUpNow: [1, () => net.node(net.database().leader).backUpNow(DATABASE, { signal })],
       purge: [this.#random(2), () => this.#purge()],
       clean: [2, (id) => net.node(id).deleteExpired(signal)],
+      shiftClock: [3, () => this.#shiftClock()],
       changeStore: [2, () => this.#changeStore()],
     }
   }
@@ -171,8 +176,14 @@ class Play {
     for (const { fromMs, content } of this.#ofNeighbour) {
       if (fromMs < this.#net.nowMs - HISTORY.keepMs) continue
       const restored = await this.#net.restore(fromMs + 5, { database: NEIGHBOUR })
-      if (restored?.content !== content) throw new Error(`at ${fromMs} the neighbour gave ${JSON.stringify(restored)}`)
+      if (restored?.content !== content && !isUndated(restored))
+        throw new Error(`at ${fromMs} the neighbour gave ${JSON.stringify(restored)}`)
     }
+  }
+
+  #shiftClock(): void {
+    this.#net.clocks.skewsMs[this.#erratic] = this.#pick([FAR_MS, -FAR_MS, -HOUR_MS, 0])
+    this.#net.clocks.exchange()
   }
 
   #changeStore(): void {
@@ -194,6 +205,7 @@ class Play {
     try {
       const restored = await net.restore(atMs)
       if (restored?.content === heldAt(atMs)) return
+      if (isUndated(restored)) return
       const found = `at ${atMs} a restore gave ${JSON.stringify(restored)}, and the database held ${heldAt(atMs)}`
       if (isSettled && this.#lossesMs.length === 0) throw new Error(found)
       // The store may lack the moment. The restore must then say so, and give the true state of the time that it names.
@@ -248,3 +260,7 @@ class Play {
 const unlessStoreFailed = (error: unknown): void => {
   if (!isDbClusterError(error) || error.code !== 'BACKUP_STORE_FAILED') throw error
 }
+
+/** A node that stores the writes of an earlier leader may not know whose clock has dated them. The restore then says so. */
+const isUndated = (restored: Restored | undefined): boolean =>
+  restored?.notes.some((note) => note.startsWith('a wrong clock')) === true

@@ -34,6 +34,8 @@ export interface MergerComponents {
   enforce(mark: PurgeMark, signal: AbortSignal): Promise<void>
   readonly logger: Logger
   nowMs(): number
+  /** The time that the clocks of a majority have reached. */
+  reachedMs(): number
 }
 
 /** The purges that a merge completes. It also takes the series of running nodes, if they have purged entries. */
@@ -97,7 +99,7 @@ export class Merger {
    * @throws DbClusterError `BACKUP_STORE_FAILED`
    */
   merge(signal: AbortSignal, purging?: Purging): Promise<number> {
-    const { packs, packer, network, nowMs } = this.#components
+    const { packs, packer, network, reachedMs } = this.#components
     return this.#merges.run(async () => {
       await packer.close()
       const { series, purges } = await packs.list(network(), signal)
@@ -120,7 +122,7 @@ export class Merger {
       packs.keepOnly(packer.openFolder)
       // A purge writes its notice before it lists segments. So either it finds what this merge has written, or this finds the notice.
       await this.#enforce(merged > 0 ? (await packs.list(network(), signal, noticesFolderOf)).purges : purges, merging)
-      const old = purges.filter(({ purgedAtMs }) => nowMs() - purgedAtMs > NOTICE_KEEP_MS)
+      const old = purges.filter(({ purgedAtMs }) => reachedMs() - purgedAtMs > NOTICE_KEEP_MS)
       if (old.length > 0) await deleteAllIn(packs.store, old.map(noticeKeyOf), signal)
       return dropped
     }, signal)
@@ -137,12 +139,12 @@ export class Merger {
   }
 
   async #mergeSeries(series: Series, { purging, purgedIndexOf, signal }: Merging): Promise<number> {
-    const { packs, segments, network, keepMs, logger, nowMs } = this.#components
+    const { packs, segments, network, keepMs, logger, reachedMs } = this.#components
     const runs = new Runs<HistoryRecord[]>((earlier, later) => {
       for (const record of later) earlier.push(record)
       return earlier
     })
-    const dropsDamaged = purging?.dropsDamaged === true || nowMs() - series.beganAtMs > keepMs
+    const dropsDamaged = purging?.dropsDamaged === true || reachedMs() - series.beganAtMs > keepMs
     const done: string[] = []
     const keys = series.packs.map((number) => packKeyOf(series.folder, number))
     for await (const [key, pack] of fetchAhead(keys, async (one) => [one, await packs.get(one, signal)] as const)) {
@@ -168,13 +170,13 @@ export class Merger {
 
   /** The caller enforces the marks that it has given. */
   async #enforce(notices: readonly PurgeMark[], { purging, signal }: Merging): Promise<void> {
-    const { enforce, nowMs } = this.#components
+    const { enforce, reachedMs } = this.#components
     const given = new Set(purging?.marks.map(noticeKeyOf))
     this.#enforced = new Set(notices.map(noticeKeyOf).filter((key) => this.#enforced.has(key)))
     for (const mark of notices) {
       const key = noticeKeyOf(mark)
       if (given.has(key) || this.#enforced.has(key)) continue
-      const isSettled = nowMs() - mark.purgedAtMs > PURGE_SETTLED_MS
+      const isSettled = reachedMs() - mark.purgedAtMs > PURGE_SETTLED_MS
       await enforce(mark, signal)
       if (isSettled) this.#enforced.add(key)
     }

@@ -27,6 +27,8 @@ export interface Replay {
   readonly entries: AsyncIterable<HistoryRecord>
   /** The index of the last entry that was handed out, and the time of the entry before which the replay has stopped. */
   reached(): { readonly index: number; readonly nextAtMs: number | undefined }
+  /** For the user: why the state may differ from the requested moment. @internal */
+  notes(): readonly string[]
 }
 
 /** A part of a history that can be replayed. */
@@ -67,17 +69,23 @@ export class HistoryReader {
   replay({ chain, end }: Pick<Stretch, 'chain' | 'end'>, signal: AbortSignal): Replay {
     let index = chain.afterIndex
     let nextAtMs: number | undefined
+    const notes: string[] = []
     async function* entries(): AsyncGenerator<HistoryRecord> {
       for await (const record of recordsOf(chain, signal)) {
         if (isBeyond(record, end)) {
           nextAtMs = record.appendedAtMs
+          const { notBeforeMs = Number.POSITIVE_INFINITY } = record
+          if (end.atMs !== undefined && notBeforeMs <= end.atMs && end.atMs < nextAtMs)
+            notes.push(
+              `a wrong clock has dated writes up to ${new Date(nextAtMs).toISOString()}, so this state may lack some`,
+            )
           return
         }
         index = record.index
         yield record
       }
     }
-    return { entries: entries(), reached: () => ({ index, nextAtMs }) }
+    return { entries: entries(), reached: () => ({ index, nextAtMs }), notes: () => notes }
   }
 
   /** See {@link readPage}. */

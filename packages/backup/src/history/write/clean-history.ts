@@ -21,7 +21,8 @@ export interface HistoryCleaning {
   /** The databases whose backups are listed, and those that wait for a later cleaning. */
   readonly databases: Databases
   readonly skipped: ReadonlySet<string>
-  readonly nowMs: number
+  /** The time that the clocks of a majority have reached. */
+  readonly reachedMs: number
   /** How far back every moment can be restored. */
   readonly historyKeepMs: number
   /** The retentions of backups. */
@@ -76,8 +77,9 @@ export const cleanHistory = async (cleaning: HistoryCleaning): Promise<void> => 
 }
 
 /** Changes when a backup passes the window of the history or the retention, when such a backup goes, and when the last one of a generation goes. */
-const agesOf = (backups: readonly Backup[], { nowMs, historyKeepMs, keepMs }: HistoryCleaning): string => {
-  const olderThan = (ageMs: number): readonly Backup[] => backups.filter(({ takenAtMs }) => nowMs - takenAtMs > ageMs)
+const agesOf = (backups: readonly Backup[], { reachedMs, historyKeepMs, keepMs }: HistoryCleaning): string => {
+  const olderThan = (ageMs: number): readonly Backup[] =>
+    backups.filter(({ takenAtMs }) => reachedMs - takenAtMs > ageMs)
   const generations = new Set(
     backups.map(({ generation, note }) => `${generation} ${setBacksOf(note?.position?.recovery)}`),
   )
@@ -94,10 +96,10 @@ const expiredUntil = async (
   backups: readonly Backup[],
   cleaning: HistoryCleaning,
 ): Promise<number> => {
-  const { catalog, segments, nowMs, historyKeepMs, keepMs, keepEndedMs, stateOf, signal } = cleaning
+  const { catalog, segments, reachedMs, historyKeepMs, keepMs, keepEndedMs, stateOf, signal } = cleaning
   const [firstFolder] = await segments.folders(timeline, signal)
   if (firstFolder === undefined) return 0
-  const isOlder = ({ takenAtMs }: Backup, ageMs: number): boolean => nowMs - takenAtMs > ageMs
+  const isOlder = ({ takenAtMs }: Backup, ageMs: number): boolean => reachedMs - takenAtMs > ageMs
   const oldImages = imagesOf(backups, timeline).filter(({ backup }) => isOlder(backup, historyKeepMs))
   // What follows the last image of a timeline is its only copy of the last state. It stays as long as a backup of that state would.
   const successors = backups.filter(
@@ -107,7 +109,7 @@ const expiredUntil = async (
   const isGone = backups.length === 0 && (isAbandoned || stateOf(timeline.database, timeline.generation) === 'ended')
   const last = isGone || successors.length > 0 ? await segments.last(timeline, signal) : undefined
   if (last !== undefined) {
-    if (isGone && nowMs - last.throughMs > keepEndedMs) return last.last
+    if (isGone && reachedMs - last.throughMs > keepEndedMs) return last.last
     for (const successor of successors.filter((one) => holdsAll(one, last)))
       if (await catalog.isIntact(successor, signal)) return last.last
   }

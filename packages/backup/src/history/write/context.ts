@@ -1,4 +1,5 @@
 import type { Logger } from '@dbcluster/protocol'
+import type { BackupClock } from '../../backup-clock.js'
 import type { BackupCatalog } from '../../catalog/backup-catalog.js'
 import type { PurgeMark } from '../../catalog/purge-mark.js'
 import type { SetBacks } from '../../catalog/set-backs.js'
@@ -55,6 +56,7 @@ export interface WriterContext {
   /** Fires when the node stops. */
   readonly signal: AbortSignal
   nowMs(): number
+  readonly clock: BackupClock
 }
 
 /** The history of a timeline's database, with what is still in packs. */

@@ -1,5 +1,5 @@
 /** A history continues only if the replica's log has the entries with which the store ends. An index alone proves nothing: disks that were set back use it again. */
-import type { HistoryRecord } from '@dbcluster/protocol'
+import type { HistoryRecord, LogEntry } from '@dbcluster/protocol'
 import { SPREAD_MAX_MS, type Verdict } from '../../catalog/set-backs.js'
 import { unlessDamaged } from '../../store/store-errors.js'
 import type { HistoryStore } from '../history-store.js'
@@ -39,7 +39,7 @@ export const checkContinuity = async (
   const span = { first: Math.max(firstIndex, knownIndex + 1), last: applied }
   const differs =
     (await differsFromSegments(context, { ...continuation, span }, signal)) ||
-    (await differsFromImage({ ...continuation, span }, signal))
+    (await differsFromImage(context, { ...continuation, span }, signal))
   // The index of a purge that covers the whole timeline is no position of this log.
   const storedIndex = end.index === Number.MAX_SAFE_INTEGER ? 0 : end.index
   return context.setBacks.review(timeline, { listing, storedIndex, applied, differs }, signal)
@@ -64,13 +64,15 @@ const differsFromSegments = async (
 
 /** A purge leaves an image without its segments. That image cannot contain a write that is younger than it. */
 const differsFromImage = async (
+  { clock }: WriterContext,
   { log, found: { image, lastSegmentIndex }, span }: Continuation & { readonly span: Span },
   signal: AbortSignal,
 ): Promise<boolean> => {
   if (image === undefined || image.index <= Math.max(lastSegmentIndex, span.first - 1)) return false
   const read = await log.read({ afterIndex: span.first - 1, maxBytes: SEGMENT_MAX_BYTES }, signal)
   const latestMs = image.backup.takenAtMs + SPREAD_MAX_MS
-  return read?.entries.some(({ index, appendedAtMs }) => index <= image.index && appendedAtMs > latestMs) === true
+  const isYounger = ({ appendedAtMs }: LogEntry): boolean => (clock.timesOf(appendedAtMs, false)[0] ?? 0) > latestMs
+  return read?.entries.some((entry) => entry.index <= image.index && isYounger(entry)) === true
 }
 
 /** Goes back through the segments within a span, until a write or a hole. Undefined if none is in the span, or one is damaged. */
@@ -101,5 +103,5 @@ const lastStoredSpan = async (
 const isSameEntry = (stored: HistoryRecord, own: HistoryRecord | undefined): boolean =>
   stored.index === own?.index &&
   stored.term === own.term &&
-  stored.appendedAtMs === own.appendedAtMs &&
+  (stored.machineMs ?? stored.appendedAtMs) === own.appendedAtMs &&
   Buffer.compare(stored.command, own.command) === 0

@@ -148,10 +148,16 @@ export class HistoryWriter {
     return { generation: subject.generation, recovery, index }
   }
 
-  /** Stores the log up to an image that is about to be stored. A log that cannot be read does not hinder the image. */
-  async cover(database: string, untilIndex: number, signal: AbortSignal): Promise<void> {
+  /**
+   * Stores the log up to an image that is about to be stored. A log that cannot be read does not hinder the image.
+   * @returns a time at which the database had no later write; 0 if none is known
+   */
+  async cover(database: string, untilIndex: number, signal: AbortSignal): Promise<number> {
     const subject = this.#replicas.subjectOf(database)
-    if (subject !== undefined) await this.#shipIfReadable(subject, { untilIndex, signal })
+    if (subject === undefined) return 0
+    await this.#shipIfReadable(subject, { untilIndex, signal })
+    const { index, throughMs = 0 } = this.#replicas.knownTail(subject.clusterId)?.known.cursor ?? {}
+    return index === untilIndex ? throughMs : 0
   }
 
   /** Whether a replay from the newest image reaches a position. */

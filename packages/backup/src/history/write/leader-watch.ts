@@ -50,6 +50,6 @@ export class LeaderWatch {
     const { source, intervalMs, nowMs } = this.#components
     const range = { afterIndex: this.#tail.storedIndex, maxBytes: 1, signal }
     const first = (await source.logs.read(this.#tail.known.subject.database, range))?.entries[0]
-    return first !== undefined && nowMs() - first.appendedAtMs > OVERDUE_INTERVALS * intervalMs
+    return first !== undefined && Math.abs(nowMs() - first.appendedAtMs) > OVERDUE_INTERVALS * intervalMs
   }
 }

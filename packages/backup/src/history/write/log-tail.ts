@@ -1,4 +1,4 @@
-import type { HistoryRecord, HistoryReport } from '@dbcluster/protocol'
+import type { HistoryRecord, HistoryReport, LogEntry } from '@dbcluster/protocol'
 import type { HistoryFill } from '@dbcluster/protocol/internal'
 import { lastPurgeOf, purgedIndexOf } from '../../catalog/purge-mark.js'
 import type { Subject } from '../../schedule/backup-plan.js'
@@ -6,6 +6,7 @@ import { OneAtATime } from '../../store/one-at-a-time.js'
 import { sizeOf } from '../segment.js'
 import { SEED_INDEX, SEGMENT_MAX_BYTES } from '../segment-name.js'
 import type { ReplicaRead } from './components.js'
+import { dateRecords } from './date-records.js'
 import { FillRequests, type Missing } from './fill-requests.js'
 import { type Cursor, type KnownComponents, KnownHistory } from './known-history.js'
 import { ReplicaLog } from './replica-log.js'
@@ -151,7 +152,11 @@ export class LogTail {
   ): Promise<{ readonly standing?: Standing; readonly isDone: boolean; readonly missing?: Missing }> {
     const { known } = this
     const { signal } = options
-    const beforeMs = this.#components.nowMs()
+    const { clock } = this.#components
+    await clock.settled()
+    const beforeMs = clock.nowMs()
+    const dateOf = (entry?: LogEntry): number | undefined =>
+      entry && (clock.timesOf(entry.appendedAtMs, false).at(-1) ?? beforeMs)
     const skipsEntries = this.#follows && options.coversAll !== true
     const afterIndex = skipsEntries ? undefined : known.cursor?.scanned
     const read = await this.#log.read({ afterIndex, maxBytes: SEGMENT_MAX_BYTES }, signal)
@@ -167,7 +172,7 @@ export class LogTail {
     }
     if (skipsEntries) return { standing, isDone: false }
     const { cursor } = known
-    this.pendingSinceMs = entries[0]?.appendedAtMs ?? (cursor ? undefined : (this.pendingSinceMs ?? beforeMs))
+    this.pendingSinceMs = dateOf(entries[0]) ?? (cursor ? undefined : (this.pendingSinceMs ?? beforeMs))
     const needsListing =
       cursor === undefined || known.isStale || (this.#isUnconfirmed && this.#mayBeBehind(cursor, read))
     this.#isUnconfirmed = false
@@ -177,7 +182,7 @@ export class LogTail {
       return { standing, isDone: false, missing }
     const step = { read, beforeMs, coversAll, put }
     await this.#store(await this.#passCut(cursor, step), step)
-    this.pendingSinceMs = read.isComplete ? undefined : entries.at(-1)?.appendedAtMs
+    this.pendingSinceMs = read.isComplete ? undefined : dateOf(entries.at(-1))
     return { standing, isDone: read.isComplete }
   }
 
@@ -200,7 +205,8 @@ export class LogTail {
   #mayBeBehind({ scanned }: Cursor, { firstIndex, entries: [first] }: ReplicaRead): boolean {
     const { intervalMs, nowMs } = this.#components
     return (
-      firstIndex > scanned + 1 || (first !== undefined && nowMs() - first.appendedAtMs > OVERDUE_INTERVALS * intervalMs)
+      firstIndex > scanned + 1 ||
+      (first !== undefined && Math.abs(nowMs() - first.appendedAtMs) > OVERDUE_INTERVALS * intervalMs)
     )
   }
 
@@ -221,17 +227,18 @@ export class LogTail {
   }
 
   async #store(cursor: Cursor, { read, beforeMs, coversAll, put }: Step): Promise<void> {
-    const { source } = this.#components
+    const { source, clock } = this.#components
     const { database } = this.#subject
     const last = Math.max(read.throughIndex, cursor.scanned)
     if (last <= cursor.index) return
-    const records = read.entries.length === 0 ? [] : await source.annotate(database, read.entries)
+    const annotated = read.entries.length === 0 ? [] : await source.annotate(database, read.entries)
+    const records = dateRecords(annotated, cursor.throughMs, clock)
     if (records.length === 0 && !coversAll && last - cursor.index < SILENCE_MAX_INDEXES)
       return this.known.onScanned(cursor, last)
     const hasAll =
       read.isComplete && (read.isLeader || (read.isAsleep && (await source.confirmAsleep(database)) === last))
     // A write that was acknowledged before an entry was appended has a lower index than that entry.
-    const throughMs = hasAll ? beforeMs : read.entries.at(-1)?.appendedAtMs
+    const throughMs = hasAll ? beforeMs : records.findLast((one) => one.notBeforeMs === undefined)?.appendedAtMs
     await this.#put(cursor, { last, records, throughMs }, put)
   }
 

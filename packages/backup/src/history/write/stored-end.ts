@@ -59,7 +59,9 @@ export const findStoredEnd = async (
     const own = await context.catalog().lastOwn(ahead, signal)
     const image = images.findLast(({ index, backup }) => index <= applied || backup === own?.backup)
     const imageIndex = image?.index ?? 0
-    const throughMs = last?.throughMs ?? image?.backup.note?.beganAtMs ?? 0
+    // A first image may be stored long after its time.
+    const imageMs = Math.min(image?.backup.note?.beganAtMs ?? 0, image?.backup.takenAtMs ?? 0)
+    const throughMs = last?.throughMs ?? imageMs
     const index = Math.max(last?.last ?? imageIndex, purgedIndexOf(timeline, listing.purges))
     return {
       timeline,

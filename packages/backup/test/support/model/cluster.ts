@@ -2,8 +2,9 @@ import type { BackupInfo, CopyPosition } from '@dbcluster/protocol'
 import type { BackupsComponents } from '../../../src/backups-components.js'
 import type { Subject } from '../../../src/schedule/backup-plan.js'
 import { aboutOf, DATABASE, DAY_MS, HOUR_MS, writeContent } from '../backup-node.js'
+import { FAR_MS, ModelClocks } from './clocks.js'
 
-/** Clocks of nodes are wrong by up to this much. */
+/** The clocks of most nodes are wrong by up to this much. */
 export const SKEW_MS = 2 * HOUR_MS
 const QUARANTINE_MS = 7 * DAY_MS
 
@@ -39,6 +40,9 @@ export type Random = (count: number) => number
 export class Cluster {
   nowMs = Date.UTC(2027, 0, 1)
   readonly members: readonly Member[]
+  readonly #clocks = new ModelClocks({ nowMs: () => this.nowMs, isUp: (id) => this.members[id]?.isUp === true })
+  /** The node whose clock may be far off. Without one, each node trusts its own clock, as those of release 0.5.0 do. */
+  readonly #erratic: Member | undefined
   /** Undefined while the name is deleted. */
   state: State | undefined
   /** Each with the last state before it. */
@@ -61,6 +65,16 @@ export class Cluster {
       isUp: true,
       quarantine: [],
     }))
+    this.#erratic = this.members[random(4)]
+    for (const { id, skewMs } of this.members) this.#clocks.skewsMs[id] = skewMs
+    this.shiftClock()
+  }
+
+  /** Sets one clock 40 days ahead, 40 days behind, or right. */
+  shiftClock(): void {
+    const member = this.#erratic
+    if (member !== undefined) this.#clocks.skewsMs[member.id] = member.skewMs + (this.#random(3) - 1) * FAR_MS
+    this.#clocks.exchange()
   }
 
   get up(): readonly Member[] {
@@ -138,6 +152,7 @@ export class Cluster {
   }
 
   start(member: Member): void {
+    if (!member.isUp) this.#clocks.restart(member.id)
     member.isUp = true
     if (member.replica?.generation !== this.state?.generation) this.#setAside(member, member.id)
     member.replica = this.state
@@ -145,10 +160,11 @@ export class Cluster {
 
   pass(durationMs: number): void {
     this.nowMs += durationMs
-    for (const member of this.members)
-      member.quarantine = member.quarantine.filter(
-        (one) => this.nowMs + member.skewMs - one.removedAtMs < QUARANTINE_MS,
-      )
+    for (const member of this.members) {
+      const { clock, nowMs } = this.#timeOf(member)
+      const reachedMs = clock?.reachedMs() ?? nowMs()
+      member.quarantine = member.quarantine.filter((one) => reachedMs - one.removedAtMs < QUARANTINE_MS)
+    }
   }
 
   /** What the nodes that are up report of their quarantines. */
@@ -167,7 +183,7 @@ export class Cluster {
   /** What the backups of a node see of it. */
   componentsOf(member: Member): Partial<BackupsComponents> {
     return {
-      nowMs: () => this.nowMs + member.skewMs,
+      ...this.#timeOf(member),
       stateOf: (_, generation) =>
         generation > this.#generation ? 'unknown' : generation === this.state?.generation ? 'living' : 'ended',
       confirm: async () => (this.#isAsleep || member === this.up[0] ? this.state?.position : undefined),
@@ -186,6 +202,10 @@ export class Cluster {
         return { about, position: state.position, endedAtMs: removed?.removedAtMs }
       },
     }
+  }
+
+  #timeOf({ id, skewMs }: Member): Pick<BackupsComponents, 'clock' | 'nowMs'> {
+    return this.#erratic === undefined ? { nowMs: () => this.nowMs + skewMs } : this.#clocks.componentsOf(id)
   }
 
   #subjectsOf({ id, replica, quarantine }: Member): readonly Subject[] {
@@ -212,8 +232,8 @@ export class Cluster {
   }
 
   #setAside(member: Member, rank: number): void {
-    const { replica, skewMs } = member
-    if (replica !== undefined) member.quarantine.push({ ...replica, rank, removedAtMs: this.nowMs + skewMs })
+    const { replica } = member
+    if (replica !== undefined) member.quarantine.push({ ...replica, rank, removedAtMs: this.#timeOf(member).nowMs() })
     member.replica = undefined
   }
 }

@@ -19,6 +19,7 @@ import {
   signal,
   writeContent,
 } from '../backup-node.js'
+import { ModelClocks } from './clocks.js'
 import { applyWrite, RaftDatabase } from './raft-database.js'
 
 /** A node that runs. */
@@ -48,6 +49,7 @@ export class HistoryNetwork {
   /** Whether the next report between two nodes is lost. */
   losesReport: () => boolean = () => false
   readonly nodes = new Map<number, RunningNode>()
+  readonly clocks = new ModelClocks({ nowMs: () => this.nowMs, isUp: (id) => this.nodes.has(id) })
   /** The last generation of each name, and those that have ended. */
   readonly #last = new Map<string, RaftDatabase>()
   readonly #ended: RaftDatabase[] = []
@@ -100,7 +102,8 @@ export class HistoryNetwork {
     command.writeUInt32BE(this.#written)
     this.#writers.set(this.#written, this.nodes.get(database.leader)?.holds)
     this.nowMs += 10
-    database.writes.push({ index: database.lastIndex, term: 1, appendedAtMs: this.nowMs, command })
+    const appendedAtMs = this.clocks.machineMs(database.leader)
+    database.writes.push({ index: database.lastIndex, term: 1 + database.leader, appendedAtMs, command })
     this.nowMs += 10
     return database.contentAt()
   }
@@ -188,7 +191,9 @@ export class HistoryNetwork {
   /** A node that starts remembers nothing. */
   start(id: number): void {
     const holds = new Map<string, number | undefined>()
+    this.clocks.restart(id)
     this.nodes.set(id, { holds, backups: createBackups(this.store, this.folder, this.#componentsOf(id, holds)) })
+    this.clocks.exchange()
     for (const database of this.#living()) database.replicaOn(id).applied = database.lastIndex
   }
 
@@ -214,9 +219,9 @@ export class HistoryNetwork {
     if (plan === undefined) return undefined
     const { copy, replay, timeMs, notes } = plan
     let content = replay?.chain.afterIndex === 0 ? 0 : ((await fetchContent(backups, this.folder, copy)) ?? 0)
-    for await (const entry of replay ? backups.historyReader.replay(replay, signal).entries : [])
-      content = applyWrite(content, entry)
-    return { content, timeMs, notes }
+    const replayed = replay && backups.historyReader.replay(replay, signal)
+    for await (const entry of replayed?.entries ?? []) content = applyWrite(content, entry)
+    return { content, timeMs, notes: [...notes, ...(replayed?.notes() ?? [])] }
   }
 
   /** A hold ends with the log that it was for. */
@@ -241,7 +246,7 @@ export class HistoryNetwork {
         position: { recovery: one.recovery, index: one.replicaOn(id).applied },
       }))
     return {
-      nowMs: () => this.nowMs,
+      ...this.clocks.componentsOf(id),
       subjects: async () => [...current(), ...(await ended())],
       generationOf: (name) => this.#last.get(name)?.generation,
       stateOf: (name, generation) =>

@@ -1,0 +1,37 @@
+import { CLOCK_TOLERANCE_MS } from '@dbcluster/base/portable'
+import type { HistoryRecord } from '@dbcluster/protocol'
+import type { BackupClock } from '../../backup-clock.js'
+
+/** A write may be acknowledged this long after its entry was appended. */
+const COMMIT_MAX_MS = 60_000
+
+/**
+ * Gives entries the time of the network. rqlited dates an entry by the clock of the leader's machine, which may be wrong. An entry with
+ * several possible times, or with none, gets the latest possible one, and `notBeforeMs`.
+ * @param afterMs all writes that were acknowledged before this time have lower indexes; 0 if unknown
+ */
+export const dateRecords = (
+  records: readonly HistoryRecord[],
+  afterMs: number,
+  clock: BackupClock,
+): readonly HistoryRecord[] => {
+  const nowMs = clock.nowMs()
+  // After all clocks were set back, the stored time is no bound.
+  const earliestMs = afterMs <= nowMs ? afterMs : 0
+  // Only the leader's node knows outcomes, and a term has one leader.
+  const ownTerms = new Set(records.flatMap(({ term, outcome }) => (outcome === undefined ? [] : term)))
+  let nextMs = nowMs
+  const date = (record: HistoryRecord): HistoryRecord => {
+    const machineMs = record.appendedAtMs
+    const times = clock
+      .timesOf(machineMs, ownTerms.has(record.term))
+      .filter((atMs) => atMs >= earliestMs - COMMIT_MAX_MS)
+    const [firstMs = Math.min(earliestMs, machineMs)] = times
+    const appendedAtMs = times.at(-1) ?? nextMs
+    const isSure = times.length > 0 && appendedAtMs - firstMs <= CLOCK_TOLERANCE_MS
+    nextMs = appendedAtMs
+    if (isSure && appendedAtMs === machineMs) return record
+    return { ...record, appendedAtMs, machineMs, ...(!isSure && { notBeforeMs: firstMs }) }
+  }
+  return records.toReversed().map(date).reverse()
+}
