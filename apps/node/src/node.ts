@@ -180,7 +180,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   const copies = createCopies({ program: programs.copies, version: VERSION })
   const removedReplicas = new RemovedReplicas(dataDir)
   const remains = new Remains(dataDir)
-  const forBackups = { coordinator, network, copies, removedReplicas, logger, binary, logs: replicas.logs }
+  const forBackups = { coordinator, network, copies, removedReplicas, logger, clock, binary, logs: replicas.logs }
   const backups = await openBackups(config, { ...forBackups, peerId: identity.peerId, query: () => query })
   const restoreTests = openRestoreTests(config, { ...forBackups, backups, nowMs, peerId: identity.peerId })
   const audit = createAuditLog({ logger, ...config.audit })
