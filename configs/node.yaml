@@ -54,6 +54,8 @@ database:
   # balance_interval: 3s
   # A leader moves to the node that has received most of its database's requests for at least this long. 0 = never.
   # follow_load_after: 30s
+  # This node verifies each of its replicas within this time. 0 = only on request.
+  # scrub_interval: 168h
   # How long data_dir/quarantine keeps the directories of deleted and replaced replicas. 0 = forever.
   # quarantine_retention: 168h
 

@@ -213,3 +213,38 @@ tests:
         eval_time: 115m
         exp_samples:
           - { labels: '{alertname="DbclusterDatabasesBehind"}', value: 1 }
+
+  - name: damage is repaired, and later stops a database
+    interval: 1m
+    input_series:
+      - { series: 'dbcluster_node_damage_found_total{job="dbcluster", instance="db1", kind="damaged"}', values: "0x4 1x100" }
+      - { series: 'dbcluster_node_databases_damaged{job="dbcluster", instance="db1", state="repairing"}', values: "1x100" }
+      - { series: 'dbcluster_node_databases_damaged{job="dbcluster", instance="db1", state="no_majority"}', values: "0x79 1x20" }
+      - { series: 'dbcluster_node_databases_damaged{job="dbcluster", instance="db1", state="differing"}', values: "0x79 1x20" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="DbclusterDamageFound"}', value: 1 }
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 75m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 85m
+        exp_samples:
+          - { labels: '{alertname="DbclusterDatabasesDamaged"}', value: 1 }
+          - { labels: '{alertname="DbclusterReplicasDiffer"}', value: 1 }
+
+  - name: a scrub is overdue, unless it is off
+    interval: 1m
+    input_series:
+      - { series: 'dbcluster_node_scrub_age_seconds{job="dbcluster", instance="db1"}', values: "0+60x100" }
+      - { series: 'dbcluster_node_scrub_interval_seconds{job="dbcluster", instance="db1"}', values: "600x100" }
+      - { series: 'dbcluster_node_scrub_age_seconds{job="dbcluster", instance="db2"}', values: "0+60x100" }
+      - { series: 'dbcluster_node_scrub_interval_seconds{job="dbcluster", instance="db2"}', values: "0x100" }
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 65m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 75m
+        exp_samples:
+          - { labels: '{alertname="DbclusterScrubOverdue"}', value: 1 }

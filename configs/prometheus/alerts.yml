@@ -28,6 +28,28 @@ groups:
             down. Use `dbcluster db recover` only if the data of those nodes is lost.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#databases-are-unavailable
 
+      - alert: DbclusterDatabasesDamaged
+        expr: sum by (job) (max by (job, state) (dbcluster_node_databases_damaged{state=~"no_majority|no_sound_copy"})) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Damage has left {{ $value }} databases without a sound majority"
+          description: >-
+            `dbcluster status` names them, and says which to recover and which to restore.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#replicas-are-damaged
+
+      - alert: DbclusterReplicasDiffer
+        expr: max by (job) (dbcluster_node_databases_damaged{state="differing"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The replicas of {{ $value }} databases differ, and no majority agrees"
+          description: >-
+            Reads may give different rows. `dbcluster status` names the databases. You must decide which replica is right.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#replicas-are-damaged
+
       - alert: DbclusterWritesStuck
         expr: max by (job) (dbcluster_node_writes_stuck) > 0
         for: 1m
@@ -245,6 +267,29 @@ groups:
             Moments in a gap cannot be restored; later ones can. The log of the node names the database: "The history has a
             gap". `dbcluster db history` shows the borders.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#the-history-has-a-gap
+
+      - alert: DbclusterDamageFound
+        expr: sum by (job, instance) (increase(dbcluster_node_damage_found_total[1h])) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The node {{ $labels.instance }} has found a damaged file"
+          description: >-
+            `dbcluster scrub --status` lists the repairs, and `dbcluster scrub` looks for more damage. Check the disk and
+            memory of that machine.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#replicas-are-damaged
+
+      - alert: DbclusterScrubOverdue
+        expr: dbcluster_node_scrub_age_seconds / (dbcluster_node_scrub_interval_seconds > 0) > 1
+        for: 60m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The node {{ $labels.instance }} has not verified all its replicas within database.scrub_interval"
+          description: >-
+            Run `dbcluster scrub`, which works at full speed and names what it cannot verify.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#scrub
 
       - alert: DbclusterRequestsFail
         expr: >-

@@ -15,6 +15,7 @@ import { addMigrateCommand } from './commands/migrate/migrate.js'
 import { addNetworkCommand } from './commands/network.js'
 import { addNodeCommand } from './commands/node/node.js'
 import { addRqliteCommand } from './commands/rqlite.js'
+import { addScrubCommand } from './commands/scrub.js'
 import { addSetupCommands } from './commands/setup.js'
 import { addStatusCommand } from './commands/status.js'
 import { addTopCommand } from './commands/top/top.js'
@@ -55,6 +56,7 @@ addStatusCommand(program, environment)
 addNodeCommand(program, environment)
 addNetworkCommand(program, environment)
 addCapacityCommand(program, environment)
+addScrubCommand(program, environment)
 addBackupCommand(program, environment)
 addDbCommand(program, environment)
 addJobsCommand(program, environment)

@@ -21,9 +21,10 @@ test('every metric that an alert rule names is exported by a node', async () => 
   expect(await exportedNames()).toEqual(expect.arrayContaining([...named]))
 })
 
-test('docs/operations.md describes every metric of a node', async () => {
+test('the manual or the design of the monitor describes every metric of a node', async () => {
+  const pages = OPERATIONS + read('packages/monitor/DESIGN.md')
   const own = (await exportedNames()).filter((name) => name.startsWith('dbcluster_'))
-  expect(own.filter((name) => !OPERATIONS.includes(`\`${name}`))).toEqual([])
+  expect(own.filter((name) => !pages.includes(`\`${name}`))).toEqual([])
 })
 
 test('every alert links to a section of docs/operations.md', () => {

@@ -96,10 +96,15 @@ export const aboutCall = ({ from, request, principal }: Call): About => {
     key: operation !== undefined && 'id' in operation ? operation.id : undefined,
     node: operation !== undefined && 'peerId' in operation ? operation.peerId : undefined,
     settings: operation?.op === 'changeSettings' ? describeChange(operation) : undefined,
-    names: operation?.op === 'reservations' ? operation.release?.toString().slice(0, CHANGE_MAX_CHARS) : undefined,
+    names: namesOf(operation)?.toString().slice(0, CHANGE_MAX_CHARS),
     requestId: request?.requestId,
     from,
   }
+}
+
+const namesOf = (operation: Operation | undefined): string | readonly string[] | undefined => {
+  if (operation?.op === 'scrub') return operation.name
+  return operation?.op === 'reservations' ? operation.release : undefined
 }
 
 /** Database names in the audit log are truncated to this length. Only invalid names are longer. */

@@ -180,6 +180,12 @@ export interface Options {
     /** `next_cursor` of the page before. It stays valid while databases are created and deleted. At most 256 characters. @default the first page */
     readonly cursor?: string | undefined
   }
+  readonly scrub: {
+    /** The full name of one database: `myapp_users`. At most 256 characters. @default all databases */
+    readonly name?: string | undefined
+  }
+  readonly scrubStatus: {}
+  readonly cancelScrub: {}
   readonly whoami: {}
   readonly createKey: {
     /** What the key may do. The SDK's default is `write`. */
@@ -356,6 +362,9 @@ export interface Results {
   readonly activity: ActivityResult
   readonly overview: OverviewResult
   readonly replicaMap: ReplicaMap
+  readonly scrub: RequestedScrub
+  readonly scrubStatus: ScrubStatus
+  readonly cancelScrub: ScrubStatus
   readonly whoami: WhoamiResult
   readonly createKey: {
     readonly key: KeyInfo
@@ -1015,6 +1024,95 @@ export interface Problem {
   readonly node?: string
 }
 
+/** The routine scrub of one node. */
+export interface NodeScrub {
+  readonly peerId: string
+  /** @deprecated Use `peerId`. */ readonly peer_id: string
+  readonly name: string
+  /** `database.scrub_interval` of the node. 0: its routine scrub is off. */
+  readonly intervalSeconds: number
+  /** @deprecated Use `intervalSeconds`. */ readonly interval_seconds: number
+  /** The node has verified each of its replicas within this time. Null: it has not verified all of them yet. */
+  readonly ageSeconds: number | null
+  /** @deprecated Use `ageSeconds`. */ readonly age_seconds: number | null
+  /** Replicas that the last pass could not verify. The node keeps trying them. */
+  readonly unverified: number
+  /** Present during a pass: how many of its replicas the node has visited. */
+  readonly pass?: {
+    readonly visited: number
+    readonly total: number
+  }
+}
+
+/** A scrub that an operator has requested. Its numbers count replicas, on the nodes that answer. */
+export interface RequestedScrub {
+  readonly id: string
+  /** The full name. Absent: all databases. */
+  readonly database?: string
+  /** RFC 3339. */
+  readonly startedAt: string
+  /** @deprecated Use `startedAt`. */ readonly started_at: string
+  /** `ended`: no node that answers works on it any more. */
+  readonly state: "running" | "ended" | "cancelled"
+  readonly total: number
+  readonly sound: number
+  /** A damaged file was rewritten from the replica's own second copy. */
+  readonly mended: number
+  readonly damaged: number
+  /** The replicas of the database differ, and no majority agrees. */
+  readonly differing: number
+  /** Those that could not be verified. While the scrub runs, they are tried again. */
+  readonly unverified: number
+  /** The full names of their databases, the first 20. */
+  readonly unverifiedDatabases: ReadonlyArray<string>
+  /** @deprecated Use `unverifiedDatabases`. */ readonly unverified_databases: ReadonlyArray<string>
+  /** Peer ids of nodes that should take part, and do not answer or never got the request. */
+  readonly missingNodes: ReadonlyArray<string>
+  /** @deprecated Use `missingNodes`. */ readonly missing_nodes: ReadonlyArray<string>
+}
+
+/** A database that has a damaged replica now, or replicas that differ. */
+export interface DamagedDatabase {
+  /** The full name. */
+  readonly database: string
+  /** `repairing`: a sound replica replaces the damaged one. `no_majority`: a sound replica is left, and needs a recovery. `no_sound_copy`: the damaged files are kept. `differing`: the replicas differ, and no majority agrees. */
+  readonly state: "repairing" | "no_majority" | "no_sound_copy" | "differing"
+  /** Peer ids of the nodes with those replicas. */
+  readonly nodes: ReadonlyArray<string>
+  /** What is wrong with the first damaged replica. */
+  readonly finding?: string
+}
+
+/** Damage that a node has found in one of its replicas, and what became of it. */
+export interface DamageRepair {
+  /** When the node found the damage. */
+  readonly at: string
+  /** The full name. */
+  readonly database: string
+  /** The peer id. */
+  readonly node: string
+  readonly finding: string
+  /** `mended`: the file was rewritten from the replica's own second copy. `replacing`, `replaced`: from another replica. `kept`: no sound replica exists. `dropped`: the database was deleted or restored before a repair. */
+  readonly outcome: "mended" | "replacing" | "replaced" | "kept" | "dropped"
+}
+
+/** How recently the replicas were verified, and which damage the nodes have found. */
+export interface ScrubStatus {
+  /** The largest `age_seconds` of the nodes that answer. Null: one of them has not verified all its replicas yet. */
+  readonly oldestAgeSeconds: number | null
+  /** @deprecated Use `oldestAgeSeconds`. */ readonly oldest_age_seconds: number | null
+  readonly nodes: ReadonlyArray<NodeScrub>
+  /** The newest first. */
+  readonly requested: ReadonlyArray<RequestedScrub>
+  /** The worst first, at most 100. */
+  readonly damaged: ReadonlyArray<DamagedDatabase>
+  /** The newest first, at most 50. */
+  readonly repairs: ReadonlyArray<DamageRepair>
+  /** Peer ids of members that did not answer. */
+  readonly silentNodes: ReadonlyArray<string>
+  /** @deprecated Use `silentNodes`. */ readonly silent_nodes: ReadonlyArray<string>
+}
+
 /** Something that happened to a database or a node. */
 export interface NetworkEvent {
   /** RFC 3339, by the clock of the node that saw it. */
@@ -1067,6 +1165,8 @@ export interface OverviewResult {
     /** How many databases have failed their last test. `problems` names them. */
     readonly failing: number
   }
+  /** Only for operators, and once all nodes run release 0.6.0 or later. */
+  readonly scrub?: ScrubStatus
   /** The newest first, at most 50. */
   readonly events: ReadonlyArray<NetworkEvent>
 }

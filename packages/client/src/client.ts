@@ -29,6 +29,7 @@ import { createList, type DatabaseList, LIST_OPTIONS } from './lists.js'
 import { fieldsFrom, type OptionsOf, optionNames } from './options.js'
 import { type AcrossOptions, type AcrossResult, queryAcross } from './query-across.js'
 import type { Row } from './results.js'
+import { type ClientScrub, createScrub } from './scrub.js'
 import { type CreatedDatabase, type CreateOptions, signUp } from './sign-up.js'
 import type { SqlFragment } from './sql.js'
 import type { Transport } from './transport.js'
@@ -83,6 +84,7 @@ export interface Client extends AsyncDisposable {
   readonly jobs: ClientJobs
   readonly keys: ClientKeys
   readonly tokens: ClientTokens
+  readonly scrub: ClientScrub
   readonly network: {
     /** The nodes and the progress of repairs, as seen by the node that answers. */
     status(options?: CallOptions): Promise<{ readonly nodes: readonly NodeStatus[]; readonly repairs?: RepairProgress }>
@@ -135,6 +137,7 @@ export const createClientOver = (transport: Transport, credential?: string): Cli
     jobs: createJobs(caller),
     keys: createKeys(caller),
     tokens: createTokens(caller),
+    scrub: createScrub(caller),
     network: {
       status: (options) => caller.send({ op: 'networkStatus' }, options),
       overview: (options) => caller.send({ op: 'overview' }, options),

@@ -55,7 +55,16 @@ export {
   type UsageResult,
   type WhoamiResult,
 } from '@dbcluster/protocol/client'
-export type { BehindResult, JobStatus, SettingsChange } from '../generated/operations.js'
+export type {
+  BehindResult,
+  DamagedDatabase,
+  DamageRepair,
+  JobStatus,
+  NodeScrub,
+  RequestedScrub,
+  ScrubStatus,
+  SettingsChange,
+} from '../generated/operations.js'
 export type { CallOptions } from './caller.js'
 export { type Client, createClientOver, type ImportOptions, type OpenOptions } from './client.js'
 export {
@@ -100,6 +109,7 @@ export type { MomentOptions } from './moment.js'
 export type { Libp2pTransportInit } from './peer-options.js'
 export type { AcrossOptions, AcrossResult } from './query-across.js'
 export type { BatchOutcome, ExecuteResult, QueryResult, Row, StatementOutcome } from './results.js'
+export type { ClientScrub } from './scrub.js'
 export type { CreatedDatabase, CreateOptions } from './sign-up.js'
 export type { ResultOf } from './spelling.js'
 export { type SqlFragment, type SqlInterpolation, sql } from './sql.js'

@@ -81,6 +81,8 @@ export interface NodeConfig {
     readonly followLoadAfterMs?: number
     /** @internal */
     readonly pageLogs?: { readonly maxBytes: number; readonly retentionMs: number }
+    /** @internal */
+    readonly scrubIntervalMs?: number
     readonly quarantineRetentionMs: number
   }
   readonly discovery: {
@@ -197,6 +199,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
         maxBytes: toBytes(database.page_logs_max_size),
         retentionMs: toMilliseconds(database.page_logs_retention),
       },
+      scrubIntervalMs: toMilliseconds(database.scrub_interval),
       quarantineRetentionMs: toMilliseconds(database.quarantine_retention),
     },
     discovery: {

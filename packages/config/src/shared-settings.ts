@@ -44,6 +44,7 @@ const SHARED = [
     'follow_load_after',
     'page_logs_max_size',
     'page_logs_retention',
+    'scrub_interval',
     'quarantine_retention',
   ]),
   ...keysOf('discovery', ['discovery_interval', 'health_check_interval', 'anti_entropy_interval']),

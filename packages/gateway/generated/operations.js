@@ -375,6 +375,71 @@ const Problem = {
   node: { type: "string", description: "Peer id of the node that it is about." },
 }
 
+const NodeScrub = {
+  peer_id: { type: "string" },
+  name: { type: "string" },
+  interval_seconds: { type: "integer", description: "`database.scrub_interval` of the node. 0: its routine scrub is off." },
+  age_seconds: { type: ["integer", "null"], description: "The node has verified each of its replicas within this time. Null: it has not verified all of them yet." },
+  unverified: { type: "integer", description: "Replicas that the last pass could not verify. The node keeps trying them." },
+  pass: {
+    type: "object",
+    properties: { visited: { type: "integer" }, total: { type: "integer" } },
+    required: ["visited", "total"],
+    description: "Present during a pass: how many of its replicas the node has visited.",
+  },
+}
+
+const RequestedScrub = {
+  id: { type: "string" },
+  database: { type: "string", description: "The full name. Absent: all databases." },
+  started_at: { type: "string", format: "date-time", description: "RFC 3339." },
+  state: { type: "string", enum: ["running", "ended", "cancelled"], description: "`ended`: no node that answers works on it any more." },
+  total: { type: "integer" },
+  sound: { type: "integer" },
+  mended: { type: "integer", description: "A damaged file was rewritten from the replica's own second copy." },
+  damaged: { type: "integer" },
+  differing: { type: "integer", description: "The replicas of the database differ, and no majority agrees." },
+  unverified: { type: "integer", description: "Those that could not be verified. While the scrub runs, they are tried again." },
+  unverified_databases: { type: "array", items: { type: "string" }, description: "The full names of their databases, the first 20." },
+  missing_nodes: { type: "array", items: { type: "string" }, description: "Peer ids of nodes that should take part, and do not answer or never got the request." },
+}
+
+const DamagedDatabase = {
+  database: { type: "string", description: "The full name." },
+  state: {
+    type: "string",
+    enum: ["repairing", "no_majority", "no_sound_copy", "differing"],
+    description: "`repairing`: a sound replica replaces the damaged one. `no_majority`: a sound replica is left, and needs a recovery. `no_sound_copy`: the damaged files are kept. `differing`: the replicas differ, and no majority agrees.",
+  },
+  nodes: { type: "array", items: { type: "string" }, description: "Peer ids of the nodes with those replicas." },
+  finding: { type: "string", description: "What is wrong with the first damaged replica." },
+}
+
+const DamageRepair = {
+  at: { type: "string", format: "date-time", description: "When the node found the damage." },
+  database: { type: "string", description: "The full name." },
+  node: { type: "string", description: "The peer id." },
+  finding: { type: "string" },
+  outcome: {
+    type: "string",
+    enum: ["mended", "replacing", "replaced", "kept", "dropped"],
+    description: "`mended`: the file was rewritten from the replica's own second copy. `replacing`, `replaced`: from another replica. `kept`: no sound replica exists. `dropped`: the database was deleted or restored before a repair.",
+  },
+}
+
+const ScrubStatus = {
+  oldest_age_seconds: { type: ["integer", "null"], description: "The largest `age_seconds` of the nodes that answer. Null: one of them has not verified all its replicas yet." },
+  nodes: { type: "array", items: { type: "object", properties: NodeScrub, required: ["peer_id", "name", "interval_seconds", "age_seconds", "unverified"] } },
+  requested: {
+    type: "array",
+    items: { type: "object", properties: RequestedScrub, required: ["id", "started_at", "state", "total", "sound", "mended", "damaged", "differing", "unverified", "unverified_databases", "missing_nodes"] },
+    description: "The newest first.",
+  },
+  damaged: { type: "array", items: { type: "object", properties: DamagedDatabase, required: ["database", "state", "nodes"] }, description: "The worst first, at most 100." },
+  repairs: { type: "array", items: { type: "object", properties: DamageRepair, required: ["at", "database", "node", "finding", "outcome"] }, description: "The newest first, at most 50." },
+  silent_nodes: { type: "array", items: { type: "string" }, description: "Peer ids of members that did not answer." },
+}
+
 const NetworkEvent = {
   at: { type: "string", format: "date-time", description: "RFC 3339, by the clock of the node that saw it." },
   kind: { type: "string", examples: ["woke"], description: "Later releases may add kinds." },
@@ -409,6 +474,12 @@ const OverviewResult = {
     },
     required: ["at", "passed", "failing"],
     description: "The last scheduled test of a restore, by any node. Only for operators, and absent before the first.",
+  },
+  scrub: {
+    type: "object",
+    properties: ScrubStatus,
+    required: ["oldest_age_seconds", "nodes", "requested", "damaged", "repairs", "silent_nodes"],
+    description: "Only for operators, and once all nodes run release 0.6.0 or later.",
   },
   events: { type: "array", items: { type: "object", properties: NetworkEvent, required: ["at", "kind", "text"] }, description: "The newest first, at most 50." },
 }
@@ -1135,6 +1206,22 @@ export const DECLARED = {
       additionalProperties: false,
     },
     output: { type: "object", properties: ReplicaMap, required: ["databases", "nodes"] },
+  },
+  scrub: {
+    summary: "Verifies replicas now, and repairs damage",
+    description: "Joins the same scrub if it is running.",
+    input: { type: "object", properties: { name: { type: "string", maxLength: 256, description: "The full name of one database: `myapp_users`. Default: all databases." } }, additionalProperties: false },
+    output: { type: "object", properties: RequestedScrub, required: ["id", "started_at", "state", "total", "sound", "mended", "damaged", "differing", "unverified", "unverified_databases", "missing_nodes"] },
+  },
+  scrubStatus: {
+    summary: "Shows the scrubs, damage and repairs",
+    input: { type: "object", properties: {}, additionalProperties: false },
+    output: { type: "object", properties: ScrubStatus, required: ["oldest_age_seconds", "nodes", "requested", "damaged", "repairs", "silent_nodes"] },
+  },
+  cancelScrub: {
+    summary: "Ends all requested scrubs",
+    input: { type: "object", properties: {}, additionalProperties: false },
+    output: { type: "object", properties: ScrubStatus, required: ["oldest_age_seconds", "nodes", "requested", "damaged", "repairs", "silent_nodes"] },
   },
   whoami: {
     summary: "Shows what the credential of this request may do",

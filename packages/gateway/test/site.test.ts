@@ -93,6 +93,7 @@ describe('the description of the API', () => {
         'POST /v1/database/create',
         'POST /v1/transfers/branch',
         'POST /v1/transfers/promote',
+        'GET /v1/database/copies',
         'GET /v1/database/diff',
         'GET /v1/databases/behind',
         'GET /v1/jobs',
@@ -123,6 +124,7 @@ describe('the description of the API', () => {
         ...['database/usage', 'databases', 'activity', 'overview', 'network/map', 'whoami'].map(
           (path) => `GET /v1/${path}`,
         ),
+        ...['POST', 'GET', 'DELETE'].map((method) => `${method} /v1/scrub`),
         'GET /v1/keys',
         'POST /v1/keys',
         'POST /v1/tokens',

@@ -1,4 +1,5 @@
 import { effectiveReplicas, toldCondition, wantedReplicas } from '@dbcluster/metadata'
+import { type Damage, damageOf, toldState } from '@dbcluster/metadata/internal'
 import type { DatabaseRecord } from '@dbcluster/protocol'
 import { StampCensus } from './stamp-census.js'
 import type { View } from './view.js'
@@ -18,6 +19,8 @@ export interface GroupPart extends Pick<Group, 'sample'> {
 /** Up to so many names are sorted faster than all records are read. */
 const FEW = 10_000
 
+const WORST_FIRST: readonly Damage['state'][] = ['no_sound_copy', 'no_majority', 'differing', 'repairing']
+
 interface OpenGroup extends Group {
   readonly key: string
   readonly names: Set<string>
@@ -34,6 +37,7 @@ export class Census {
   readonly stamps = new StampCensus()
   readonly #groups = new Map<string, OpenGroup>()
   readonly #groupOf = new Map<string, OpenGroup>()
+  readonly #damaged = new Map<string, Damage>()
 
   get size(): number {
     return this.#groupOf.size
@@ -43,6 +47,9 @@ export class Census {
   observe(record: DatabaseRecord): void {
     this.stamps.observe(record)
     const { name } = record
+    const damage = damageOf(record)
+    if (damage === undefined) this.#damaged.delete(name)
+    else this.#damaged.set(name, damage)
     const before = this.#groupOf.get(name)
     before?.names.delete(name)
     if (before !== undefined) count(before, name, -1)
@@ -58,6 +65,12 @@ export class Census {
 
   groups(): readonly Group[] {
     return [...this.#groups.values()]
+  }
+
+  /** @internal The databases with a damaged replica, or with replicas that differ. The worst first, and then by name. */
+  damaged(): readonly Damage[] {
+    const rank = ({ state }: Damage): number => WORST_FIRST.indexOf(state)
+    return [...this.#damaged.values()].sort((a, b) => rank(a) - rank(b) || (a.database < b.database ? -1 : 1))
   }
 
   /** @internal The size of the group that a record belongs to. */
@@ -98,7 +111,9 @@ export class Census {
 }
 
 const keyOf = (record: DatabaseRecord): string => {
-  const conditions = effectiveReplicas(record).map(({ peerId }) => `${peerId} ${toldCondition(record, peerId)}`)
+  const conditions = effectiveReplicas(record).map(
+    ({ peerId }) => `${peerId} ${toldCondition(record, peerId)} ${toldState(record, peerId)?.damage !== undefined}`,
+  )
   return `${wantedReplicas(record)} ${conditions.sort().join()}`
 }
 

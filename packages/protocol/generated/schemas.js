@@ -208,6 +208,9 @@ export const SCHEMAS = {
       sizeBytes: Type.Optional(Type.Integer({ minimum: 0, maximum: 1099511627776 })),
     }, { additionalProperties: false })),
   }, { additionalProperties: false }),
+  scrub: Type.Object({ op: Type.Literal("scrub"), name: Type.Optional(Type.String({ maxLength: 256 })) }, { additionalProperties: false }),
+  scrubStatus: Type.Object({ op: Type.Literal("scrubStatus") }, { additionalProperties: false }),
+  cancelScrub: Type.Object({ op: Type.Literal("cancelScrub") }, { additionalProperties: false }),
   whoami: Type.Object({ op: Type.Literal("whoami") }, { additionalProperties: false }),
   createKey: Type.Object({
     op: Type.Literal("createKey"),

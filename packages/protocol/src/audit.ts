@@ -36,7 +36,7 @@ export interface AuditEntry {
   readonly node?: string | undefined
   /** The change of settings that was requested, as JSON. Of labels it has only the keys. */
   readonly settings?: string | undefined
-  /** The reserved names to release, with commas between them, or `all`. A long list is cut. */
+  /** The reserved names to release, with commas between them, or `all`. A long list is cut. Of a scrub: its database. */
   readonly names?: string | undefined
   readonly requestId?: string | undefined
   /** Peer id that the request came from: an application's or a gateway's. */

@@ -1,5 +1,6 @@
 import type { Paged } from './lists.js'
 import type { Timestamp } from './operations/fields.js'
+import type { ScrubStatus } from './scrub.js'
 
 /** Something that an operator should act on. */
 export interface Problem {
@@ -67,6 +68,8 @@ export interface OverviewResult {
     /** How many databases have failed their last test. `problems` names them. */
     readonly failing: number
   }
+  /** Only for operators, and once all nodes run release 0.6.0 or later. */
+  readonly scrub?: ScrubStatus
   /** The newest first, at most 50. */
   readonly events: readonly NetworkEvent[]
 }

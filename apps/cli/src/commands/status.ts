@@ -2,6 +2,7 @@ import type { NetworkStatus, OverviewResult, Problem } from '@dbcluster/protocol
 import { type Command, Option } from 'commander'
 import { type JsonOptions, type ProcessInit, withNetwork } from '../connection/key-connection.js'
 import { describeNodes } from '../terminal/describe-nodes.js'
+import { summarizeScrub } from '../terminal/describe-scrub.js'
 import { APP_KEY, gatewayOption, nodeOption } from '../terminal/options.js'
 import { formatAge } from '../terminal/units.js'
 
@@ -28,14 +29,15 @@ export const addStatusCommand = (program: Command, environment: ProcessInit): vo
     )
 }
 
-/** The sentence, the nodes, the problems and the warnings. */
+/** The sentence, the nodes, the scrub, the problems and the warnings. */
 export const describeStatus = (
   {
     summary,
     problems,
     warnings = [],
     restore_test,
-  }: Pick<OverviewResult, 'summary' | 'problems' | 'warnings' | 'restore_test'>,
+    scrub,
+  }: Pick<OverviewResult, 'summary' | 'problems' | 'warnings' | 'restore_test' | 'scrub'>,
   // The problems say why a node waits, also if the level is the reason.
   { waiting, level, ...network }: NetworkStatus,
   nowMs: number,
@@ -46,6 +48,7 @@ export const describeStatus = (
       ? [describeNodes(waiting === undefined && level !== undefined ? { ...network, level } : network)]
       : []),
     ...(restore_test === undefined ? [] : [describeRestoreTest(restore_test, nowMs)]),
+    ...(scrub ? [summarizeScrub(scrub, nowMs)] : []),
     ...problems.map((problem) => describeProblem(problem, nowMs)),
     ...warnings.map((warning) => `WARNING: ${warning}`),
   ].join('\n\n')

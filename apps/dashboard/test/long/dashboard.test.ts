@@ -486,10 +486,12 @@ withChromium('the dashboard over real nodes', () => {
     })
   })
 
-  test('an operator plans capacity, drains a node and undoes that', async () => {
+  test('an operator scrubs, plans capacity, drains a node and undoes that', async () => {
     const tab = await openTab(operator.link)
     await tab.shows('4 of 4 nodes are up')
     expect(tab.page.url()).not.toContain('key=')
+    await tab.button('Scrub now').click()
+    await tab.shows('All replicas are verified')
     await tab.go('#/capacity')
     await tab.fill('Databases', '5,000')
     await tab.button('Plan').click()

@@ -4,6 +4,7 @@ import { createGateway, serveGateway } from '@dbcluster/gateway'
 import { type CapacityResult, DbClusterError, type Headroom, type Logger, type NodeStatus } from '@dbcluster/protocol'
 import { REPOSITORY } from '@dbcluster/testkit'
 import { DatabaseSync } from '@photostructure/sqlite'
+import { scrubOf } from './recorded-scrub.js'
 
 type Answers = { [O in OperationName]?: (operation: Extract<Operation, { op: O }>) => OperationResults[O] }
 
@@ -140,6 +141,7 @@ const answersFor = (count: number): Answers => {
               since: ago(190),
             },
           ],
+      scrub: scrubOf(peers, names),
       events: names
         .slice(0, 20)
         .map((database, at) => ({ at: ago(3 + at * 7), app: 'shop', database, ...EVENTS[(at % 3) as 0] })),

@@ -137,6 +137,10 @@ const DatabaseSection = section('The databases that this node creates and hosts.
       'How long this node keeps recent changes for embedded replicas. An embedded replica that was offline for ' +
       'longer downloads the whole database.',
   }),
+  scrub_interval: duration(0, {
+    default: '168h',
+    description: 'This node verifies each of its replicas within this time. 0 = only on request.',
+  }),
   quarantine_retention: duration(0, {
     default: '168h',
     description: 'How long the files of deleted and replaced replicas stay in data_dir/quarantine. 0 = forever.',

@@ -40,6 +40,7 @@ export interface HealthComponents {
       | 'history'
       | 'acceptsAnyAudience'
       | 'stuckWrites'
+      | 'scrub'
       | 'clockSkewMs'
       | 'restoreTests'
       | 'doubtedMembers'

@@ -1,6 +1,13 @@
 import { BACKUP_STORE_WRONG, BACKUPS_LATE, HISTORY_HAS_GAP, HISTORY_LAGS } from './backup-conditions.js'
 import { CLOCK_WRONG } from './clock-wrong.js'
 import { type Condition, isSilent, measured } from './condition.js'
+import {
+  apartFromDamage,
+  DAMAGE_FOUND,
+  DATABASES_DAMAGED,
+  REPLICAS_DIFFER,
+  SCRUB_OVERDUE,
+} from './damage-conditions.js'
 import { DATABASES_SET_BACK, DISKS_SET_BACK, NODE_CLONED } from './disk-conditions.js'
 import { RESTORE_TEST_FAILED, RESTORE_TEST_LATE } from './restore-tests.js'
 import { NETWORK_ALMOST_FULL, NETWORK_FULL } from './room-conditions.js'
@@ -66,8 +73,9 @@ const DATABASES_UNAVAILABLE: Condition = {
   forMs: MINUTE_MS,
   webhookAfterMs: OUTAGE_AFTER_MS,
   appStep: 'Tell the operator of the network. Writes work again when a majority of the replicas is back.',
-  find: ({ databases, names }) => {
-    const found = databases.filter(({ health }) => health === 'unavailable')
+  find: (situation) => {
+    const { names } = situation
+    const found = apartFromDamage(situation).filter(({ health }) => health === 'unavailable')
     if (found.length === 0) return []
     const nodes = [...new Set(found.flatMap(({ downOn }) => downOn))].map(names.label)
     const all = namesIn(found)
@@ -123,7 +131,7 @@ const REPLICAS_MISSING: Condition = {
   find: (situation) => {
     // What a node that is down explains belongs to that problem.
     const isExplained = isAnyDown(situation)
-    const found = situation.databases.filter(
+    const found = apartFromDamage(situation).filter(
       ({ health, failedOn }) => health === 'degraded' && (failedOn.length > 0 || !isExplained),
     )
     if (found.length === 0) return []
@@ -234,6 +242,8 @@ export const CONDITIONS: readonly Condition[] = [
   MAJORITY_LOST,
   NODE_CLONED,
   DATABASES_UNAVAILABLE,
+  DATABASES_DAMAGED,
+  REPLICAS_DIFFER,
   WRITES_STUCK,
   NETWORK_FULL,
   NOT_ADMITTED,
@@ -248,6 +258,8 @@ export const CONDITIONS: readonly Condition[] = [
   HISTORY_LAGS,
   HISTORY_HAS_GAP,
   BACKUPS_LATE,
+  DAMAGE_FOUND,
+  SCRUB_OVERDUE,
   RESTORE_TEST_FAILED,
   RESTORE_TEST_LATE,
   NETWORK_ALMOST_FULL,

@@ -114,7 +114,8 @@ export class Health {
     const { nowMs } = this.#components
     const { signal } = this.#ending
     const reports = await this.#survey.gather()
-    const situation = { behind: this.census.stamps.behind(), ...this.#survey.situation(reports, this.census.groups()) }
+    const ofRecords = { behind: this.census.stamps.behind(), damaged: this.census.damaged() }
+    const situation = { ...ofRecords, ...this.#survey.situation(reports, this.census.groups()) }
     const found = this.#finder.findAll(situation, nowMs())
     if (this.#webhook === undefined) return
     const due = this.#alerts.due(situation, found, nowMs())
@@ -143,7 +144,8 @@ export class Health {
     const view = viewOf(principal, app)
     const reports = await this.#survey.recent()
     const behind = this.census.stamps.behind().filter(view.sees)
-    const situation = { behind, ...this.#survey.situation(reports, this.census.groupsIn(view)) }
+    const damaged = this.census.damaged().filter(({ database }) => view.sees(database))
+    const situation = { behind, damaged, ...this.#survey.situation(reports, this.census.groupsIn(view)) }
     const found = this.#finder.find(situation, this.#components.nowMs())
     const overview = overviewOf(situation, principal.operator === true ? found : forApp(found))
     const forOperator = principal.operator === true && {

@@ -1,6 +1,7 @@
 import { databaseHealth, effectiveReplicas, type ReplicaCondition, toldCondition } from '@dbcluster/metadata'
-import { type DatabaseRecord, type NodeRecord, nodeLabel } from '@dbcluster/protocol'
+import { type DamagedDatabase, type DatabaseRecord, type NodeRecord, nodeLabel } from '@dbcluster/protocol'
 import type { GroupPart } from '../census.js'
+import type { ScrubVitals } from '../metrics/scrub-metrics.js'
 import type { RequestCounts } from './request-window.js'
 import type { Room } from './room.js'
 
@@ -39,6 +40,8 @@ export interface Vitals {
   readonly acceptsAnyAudience?: boolean
   /** Databases whose replica on this node is stuck in a write. */
   readonly stuckWrites?: readonly string[]
+  /** Absent: it runs a release before 0.6.0. @internal */
+  readonly scrub?: ScrubVitals
   readonly requests: RequestCounts
 }
 
@@ -89,6 +92,8 @@ export interface Situation {
   readonly healthy: { readonly total: number; readonly awake: number }
   /** The databases that lack a migration of their template. @internal */
   readonly behind?: readonly string[]
+  /** The databases with a damaged replica, or with replicas that differ. @internal */
+  readonly damaged?: readonly DamagedDatabase[]
   readonly room?: Room | undefined
   readonly names: NodeNames
 }

@@ -3,6 +3,7 @@ import { countLog, type LogCounters } from './count-log.js'
 import { DatabaseLabels } from './database-labels.js'
 import type { LogTap } from './log-tap.js'
 import { type NodeGauges, registerGauges } from './register-gauges.js'
+import { registerScrubMetrics } from './scrub-metrics.js'
 import { type CountSync, registerSyncMetrics, type SyncTotals } from './sync-metrics.js'
 
 const WAKE_SECONDS = [0.1, 0.2, 0.3, 0.5, 0.75, 1, 1.5, 2, 3, 5, 8, 15, 30]
@@ -122,7 +123,10 @@ export const createNodeMetrics = (logTap: LogTap, nowMs: () => number = Date.now
     orphaned: () => orphans.inc(),
     leaderMoved: (reason) => leaderMoves.inc({ reason }),
     watchSync: (totals) => registerSyncMetrics(registry, totals),
-    watch: (gauges) => registerGauges(registry, gauges, labels),
+    watch: (gauges) => {
+      registerGauges(registry, gauges, labels)
+      registerScrubMetrics(registry, gauges.scrub)
+    },
   }
   countLog(logTap, metrics)
   return metrics

@@ -2,6 +2,7 @@ import type { NodeInfo, StoreRequests } from '@dbcluster/protocol'
 import { Counter, Gauge, type Registry } from 'prom-client'
 import type { RestoreTestsStatus } from '../health/situation.js'
 import { DATABASE_LABELS_MAX, type DatabaseLabels } from './database-labels.js'
+import type { ScrubGauges } from './scrub-metrics.js'
 
 /** How the databases of the whole network are, as one node sees it. */
 export interface DatabasesHealth {
@@ -57,6 +58,8 @@ export interface NodeGauges {
   health(): DatabasesHealth
   /** Databases that lack a migration of their template. @internal */
   behind?(): number
+  /** @internal */
+  readonly scrub?: ScrubGauges
   /** Replicas on this node that are stuck in a write. */
   stuckWrites?(): number
   /** The share of the network's room for databases that is free. Undefined while too few nodes take replicas. */

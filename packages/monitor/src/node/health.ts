@@ -6,10 +6,11 @@ import type { Vitals } from '../health/situation.js'
 import { isWriteStuck } from '../health/stuck-writes.js'
 import { postTo } from '../health/webhook.js'
 import type { BackupsStatus } from '../metrics/register-gauges.js'
+import type { ScrubVitals } from '../metrics/scrub-metrics.js'
 import type { Watched } from './part.js'
 
 /** The overview, the map of replicas, and the webhook. */
-export const watchHealth = (watched: Watched): Health => {
+export const watchHealth = (watched: Watched, scrub: () => ScrubVitals): Health => {
   const { config, coordinator, network, reports, backups, admissionWait, logger, clock } = watched
   const nowMs = clock?.nowMs ?? Date.now
   const { webhookUrl } = config.alerts
@@ -24,6 +25,7 @@ export const watchHealth = (watched: Watched): Health => {
     measure: async () => ({
       acceptsAnyAudience: config.auth?.jwt.some(({ audience }) => audience === undefined) === true,
       stuckWrites: stuckWritesOf(watched, health.census),
+      scrub: scrub(),
       disk: await diskSpace(config.node.dataDir).then(
         ({ freeBytes, totalBytes }) => ({ free: freeBytes, size: totalBytes }),
         () => null,

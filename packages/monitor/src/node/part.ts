@@ -7,6 +7,7 @@ import type { LogTap } from '../metrics/log-tap.js'
 import type { NodeMetrics } from '../metrics/node-metrics.js'
 import type { BackupsStatus, PlacesStatus } from '../metrics/register-gauges.js'
 import type { Reports, ReportsComponents } from '../reports.js'
+import type { ScrubCoordinator } from '../scrub/components.js'
 
 /** The keys of a node's configuration that the monitor reads (docs/configuration.md). */
 interface WatchedConfig {
@@ -22,6 +23,8 @@ interface WatchedConfig {
     readonly maxAwake?: number
     readonly replicationFactor: number
     readonly hibernationTimeoutMs: number
+    /** @default 0 @internal */
+    readonly scrubIntervalMs?: number
   }
   readonly auth?: { readonly jwt: readonly { readonly audience?: string | undefined }[] }
   readonly backup?:
@@ -38,6 +41,10 @@ interface WatchedConfig {
 interface WatchedCoordinator
   extends Omit<HealthComponents['coordinator'], 'ownReplica'>,
     Pick<ReportsComponents['coordinator'], 'requireLevel'> {
+  /** @internal */
+  readonly ask: ScrubCoordinator['ask']
+  /** @internal */
+  readonly record: ScrubCoordinator['record']
   /** @internal */
   readonly doubtedMembers?: Vitals['doubtedMembers']
   readonly places?: PlacesStatus | undefined

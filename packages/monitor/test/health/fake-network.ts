@@ -2,6 +2,7 @@ import type { DatabaseRecord, Logger, NodeInfo, NodeRecord, Principal, ReplicaSt
 import type { Change } from '../../src/health/components.js'
 import { Health, type WebhookBody } from '../../src/health/index.js'
 import type { RestoreTestsStatus, Vitals } from '../../src/health/situation.js'
+import type { ScrubVitals } from '../../src/metrics/scrub-metrics.js'
 import { Reports } from '../../src/reports.js'
 
 const ROUND_MS = 2_500
@@ -61,6 +62,7 @@ export class FakeNetwork {
   readonly vitals = new Map<string, Pick<Vitals, 'doubtedMembers' | 'setBacks'>>()
   readonly restoreTests = new Map<string, RestoreTestsStatus>()
   readonly clockSkewMs = new Map<string, number>()
+  readonly scrubs = new Map<string, ScrubVitals>()
   readonly stuckWrites = new Map<string, readonly string[]>()
   /** Nodes with a JWT issuer that has no audience. */
   readonly anyAudience = new Set<string>()
@@ -154,6 +156,7 @@ export class FakeNetwork {
         restoreTests: this.restoreTests.get(peerId),
         clockSkewMs: this.clockSkewMs.get(peerId) ?? 0,
         stuckWrites: this.stuckWrites.get(peerId) ?? [],
+        scrub: this.scrubs.get(peerId) ?? { ageMs: 0, intervalMs: 0, unverified: 0 },
         disk: { free: this.diskFree.get(peerId) ?? 50, size: 100 },
         backupLateMs: this.backupLateMs.get(peerId) ?? 0,
         backupStore: this.backupStores.get(peerId) ?? { ids: ['shared'], isWrong: false },

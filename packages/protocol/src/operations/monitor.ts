@@ -1,6 +1,7 @@
 import type { CapacityResult } from '../capacity.js'
 import type { ListRequest, PageSize } from '../lists.js'
 import type { OverviewResult, ReplicaMap } from '../overview.js'
+import type { RequestedScrub, ScrubStatus } from '../scrub.js'
 import type {
   ActivityPeriod,
   ActivityResult,
@@ -10,9 +11,9 @@ import type {
   StatementSort,
   UsageResult,
 } from '../usage.js'
-import type { Count, OfApp, OnDatabase, Real } from './fields.js'
+import type { Count, NoInput, OfApp, OnDatabase, Real, ShortText } from './fields.js'
 
-/** The operations that report usage, health and capacity. None of them wakes a database or keeps one awake. */
+/** The operations that report usage, health and capacity, and those of the scrub. None of them wakes a database or keeps one awake. */
 export interface MonitorOperations {
   /** Shows a database's usage counters and most expensive statements. */
   usage: {
@@ -60,6 +61,30 @@ export interface MonitorOperations {
     traits: { scope: 'operator'; repeatable: true; level: 3 }
     input: { wish?: CapacityWish }
     output: CapacityResult
+  }
+
+  /** Verifies replicas now, and repairs damage. Joins the same scrub if it is running. */
+  scrub: {
+    traits: { scope: 'operator'; repeatable: true; level: 6; audit: 'scrub'; http: 'POST /v1/scrub' }
+    input: {
+      /** The full name of one database: `myapp_users`. @default all databases @guess database */
+      name?: ShortText
+    }
+    output: RequestedScrub
+  }
+
+  /** Shows the scrubs, damage and repairs. */
+  scrubStatus: {
+    traits: { scope: 'operator'; repeatable: true; level: 6; http: 'GET /v1/scrub' }
+    input: NoInput
+    output: ScrubStatus
+  }
+
+  /** Ends all requested scrubs. */
+  cancelScrub: {
+    traits: { scope: 'operator'; repeatable: true; level: 6; audit: 'cancelScrub'; http: 'DELETE /v1/scrub' }
+    input: NoInput
+    output: ScrubStatus
   }
 }
 

@@ -240,4 +240,7 @@ const HANDLERS: { readonly [O in OperationName]: Handler<O> } = {
   overview: timed<'overview'>(callMonitor),
   replicaMap: timed<'replicaMap'>(callMonitor),
   capacity: timed<'capacity'>(callMonitor),
+  scrub: timed<'scrub'>(callMonitor),
+  scrubStatus: timed<'scrubStatus'>(callMonitor),
+  cancelScrub: timed<'cancelScrub'>(callMonitor),
 }

@@ -10,6 +10,7 @@ import { Card, Empty, Loaded, Notice, Page, WithCode } from '../../ui/page.js'
 import { DatabaseLink } from '../names.js'
 import { Activity } from './activity.js'
 import { ReplicaMapCard } from './replica-map.js'
+import { ScrubCard } from './scrub.js'
 
 const EVENTS_SHOWN = 12
 
@@ -36,6 +37,7 @@ export const OverviewPage = ({ query }: { readonly query: URLSearchParams }): JS
               {who.databases === null && <Activity period={query.get('period') === 'day' ? 'day' : 'hour'} />}
               <Events events={value.events.slice(0, EVENTS_SHOWN)} />
             </div>
+            {value.scrub && <ScrubCard status={value.scrub} onChanged={overview.reload} />}
           </>
         )}
       </Loaded>

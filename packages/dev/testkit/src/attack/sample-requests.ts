@@ -73,6 +73,9 @@ export const sampleRequests = (database: string): readonly SampleRequest[] => [
   get('activity', '/v1/activity'),
   get('overview', '/v1/overview'),
   get('replicaMap', '/v1/network/map'),
+  { endpoint: 'POST /v1/scrub', op: 'scrub', method: 'POST', path: '/v1/scrub', json: {} },
+  get('scrubStatus', '/v1/scrub'),
+  { endpoint: 'DELETE /v1/scrub', op: 'cancelScrub', method: 'DELETE', path: '/v1/scrub' },
   get('whoami', '/v1/whoami'),
   {
     endpoint: 'DELETE /v1/database/{name}',
