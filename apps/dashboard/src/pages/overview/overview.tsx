@@ -46,7 +46,7 @@ export const OverviewPage = ({ query }: { readonly query: URLSearchParams }): JS
 }
 
 const Verdict = ({
-  overview: { summary, problems, nodes, databases, restoreTest },
+  overview: { summary, problems, nodes, databases, restore_test: restoreTest },
 }: {
   readonly overview: OverviewResult
 }): JSX.Element => {
