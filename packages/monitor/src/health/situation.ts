@@ -1,7 +1,6 @@
 import { databaseHealth, effectiveReplicas, type ReplicaCondition, toldCondition } from '@dbcluster/metadata'
 import { type DamagedDatabase, type DatabaseRecord, type NodeRecord, nodeLabel } from '@dbcluster/protocol'
 import type { GroupPart } from '../census.js'
-import type { ScrubVitals } from '../metrics/scrub-metrics.js'
 import type { RequestCounts } from './request-window.js'
 import type { Room } from './room.js'
 
@@ -43,6 +42,18 @@ export interface Vitals {
   /** Absent: it runs a release before 0.6.0. @internal */
   readonly scrub?: ScrubVitals
   readonly requests: RequestCounts
+}
+
+/** How the scrub of one node is doing. */
+export interface ScrubVitals {
+  /** For how long some replica of the node may not have been verified. */
+  readonly ageMs: number
+  /** 0: the routine scrub is off. */
+  readonly intervalMs: number
+  /** Replicas that the last pass could not verify. */
+  readonly unverified: number
+  /** How long ago the node last found damage. Absent: it has found none since its start. */
+  readonly damageAgeMs?: number
 }
 
 /** One member of the network. */

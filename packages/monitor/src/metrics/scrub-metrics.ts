@@ -1,17 +1,6 @@
 import type { DamagedDatabase } from '@dbcluster/protocol'
 import { Counter, Gauge, type Registry } from 'prom-client'
-
-/** How the scrub of one node is doing. */
-export interface ScrubVitals {
-  /** For how long some replica of the node may not have been verified. */
-  readonly ageMs: number
-  /** 0: the routine scrub is off. */
-  readonly intervalMs: number
-  /** Replicas that the last pass could not verify. */
-  readonly unverified: number
-  /** How long ago the node last found damage. Absent: it has found none since its start. */
-  readonly damageAgeMs?: number
-}
+import type { ScrubVitals } from '../health/situation.js'
 
 /** What the metrics of the scrub are read from. Counts are since the start of the node. */
 export type ScrubGauges = () => ScrubVitals & {

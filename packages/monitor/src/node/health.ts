@@ -2,11 +2,10 @@ import { diskSpace } from '@dbcluster/base'
 import type { Census } from '../census.js'
 import { recentSetBacks } from '../health/disk-conditions.js'
 import { Health } from '../health/health.js'
-import type { Vitals } from '../health/situation.js'
+import type { ScrubVitals, Vitals } from '../health/situation.js'
 import { isWriteStuck } from '../health/stuck-writes.js'
 import { postTo } from '../health/webhook.js'
 import type { BackupsStatus } from '../metrics/register-gauges.js'
-import type { ScrubVitals } from '../metrics/scrub-metrics.js'
 import type { Watched } from './part.js'
 
 /** The overview, the map of replicas, and the webhook. */

@@ -1,8 +1,7 @@
 import type { DatabaseRecord, Logger, NodeInfo, NodeRecord, Principal, ReplicaState } from '@dbcluster/protocol'
 import type { Change } from '../../src/health/components.js'
 import { Health, type WebhookBody } from '../../src/health/index.js'
-import type { RestoreTestsStatus, Vitals } from '../../src/health/situation.js'
-import type { ScrubVitals } from '../../src/metrics/scrub-metrics.js'
+import type { RestoreTestsStatus, ScrubVitals, Vitals } from '../../src/health/situation.js'
 import { Reports } from '../../src/reports.js'
 
 const ROUND_MS = 2_500
