@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { createApiKey } from '@dbcluster/auth'
 import { METADATA_TOPIC } from '@dbcluster/protocol'
 import {
@@ -155,6 +156,8 @@ test('no key is in the arguments or the environment of any process of the cluste
 
 /** Connections of the flood; 10,000 took a minute on two busy cores. */
 const CONNECTIONS = Math.min(2_000 * REPEAT, 10_000)
+/** Queries without a pause would take a processor for the whole flood. */
+const SAMPLE_PAUSE_MS = 200
 
 test(`${CONNECTIONS} connections that say nothing, or garbage, leave others served and the node small`, async () => {
   const [node] = cluster.nodes
@@ -181,6 +184,7 @@ test(`${CONNECTIONS} connections that say nothing, or garbage, leave others serv
   let mostMiB = 0
   while (!ended) {
     during.push(await ask(20))
+    await pause(SAMPLE_PAUSE_MS)
     mostMiB = Math.max(mostMiB, residentMiB(node.pid))
   }
   const results = await attack
