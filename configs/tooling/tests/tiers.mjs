@@ -32,9 +32,6 @@ const TOOLS = [
   'packages/dev/testkit/test/long/test-cluster.test.ts',
 ]
 
-/** The budget has no room for these. Short tests cover the same rules without real nodes. */
-const BEYOND_BUDGET = acceptance('long/new-leader-history')
-
 export const TIERS = ['quick', 'medium', 'core', 'long', 'release']
 
 /**
@@ -55,13 +52,11 @@ const ESTIMATE_ERROR = 0.15
 /** Adds its `tier` to each of all test files. @throws Error when a list names a file that does not exist */
 export const withTiers = (files) => {
   const paths = files.map(({ path }) => path)
-  const missing = [...QUICK_CLUSTER, ...CORE, ...REGISTRY, ...TOOLS, ...BEYOND_BUDGET].filter(
-    (path) => !paths.includes(path),
-  )
+  const missing = [...QUICK_CLUSTER, ...CORE, ...REGISTRY, ...TOOLS].filter((path) => !paths.includes(path))
   if (missing.length > 0) throw new Error(`configs/tooling/tests/tiers.mjs names missing files: ${missing.join(', ')}`)
   const upgrades = paths.filter((path) => UPGRADE.test(path)).sort(new Intl.Collator('en', { numeric: true }).compare)
   const core = [...CORE, ...upgrades.slice(-1)]
-  const release = [...REGISTRY, ...TOOLS, ...BEYOND_BUDGET, ...upgrades.slice(0, -1)]
+  const release = [...REGISTRY, ...TOOLS, ...upgrades.slice(0, -1)]
   const tierOf = (file) => {
     if (release.includes(file.path)) return 'release'
     if (core.includes(file.path)) return 'core'

@@ -45,4 +45,4 @@ test('the history has no gap although a new replica leads before the store has t
     rows.push((await cluster.ask(0, { op: 'query', database: as, statement: { sql: 'SELECT n FROM t' } })).rows.flat())
   }
   expect(rows).toEqual([[1], [1, 2, 3, 4]])
-}, 180_000)
+})
