@@ -54,12 +54,18 @@ const cleanGeneration = async (
 ): Promise<void> => {
   const [{ network, database, generation }] = entries
   const backups = backupsInOrder(entries.filter((entry) => 'takenAtMs' in entry))
-  const marks = entries.filter((entry) => 'endedAtMs' in entry)
+  const allMarks = entries.filter((entry) => 'endedAtMs' in entry)
+  // The generation went on after such a mark, so only the abandoned disks saw it end.
+  const isAbandoned = ({ endedAtMs }: EndMark): boolean =>
+    backups.some(({ note, takenAtMs }) => setBacksOf(note?.position?.recovery) > 0 && takenAtMs > endedAtMs)
+  for (const mark of allMarks.filter(isAbandoned)) await catalog.store.delete(endKeyOf(mark), signal)
+  const marks = allMarks.filter((mark) => !isAbandoned(mark))
   const ends = [
     ...marks.map(({ endedAtMs }) => endedAtMs),
     ...backups.filter(({ isFinal }) => isFinal).map(({ takenAtMs }) => takenAtMs),
   ]
-  const successor = later.find(({ takenAtMs }) => retention.nowMs - takenAtMs > retention.keepEndedMs)
+  const reachedMs = retention.reachedMs ?? retention.nowMs
+  const successor = later.find(({ takenAtMs }) => reachedMs - takenAtMs > retention.keepEndedMs)
   if (successor !== undefined && (await catalog.isIntact(successor, signal))) {
     for (const backup of backups) await catalog.remove(backup, signal)
     for (const mark of marks) await catalog.store.delete(endKeyOf(mark), signal)
@@ -71,7 +77,7 @@ const cleanGeneration = async (
     await catalog.markEnd({ network, database, generation, endedAtMs: retention.nowMs }, signal)
   const expired = await expiredBackups(backups, {
     ...retention,
-    nowMs: retention.reachedMs ?? retention.nowMs,
+    nowMs: reachedMs,
     endedAtMs: hasEnded && ends.length > 0 ? Math.max(...ends) : undefined,
     isIntact: (backup) => catalog.isIntact(backup, signal),
   })

@@ -65,7 +65,9 @@ export class Oracle {
 
   /** The store must have an intact backup of this state, or of a later one of its generation. */
   judgeStored(state: State): string | undefined {
-    const isStored = this.#intact().some((one) => one.generation === state.generation && one.order >= state.order)
+    // Disks that are set back return to a state that may have its backup already.
+    const holds = (one: KnownCopy): boolean => one.order >= state.order || one.position === state.position
+    const isStored = this.#intact().some((one) => one.generation === state.generation && holds(one))
     return isStored || this.#isOver(state) ? undefined : `the store has no intact backup of ${JSON.stringify(state)}`
   }
 
