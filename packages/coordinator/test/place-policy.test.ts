@@ -145,3 +145,11 @@ test('an app that waits for a place does not end its own transactions', () => {
   const evictions = planEvictions([holder('a_1', 0), waiter('a_2', 6_000)], { max: 1, ordinary: 1 }, NOW_MS)
   expect(evictions.get('a_1')).toEqual({ reason: 'busy', drainMs: 3_000 })
 })
+
+test.each([
+  [3_000, 0],
+  [5_000, 1],
+])('a database that started slowly and has served for %i ms is drained %i times', (servedMs, drains) => {
+  const slow = holder('a_1', 0, { sinceMs: NOW_MS - servedMs, startedInMs: 11_000 })
+  expect(planEvictions([slow, waiter('a_2', 6_000)], { max: 1, ordinary: 1 }, NOW_MS).size).toBe(drains)
+})

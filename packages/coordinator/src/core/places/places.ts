@@ -70,7 +70,8 @@ export class Places extends Part implements AwakePlaces {
     if (claim === undefined) return this.forget(name)
     if (before !== undefined && isSame(claim, before)) return
     const { nowMs } = this.context
-    const times = { sinceMs: nowMs, usedAtMs: nowMs, askedUntilMs: 0, askAgainAtMs: 0 }
+    const startedInMs = before?.state === 'starting' ? nowMs - before.sinceMs : 0
+    const times = { startedInMs, sinceMs: nowMs, usedAtMs: nowMs, askedUntilMs: 0, askAgainAtMs: 0 }
     if (claim.state === 'waiting' && before?.state !== 'waiting') this.forget(name)
     if (claim.state === 'serving' && before?.state !== 'serving') this.#asked.delete(name)
     this.#set({ ...(before?.state === claim.state ? before : times), ...claim, name })

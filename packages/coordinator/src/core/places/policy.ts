@@ -11,6 +11,8 @@ const IDLE_MS = 1_000
 const PAUSE_MS = 250
 /** When a replica has waited this long for a place, the node drains a busy database that has served at least as long. */
 const DRAIN_AFTER_MS = 2_000
+/** On a busy machine, the request that woke a database reaches the leader late. So a slow start delays the first drain, at most by this time. */
+const SLOW_START_MAX_MS = 5_000
 /** Limits on how long a drain may block new requests. Within them, a drain gets half the time that the replica has waited for a place. */
 const DRAIN_MS = { min: 1_000, max: 8_000 } as const
 /** When a replica has waited this long, the drain of another app's database also ends open transactions, and gets the maximum time. */
@@ -30,6 +32,8 @@ export interface Entry extends Claim {
   readonly name: string
   /** When the replica entered its current state. */
   readonly sinceMs: number
+  /** How long the replica was in the state `starting` before its current one. @default 0 */
+  readonly startedInMs?: number
   /** The latest known time at which the database was used. */
   readonly usedAtMs: number
   /** Until this time, the node expects its eviction request to free the place. */
@@ -140,7 +144,10 @@ const victimFor = (waiter: Entry, holders: readonly Entry[], nowMs: number): [En
   const ofLargest = rivals.filter(({ app }) => placesOf(app) === most)
   const pausing = idlest(ofLargest, PAUSE_MS, { nowMs, placesOf })
   if (pausing !== undefined || waitedMs < DRAIN_AFTER_MS) return pausing
-  const busy = ofLargest.find(({ sinceMs }) => nowMs - sinceMs >= DRAIN_AFTER_MS)
+  const busy = ofLargest.find(
+    ({ sinceMs, startedInMs = 0 }) =>
+      nowMs - sinceMs >= Math.max(DRAIN_AFTER_MS, Math.min(startedInMs, SLOW_START_MAX_MS)),
+  )
   if (busy !== undefined && busy.app !== waiter.app && waitedMs >= END_TRANSACTIONS_AFTER_MS)
     return [busy, { reason: 'busy', drainMs: DRAIN_MS.max, endsTransactions: true }]
   const drainMs = Math.round(Math.min(Math.max(waitedMs / 2, DRAIN_MS.min), DRAIN_MS.max))
