@@ -40,6 +40,11 @@ describe('the next step of a repair', () => {
     expect(plan([voter('a'), voter('b', 'dead'), voter('c', 'dead')], ready)).toMatchObject({ kind: 'remove' })
   })
 
+  test('removes a lost voter before one whose node is dead, which may still vote', () => {
+    const voters = [voter('a'), voter('b', 'dead'), voter('c', 'dead', { isLost: true })]
+    expect(plan(voters, { newcomerReady: true })).toMatchObject({ kind: 'remove', raftId: 'c' })
+  })
+
   test('has a third join before a leader of two, whose node is dead, strikes itself off', () => {
     const two = [voter('a'), voter('b', 'dead')]
     const led = { leaderRaftId: 'b', wanted: 2 }

@@ -33,9 +33,11 @@ export const standingsOf = (
     // Such a report cannot predate the voter, because a voter enters `placed` only after its node has reported the voter's id.
     const isReplaced = subject !== undefined && subject.raftId !== raftId && placed.some((one) => one.raftId === raftId)
     const barsPorts = status === 'lost' && state?.former !== undefined
-    const condition = isReplaced || status === 'lost' ? 'dead' : conditionOf(view, raftId)
+    const isLost = isReplaced || status === 'lost'
+    const condition = isLost ? 'dead' : conditionOf(view, raftId)
     const host = placed.find((one) => one.raftId === raftId)?.host
-    return { raftId, condition, caughtUp: status === 'active', barsPorts, ...candidateOf(view.context, peerId, host) }
+    const caughtUp = status === 'active'
+    return { raftId, condition, caughtUp, isLost, barsPorts, ...candidateOf(view.context, peerId, host) }
   })
   const move = pendingMove(record)
   if (move === undefined || !view.context.isMember(move.to) || nodeCondition(view, move.to) !== 'sound') return voters

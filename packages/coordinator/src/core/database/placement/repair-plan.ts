@@ -16,6 +16,8 @@ export interface VoterStanding extends Candidate {
   readonly condition: VoterCondition
   /** Whether the voter's node reports that the replica serves all committed writes. */
   readonly caughtUp: boolean
+  /** Whether its node reports that the replica is gone. Unlike a voter on a dead node, it never votes again. */
+  readonly isLost?: boolean
   /** Whether this voter has lost its data but still reserves its Raft ports. It may have to be removed first, to free ports for its replacement. */
   readonly barsPorts?: boolean
   /** The node to which the replica is being moved. */
@@ -52,7 +54,10 @@ export type RepairMove =
  */
 export const planRepair = (facts: RepairFacts): RepairMove => {
   const { voters, wanted, newcomerReady } = facts
-  const dead = voters.filter((voter) => voter.condition === 'dead').sort(byId)
+  // A lost voter goes first. The rqlited of a dead node may still vote, and without it the lost one would be needed for a majority.
+  const dead = voters
+    .filter((voter) => voter.condition === 'dead')
+    .sort((a, b) => Number(b.isLost ?? false) - Number(a.isLost ?? false) || byId(a, b))
   if (voters.length > wanted) return surplusMove(facts, dead)
   const [firstDead] = dead
   const staysForNow = isLeaderOfTwo(facts, firstDead)
