@@ -119,6 +119,29 @@ describe('sleeping replicas', () => {
     expect(answer()).toMatchObject({ verdict: 'unknown', mayCopy: false })
   })
 
+  test('give no copy if damage is found while a caller waits for their comparison', () => {
+    node('NodeB').checksum = 8
+    sleep()
+    const answer = verify('NodeB')
+    for (const peerId of NODES) node(peerId).verified = { damage: TWINS }
+    verify('NodeB')
+    expect(answer()).toMatchObject({ verdict: 'damaged', mayCopy: false })
+  })
+
+  test('are hashed again if a hash came while they counted as damaged', () => {
+    node('NodeB').checksum = 8
+    sleep()
+    for (const peerId of NODES) node(peerId).verified = peerId === 'NodeB' ? { damage: LOG } : undefined
+    verify('NodeB')
+    hash({ NodeB: SAME })
+    node('NodeB').verified = {}
+    const answer = verify('NodeB')
+    cluster.pass(5_000)
+    expect(node('NodeB').all('hashContent')).toHaveLength(2)
+    hash({ NodeB: SAME, NodeA: SAME })
+    expect(answer()).toMatchObject({ verdict: 'sound' })
+  })
+
   test('of an earlier release get their checksums together, and are compared', () => {
     for (const peerId of NODES) node(peerId).checksum = undefined
     sleep()
@@ -162,6 +185,42 @@ describe('a damaged replica', () => {
     cluster.pass(10_000)
     expect(lost()).toEqual([])
     expect(NODES.map((peerId) => stateOf(peerId)?.status)).toEqual(['active', 'active', 'active'])
+  })
+
+  test('that runs with its damage is kept while the sound ones are no majority', () => {
+    sleep()
+    for (const peerId of NODES) node(peerId).verified = { damage: LOG }
+    node('NodeA').dispatch({ type: 'queryHeld', name: NAME })
+    cluster.pass(10_000)
+    // The log of a running replica has no checksum.
+    node('NodeA').verified = {}
+    verify('NodeA')
+    expect(lost()).toEqual([])
+  })
+
+  test('is not given up for one that waits for its start, and was never verified', () => {
+    sleep()
+    node('NodeC').taken.add(node('NodeC').core.parts.replicas.get(NAME)?.saved.assignment.raftPort ?? 0)
+    node('NodeC').verified = undefined
+    for (const peerId of ['NodeA', 'NodeB']) node(peerId).verified = { damage: LOG }
+    node('NodeA').dispatch({ type: 'queryHeld', name: NAME })
+    cluster.pass(100)
+    expect(NODES.map((peerId) => stateOf(peerId)?.status)).toEqual(['failed', 'failed', 'failed'])
+  })
+
+  test('starts without the sound majority only for an operator’s recovery', () => {
+    sleep()
+    for (const peerId of ['NodeA', 'NodeC']) node('NodeB').dispatch({ type: 'peerDisconnected', peerId })
+    node('NodeB').verified = { damage: LOG }
+    node('NodeB').dispatch({ type: 'queryHeld', name: NAME })
+    cluster.pass(500)
+    expect(stateOf('NodeB')?.damage).toBe(LOG.finding)
+    expect(node('NodeB').all('startReplica').at(-1)).not.toHaveProperty('despiteDamage')
+    node('NodeB').dispatch({ type: 'asked', askId: 'r', request: { kind: 'recover', name: NAME, confirmed: false } })
+    cluster.pass(10)
+    for (const question of node('NodeB').all('surveyReplica')) node('NodeB').dispatch({ type: 'answered', question })
+    cluster.pass(500)
+    expect(node('NodeB').all('startReplica').at(-1)).toHaveProperty('despiteDamage')
   })
 
   test('never starts while a sound one is up', () => {

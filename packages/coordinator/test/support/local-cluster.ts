@@ -63,7 +63,7 @@ export class LocalNode {
   /** Of its replicas when they fall asleep. */
   checksum: number | undefined
   /** What its host finds in the files of a replica. */
-  verified: Verified = {}
+  verified: Verified | undefined = {}
   readonly #cluster: LocalCluster
   readonly #unwritten: CoordinatorEffect[] = []
 
@@ -139,7 +139,7 @@ export class LocalNode {
         const { raft } = this.#cluster
         if (this.taken.has(effect.assignment.raftPort))
           return later({ type: 'replicaFailed', ...about, error: 'address already in use', cause: 'portsTaken' })
-        const { damage } = this.verified
+        const { damage } = this.verified ?? {}
         if (damage !== undefined && !effect.despiteDamage) return later({ type: 'replicaDamaged', ...about, damage })
         if (raft !== undefined && effect.start.kind === 'warm') {
           if (this.rqlited !== 'works') return

@@ -4,6 +4,7 @@ import type { CallerRequest } from '../caller-requests.js'
 import { notFound, type Steps, type Survivor } from '../database/operating.js'
 import type { HostAnswer } from '../host-questions.js'
 import { ownReplica } from '../replica/awake-because.js'
+import { startForSurvey } from '../replica/damage.js'
 import type { Hosting, ReconcileContext } from '../replica/reconcile-context.js'
 import { type Replica, runOf } from '../replica/replica.js'
 import { wake } from '../replica/waking.js'
@@ -83,6 +84,7 @@ export const onSurveyed = (
 ): void => {
   const { name, clusterId, from, recoverId } = question
   const { context, replicas } = hosting
+  replicas.update({ name, clusterId }, startForSurvey)
   const replica = replicas.get({ name, clusterId })
   const { stopped } = ownReplica(hosting, name)
   const record = context.usable(name)

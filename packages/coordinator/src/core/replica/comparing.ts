@@ -60,9 +60,9 @@ export const onHashed = (pass: ReconcileContext, { question, answer, error }: Ho
   const { nowMs, integrity, context } = pass
   const { hashing } = integrity
   if (error !== undefined) pass.log('warn', 'A replica could not be compared with the others', { error: error.message })
-  if (question.period !== pass.period || hashing?.index !== question.at.index || positionOf(pass) === undefined) return
+  if (question.period !== pass.period || hashing?.index !== question.at.index) return
   pass.noteIntegrity({ hashing: { ...hashing, againMs: nowMs + HASHING.againMs } })
-  if (answer === undefined) return
+  if (answer === undefined || positionOf(pass) === undefined) return
   if ('ahead' in answer) return pass.publish({ comparesAt: answer.ahead, content: undefined })
   const { hash, madeBy, isMalformed } = answer
   if (isMalformed && context.level < CHECKSUM_LEVEL) return pass.log('warn', 'The file of a replica is malformed')

@@ -26,12 +26,16 @@ export const onStartRefused = (pass: ReconcileContext, damage: Damage): void => 
   onDamage(pass, damage)
 }
 
-/** Gives a damaged replica up once another one is known to be sound. */
+/**
+ * Gives a damaged replica up once another one is known to be sound. One that was started with its damage needs a sound majority: the
+ * others may have been started likewise, which hides their damage.
+ */
 export const giveUpDamaged = (pass: ReconcileContext): boolean => {
   const { replica } = pass
   const finding = replica.phase === 'up' || replica.phase === 'asleep' ? pass.own?.damage : undefined
   if (finding === undefined || isRecovering(replica)) return false
-  if (!liveStates(pass).some((state) => state.verified && mayBeSound(state))) return false
+  const sound = liveStates(pass).filter((state) => state.verified && mayBeSound(state))
+  if (sound.length < (pass.integrity.startedDamaged ? pass.majority : 1)) return false
   lose(pass, `${DAMAGED}: ${finding}`)
   return true
 }
@@ -52,10 +56,24 @@ export const leniencyOf = (
   pass: ReconcileContext,
 ): Pick<HostedReplicaRequest, 'despiteDamage' | 'overrules'> | undefined => {
   const { own, states, others, replica } = pass
-  if (own?.damage !== undefined) return isRecovering(replica) || isLastCopy(pass) ? { despiteDamage: true } : undefined
+  if (own?.damage !== undefined) return isRecovering(replica) || isNeeded(pass) ? { despiteDamage: true } : undefined
   if (own?.disputes !== true || states.length < others.length) return {}
   const isReplaced = ({ status, damage }: ReplicaState): boolean => status === 'lost' && damage !== undefined
   return states.some(isReplaced) && states.every((one) => one.disputes || isReplaced(one)) ? { overrules: true } : {}
+}
+
+/** Lets the last copy start with its damage, because an operator's recovery needs the end of its log. */
+export const startForSurvey = (pass: ReconcileContext): void => {
+  if (pass.replica.process !== 'down' || leniencyOf(pass) !== undefined || !isLastCopy(pass)) return
+  pass.noteIntegrity({ isSurveyed: true })
+  pass.become({ wakingSinceMs: pass.nowMs, failures: 0 })
+}
+
+/** Whether the database can serve only if damaged replicas start. While they are no majority, they wait for sound ones that are away. */
+const isNeeded = (pass: ReconcileContext): boolean => {
+  const running = 1 + liveStates(pass).filter(({ status }) => status !== 'lost').length
+  const mayWait = running < pass.majority && pass.states.some(mayBeSound) && !pass.integrity.isSurveyed
+  return isLastCopy(pass) && !mayWait
 }
 
 const mayBeSound = ({ status, damage }: ReplicaState): boolean => status !== 'lost' && damage === undefined

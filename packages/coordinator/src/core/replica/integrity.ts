@@ -6,6 +6,10 @@ export interface Integrity {
   readonly verifiedMs?: number
   /** When the node may next verify them on its own. It is `NEVER` while the host is at work. */
   readonly verifyAtMs?: number
+  /** The replica was started although it is damaged. */
+  readonly startedDamaged?: boolean
+  /** An operator has asked to recover the database. */
+  readonly isSurveyed?: boolean
   /** A caller or a copy waits for a comparison, so the daily limit does not apply. */
   readonly wantsComparison?: boolean
   /** The attempts to hash the content at one index. `againMs` is `NEVER` while the host is at work. */

@@ -78,6 +78,7 @@ export const start = (pass: ReconcileContext): boolean => {
     abandonAtMs: nowMs + (hasLostCaller ? successorAfterMs : abandonMs * (1 + 0.2 * context.stagger)),
   })
   pass.watch({ pollAtMs: Math.max(replica.watch.pollAtMs, nowMs + SEEK_MS) })
+  if (leniency.despiteDamage) pass.noteIntegrity({ startedDamaged: true })
   if (!saved.spawned) pass.save({ spawned: true })
   return true
 }

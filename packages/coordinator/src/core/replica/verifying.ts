@@ -46,7 +46,7 @@ export const verify = (pass: ReconcileContext): boolean => {
     pass.publish({ verified: undefined })
     return true
   }
-  const owesAnswer = isAsked && !own.verified && own.damage === undefined
+  const owesAnswer = isAsked && !own.verified && own.damage === undefined && !awaitsStart(pass)
   if (!(owesAnswer || needsChecksum(pass)) || !pass.isDue(pass.integrity.verifyAtMs ?? 0)) return false
   pass.noteIntegrity({ verifyAtMs: NEVER })
   askHost(pass, {})
@@ -60,7 +60,10 @@ export const onVerified = ({ context, replicas }: Components, event: HostAnswer<
   if (error !== undefined) context.log('warn', 'A replica could not be verified', { database, error: error.message })
   let result: Verification | undefined = { ...UNKNOWN, finding: error?.message }
   replicas.update(question, (pass) => {
-    if (pass.period !== question.period || !mayVerify(pass)) return
+    if (pass.period !== question.period) return
+    if (isOwn(question))
+      pass.noteIntegrity({ verifyAtMs: event.answer === undefined ? pass.nowMs + VERIFY_AGAIN_MS : 0 })
+    if (!mayVerify(pass)) return
     noteAnswer(pass, event)
     if (askId !== undefined && event.answer !== undefined) result = resultOf(pass, { ...question, askId }, event.answer)
   })
@@ -72,7 +75,8 @@ export const onVerified = ({ context, replicas }: Components, event: HostAnswer<
 export const answerVerifiers = (pass: ReconcileContext): boolean => {
   const { verifiers = [] } = pass.replica
   for (const verifier of verifiers) {
-    const result = verifier.period === pass.period ? afterComparison(pass, verifier) : afterPeriod(pass)
+    const isOver = verifier.period !== pass.period || pass.own?.damage !== undefined
+    const result = isOver ? afterPeriod(pass) : afterComparison(pass, verifier)
     if (result !== undefined) pass.emit({ type: 'answer', askId: verifier.askId, result: { ok: true, ...result } })
     if (result !== undefined) pass.become({ verifiers: pass.replica.verifiers?.filter((one) => one !== verifier) })
   }
@@ -85,6 +89,13 @@ const mayVerify = (pass: ReconcileContext): boolean => {
   return pass.stopped !== undefined || (replica.phase === 'up' && saved.role === undefined)
 }
 
+/** Whether no caller and no repair has sent this question. */
+const isOwn = ({ askId, repairId }: Purpose): boolean => askId === undefined && repairId === undefined
+
+/** Whether the host has yet to check the replica for its start. A replica that disputes has run. */
+const awaitsStart = ({ replica, own }: ReconcileContext): boolean =>
+  replica.phase === 'up' && replica.process === 'down' && own?.disputes !== true
+
 /** A large replica falls asleep without checksums. One of an earlier release gets them together with the other replicas. */
 const needsChecksum = ({ stopped, integrity, replica, states }: ReconcileContext): boolean => {
   if (stopped === undefined || stopped.checksum !== undefined || integrity.verifiedMs !== undefined) return false
@@ -94,8 +105,6 @@ const needsChecksum = ({ stopped, integrity, replica, states }: ReconcileContext
 
 const noteAnswer = (pass: ReconcileContext, { question, answer, error }: HostAnswer<'verifyReplica'>): void => {
   const { stopped, nowMs, replica } = pass
-  if (question.askId === undefined && question.repairId === undefined)
-    pass.noteIntegrity({ verifyAtMs: answer === undefined ? nowMs + VERIFY_AGAIN_MS : 0 })
   if (stopped !== undefined && stopped.checksum === undefined) {
     pass.noteIntegrity({ verifiedMs: nowMs })
     if (answer?.checksum !== undefined) {
@@ -106,10 +115,12 @@ const noteAnswer = (pass: ReconcileContext, { question, answer, error }: HostAns
     }
   }
   if (answer?.damage !== undefined) return onDamage(pass, answer.damage)
-  if (answer !== undefined && pass.own?.damage !== undefined) pass.publish({ damage: undefined })
+  const isStarting = replica.phase === 'up' && replica.process !== 'ready'
+  // A start hides damage. Until a majority serves, the other damaged replicas must not give up for this one.
+  if (answer !== undefined && !isStarting && pass.own?.damage !== undefined) pass.publish({ damage: undefined })
   // A replica that cannot serve without the damaged one has only the checks of its start.
-  const isStarting = replica.phase === 'up' && replica.process !== 'ready' && error === undefined
-  const isSound = answer !== undefined || (isStarting && pass.own?.damage === undefined)
+  const hasPassedStart = isStarting && isOwn(question) && !awaitsStart(pass) && error === undefined
+  const isSound = (answer !== undefined || hasPassedStart) && pass.own?.damage === undefined
   if (isSound && isAskedToVerify(pass)) pass.publish({ verified: true })
 }
 
@@ -142,7 +153,7 @@ const afterComparison = (pass: ReconcileContext, verifier: Verifier): Verificati
   return comparison === 'differs' ? { verdict: 'differing', mayCopy: true } : UNKNOWN
 }
 
-/** The result for a replica that has been lost, or has woken or fallen asleep. */
+/** The result for a replica that has turned out damaged, has been lost, or has woken or fallen asleep. */
 const afterPeriod = ({ own }: ReconcileContext): Verification =>
   own?.damage === undefined ? UNKNOWN : { verdict: 'damaged', finding: own.damage, mayCopy: false }
 
