@@ -1,5 +1,6 @@
 import type { CoordinatorEffect } from '@dbcluster/coordinator'
 import { COPY_FAULTS } from './copy-plants.js'
+import { DAMAGE_FAULTS } from './damage-plants.js'
 import { type RunReport, SCENARIOS, type Simulator } from './run.js'
 import type { Sabotage } from './sabotage.js'
 
@@ -22,7 +23,7 @@ const instead = (replace: (effect: CoordinatorEffect) => readonly CoordinatorEff
   effects: (_node, effects) => effects.flatMap((effect) => replace(effect) ?? [effect]),
 })
 
-/** One fault or more for each of the design's invariants I1 to I10, and I15. */
+/** One fault or more for each of the design's invariants I1 to I10, I15 and I17. */
 export const PLANTS: readonly Plant[] = [
   {
     name: 'every vote is counted twice, as another member’s too',
@@ -269,6 +270,7 @@ export const PLANTS: readonly Plant[] = [
     seed: 1,
     sabotage,
   })),
+  ...DAMAGE_FAULTS.map((fault) => ({ ...fault, scenario: 'flipped-bits', seed: 1 })),
 ]
 
 /** The first run of this scenario in which a planted fault shows, if one of the next seeds has it. */

@@ -13,6 +13,7 @@ import { duel, mayhem, pausedCoordinator } from './scenarios/coordinators.js'
 import { copies, copyStorm } from './scenarios/copies.js'
 import { copySplits } from './scenarios/copy-splits.js'
 import { growth, plain, ten, thirty } from './scenarios/creation.js'
+import { damagedTogether, flippedBits } from './scenarios/damage.js'
 import { expiry } from './scenarios/expiry.js'
 import { guards } from './scenarios/guards.js'
 import { lostMajority } from './scenarios/lost-majority.js'
@@ -78,6 +79,8 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     copies,
     copyStorm,
     copySplits,
+    flippedBits,
+    damagedTogether,
     balancing,
     zones,
     recovery,

@@ -1,6 +1,7 @@
 import type { PerformerComponents } from '@dbcluster/coordinator'
 import { Answer } from './answer.js'
 import { createDirectory, type Directory, hasVotersInSnapshot } from './model/directory.js'
+import { examine, withChecksum } from './model/harm.js'
 import type { Machine } from './model/machine.js'
 import type { WritingWorld } from './sim-new-replicas.js'
 
@@ -16,7 +17,8 @@ export const simCopies = (
     new Answer((settle, fail) =>
       after(random.between(0, 5), () => {
         const directory = sleeperOn(machine, about)
-        if (directory?.raftId === about.raftId && hasVotersInSnapshot(directory)) settle(directory.log.term)
+        const isAble = directory?.raftId === about.raftId && hasVotersInSnapshot(directory)
+        if (isAble && examine(directory).damage === undefined) settle(directory.log.term)
         else fail(new Error('the replica cannot be copied'))
       }),
     ),
@@ -28,9 +30,11 @@ export const simCopies = (
       after(random.between(1, 60), () => {
         const original = fabric.isReachable(machine.peerId, source) ? sleeperOn(machineOf(source), about) : undefined
         if (original === undefined || machine.full) return fail(new Error('the files could not be fetched'))
-        const { log, snapshotIndex } = original
-        Object.assign(directory, { log: log.copy(), snapshotIndex, stopRecord: stopped, recovery })
-        after(random.between(0, 5), () => settle(stopped))
+        const { log, snapshotIndex, slack, harm } = original
+        if (harm !== undefined) return fail(new Error('the files were damaged since their check'))
+        const stopRecord = machine.temper.verifies ? withChecksum(stopped, original) : stopped
+        Object.assign(directory, { log: log.copy(), snapshotIndex, slack, stopRecord, recovery })
+        after(random.between(0, 5), () => settle(stopRecord))
       })
     }),
 })

@@ -2,6 +2,7 @@ import type { PerformerComponents } from '@dbcluster/coordinator'
 import { successorName } from '@dbcluster/protocol'
 import { Answer } from './answer.js'
 import { createDirectory } from './model/directory.js'
+import { withChecksum } from './model/harm.js'
 import type { Machine } from './model/machine.js'
 import type { Command } from './model/raft/entry.js'
 import type { RaftFabric } from './model/raft/raft-fabric.js'
@@ -39,7 +40,8 @@ export const simNewReplicas = (
         ]
         const log = fabric.group({ clusterId, recovery: 0 }, name).record.written(raftId, commands)
         const sorted = [...voters].sort((a, b) => (a.id < b.id ? -1 : 1))
-        const stopRecord = { clusterId, run: 0, lastIndex: log.lastIndex, lastTerm: 1, voters: sorted }
+        const record = { clusterId, run: 0, lastIndex: log.lastIndex, lastTerm: 1, voters: sorted }
+        const stopRecord = machine.temper.verifies ? withChecksum(record, directory) : record
         Object.assign(directory, { log, stopRecord, snapshotIndex: log.lastIndex })
         after(random.between(0, 5), () => settle(stopRecord))
       })

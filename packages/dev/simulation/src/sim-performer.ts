@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import {
   type CoordinatorEffect,
   type CoordinatorEvent,
@@ -13,6 +12,7 @@ import type { Network } from './network.js'
 import type { Schedule } from './schedule.js'
 import { simCopies } from './sim-copies.js'
 import type { SimGates } from './sim-gates.js'
+import { simHashes } from './sim-integrity.js'
 import { simNewReplicas, type WritingWorld } from './sim-new-replicas.js'
 import type { HostingNode } from './sim-replicas.js'
 import { simReplicas } from './sim-replicas.js'
@@ -113,12 +113,7 @@ const componentsOf = (node: PerformingNode, init: Surroundings, life: Life): Per
       newReplicas: { ...simNewReplicas(machine, init, after), copies: simCopies(machine, init, after) },
     },
     endLeases: () => new Answer((settle) => after(random.between(1, 10), () => settle(true))),
-    hashContent: (name) =>
-      new Answer((settle) => {
-        const entries = machine.directory(name)?.log.entries() ?? []
-        const hash = createHash('sha256').update(JSON.stringify(entries)).digest('hex')
-        after(20, () => settle({ hash, madeBy: 'simulation' }))
-      }),
+    ...simHashes(machine, after),
     logger: SILENT,
     onDiskIsOld: () => node.startAnew(),
   }

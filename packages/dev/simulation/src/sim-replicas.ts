@@ -2,10 +2,12 @@ import type { PerformerComponents } from '@dbcluster/coordinator'
 import { successorName } from '@dbcluster/protocol'
 import { Answer } from './answer.js'
 import { hasVotersInSnapshot } from './model/directory.js'
+import { withChecksum } from './model/harm.js'
 import type { Machine } from './model/machine.js'
 import type { PortPool } from './model/port-pool.js'
 import type { RaftFabric } from './model/raft/raft-fabric.js'
 import type { Random } from './random.js'
+import { checkStart, simIntegrity } from './sim-integrity.js'
 
 type Replicas = PerformerComponents['replicas']
 type View = Parameters<Parameters<ReturnType<Replicas['view']>['then']>[0] & object>[0]
@@ -44,7 +46,12 @@ export const simReplicas = (
       const { name, assignment } = request
       const { host, httpPort, raftPort } = assignment
       if (machine.isUnderFormerName(request)) ports.release(successorName(name))
-      if (ports.reserve(name, { host, httpPort, raftPort })) after(0, () => machine.start(request, listener))
+      const launch = (): void => {
+        const refusal = checkStart(machine, request)
+        if (refusal === undefined) machine.start(request, listener)
+        else after(1, () => listener(refusal))
+      }
+      if (ports.reserve(name, { host, httpPort, raftPort })) after(0, launch)
       else
         after(1, () =>
           listener({ type: 'replicaFailed', error: `port ${httpPort} is held by another`, cause: 'portsTaken' }),
@@ -56,7 +63,23 @@ export const simReplicas = (
         ports.release(name)
       }),
     view: (name) => later(1, () => view(name)),
-    sleep: (name, about) => new Answer((settle) => after(0, () => machine.sleep({ name, ...about }, settle))),
+    sleep: (name, about) =>
+      new Answer((settle) =>
+        after(0, () =>
+          machine.sleep({ name, ...about }, (record) => {
+            const directory = machine.directory(name)
+            const isNew = record !== undefined && record.checksum === undefined
+            if (!isNew || directory === undefined || !machine.temper.verifies) return settle(record)
+            directory.stopRecord = withChecksum(record, directory)
+            settle(directory.stopRecord)
+          }),
+        ),
+      ),
+    ...(machine.temper.verifies && {
+      halt: (name: string) =>
+        new Answer<void>((settle) => after(0, () => machine.halt(name, { stepDown: true }, settle))),
+      integrity: simIntegrity(machine, after),
+    }),
     proveVoters: (name) =>
       new Answer((settle) => {
         const before = view(name)

@@ -1,4 +1,5 @@
 import type { Directory } from '../model/directory.js'
+import { isGivenUp } from '../model/harm.js'
 import type { StartReplica } from '../model/start-replica.js'
 import type { SimNode } from '../sim-node.js'
 import type { ObservedWorld } from './observed-world.js'
@@ -58,6 +59,8 @@ export const checkSetAside = (
   const generation = votes.generationOf(name, clusterId)
   if (generation === undefined || votes.hasEnded(name, generation)) return
   if (record.setBackIds.has(raftId)) return
+  // `DamageChecks` has judged it when it was given up.
+  if (isGivenUp(node.core?.parts.replicas.get(name)?.saved.lost)) return
   if (directory.log.lastIndex < record.heldBy(raftId) || node.machine.isOutdated(name, directory)) return
   fail('I5 disowned', `${node.peerId} sets the directory of ${raftId} aside, a voter of ${name}, which lives`)
 }

@@ -1,4 +1,5 @@
 import type { StopRecord } from '@dbcluster/protocol'
+import type { Harm } from './harm.js'
 import { RaftLog } from './raft/raft-log.js'
 
 /** A replica's directory. */
@@ -15,6 +16,9 @@ export interface Directory {
   snapshotIndex: number
   /** Launches counted in the directory; an older copy has fewer than are counted outside. */
   launches: number
+  harm: Harm | undefined
+  /** Stands for the free space in its pages, which changes its checksum and no row. */
+  slack: number
 }
 
 export const createDirectory = (of: { readonly clusterId: string; readonly raftId: string }): Directory => ({
@@ -26,6 +30,8 @@ export const createDirectory = (of: { readonly clusterId: string; readonly raftI
   stopRecord: undefined,
   snapshotIndex: 0,
   launches: 0,
+  harm: undefined,
+  slack: 0,
 })
 
 /** Whether no configuration follows its snapshot. */

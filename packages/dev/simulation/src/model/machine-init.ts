@@ -14,6 +14,8 @@ export interface Temper {
   failure: number
   /** Share of planned stops without a snapshot. */
   snapshotFailure: number
+  /** Whether its host records checksums, verifies replicas and halts lost ones. Set it before the node starts. */
+  verifies: boolean
 }
 
 export const GOOD_TEMPER: Readonly<Temper> = {
@@ -21,6 +23,7 @@ export const GOOD_TEMPER: Readonly<Temper> = {
   stopMs: { low: 4, high: 10 },
   failure: 0,
   snapshotFailure: 0,
+  verifies: false,
 }
 
 export interface MachineInit {

@@ -6,6 +6,8 @@ import type { Command, Entry, Voter } from './entry.js'
  */
 export class RaftLog {
   term = 0
+  /** Unless 0, it names a flipped bit in the rows that only a comparison finds. A newcomer gets it with the leader's snapshot. */
+  flip = 0
   #entries: Entry[] = []
   /** Configurations by the index from which they hold, in order. */
   #configurations: { readonly index: number; readonly voters: readonly Voter[] }[] = []
@@ -48,6 +50,7 @@ export class RaftLog {
 
   /** Takes over what another log has and this one lacks, and drops what contradicts it. @returns the last common index */
   follow(other: RaftLog): number {
+    if (this.lastIndex === 0) this.flip = other.flip
     let common = Math.min(this.lastIndex, other.lastIndex)
     while (common > 0 && this.termAt(common) !== other.termAt(common)) common -= 1
     if (common < this.lastIndex && common < other.lastIndex) this.#truncateTo(common)
@@ -73,6 +76,7 @@ export class RaftLog {
   copy(): RaftLog {
     const copy = new RaftLog()
     copy.term = this.term
+    copy.flip = this.flip
     copy.#entries = [...this.#entries]
     copy.#configurations = [...this.#configurations]
     return copy
