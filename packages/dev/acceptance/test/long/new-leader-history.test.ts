@@ -10,7 +10,9 @@ const database = 'shop'
 test('the history has no gap although a new replica leads before the store has the earlier writes', async () => {
   const store = await createSwitchedStore()
   await using _ = { [Symbol.asyncDispose]: () => store.remove() }
-  await using cluster = await startTestCluster({ gateway: false, sets: [store.set, 'database.replication_factor=1'] })
+  // On a busy machine, the database would fall asleep while the first node starts, and that node could then not read its log.
+  const sets = [store.set, 'database.replication_factor=1', 'database.hibernation_timeout=0']
+  await using cluster = await startTestCluster({ gateway: false, sets })
   const client = cluster.client()
   const db = await client.database(database)
   const write = async (n: number): Promise<string> => {
