@@ -92,7 +92,7 @@ export interface HostQuestions {
   renameReplica(about: ReplicaRun): void
   /** The Raft term in the files of a sleeping replica. Fails if they rule a copy out. */
   checkCopy(about: ReplicaRun & { readonly raftId: string; readonly newcomer: string; readonly from: string }): number
-  /** Fetches and syncs the files of the sleeping replica on the node `source`, for the new replica `raftId`. Returns its record, with its own checksum. */
+  /** Fetches and syncs the files of the sleeping replica on the node `source`, for the new replica `raftId`. Returns its record, or true from a host without checksums. */
   fetchCopy(
     about: ReplicaRun & {
       readonly raftId: string
@@ -102,7 +102,7 @@ export interface HostQuestions {
       readonly recovery: number
       readonly from: string
     },
-  ): StopRecord
+  ): StopRecord | true
   /** Ends the read leases of all nodes on a sleeping database with these voters. */
   endLeases(about: ReplicaRun & { readonly newcomer: string; readonly voters: readonly RaftPeer[] }): true
   /** Whether the newest snapshot of a sleeping replica names its voters. */

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { LruMap } from '@dbcluster/base'
 import type { Logger } from '@dbcluster/protocol'
+import PQueue from 'p-queue'
 import type { ReplicaLogs } from '../history/replica-logs.js'
 import { collectState, type LogPosition } from '../history/state-at.js'
 import { checksumNow } from '../integrity/checksum.js'
@@ -23,6 +24,8 @@ const READ_CHECK_MAX_BYTES = 1024 * 1024
 /** While reads go on, an unchanged file is verified again after this time. */
 const READ_CHECK_HOLDS_MS = 10_000
 const READ_CHECKS_REMEMBERED = 1_000
+/** A node that returns after an upgrade may have to give all its replicas their checksums. */
+const FIRST_CHECKSUMS_AT_ONCE = 4
 
 interface Components {
   readonly dataDir: string
@@ -38,6 +41,7 @@ interface Components {
 /** Verifies the replicas of one host, each in its turn. */
 export class HostedIntegrity implements ReplicaIntegrity {
   readonly #components: Components
+  readonly #firstChecksums = new PQueue({ concurrency: FIRST_CHECKSUMS_AT_ONCE })
   readonly #readChecks = new LruMap<{ readonly version: string; readonly untilMs: number }>(READ_CHECKS_REMEMBERED)
 
   constructor(components: Components) {
@@ -45,11 +49,14 @@ export class HostedIntegrity implements ReplicaIntegrity {
   }
 
   verify(request: VerifyRequest): Promise<Verified | undefined> {
-    return this.#components.tasks.queue(request.name, (signal) =>
-      this.verifyInTurn(request, signal).catch((error: unknown) =>
-        signal.aborted ? undefined : Promise.reject(error),
-      ),
-    )
+    const { name, stopped } = request
+    const verify = (): Promise<Verified | undefined> =>
+      this.#components.tasks.queue(name, (signal) =>
+        this.verifyInTurn(request, signal).catch((error: unknown) =>
+          signal.aborted ? undefined : Promise.reject(error),
+        ),
+      )
+    return stopped !== undefined && stopped.checksum === undefined ? this.#firstChecksums.add(verify) : verify()
   }
 
   /** As {@link verify}, for a task that has the replica's turn. */

@@ -6,7 +6,7 @@ import type { Verified } from './verified.js'
 export interface VerifyRequest {
   readonly name: string
   /** Of a replica that sleeps: what its directory must have. */
-  readonly stopped?: Pick<StopRecord, 'clusterId' | 'run'> | undefined
+  readonly stopped?: Pick<StopRecord, 'clusterId' | 'run' | 'checksum'> | undefined
   /** A running replica takes a snapshot afterwards, so that a comparison covers its latest writes. @default false */
   readonly takesSnapshot?: boolean
 }

@@ -70,13 +70,14 @@ const begin = (
 }
 
 export const onFetched = ({ replicas }: Components, { question, answer, error }: HostAnswer<'fetchCopy'>): void => {
-  const { raftId: newcomer, from } = question
+  const { raftId: newcomer, stopped, from } = question
   const replica = replicas.get(question)
   if (replica?.saved.assignment.raftId !== newcomer || replica.phase !== 'found') return
   const obstacle = error?.message ?? 'its host cannot copy replicas'
   replicas.update(question, (pass) => {
     if (answer === undefined) return leave(pass, obstacle)
-    pass.save({ stopped: answer })
+    const { checksum: _, ...plain } = stopped
+    pass.save({ stopped: answer === true ? plain : answer })
     pass.become({ copying: undefined })
     pass.report({ status: 'stopped' })
   })
