@@ -16,6 +16,7 @@ import { benchMixed } from './bench-mixed.js'
 import { benchQuery } from './bench-query.js'
 import { benchReplace } from './bench-replace.js'
 import { benchScale } from './bench-scale.js'
+import { benchScrub } from './bench-scrub.js'
 import { benchSize } from './bench-size.js'
 import { benchSql } from './bench-sql.js'
 import { benchStore, STORE_OPTIONS, STORE_USAGE } from './bench-store.js'
@@ -72,6 +73,7 @@ const BENCHMARKS = {
     runs: 10_000,
     what: 'so many sign-ups; then a migration of a tenth, and who is behind',
   },
+  scrub: { run: benchScrub, runs: 10_000, what: 'so many sign-ups; then a scrub that must find ten damaged files' },
   branch: { run: benchBranch, runs: 20, what: 'from asking for a branch of 1 MB to its first acknowledged write' },
   history: { run: benchHistory, runs: 7, what: 'inserts with a history beside inserts without a store' },
   store: {

@@ -22,7 +22,7 @@ export const CUSTOMERS_OPTIONS = {
 } as const
 
 /** Their section of `--help`. */
-export const CUSTOMERS_USAGE = `Of customers, replace and migrate, which exit with 1 when a request fails, a row is wrong or a step is not complete:
+export const CUSTOMERS_USAGE = `Of customers, replace, migrate and scrub, which exit with 1 when a request fails, a row is wrong or a step is not complete:
   --databases N     the same as --runs
   --directory DIR   keeps the nodes and the results there; the same command then continues
   --minutes N       stops after this time (${DEFAULTS.minutes}), as it does at Ctrl-C
@@ -54,6 +54,8 @@ export interface Step {
   readonly work: (run: Run) => Promise<void>
   /** The name of the network's folder. @default network */
   readonly at?: string
+  /** Further settings of the nodes. They restart if the last step had others. */
+  readonly sets?: readonly string[]
 }
 
 /** A long run. */
@@ -76,25 +78,25 @@ export const resumable =
     const store = join(directory, 'store')
     if (hasStore) mkdirSync(store, { recursive: true })
     const sets = hasStore ? [`backup.directory=${store}`] : []
-    let present: { readonly at: string; readonly network: Network } | undefined
-    const switchTo = async (at = 'network'): Promise<Network> => {
-      if (present?.at === at) return present.network
+    let present: (Required<Omit<Step, 'work'>> & { readonly network: Network }) | undefined
+    const switchTo = async ({ at = 'network', sets: more = [] }: Omit<Step, 'work'> = {}): Promise<Network> => {
+      if (present?.at === at && String(present.sets) === String(more)) return present.network
       await present?.network.stop()
       progress(`starting the nodes in ${join(directory, at)}`)
-      present = { at, network: await Network.open(join(directory, at), sets) }
+      present = { at, sets: more, network: await Network.open(join(directory, at), [...sets, ...more]) }
       await present.network.start()
       return present.network
     }
     try {
       for (const name of names) {
         if (journal.totalsOf(name).isComplete && values.steps === undefined) continue
-        const { work, at } = steps[name] as Step
-        const network = await switchTo(at)
+        const { work, ...where } = steps[name] as Step
+        const network = await switchTo(where)
         progress(name)
         await measure({ directory, network, journal, totals: journal.begin(name), databases, idleMs, signal }, work)
         signal.throwIfAborted()
       }
-      if (values.stay === true) await stay(await switchTo(present?.at), signal)
+      if (values.stay === true) await stay(await switchTo(present), signal)
     } catch (error) {
       if (!signal.aborted) journal.fail('the run', error)
       process.exitCode = 1
