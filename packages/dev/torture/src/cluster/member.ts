@@ -1,6 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { isAlive, processesBelow, type RqlitedRef, signalProcess, type TestNode } from '@dbcluster/testkit'
+import {
+  isAlive,
+  processesBelow,
+  type RqlitedRef,
+  type ShiftedClock,
+  signalProcess,
+  type TestNode,
+} from '@dbcluster/testkit'
 import type { OwnDisks } from '@dbcluster/testkit/machines'
 import type { Host } from './machine.js'
 
@@ -14,6 +21,7 @@ interface Addresses {
 export class Member {
   readonly node: TestNode
   readonly host: Host
+  readonly clock: ShiftedClock
   /** The file system of its data directory is small. */
   readonly isSmall: boolean
   /** In a run with faults of machines. */
@@ -25,9 +33,10 @@ export class Member {
   readonly port: number
   readonly configFile: string
 
-  constructor(init: Pick<Member, 'node' | 'host' | 'isSmall' | 'disks' | 'url' | 'port' | 'configFile'>) {
+  constructor(init: Pick<Member, 'node' | 'host' | 'clock' | 'isSmall' | 'disks' | 'url' | 'port' | 'configFile'>) {
     this.node = init.node
     this.host = init.host
+    this.clock = init.clock
     this.isSmall = init.isSmall
     this.disks = init.disks
     this.peerId = init.node.peerId

@@ -13,6 +13,7 @@ import {
   openDirectLine,
   PORTS_PER_RANGE,
   processesIn,
+  ShiftedClock,
   signalProcess,
   startReaper,
   TestGateway,
@@ -146,7 +147,8 @@ const build = async (
       rqlitedPath: process.env.DBCLUSTER_RQLITED,
     })
     writeFileSync(configFile, text)
-    const launcher = [...host.launcher, ...(disks?.launcher ?? [])]
+    const clock = new ShiftedClock(join(directory, `node-${index}.clock`))
+    const launcher = [...host.launcher, ...(disks?.launcher ?? []), ...clock.launcher]
     const startLimitMs = START_LIMIT_MS
     const listen = `${host.dnsName}:${control.start + 1}`
     // Every second node serves HTTP in its own process.
@@ -154,7 +156,8 @@ const build = async (
     const sets = [...init.sets, ...serving, `backup.directory=${backupDirectory}`]
     const node = new TestNode({ index, directory, dataDir, configFile, sets, launcher, startLimitMs })
     await node.start()
-    const member = new Member({ node, host, isSmall, disks, url: `http://${listen}`, port: control.start, configFile })
+    const url = `http://${listen}`
+    const member = new Member({ node, host, clock, isSmall, disks, url, port: control.start, configFile })
     members.push(member)
     members.sort((one, other) => one.node.index - other.node.index)
     return member

@@ -11,6 +11,7 @@ import { replaceAsleep, replaceAwake } from './replace.js'
 import { rollBackMachine } from './rollback.js'
 import { shiftLoad } from './shift-load.js'
 import { lull, sleepUnderLoad } from './sleep.js'
+import { wrongClock } from './wrong-clock.js'
 
 /** The faults of a run that chooses none. One round has each once, in an order of its own. */
 export const FAULTS: readonly Fault[] = [
@@ -40,6 +41,7 @@ export const FAULTS: readonly Fault[] = [
   moveAll,
   rollBackMachine,
   recoverDatabase,
+  wrongClock,
 ]
 
 /** What `--faults` takes: the name of each kind, and of groups. */
