@@ -217,10 +217,22 @@ tests:
   - name: damage is repaired, and later stops a database
     interval: 1m
     input_series:
-      - { series: 'dbcluster_node_damage_found_total{job="dbcluster", instance="db1", kind="damaged"}', values: "0x4 1x100" }
-      - { series: 'dbcluster_node_databases_damaged{job="dbcluster", instance="db1", state="repairing"}', values: "1x100" }
-      - { series: 'dbcluster_node_databases_damaged{job="dbcluster", instance="db1", state="no_majority"}', values: "0x79 1x20" }
-      - { series: 'dbcluster_node_databases_damaged{job="dbcluster", instance="db1", state="differing"}', values: "0x79 1x20" }
+      - {
+          series: 'dbcluster_node_damage_found_total{job="dbcluster", instance="db1", kind="damaged"}',
+          values: "0x4 1x100",
+        }
+      - {
+          series: 'dbcluster_node_databases_damaged{job="dbcluster", instance="db1", state="repairing"}',
+          values: "1x100",
+        }
+      - {
+          series: 'dbcluster_node_databases_damaged{job="dbcluster", instance="db1", state="no_majority"}',
+          values: "0x79 1x20",
+        }
+      - {
+          series: 'dbcluster_node_databases_damaged{job="dbcluster", instance="db1", state="differing"}',
+          values: "0x79 1x20",
+        }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 10m

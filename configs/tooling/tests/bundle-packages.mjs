@@ -35,7 +35,10 @@ const stampOf = (names) => {
     const { size, mtimeMs } = statSync(file)
     return [file, size, mtimeMs]
   })
-  return createHash('sha256').update(JSON.stringify([names, stamps])).digest('hex').slice(0, 12)
+  return createHash('sha256')
+    .update(JSON.stringify([names, stamps]))
+    .digest('hex')
+    .slice(0, 12)
 }
 
 const build = async (names, from, folder) => {

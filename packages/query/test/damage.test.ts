@@ -13,7 +13,7 @@ const SOUND = { status: 'stopped' } as const
 const KEPT = { status: 'stopped', damage: 'a bad page' } as const
 const ASIDE = { status: 'lost', damage: 'a bad page' } as const
 const WRITE: Operation = { op: 'execute', database: 'users', statement: { sql: 'DELETE FROM t', args: [] } }
-const READ = { op: 'query', database: 'users', statement: { sql: 'SELECT 1', args: [] } } as const
+const READ = { op: 'query', database: 'users', statement: { sql: 'SELECT 1', args: [] } } satisfies Operation
 
 beforeAll(async () => {
   writeFileSync(join(folder, 'dump.sql'), 'CREATE TABLE t (a); INSERT INTO t VALUES (1), (2);')
@@ -57,7 +57,7 @@ const storeWith = async (...databases: readonly string[]) => {
   return { store, backups }
 }
 
-test.each<Operation>([WRITE, READ, { op: 'wake', database: 'users' }])(
+test.each([WRITE, READ, { op: 'wake', database: 'users' }] as Operation[])(
   'with one sound replica left, $op fails at once and advises a recovery',
   async (operation) => {
     await expect(worldWith(users(SOUND, ASIDE, ASIDE)).result(operation, { timeoutMs: 5_000 })).rejects.toMatchObject({

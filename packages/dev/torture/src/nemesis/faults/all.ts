@@ -1,6 +1,7 @@
 import type { Fault } from '../fault.js'
 import { moveAll, moveNode } from './addresses.js'
 import { fillDisk } from './disk-full.js'
+import { flippedBit } from './flipped-bit.js'
 import { killGateway, killHost, killLeaderRqlited, killNode, killRqliteds, restartAll, stopNode } from './kills.js'
 import { FAULTS_OF_MACHINES } from './machine.js'
 import { cutInTwo, cutLeaderOff, cutOnePair, cutOneWay, unplug } from './partitions.js'
@@ -41,6 +42,7 @@ export const FAULTS: readonly Fault[] = [
   moveAll,
   rollBackMachine,
   recoverDatabase,
+  flippedBit,
   wrongClock,
 ]
 
