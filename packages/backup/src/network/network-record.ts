@@ -17,10 +17,12 @@ export const NetworkContentSchema = Type.Object({
     }),
   ),
   keys: Type.Array(Type.Pick(KeyRecordSchema, ['id', 'grant', 'revoked', 'without'])),
-  /** The generation of each database that has replaced another one within its life. Absent: a version up to 0.5.0 wrote the record. */
   replaced: Type.Optional(Type.Record(Type.String(), Type.Integer())),
 })
-export type NetworkContent = Static<typeof NetworkContentSchema>
+export type NetworkContent = Omit<Static<typeof NetworkContentSchema>, 'replaced'> & {
+  /** The generation of each database that has replaced another one within its life. Absent: a version up to 0.5.0 wrote the record. @internal */
+  replaced?: Record<string, number>
+}
 
 /** The same as it is stored. Fields may be added; a reader ignores those that it does not know. */
 export const NetworkRecordSchema = Type.Object({

@@ -19,6 +19,11 @@ export interface LogPosition {
   readonly term: number
 }
 
+/** The position of a snapshot that is past the entry that was asked for. */
+interface LaterSnapshot {
+  readonly ahead: LogPosition
+}
+
 /** The view of a local rqlited: where its log ends, and which voters its configuration lists. */
 export interface RaftSeen {
   readonly raftId: string
@@ -92,7 +97,7 @@ export interface HostQuestions {
   renameReplica(about: ReplicaRun): void
   /** The Raft term in the files of a sleeping replica. Fails if they rule a copy out. */
   checkCopy(about: ReplicaRun & { readonly raftId: string; readonly newcomer: string; readonly from: string }): number
-  /** Fetches and syncs the files of the sleeping replica on the node `source`, for the new replica `raftId`. Returns its record, or true from a host without checksums. */
+  /** Fetches and syncs the files of the sleeping replica on the node `source`, for the new replica `raftId`. */
   fetchCopy(
     about: ReplicaRun & {
       readonly raftId: string
@@ -102,7 +107,7 @@ export interface HostQuestions {
       readonly recovery: number
       readonly from: string
     },
-  ): StopRecord | true
+  ): true
   /** Ends the read leases of all nodes on a sleeping database with these voters. */
   endLeases(about: ReplicaRun & { readonly newcomer: string; readonly voters: readonly RaftPeer[] }): true
   /** Whether the newest snapshot of a sleeping replica names its voters. */
@@ -146,7 +151,7 @@ export interface HostQuestions {
    */
   hashContent(
     about: ReplicaRun & { readonly period: string; readonly at: LogPosition; readonly isAwake: boolean },
-  ): ContentHash | { readonly ahead: LogPosition } | undefined
+  ): ContentHash | LaterSnapshot | undefined
   /**
    * Reads rqlited's view of its cluster; undefined if that fails. With `prove`, a read through Raft confirms the view. `wanted`
    * is the new replication factor, if an operator has requested one.

@@ -71,7 +71,7 @@ export interface ReplicaHost {
     rename(replica: EffectOf<'renameReplica'>): PromiseLike<void>
     readonly copies: {
       check(replica: EffectOf<'checkCopy'>): PromiseLike<number>
-      fetch(replica: EffectOf<'fetchCopy'>): PromiseLike<StopRecord | true>
+      fetch(replica: EffectOf<'fetchCopy'>): PromiseLike<true>
     }
   }
   /** @default no replica is verified @internal */

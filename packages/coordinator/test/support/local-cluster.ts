@@ -174,10 +174,9 @@ export class LocalNode {
           question: effect,
           ...(this.copyError ? { error: this.copyError } : { answer: 2 }),
         })
-      case 'fetchCopy':
-        return later({ type: 'answered', question: effect, answer: effect.stopped })
       case 'verifyReplica':
         return later({ type: 'answered', question: effect, answer: this.verified })
+      case 'fetchCopy':
       case 'endLeases':
         return later({ type: 'answered', question: effect, answer: true } as CoordinatorEvent)
       case 'checkIdle':

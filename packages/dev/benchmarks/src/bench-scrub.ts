@@ -1,7 +1,7 @@
+import { statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { HARMS, type Harm } from '@dbcluster/rqlite/harm'
-import { eventually, type TestNode } from '@dbcluster/testkit'
+import { eventually, flipBit, type TestNode } from '@dbcluster/testkit'
 import { check, nameOf, signUpAll, write } from './customers/databases.js'
 import { processorMsOf, type Run, resumable } from './customers/run.js'
 
@@ -12,18 +12,21 @@ const SHARE_MAX = 0.05
 const PASS_LIMIT_MS = 60 * 60_000
 const POLL_MS = 5_000
 
+const flip = (path: string): unknown => flipBit(path, (bits) => bits / 2)
+const halve = (path: string): unknown => truncateSync(path, Math.floor(statSync(path).size / 2))
+
 /** The faults, each in another database. The first three are in databases that were written to. */
-const FAULTS: readonly (readonly [file: string, harm: Harm])[] = [
-  ['rqlite/db.sqlite', 'a flipped bit'],
-  ['rqlite/db.sqlite', 'half a file'],
-  ['rqlite/raft.db', 'a flipped bit'],
-  ['rqlite/db.sqlite', 'a flipped bit'],
-  ['rqlite/db.sqlite', 'a zeroed page'],
-  ['rqlite/db.sqlite', 'half a file'],
-  ['rqlite/rsnapshots/1-1-0.db', 'a flipped bit'],
-  ['rqlite/rsnapshots/1-1-0/meta.json', 'a flipped bit'],
-  ['member.json', 'a zeroed page'],
-  ['stopped.json', 'a flipped bit'],
+const FAULTS: readonly (readonly [file: string, harm: (path: string) => unknown])[] = [
+  ['rqlite/db.sqlite', flip],
+  ['rqlite/db.sqlite', halve],
+  ['rqlite/raft.db', flip],
+  ['rqlite/db.sqlite', flip],
+  ['rqlite/raft.db', halve],
+  ['rqlite/db.sqlite', halve],
+  ['rqlite/rsnapshots/1-1-0.db', flip],
+  ['rqlite/rsnapshots/1-1-0/meta.json', flip],
+  ['member.json', halve],
+  ['stopped.json', flip],
 ]
 const WRITTEN = 3
 
@@ -42,7 +45,7 @@ const plant = async (run: Run): Promise<void> => {
     await eventually(`${name} sleeps`, () => database.hibernate().then(() => true))
   }
   for (const [at, [file, harm]] of FAULTS.entries())
-    HARMS[harm](join(network.node(at % 3).dataDir, `demo_${victims[at]}`, file), 'CREATE TABLE t')
+    harm(join(network.node(at % 3).dataDir, `demo_${victims[at]}`, file))
 }
 
 /** Lets the routine scrub make one pass, and kills a node after a third of it. */

@@ -34,7 +34,7 @@ export const simCopies = (
         if (harm !== undefined) return fail(new Error('the files were damaged since their check'))
         const stopRecord = machine.temper.verifies ? withChecksum(stopped, original) : stopped
         Object.assign(directory, { log: log.copy(), snapshotIndex, slack, stopRecord, recovery })
-        after(random.between(0, 5), () => settle(stopRecord))
+        after(random.between(0, 5), () => settle(true))
       })
     }),
 })

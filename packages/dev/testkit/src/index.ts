@@ -23,6 +23,7 @@ export { type RqlitedRef, TestNode, type TestNodeInit } from './cluster/test-nod
 export { type EarlierRelease, earlierRelease } from './earlier-release.js'
 export { type EventuallyInit, eventually } from './eventually.js'
 export { findPortRanges, type PortRange } from './free-ports.js'
+export { flipBit } from './machine/flip-bit.js'
 export { ShiftedClock } from './machine/shifted-clock.js'
 export { SERVER_STARTS, type ServerStart } from './process/app-process.js'
 export {

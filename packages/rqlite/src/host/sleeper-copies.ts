@@ -35,5 +35,5 @@ export interface SleeperCopies {
    */
   check(sleeper: Sleeper): Promise<number>
   /** Makes a sleeping replica from that of another node. It gets the log too, with the term and with the history that is not shipped yet. */
-  fetch(newcomer: Newcomer): Promise<StopRecord>
+  fetch(newcomer: Newcomer): Promise<true>
 }

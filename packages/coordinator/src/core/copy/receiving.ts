@@ -76,8 +76,9 @@ export const onFetched = ({ replicas }: Components, { question, answer, error }:
   const obstacle = error?.message ?? 'its host cannot copy replicas'
   replicas.update(question, (pass) => {
     if (answer === undefined) return leave(pass, obstacle)
+    // The copy gets its own checksum when it is first verified.
     const { checksum: _, ...plain } = stopped
-    pass.save({ stopped: answer === true ? plain : answer })
+    pass.save({ stopped: plain })
     pass.become({ copying: undefined })
     pass.report({ status: 'stopped' })
   })

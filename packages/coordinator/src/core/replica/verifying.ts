@@ -105,14 +105,14 @@ const needsChecksum = ({ stopped, integrity, replica, states }: ReconcileContext
 }
 
 const noteAnswer = (pass: ReconcileContext, { question, answer, error }: HostAnswer<'verifyReplica'>): void => {
-  const { stopped, nowMs, replica } = pass
+  const { stopped, nowMs, replica, saved } = pass
   if (stopped !== undefined && stopped.checksum === undefined) {
     pass.noteIntegrity({ verifiedMs: nowMs })
     if (answer?.checksum !== undefined) {
       pass.save({ stopped: { ...stopped, checksum: answer.checksum } })
       pass.report({ status: 'stopped' })
       // Its files are those of an earlier release, and may have been damaged for long.
-      if (replica.processSinceMs === 0) wantComparison(pass)
+      if (replica.processSinceMs === 0 && saved.role !== 'copy' && !saved.copied) wantComparison(pass)
     }
   }
   if (answer?.damage !== undefined) return onDamage(pass, answer.damage)

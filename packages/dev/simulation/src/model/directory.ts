@@ -1,6 +1,13 @@
 import type { StopRecord } from '@dbcluster/protocol'
-import type { Harm } from './harm.js'
 import { RaftLog } from './raft/raft-log.js'
+
+/** A flipped bit that the host can find alone. */
+interface Harm {
+  /** In the SQLite file or the snapshot; in the Raft state; or in both twins. */
+  readonly place: 'twin' | 'state' | 'rows'
+  /** When it flipped, in virtual milliseconds. */
+  readonly sinceMs: number
+}
 
 /** A replica's directory. */
 export interface Directory {

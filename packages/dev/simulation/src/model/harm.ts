@@ -1,14 +1,6 @@
 import type { StopRecord } from '@dbcluster/protocol'
 import type { Directory } from './directory.js'
 
-/** A flipped bit that the host can find alone. */
-export interface Harm {
-  /** In the SQLite file or the snapshot; in the Raft state; or in both twins. */
-  readonly place: 'twin' | 'state' | 'rows'
-  /** When it flipped, in virtual milliseconds. */
-  readonly sinceMs: number
-}
-
 /** What a host reports after it has read the files of a replica. */
 export interface Finding {
   readonly checksum?: number

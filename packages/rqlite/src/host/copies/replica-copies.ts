@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { syncLocalPath } from '@dbcluster/base'
-import { createChecker, DbClusterError, decodeMessage, encodeMessage, type StopRecord } from '@dbcluster/protocol'
+import { createChecker, DbClusterError, decodeMessage, encodeMessage } from '@dbcluster/protocol'
 import { type CopyPiece, CopyPieceSchema, type PieceRequest } from '@dbcluster/protocol/internal'
 import type { VerifyRequest } from '../../integrity/replica-integrity.js'
 import { withChecksums } from '../../integrity/sleeping-files.js'
@@ -72,7 +72,7 @@ export class ReplicaCopies implements SleeperCopies {
     )
   }
 
-  fetch({ name, clusterId, run, raftId, source, decree, stopped, recovery }: Newcomer): Promise<StopRecord> {
+  fetch({ name, clusterId, run, raftId, source, decree, stopped, recovery }: Newcomer): Promise<true> {
     const { tasks, fetchFile, stop, dateMs } = this.#components
     const directory = join(this.#dataDir, name)
     const files = replicaFiles(directory)
@@ -90,7 +90,7 @@ export class ReplicaCopies implements SleeperCopies {
       if (damage !== undefined) throw obstacle(damage.finding)
       createStopFile(directory, own)
       await Promise.all([files.member, ...lineage, files.stopped, directory, this.#dataDir].map(syncLocalPath))
-      return own.record
+      return true as const
     })
   }
 

@@ -1,7 +1,6 @@
-import { closeSync, fstatSync, openSync, readdirSync, readSync, writeSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { eventually } from '@dbcluster/testkit'
-import type { Random } from '../../random.js'
+import { eventually, flipBit } from '@dbcluster/testkit'
 import { always, type Fault } from '../fault.js'
 import type { Field } from '../field.js'
 import { allServe, crowdIsWhole, PATIENCE } from '../settle.js'
@@ -26,7 +25,8 @@ export const flippedBit: Fault = {
           const directory = member.replicaDirectory(cluster.app, database)
           const names = readdirSync(directory, { recursive: true, encoding: 'utf8' }).sort()
           const name = random.pick(names.filter((one) => (isAwake ? SNAPSHOT : files).test(one)))
-          return `${database} on ${member.name}, ${name} at ${flipOneBit(join(directory, name), random)}`
+          const at = flipBit(join(directory, name), (bits) => random.integer(0, bits - 1))
+          return `${database} on ${member.name}, ${name} at ${at}`
         },
         PATIENCE,
       )
@@ -39,19 +39,6 @@ export const flippedBit: Fault = {
 
 const SNAPSHOT = /rsnapshots\/.*\.db$/
 const ANY_FILE = /(\.db|db\.sqlite|meta\.json|member\.json|stopped\.json)$/
-
-/** @returns the offset of its byte */
-const flipOneBit = (path: string, random: Random): number => {
-  const file = openSync(path, 'r+')
-  try {
-    const [at, byte] = [random.integer(0, Math.max(0, fstatSync(file).size - 1)), Buffer.alloc(1)]
-    if (readSync(file, byte, 0, 1, at) === 0) throw new Error(`${path} is empty`)
-    writeSync(file, Buffer.of(byte.readUInt8() ^ (1 << random.integer(0, 7))), 0, 1, at)
-    return at
-  } finally {
-    closeSync(file)
-  }
-}
 
 const isSound = async ({ cluster, members, random }: Field, database: string): Promise<boolean> => {
   const [{ peerId }, operator] = [random.pick(members), { credential: cluster.operatorToken() }]
