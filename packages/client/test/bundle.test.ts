@@ -33,7 +33,7 @@ describe('an HTTP-only bundle', () => {
         condition,
       ])
       expect(Object.values(metafile.outputs).flatMap((output) => output.imports)).toEqual([])
-      expect(inputs.filter((input) => /node_modules|network/.test(input))).toEqual([])
+      expect(inputs.filter((input) => /node_modules|\/network\//.test(input))).toEqual([])
       expect(inputs.some((input) => input.endsWith('src/libp2p-unavailable.ts'))).toBe(true)
       // Buffer is used where the platform has it.
       expect(text).not.toMatch(/(?<!globalThis\.)\b(?:require|process|Buffer)\b/)

@@ -284,7 +284,9 @@ export class Router implements Routing {
     const gone = isRetryable ? noMajority() : undefined
     // A replica has had no leader for long, and this attempt showed that no majority is back. More attempts would only delay the error.
     const isKnownGone = coordinator.ownReplica(name).leaderless || error.details?.missing_nodes !== undefined
-    if (gone !== undefined && (isKnownGone || !gone.retryable)) throw gone
+    // One sound replica can serve a read that accepts stale rows.
+    const hasNextReplica = !needsLeader(route.operation) && attempt < holdersOf(record).length
+    if (gone !== undefined && (isKnownGone || !(gone.retryable || hasNextReplica))) throw gone
     if (hops > 0) throw error
     if (error.code === 'DATABASE_WAKING') throw noMajority() ?? error
     if (!isRetryable) throw error
