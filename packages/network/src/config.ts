@@ -8,7 +8,7 @@ import { decodePrivateKey, ephemeralPrivateKey } from './identity.js'
 import { type PeerAddress, parsePeerAddress } from './peers/address-book.js'
 import { NETWORK_KEY_BYTES } from './swarm-key.js'
 
-/** What a node adds to its responses to health checks. Peers that expect nothing ignore it. */
+/** What a node adds to its responses to the health checks of members. Peers that expect nothing ignore it. */
 interface HealthNotes {
   own(): Uint8Array
   /** Gets each note that is not empty. @param tookMs the time from the request to the response */

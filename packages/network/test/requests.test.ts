@@ -1,4 +1,4 @@
-import { type CancelSignal, DbClusterError, LIMITS } from '@dbcluster/protocol'
+import { type CancelSignal, DbClusterError, HEALTH_PROTOCOL, LIMITS } from '@dbcluster/protocol'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import type { IncomingRequest } from '../src/index.js'
 import { Hosts, string, text, until } from './helpers/hosts.js'
@@ -22,6 +22,17 @@ describe('requests', () => {
     client.want(a.peerId, a.multiaddrs())
     expect(string(await client.request(a.peerId, ECHO, text('z')))).toBe(`a got z from ${client.peerId}`)
     expect(client.multiaddrs()).toEqual([])
+  })
+
+  test('only a member gets the note of a health check', async () => {
+    const healthNotes = { own: () => text('noon'), onNote: () => undefined, onStale: () => undefined }
+    const a = await hosts.start({ healthNotes })
+    const noteFor = async (mode: 'node' | 'client'): Promise<string> => {
+      const peer = await hosts.start({ mode })
+      peer.want(a.peerId, a.multiaddrs())
+      return string(await peer.request(a.peerId, HEALTH_PROTOCOL, new Uint8Array()))
+    }
+    expect([await noteFor('node'), await noteFor('client')]).toEqual(['noon', ''])
   })
 
   test('32 outstanding ones share one stream and one dial, and each gets its own answer', async () => {

@@ -1,3 +1,4 @@
+import type { Admission } from '../admission/admission.js'
 import { BOUNDS } from '../bounds.js'
 import type { NetworkConfig } from '../config.js'
 import type { Connections } from '../connections/connections.js'
@@ -34,6 +35,7 @@ interface Checked {
 export interface HealthCheckerParts {
   readonly config: NetworkConfig
   readonly self: string
+  readonly admission: Admission
   readonly connections: Connections
   readonly protocols: Protocols
   readonly redialer: Redialer
@@ -65,7 +67,10 @@ export class HealthChecker {
     )
     if (parts.config.mode === 'client') return
     const { healthNotes } = parts.config
-    parts.protocols.handle(HEALTH_PROTOCOL, async () => healthNotes?.own() ?? NOTHING, { audience: 'everyone' })
+    const isMember = (peerId: string): boolean =>
+      parts.connections.of(peerId).some((connection) => parts.admission.isProven(connection))
+    const noteFor = (peerId: string): Uint8Array => (healthNotes && isMember(peerId) ? healthNotes.own() : NOTHING)
+    parts.protocols.handle(HEALTH_PROTOCOL, async ({ from }) => noteFor(from), { audience: 'everyone' })
     healthNotes?.onStale(() => {
       for (const peerId of [...this.#peers.keys()]) if (parts.connections.isConnected(peerId)) void this.#check(peerId)
     })
