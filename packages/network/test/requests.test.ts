@@ -1,4 +1,4 @@
-import { type CancelSignal, DbClusterError, HEALTH_PROTOCOL, LIMITS } from '@dbcluster/protocol'
+import { type CancelSignal, DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import type { IncomingRequest } from '../src/index.js'
 import { Hosts, string, text, until } from './helpers/hosts.js'
@@ -30,7 +30,7 @@ describe('requests', () => {
     const noteFor = async (mode: 'node' | 'client'): Promise<string> => {
       const peer = await hosts.start({ mode })
       peer.want(a.peerId, a.multiaddrs())
-      return string(await peer.request(a.peerId, HEALTH_PROTOCOL, new Uint8Array()))
+      return string(await peer.request(a.peerId, '/dbcluster/health/1', new Uint8Array()))
     }
     expect([await noteFor('node'), await noteFor('client')]).toEqual(['noon', ''])
   })
