@@ -160,6 +160,25 @@ describe('a leader whose log begins after the stored history', () => {
     await expect(restored(early.atMs)).rejects.toMatchObject({ code: 'HISTORY_GAP' })
   })
 
+  test.each([false, true])('waits for a node that cannot read its log yet (asleep: %s)', async (isAsleep) => {
+    const { net, expectWhole } = await leadAsNewcomer(0)
+    if (isAsleep) net.sleep()
+    net.start(0)
+    net.unreadable.add(0)
+    for (let minutes = 0; minutes < 3; minutes += 1) await net.pass(MINUTE_MS)
+    net.unreadable.clear()
+    net.snapshot()
+    await net.tick()
+    await expectWhole()
+  })
+
+  test('goes on without a node that can never read its log', async () => {
+    const { net, late } = await leadAsNewcomer(0)
+    net.unreadable.add(0)
+    for (let minutes = 0; minutes < 10; minutes += 1) await net.tick(MINUTE_MS)
+    expect([net.node(2).status().history?.gaps, await restored()]).toEqual([1, late.content])
+  })
+
   test('waits for as long as the store refuses writes', async () => {
     const { net, expectWhole } = await leadAsNewcomer(1)
     world.store.before = ({ method }) => {

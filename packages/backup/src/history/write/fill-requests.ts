@@ -6,8 +6,13 @@ import type { WriterContext } from './context.js'
 
 /** How long a node waits for a silent node that may have the missing entries. It covers a restart. No later write is stored meanwhile. */
 const SILENT_MAX_MS = 60_000
-/** How long it waits for a node that responds, and cannot write to the store although this node can. */
+/**
+ * How long it waits for a node that responds, and cannot read its log yet or cannot write to the store although this node can. A replica
+ * that has stopped without its stop record is woken after a minute.
+ */
 const WAIT_MAX_MS = 5 * 60_000
+/** The responses of such a node. */
+const MAY_PASS: ReadonlySet<string> = new Set(['NOT_REPLICA', 'BACKUP_STORE_FAILED'])
 /** Fewer failures may be bad luck with a store that fails now and then. */
 const REQUESTS_MIN = 10
 /** A shorter wait is usual after an election. */
@@ -20,7 +25,7 @@ export type Missing = Omit<HistoryFill, 'database' | 'clusterId'>
 interface Wait {
   readonly afterIndex: number
   readonly sinceMs: number
-  /** When another node last reported that its store failed. */
+  /** When another node last responded that it cannot store them now. */
   silentSinceMs: number
   requests: number
   hasWarned: boolean
@@ -49,7 +54,7 @@ export class FillRequests {
       this.#wait = { afterIndex, sinceMs: timeMs, silentSinceMs: timeMs, requests: 0, hasWarned: false }
     const wait = this.#wait
     wait.requests += 1
-    if (failures.some(({ code }) => code === 'BACKUP_STORE_FAILED')) wait.silentSinceMs = timeMs
+    if (failures.some(({ code }) => MAY_PASS.has(code))) wait.silentSinceMs = timeMs
     const waitedMs = Math.abs(timeMs - wait.sinceMs)
     if (waitedMs >= WARN_AFTER_MS && !wait.hasWarned) {
       wait.hasWarned = true

@@ -211,9 +211,11 @@ export class HistoryWriter {
     return { rest: subject.rest, currentAtMs: components.nowMs(), backup, nextDueMs }
   }
 
-  /** Lets a sleeping replica cut its log, because the store has a backup at this index. */
+  /** Lets a sleeping replica cut its log, because the store has a backup at this index. A log that may close a hole in the history stays. */
   release(subject: Subject, index: number): void {
     this.#replicas.update()
+    const tail = this.#replicas.knownTail(subject.clusterId)
+    if (tail?.unreadableSinceMs !== undefined || (tail?.storedIndex || index) < index) return
     if (this.#components.isCurrent(subject)) this.#components.source.logs.hold(subject.database, index)
   }
 

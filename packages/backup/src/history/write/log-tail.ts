@@ -59,6 +59,8 @@ export class LogTail {
   #isUnconfirmed = false
   /** The time of the oldest write that the store lacks, or since when the store cannot say what it lacks. */
   pendingSinceMs: number | undefined
+  /** Whether the last call of `ship` has ended because another node may still store entries that this log lacks. */
+  awaitsFill = false
 
   constructor(subject: Subject, components: TailComponents) {
     this.#subject = subject
@@ -93,9 +95,10 @@ export class LogTail {
         this.#fills.onStoreFailed()
         throw error
       })
+      this.awaitsFill = missing !== undefined && passesCut === false
       if (isDone || (standing !== undefined && this.storedIndex >= untilIndex)) return standing
       if (missing === undefined) continue
-      if (passesCut === false) return undefined
+      if (this.awaitsFill) return undefined
       // This waits outside of a turn, because the other node may ask this one at the same time.
       passesCut = await this.#fills.send(missing, signal)
       this.known.isStale = true

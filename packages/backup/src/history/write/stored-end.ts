@@ -73,7 +73,8 @@ export const findStoredEnd = async (
     }
   }
   const merged = isFirst ? undefined : await endIn(context.segments)
-  return merged !== undefined && merged.end.index >= applied
+  // An image alone does not show the end: packs may have segments that end before it, and a log may have the entries between.
+  return merged !== undefined && merged.lastSegmentIndex >= applied
     ? merged
     : endIn(await wholeHistoryOf(context, timeline, signal))
 }

@@ -147,7 +147,7 @@ export class Track {
       const waitMs = RANK_INTERVALS * (subject.rank + 1) * intervalMs - tickMs / 2
       // A replica may have led only between two ticks.
       isDone = isOurs || Math.abs(nowMs() - this.#restChangedAtMs) >= waitMs || (await this.tail.knowsOutcome(signal))
-      if (isDone) await this.tail.ship({ signal })
+      if (isDone) isDone = (await this.tail.ship({ signal })) !== undefined || !this.tail.awaitsFill
     }
     this.#isDone = isDone && subject === this.#subject && leftAtMs === this.#leftAtMs
     return false

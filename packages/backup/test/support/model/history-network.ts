@@ -48,6 +48,8 @@ export class HistoryNetwork {
   before: (call: 'read' | 'copy', database: string) => unknown = () => undefined
   /** Whether the next report between two nodes is lost. */
   losesReport: () => boolean = () => false
+  /** The nodes that cannot read their logs, as after a stop without a stop record. */
+  readonly unreadable = new Set<number>()
   readonly nodes = new Map<number, RunningNode>()
   readonly clocks = new ModelClocks({ nowMs: () => this.nowMs, isUp: (id) => this.nodes.has(id) })
   /** The last generation of each name, and those that have ended. */
@@ -284,7 +286,7 @@ export class HistoryNetwork {
         read: async (name, range) => {
           await this.before('read', name)
           const database = living(name)
-          if (database === undefined) return undefined
+          if (database === undefined || this.unreadable.has(id)) return undefined
           const { clusterId, recovery, isAsleep, leader } = database
           return { ...database.read(id, range), clusterId, recovery, isAsleep, isLeader: !isAsleep && leader === id }
         },
