@@ -1,5 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
-import { DATABASE, HOUR_MS, signal } from './support/backup-node.js'
+import { cleanCatalog } from '../src/catalog/clean-catalog.js'
+import { WHOLE_ROUND } from '../src/tasks/cleaning-round.js'
+import { DATABASE, DAY_MS, HOUR_MS, KEEP_MS, signal } from './support/backup-node.js'
 import { useHistoryWorld } from './support/history-world.js'
 
 const world = useHistoryWorld()
@@ -107,6 +109,53 @@ describe('after the disks of all nodes were set back', () => {
     const { setBackMarks } = world.net.node().catalog()
     const isOrphan = (recovery: number) => setBackMarks.isOrphan({ database: DATABASE, generation: 1 }, recovery)
     expect([isOrphan(0), isOrphan(1_000)]).toEqual([true, false])
+  })
+
+  test('a restore names the time of the abandoned writes if the database ends before they are noticed', async () => {
+    const { abandoned } = await abandon()
+    const livingAtMs = world.net.nowMs
+    world.net.nowMs += 100
+    world.net.delete()
+    await settle()
+    for (const atMs of [livingAtMs, undefined]) {
+      const restored = await world.net.restore(atMs)
+      expect(restored).toMatchObject({ content: abandoned, notes: [expect.any(String)] })
+      expect(restored?.timeMs).toBeLessThan(livingAtMs - HOUR_MS)
+    }
+  })
+
+  const lineages = async (): Promise<ReadonlySet<number | undefined>> =>
+    new Set((await world.net.node().list(DATABASE, signal)).map(({ note }) => note?.position?.recovery))
+
+  test('the abandoned backups expire although no backup of the new lineage gets a week old', async () => {
+    await abandon()
+    const node = world.net.node()
+    const rules = { ...WHOLE_ROUND, keepMs: DAY_MS, keepEndedMs: 7 * DAY_MS, stateOf: () => 'living' as const, signal }
+    for (let day = 1; day <= 8; day += 1) {
+      write(1)
+      await node.backUpNow(DATABASE, { signal })
+      await world.net.tick(DAY_MS)
+      await cleanCatalog(node.catalog(), { ...rules, nowMs: world.net.nowMs, reachedMs: world.net.nowMs })
+      if (day === 6) expect(await lineages()).toEqual(new Set([0, 1_000]))
+    }
+    expect(await lineages()).toEqual(new Set([1_000]))
+  })
+
+  test('the abandoned backups of a deleted database expire although those of the new lineage have gone first', async () => {
+    await abandon()
+    write(1)
+    await settle()
+    world.net.delete()
+    await settle()
+    const node = world.net.node()
+    await world.net.pass(KEEP_MS + DAY_MS)
+    for (const backup of await node.list(DATABASE, signal))
+      if (backup.note?.position?.recovery === 1_000) await node.catalog().remove(backup, signal)
+    for (let months = 0; months < 2; months += 1) {
+      await node.deleteExpired(signal)
+      await world.net.pass(KEEP_MS + DAY_MS)
+    }
+    expect(await lineages()).toEqual(new Set())
   })
 
   test('a purge also deletes the abandoned lineage', async () => {

@@ -24,9 +24,13 @@ export const cleanCatalog = async (catalog: BackupCatalog, cleaning: Cleaning): 
   const { databases, nowMs, reachedMs = nowMs, signal } = cleaning
   const { backups, ends } = await catalog.listing(databases, signal)
   const failures: unknown[] = []
-  const setBacksIn = (entry: Backup | EndMark): number =>
-    'takenAtMs' in entry ? setBacksOf(entry.note?.position?.recovery) : catalog.setBackMarks.countOf(entry)
-  const afterSetBacks = new Map(
+  // A mark of an end belongs to the last lineage of its generation that still has backups.
+  const setBacksIn = (entry: Backup | EndMark): number => {
+    if ('takenAtMs' in entry) return setBacksOf(entry.note?.position?.recovery)
+    const ofGeneration = afterSetBacks.get(entry.database)?.filter((one) => one.generation === entry.generation)
+    return Math.max(0, ...(ofGeneration ?? []).map(setBacksIn))
+  }
+  const afterSetBacks: ReadonlyMap<string, readonly Backup[]> = new Map(
     groupsOf(
       backups.filter((one) => setBacksIn(one) > 0),
       (one) => one.database,
@@ -65,7 +69,11 @@ const cleanGeneration = async (
     ...backups.filter(({ isFinal }) => isFinal).map(({ takenAtMs }) => takenAtMs),
   ]
   const reachedMs = retention.reachedMs ?? retention.nowMs
-  const successor = later.find(({ takenAtMs }) => reachedMs - takenAtMs > retention.keepEndedMs)
+  // With a short retention, no backup of a busy database gets as old as `keepEndedMs`.
+  const timesMs = [...ends, ...backups.map(({ takenAtMs }) => takenAtMs)]
+  const areOld = timesMs.every((timeMs) => reachedMs - timeMs > retention.keepEndedMs)
+  const successorAgeMs = areOld ? retention.keepMs : retention.keepEndedMs
+  const successor = later.find(({ takenAtMs }) => reachedMs - takenAtMs > successorAgeMs)
   if (successor !== undefined && (await catalog.isIntact(successor, signal))) {
     for (const backup of backups) await catalog.remove(backup, signal)
     for (const mark of marks) await catalog.store.delete(endKeyOf(mark), signal)

@@ -40,6 +40,8 @@ class Play {
   #exists = false
   /** Starts all nodes from the last copy of their disks. */
   #goBack: (() => void) | undefined
+  #wasSetBack = false
+  #hadFastClock = false
   /** Of 100 calls to the store. */
   #failing = 0
 
@@ -148,6 +150,7 @@ class Play {
     await this.#wait(HOUR_MS)
     this.#failing = failing
     this.#goBack()
+    this.#wasSetBack = true
     this.#lossesMs.push(net.nowMs)
     this.#truth.push({ fromMs: net.nowMs, content: net.database().contentAt() })
   }
@@ -183,6 +186,7 @@ class Play {
 
   #shiftClock(): void {
     this.#net.clocks.skewsMs[this.#erratic] = this.#pick([FAR_MS, -FAR_MS, -HOUR_MS, 0])
+    this.#hadFastClock ||= this.#net.clocks.skewsMs.includes(FAR_MS)
     this.#net.clocks.exchange()
   }
 
@@ -234,13 +238,18 @@ class Play {
     for (const { fromMs } of this.#truth) await this.#judge(fromMs + 5, true)
     this.#expectPurged()
     await this.#judgeNeighbour()
+    // After a purge, only the times of entries can show a set-back.
+    const mayFindSetBack = this.#wasSetBack || (this.#hadFastClock && this.#purgedAtMs > 0)
+    if (!mayFindSetBack && net.warnings.some(({ message }) => message.includes('were set back')))
+      throw new Error('a node has found a set-back that did not happen')
     const backups = await net.node().list(DATABASE, signal)
     const gaps = await net.node().historyReader.gaps({ network: NETWORK, database: DATABASE, backups }, signal)
     if (gaps.length > 0 && this.#lossesMs.length === 0) throw new Error(`gaps without a loss: ${JSON.stringify(gaps)}`)
     for (let months = 0; months < 3; months += 1) {
       const [restored, last] = [await net.restore(), this.#truth.at(-1)]
       if (months < 1 || this.#exists)
-        if (restored?.content !== last?.content) throw new Error(`the last state is ${JSON.stringify(restored)}`)
+        if (restored?.content !== last?.content && !(this.#wasSetBack && mayBeAbandoned(restored)))
+          throw new Error(`the last state is ${JSON.stringify(restored)}`)
       await this.#wait(KEEP_MS + DAY_MS)
       await net.node().deleteExpired(signal)
     }
@@ -264,3 +273,7 @@ const unlessStoreFailed = (error: unknown): void => {
 /** A node that stores the writes of an earlier leader may not know whose clock has dated them. The restore then says so. */
 const isUndated = (restored: Restored | undefined): boolean =>
   restored?.notes.some((note) => note.startsWith('a wrong clock')) === true
+
+/** A database that ends before it is compared with the store cannot tell a set-back from a replica that lags. The restore then says so. */
+const mayBeAbandoned = (restored: Restored | undefined): boolean =>
+  restored?.notes.some((note) => note.includes('were set back')) === true

@@ -1,4 +1,5 @@
 import { chooseBackup } from '@dbcluster/protocol'
+import { SPREAD_MAX_MS } from '../../catalog/set-backs.js'
 import { hasEnded, isSameGeneration, type Restorable, takenAtMs } from '../../restorable.js'
 import { lastWriteOf } from '../segment-name.js'
 import { isSameTimeline, recordsOf } from './chain.js'
@@ -92,7 +93,13 @@ const fromCopy = async (planning: Planning, copy: Restorable, atMs: number): Pro
   const chain = await chainOf(planning, start, end)
   if (chain.lastIndex <= position.index) return withoutReplay(planning, alone)
   if (!hasEnded(copy)) return follow(planning, start, atMs)
-  return { ...asItIs(planning, copy), copy: start.copy, replay: { chain, end } }
+  const plan = { ...asItIs(planning, copy), copy: start.copy, replay: { chain, end } }
+  const written = chain.segments.map(lastWriteOf).findLast((one) => one !== undefined)
+  if (written === undefined || written.last <= position.index || takenAtMs(copy) - written.throughMs < SPREAD_MAX_MS)
+    return plan
+  // No majority can say any more which of the two happened.
+  const note = `this is the state of ${timeOf(written.throughMs)}. The last copy of ${nameOf(planning)} is behind it: its node was away, or the disks were set back`
+  return { ...plan, timeMs: written.throughMs, notes: [note] }
 }
 
 /** A node that was away stores a stale last copy if the others cannot store theirs. The history may show that. */
