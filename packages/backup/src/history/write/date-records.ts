@@ -18,13 +18,15 @@ export const dateRecords = (
   const nowMs = clock.nowMs()
   // After all clocks were set back, the stored time is no bound.
   const earliestMs = afterMs <= nowMs ? afterMs : 0
-  // Only the leader's node knows outcomes, and a term has one leader.
-  const ownTerms = new Set(records.flatMap(({ term, outcome }) => (outcome === undefined ? [] : term)))
+  // Only the leader's node knows outcomes, and a term has one leader. Its earlier entries may be from before this node's start.
+  const firstOwn = new Map<number, number>()
+  for (const { term, index, outcome } of records)
+    if (outcome !== undefined && !firstOwn.has(term)) firstOwn.set(term, index)
   let nextMs = nowMs
   const date = (record: HistoryRecord): HistoryRecord => {
     const machineMs = record.appendedAtMs
     const times = clock
-      .timesOf(machineMs, ownTerms.has(record.term))
+      .timesOf(machineMs, record.index >= (firstOwn.get(record.term) ?? Number.POSITIVE_INFINITY))
       .filter((atMs) => atMs >= earliestMs - COMMIT_MAX_MS)
     const [firstMs = Math.min(earliestMs, machineMs)] = times
     const appendedAtMs = times.at(-1) ?? nextMs
