@@ -242,7 +242,9 @@ export class LogTail {
       read.isComplete && (read.isLeader || (read.isAsleep && (await source.confirmAsleep(database)) === last))
     // A write that was acknowledged before an entry was appended has a lower index than that entry.
     const throughMs = hasAll ? beforeMs : records.findLast((one) => one.notBeforeMs === undefined)?.appendedAtMs
-    await this.#put(cursor, { last, records, throughMs }, put)
+    // The first segment needs a time, even if a wrong clock has dated all its writes.
+    const firstMs = cursor.throughMs === 0 ? records.at(-1)?.appendedAtMs : undefined
+    await this.#put(cursor, { last, records, throughMs: throughMs ?? firstMs }, put)
   }
 
   async #put(
