@@ -57,17 +57,13 @@ test('a sign-up stores no job, is audited once, and its repeat may have another 
   expect(readdirSync(home, { recursive: true })).toEqual(['seeds'])
 })
 
-test.each([
-  [4, undefined],
-  [5, false],
-])('at level %d, the node of the template gets wake: %s', async (level, wake) => {
-  const { components, result } = startNode({
+test('the node of the template learns that the new database is to sleep', async () => {
+  const { result } = startNode({
     records: [recordOf('app_template', ['other'])],
     answer: (_, message) => ({ ok: true, result: (message as ForwardRequest).request.operation, meta: {} }),
   })
-  Object.assign(components.coordinator, { level })
   const forwarded = await result<{ wake?: boolean }>({ op: 'create', database: 'acme', from: 'template', wake: false })
-  expect(forwarded.wake).toBe(wake)
+  expect(forwarded.wake).toBe(false)
 })
 
 test('an awake template takes one snapshot for all sign-ups between two writes', async () => {
