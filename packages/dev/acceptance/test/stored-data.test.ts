@@ -6,23 +6,20 @@ import { expectHistories } from './suites/stored-history.js'
 import { expectCopied, expectSleepers } from './suites/stored-sleepers.js'
 import { createStoredNetwork } from './support/stored-network.js'
 
-test.concurrent.each([...FORMATS])(
-  'a data directory of format $format opens whole, and takes writes',
-  async ({ format }) => {
-    const network = await createStoredNetwork(1, { hasStore: format >= 3 })
-    try {
-      loadFixture(network, format)
-      await expectData(await network.start(), format)
-      if (format >= 3) await expectHistories(network.access)
-      if (format >= 4) await expectFeatures(network.access)
-      if (format >= 5) await expectSleepers(network)
-    } finally {
-      await network.dispose()
-    }
-  },
-)
+test.each([...FORMATS])('a data directory of format $format opens whole, and takes writes', async ({ format }) => {
+  const network = await createStoredNetwork(1, { hasStore: format >= 3 })
+  try {
+    loadFixture(network, format)
+    await expectData(await network.start(), format)
+    if (format >= 3) await expectHistories(network.access)
+    if (format >= 4) await expectFeatures(network.access)
+    if (format >= 5) await expectSleepers(network)
+  } finally {
+    await network.dispose()
+  }
+})
 
-test.concurrent('an encrypted store opens with its key, and gives each moment', async () => {
+test('an encrypted store opens with its key, and gives each moment', async () => {
   const network = await createStoredNetwork(1, { hasStore: true, isEncrypted: true })
   try {
     loadFixture(network, ENCRYPTED.format, ENCRYPTED.variant)
@@ -33,7 +30,7 @@ test.concurrent('an encrypted store opens with its key, and gives each moment', 
   }
 })
 
-test.concurrent('replicas that were copied in their sleep wake with their new voters', async () => {
+test('replicas that were copied in their sleep wake with their new voters', async () => {
   const network = await createStoredNetwork(COPIED.nodes)
   try {
     loadFixture(network, COPIED.format, COPIED.variant)
