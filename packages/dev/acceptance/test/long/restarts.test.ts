@@ -94,8 +94,9 @@ describe('everything ends and starts again', () => {
     await writeSoon(cluster, other, 'first', 1)
     expect(isAnswered).toBe(false)
     for (const reader of readers) signalProcess(reader, 'SIGCONT')
+    // The next test starts the node again only if it has ended.
+    await Promise.all([stopped, slow.catch(() => undefined)])
     expect((await slow).rows).toEqual([[5_000_000]])
-    await stopped
     await nodeAt(cluster, leader).start()
     await cluster.settled()
     await clear()
