@@ -97,7 +97,7 @@ describe('a database', () => {
     const database = 'ruined'
     await prepare(cluster, database, FLIPPED)
     await cluster.client(0).backups.create(database)
-    const [newest] = await cluster.client(0).backups.of(database)
+    const newest = (await cluster.client(0).backups.of(database)).at(-1)
     for (const node of [0, 1, 2])
       for (const file of ['SQLite file', 'snapshot'] as const)
         HARMS['a flipped bit'](FILES[file](directoryOf(cluster, node, database)), BALANCE)
