@@ -190,6 +190,11 @@ describe('a running replica', () => {
     }
   })
 
+  test('is damaged if the meta.json of its snapshot cannot be read, because it can take no other snapshot', async () => {
+    HARMS['half a file'](paths.meta, BALANCE)
+    expect(await verify()).toMatchObject({ damage: { kind: 'state', finding: expect.stringContaining('meta.json') } })
+  })
+
   test('is rebuilt instead of taking a snapshot of a damaged write-ahead log', async () => {
     await insert('1111 euros')
     HARMS['a flipped bit'](`${paths.database}-wal`, '1111 euros')

@@ -9,9 +9,9 @@ import type { CopyAtRequest, ReplicaIntegrity, VerifyRequest } from '../integrit
 import { hasChecksums, verifySleeper } from '../integrity/sleeping-files.js'
 import { readStopFile } from '../integrity/stop-file.js'
 import { checksumsOfTwins, twinsOf } from '../integrity/twins.js'
-import { DAMAGED_FRAME, MENDED, TWINS_DIFFER, type Verified } from '../integrity/verified.js'
+import { DAMAGED_FRAME, type Damage, MENDED, TWINS_DIFFER, type Verified } from '../integrity/verified.js'
 import { bytesOf, replicaFiles, statOf } from '../internals/replica-files.js'
-import { storedSnapshot } from '../internals/snapshot-store.js'
+import { snapshotMeta, storedSnapshot } from '../internals/snapshot-store.js'
 import { isMarked } from '../power/snapshot-records.js'
 import { type Hosted, subjectOf } from './hosted.js'
 import type { Snapshots } from './snapshots/snapshots.js'
@@ -130,20 +130,26 @@ export class HostedIntegrity implements ReplicaIntegrity {
     // A failed snapshot may have changed only one twin.
     const snapshot = isMarked(directory) || hasOpenSnapshot(directory) ? undefined : await storedSnapshot(directory)
     if (snapshot !== undefined) {
-      const sums = await checksumsOfTwins(twinsOf(directory, snapshot.id), signal).finally(() =>
-        reopenFile?.(hosted.file),
-      )
-      if (sums.database === undefined || sums.database !== sums.snapshot) {
+      const damage = await findDamage(directory, snapshot.id, signal).finally(() => reopenFile?.(hosted.file))
+      if (damage !== undefined) {
         // A snapshot from the leader is on disk before rqlited loads it.
         const { snapshotIndex = 0 } = (await viewOf(hosted.process.client)) ?? {}
         const isSteady = snapshotIndex >= snapshot.index && before === (await versionOf(hosted))
-        return isSteady ? { damage: TWINS_DIFFER } : undefined
+        return isSteady ? { damage } : undefined
       }
     }
     if (takesSnapshot && (snapshot === undefined || bytesOf(replicaFiles(directory).wal) > 0))
       await snapshots.takeAmidWrites(subjectOf(hosted))
     return {}
   }
+}
+
+/** Compares the twins of a running replica. Without the `meta.json` of its snapshot, it could take no other snapshot. */
+const findDamage = async (directory: string, id: string, signal?: AbortSignal): Promise<Damage | undefined> => {
+  const sums = await checksumsOfTwins(twinsOf(directory, id), signal)
+  if (sums.database === undefined || sums.database !== sums.snapshot) return TWINS_DIFFER
+  if ((await snapshotMeta(directory, id)) !== undefined) return undefined
+  return { kind: 'state', finding: 'the meta.json of its snapshot cannot be read' }
 }
 
 /** Changes whenever rqlited writes a twin. Undefined unless rqlited has built its file. */
