@@ -156,6 +156,19 @@ describe('sleeping replicas', () => {
     hash({ NodeC: OTHER, NodeA: SAME, NodeB: SAME })
     expect(lost()).toEqual(['NodeC'])
   })
+
+  test('of an earlier release are hashed again, because they may have been damaged since their hash', () => {
+    for (const peerId of NODES) node(peerId).checksum = undefined
+    sleep()
+    hash({ NodeA: SAME, NodeB: SAME, NodeC: SAME })
+    for (const peerId of NODES) cluster.restart(peerId).verified = { checksum: peerId === 'NodeC' ? 8 : 7 }
+    cluster.pass(10_000)
+    const answer = verify('NodeC', 'routine')
+    cluster.pass(2_000)
+    expect(answer()).toBeUndefined()
+    hash({ NodeC: OTHER, NodeA: SAME, NodeB: SAME })
+    expect(lost()).toEqual(['NodeC'])
+  })
 })
 
 describe('a damaged replica', () => {

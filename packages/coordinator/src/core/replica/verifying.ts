@@ -111,8 +111,11 @@ const noteAnswer = (pass: ReconcileContext, { question, answer, error }: HostAns
     if (answer?.checksum !== undefined) {
       pass.save({ stopped: { ...stopped, checksum: answer.checksum } })
       pass.report({ status: 'stopped' })
-      // Its files are those of an earlier release, and may have been damaged for long.
-      if (replica.processSinceMs === 0 && saved.role !== 'copy' && !saved.copied) wantComparison(pass)
+      // Its files are those of an earlier release, and may have been damaged for long, also since their last hash.
+      if (replica.processSinceMs === 0 && saved.role !== 'copy' && !saved.copied) {
+        pass.publish({ content: undefined })
+        wantComparison(pass)
+      }
     }
   }
   if (answer?.damage !== undefined) return onDamage(pass, answer.damage)
