@@ -46,7 +46,7 @@ const ATTEMPTS_BEFORE_READ = 10
 /** An install needs `COPIES * file size` of disk space. rqlited keeps one copy as its snapshot and one as its database. */
 const COPIES = 2
 
-/** A file up to this size is verified before the job begins. That includes all files that `copySmallFile` takes. */
+/** A file up to this size is always verified before the job begins. That includes all files that `copySmallFile` takes. */
 const VERIFIED_FIRST_MAX_BYTES = 64 * 1024 * 1024
 
 /** The database that is copied. */
@@ -72,7 +72,7 @@ export const fromPresent = async <T>(
   const first = node.coordinator.database(name)
   if (first === undefined) throw notFound(database, 'list shows the databases; a branch of a deleted one needs a time')
   const here = async (): Promise<T> => {
-    await requireVerified(node, name)
+    await requireVerified(node, context, name)
     const lease = isTemplate ? await leaseOnTemplate(node, name) : undefined
     if (lease !== undefined) requireSound(node, name, lease)
     const isHere = lease === undefined ? await isComplete(node, context, name) : lease.role !== 'follower'
@@ -105,9 +105,14 @@ const isComplete = async (node: PresentComponents, { deadline }: RequestContext,
   )
 }
 
-/** Damage would reach all replicas of the new database, so another node must make the copy. The job verifies a large file. */
-const requireVerified = async (node: PresentComponents, name: string): Promise<void> => {
-  if ((await sizeOf(node.replicas.file(name))) > VERIFIED_FIRST_MAX_BYTES || (await mayCopy(node, name))) return
+/**
+ * Damage would reach all replicas of the new database, so another node must make the copy. A large file gets half of the request's time,
+ * because the job verifies it again.
+ */
+const requireVerified = async (node: PresentComponents, { deadline }: RequestContext, name: string): Promise<void> => {
+  const isLarge = (await sizeOf(node.replicas.file(name))) > VERIFIED_FIRST_MAX_BYTES
+  const limit = isLarge ? [pause(deadline.leftMs() / 2, true, { ref: false })] : []
+  if (await Promise.race([mayCopy(node, name), ...limit])) return
   throw new DbClusterError('NOT_REPLICA', `the replica of ${name} on this node is missing, damaged or not ready`)
 }
 
@@ -143,9 +148,13 @@ const copyPresent =
       await rm(to, { force: true })
       await pause(PAUSE_MS, undefined, { signal })
     }
-    throw new DbClusterError('DATABASE_UNAVAILABLE', `${name} was replaced or got another leader while it was copied`, {
-      hint: 'nothing has changed: try again',
-    })
+    throw new DbClusterError(
+      'DATABASE_UNAVAILABLE',
+      `${name} was replaced, got another leader or lost this replica while it was copied`,
+      {
+        hint: 'nothing has changed: try again',
+      },
+    )
   }
 
 /** Tries once to copy the replica. @returns the copy's last Raft log index; undefined if the replica is starting, is stopping or no longer leads */
