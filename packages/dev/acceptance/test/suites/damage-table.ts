@@ -106,18 +106,22 @@ export const prepare = async (cluster: TestCluster, database: string, one: Damag
   await retried(database, () => cluster.ask(0, { op: 'create', database, from: TEMPLATE, wake: false }))
   if (one.file === 'way back')
     await run(cluster, database, 'UPDATE accounts SET id = id').then(() => sleep(cluster, database))
-  await run(
-    cluster,
-    database,
-    `INSERT INTO accounts SELECT 201, '{"balance":"${BALANCE}"}' WHERE (SELECT count(*) FROM accounts) = 200`,
-  )
+  const insert = `INSERT INTO accounts SELECT 201, '{"balance":"${BALANCE}"}' WHERE (SELECT count(*) FROM accounts) = 200`
+  await run(cluster, database, insert)
   await allActive(cluster, 0, database)
   const leader = await leaderOf(cluster, 0, database)
   const followers = [0, 1, 2].filter((node) => node !== leader)
   const victims = (one.role === 'leader' ? [leader, ...followers] : followers).slice(0, one.replicas)
   if (one.state === 'asleep') await sleep(cluster, database)
   const pathOn = (node: number): string => FILES[one.file](directoryOf(cluster, node, database))
-  await eventually(`${database} has the file`, () => victims.every((node) => statSync(pathOn(node)).size > 0))
+  await eventually(`${database} has the file`, async () => {
+    if (victims.every((node) => statSync(pathOn(node)).size > 0)) return true
+    // The snapshot for a first backup empties the write-ahead log.
+    if (one.file !== 'write-ahead log') return false
+    const statements = [{ sql: 'DELETE FROM accounts WHERE id = 201' }, { sql: insert }]
+    await cluster.ask(0, { op: 'transaction', database, statements })
+    return false
+  })
   return victims
 }
 
