@@ -102,7 +102,10 @@ export interface NodeBackupsComponents extends StoreComponents, Pick<BackupsComp
     checkCopy(file: string, options: { readonly signal: AbortSignal }): Promise<void>
     copyDatabase(from: string, to: string, options: { readonly signal: AbortSignal }): Promise<unknown>
   }
-  readonly removedReplicas: { list(): Promise<readonly RemovedReplica[]> }
+  readonly removedReplicas: {
+    list(): Promise<readonly RemovedReplica[]>
+    verify?(file: string, signal: AbortSignal): Promise<boolean>
+  }
   readonly peerId: string
   /** Whether another member answers its health checks. @default all do @internal */
   isUp?(peerId: string): boolean
@@ -262,7 +265,7 @@ const copyEnded = async (
   { file, signal }: { readonly file: string; readonly signal: AbortSignal },
 ): Promise<CopiedDatabase | undefined> => {
   const replica = (await removedReplicas.list()).find(({ clusterId }) => clusterId === endedCluster)
-  if (replica === undefined) return undefined
+  if (replica === undefined || (await removedReplicas.verify?.(replica.file, signal)) === false) return undefined
   const { clusterId: cluster_id, generation, removedAtMs, position, settings, bytes } = replica
   await checkRoom(dirname(file), bytes)
   await copies.copyDatabase(replica.file, file, { signal })

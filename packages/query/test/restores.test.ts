@@ -55,6 +55,16 @@ describe('without a store for backups', () => {
     expect(world.audited.map(({ action, outcome }) => [action, outcome])).toEqual([['restoreDatabase', 'done']])
   })
 
+  test('a damaged replica is not restored, and no older database of that name takes its place', async () => {
+    const world = worldWith()
+    const later = { ...removed, generation: 2, removedAtMs: END_MS + 1_000 }
+    const listed = [removed, later]
+    const verify = async (): Promise<boolean> => listed.splice(1).length === 0
+    Object.assign(world.components.removedReplicas, { list: async () => listed, verify })
+    await expect(restore(world)).rejects.toMatchObject({ code: 'BACKUP_DAMAGED', details: { quarantine: HERE } })
+    expect(world.records.size).toBe(0)
+  })
+
   test('a restore right after the deletion waits until the replica is in quarantine', async () => {
     const world = worldWith({ records: [{ ...recordOf('app_users'), deleted: true }] })
     let listings = 0

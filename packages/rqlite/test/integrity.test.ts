@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { appendFileSync, cpSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { LEVEL, type StopRecord } from '@dbcluster/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
@@ -221,6 +221,17 @@ describe('a running replica', () => {
     HARMS['a flipped bit'](paths.database, BALANCE)
     await one.host.remove(NAME, { reason: 'deleted', ended: 1 })
     expect(await new RemovedReplicas(one.dataDir).list()).toEqual([])
+  })
+
+  test.each(['', '-wal'])('of a deleted database is passed over once its db.sqlite%s is damaged', async (suffix) => {
+    await insert('1111 euros')
+    await one.host.remove(NAME, { reason: 'deleted', ended: 1 })
+    const removed = new RemovedReplicas(one.dataDir)
+    const { file } = (await removed.list()).at(-1) ?? { file: '' }
+    expect(await removed.verify(file)).toBe(true)
+    appendFileSync(`${file}${suffix}`, 'x')
+    expect(await removed.verify(file)).toBe(false)
+    expect(await removed.list()).not.toContainEqual(expect.objectContaining({ file }))
   })
 })
 

@@ -6,7 +6,6 @@ import {
   firstGenerationOf,
   notOwnPast,
   type RebuildComponents,
-  type Rebuilt,
   type RestorableComponents,
   rebuild,
   restorableOnceRemoved,
@@ -28,15 +27,19 @@ import {
   parsePosition,
   type RestorePreview,
   type TransferStatus,
+  toDbClusterError,
 } from '@dbcluster/protocol'
-import { checkFreeSpace, forward, type RequestContext } from '@dbcluster/replica'
-import type { JobContext } from '../../work.js'
+import { forward, type RequestContext } from '@dbcluster/replica'
+import { fetchRemoved, noBackup, requireSound } from './quarantine.js'
 import type { Source } from './source.js'
 
 /** What a node needs to find and rebuild a past state of a database. */
 export type PastComponents = StoreComponents & RestorableComponents & RebuildComponents & Pick<AdminComponents, 'nowMs'>
 
 const UNCHANGED = 'this was the present state, so no write is undone: give a time or a position to go further back'
+
+type PastOperation = Extract<Operation, { op: 'restore' | 'branch' }>
+type Begin = (source: Source, network: string | undefined) => Promise<TransferStatus>
 
 /** The plan for restoring a past state. */
 interface Past extends RestorePlan {
@@ -48,18 +51,43 @@ interface Past extends RestorePlan {
  * Finds a past state of a database, and starts a job that restores or branches from that state.
  * If the state is in another node's quarantine folder, the operation is forwarded to that node instead.
  * @param begin the function that starts the job. It receives the state as `source`, and the id of the network that made the backup
- * @throws DbClusterError `BACKUP_NOT_FOUND`, `HISTORY_GAP`, `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
+ * @throws DbClusterError `BACKUP_NOT_FOUND`, `BACKUP_DAMAGED`, `HISTORY_GAP`, `BACKUPS_OFF`, `BACKUP_STORE_FAILED`
  */
 export const fromPast = async (
   node: PastComponents,
   context: RequestContext,
-  operation: Extract<Operation, { op: 'restore' | 'branch' }>,
-  begin: (source: Source, network: string | undefined) => Promise<TransferStatus>,
+  operation: PastOperation,
+  begin: Begin,
+): Promise<TransferStatus> => {
+  for (let plan = await findPast(node, context, operation); ; ) {
+    try {
+      return await startFrom(node, context, { operation, plan }, begin)
+    } catch (error) {
+      if (context.hops > 0 || toDbClusterError(error).details?.quarantine === undefined) throw error
+      // The node of the damaged replica lists it no longer.
+      const next = await findPast(node, context, operation).catch(() => undefined)
+      if (next === undefined || !isAsGood(next.copy.info, plan.copy.info)) throw error
+      plan = next
+    }
+  }
+}
+
+/** Whether another copy can stand in for a damaged one unnoticed. The plan of a stored backup has notes for what it lacks. */
+const isAsGood = ({ generation, position, quarantine }: BackupInfo, damaged: BackupInfo): boolean =>
+  generation === damaged.generation &&
+  quarantine?.peer_id !== damaged.quarantine?.peer_id &&
+  (quarantine === undefined || (position?.index ?? 0) >= (damaged.position?.index ?? 0))
+
+const startFrom = async (
+  node: PastComponents,
+  context: RequestContext,
+  { operation, plan }: { readonly operation: PastOperation; readonly plan: Past },
+  begin: Begin,
 ): Promise<TransferStatus> => {
   const name = internalName(context.principal.app, operation.database)
-  const plan = await findPast(node, context, operation)
   const { quarantine, taken_at } = plan.copy.info
   if (quarantine === undefined || quarantine.peer_id === node.network.peerId) {
+    if (quarantine !== undefined) await requireSound(node, name, plan.copy.info)
     const isUnchanged = plan.isPresent && operation.as === operation.database
     return begin(
       fetchPast(node, name, isUnchanged ? { ...plan, notes: [...plan.notes, UNCHANGED] } : plan),
@@ -206,26 +234,3 @@ const fetchPast =
     const isOwn = stored === undefined || stored.network === node.coordinator.roster?.networkId
     return { report: found, settings, foreignKeys, isChecked, generation: isOwn ? info.generation : 0 }
   }
-
-const fetchRemoved = async (
-  node: PastComponents,
-  { name, info, to }: { readonly name: string; readonly info: BackupInfo; readonly to: string },
-  { directory, signal }: JobContext,
-): Promise<Rebuilt> => {
-  const removed = (await node.removedReplicas.list()).findLast(
-    (replica) => replica.name === name && replica.removedAtMs === Date.parse(info.taken_at),
-  )
-  if (removed === undefined) throw noBackup(node, name)
-  await checkFreeSpace(directory, removed.bytes)
-  await node.copies.copyDatabase(removed.file, to, { signal })
-  return { settings: removed.settings, foreignKeys: removed.foreignKeys, isChecked: true, notes: [] }
-}
-
-const noBackup = ({ backups }: PastComponents, database: string, first?: string): DbClusterError => {
-  const before = first === undefined ? '' : ` from before ${first}`
-  const hint =
-    backups === undefined
-      ? 'this node has no store for backups (`backup` in its configuration), and no node that answers has the database in quarantine'
-      : '`dbcluster backup list` shows the databases that have backups, and with a name their times; a new database gets its first one within seconds; `--network ID` restores from an earlier network'
-  return new DbClusterError('BACKUP_NOT_FOUND', `there is no backup of ${database}${before}`, { hint })
-}

@@ -1,4 +1,5 @@
 import type { SettingValues } from '@dbcluster/protocol'
+import { checksumOf } from '../../integrity/checksum.js'
 import type { RaftView } from '../../internals/raft-view.js'
 import { replicaFiles } from '../../internals/replica-files.js'
 import { readMarkedFile, writeMarkedFile } from '../../process/marked-files.js'
@@ -18,6 +19,8 @@ export interface LastState {
   readonly appliedIndex?: number
   /** The settings of the database. They are kept here because the next database of this name overwrites them in the metadata. */
   readonly settings?: SettingValues | undefined
+  /** As {@link checksumsOfRows} gave them at the removal. Absent if an earlier release saved this state. */
+  readonly checksums?: string | undefined
 }
 
 /** Marks a removed replica as redundant: a majority of its cluster still has the data. */
@@ -65,17 +68,26 @@ const orderAsleep = async (directory: string, copied: RemovalReason['voters']): 
   return stopped === undefined ? [] : (copied ?? stopped.voters).map(({ id }) => id)
 }
 
+/** The checksums of the SQLite file and its write-ahead log, once the process has ended. @throws as `checksumOf` */
+export const checksumsOfRows = async (directory: string, signal?: AbortSignal): Promise<string> => {
+  const { database, wal } = replicaFiles(directory)
+  // A reader may create an empty log.
+  return `${await checksumOf(database, { signal })} ${(await checksumOf(wal, { signal })) ?? 0}`
+}
+
 /** Writes the state into the replica's directory. Errors are ignored, because a full disk must not prevent the removal. */
 export const leaveLastState = async (directory: string, state: LastState | Replaced): Promise<void> => {
-  await writeMarkedFile(replicaFiles(directory).removed, state).catch(() => undefined)
+  const checksums = 'replaced' in state ? undefined : await checksumsOfRows(directory).catch(() => undefined)
+  await writeMarkedFile(replicaFiles(directory).removed, { ...state, checksums }).catch(() => undefined)
 }
 
 /** Reads the state that was saved when a replica was removed. Undefined if the file is missing, or does not contain a `LastState`. */
 export const readLastState = async (directory: string): Promise<LastState | undefined> => {
   const value = (await readMarkedFile(replicaFiles(directory).removed)) as Partial<LastState> | undefined
-  const { generation, rank, appliedIndex, settings } = value ?? {}
+  const { generation, rank, appliedIndex, settings, checksums } = value ?? {}
   if (generation === undefined || rank === undefined) return undefined
-  return { generation, rank, ...(appliedIndex === undefined ? {} : { appliedIndex }), ...(settings && { settings }) }
+  const known = { ...(appliedIndex !== undefined && { appliedIndex }), ...(checksums && { checksums }) }
+  return { generation, rank, ...known, ...(settings && { settings }) }
 }
 
 /** Whether a quarantined replica is marked as {@link Replaced}. */

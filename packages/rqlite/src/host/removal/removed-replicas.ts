@@ -9,7 +9,7 @@ import { readProcessRecord } from '../../process/process-record.js'
 import { readMember } from '../../process/raft-state.js'
 import { recoveryOnDisk } from '../start/lineage.js'
 import { readStopRecord } from '../stop-record.js'
-import { readLastState } from './last-state.js'
+import { checksumsOfRows, readLastState } from './last-state.js'
 import { readOrigin } from './origin.js'
 import { type QuarantineEntry, quarantined } from './quarantine.js'
 
@@ -42,6 +42,7 @@ export class RemovedReplicas {
   readonly #dataDir: string
   /** Caches the result of `lookInto` for each quarantine directory. The results stay valid, because quarantined files never change. */
   #known = new Map<string, RemovedReplica | undefined>()
+  readonly #damaged = new Set<string>()
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir
@@ -59,7 +60,21 @@ export class RemovedReplicas {
       }
     }
     this.#known = found
-    return [...found.values()].filter((replica) => replica !== undefined)
+    return [...found.values()].filter((replica) => replica !== undefined).filter(({ file }) => !this.#damaged.has(file))
+  }
+
+  /**
+   * Whether the rows of a listed replica are as they were at its removal. If not, later lists leave it out. Its files stay.
+   * @param file its SQLite file
+   * @throws Error if this process cannot read the files
+   */
+  async verify(file: string, signal?: AbortSignal): Promise<boolean> {
+    const [directory] = [...this.#known].find(([, one]) => one?.file === file) ?? []
+    if (directory === undefined) return false
+    const { checksums } = (await readLastState(directory)) ?? {}
+    if (checksums === undefined || checksums === (await checksumsOfRows(directory, signal))) return true
+    this.#damaged.add(file)
+    return false
   }
 
   /**
