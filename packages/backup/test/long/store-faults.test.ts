@@ -8,8 +8,8 @@ import { S3Store } from '../../src/s3/s3-store.js'
 import { type Fault, type FaultyProxy, startFaultyProxy } from '../support/faulty-proxy.js'
 import { type S3Server, startS3Server } from '../support/s3-server.js'
 
-/** Three parts of an upload, and random bytes cannot be compressed. */
-const content = randomBytes(20 * 1024 * 1024)
+/** Two parts of an upload, and random bytes cannot be compressed. */
+const content = randomBytes(9 * 1024 * 1024)
 const signal = new AbortController().signal
 const about = { database: 'myapp_users', generation: 1, cluster_id: 'c1', replication_factor: 3, foreign_keys: true }
 

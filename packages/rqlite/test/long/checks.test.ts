@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { type CheckResult, checkRqlited, RQLITED_CHECKS } from '../../src/index.js'
 import { type Differences, imitate, openFile } from '../support/imitation.js'
 import { binaryUnderTest } from '../support/rqlited.js'
+import { PLAYS_ALL } from '../support/variants.js'
 
 let directory: string
 beforeEach(async () => {
@@ -91,7 +92,13 @@ describe('any other difference breaks its check', () => {
     ['sql-functions', 'warning', 'functions: uuid', { replace: [['"randomblob"', '"uuid"']] }],
     ['sqlite-version', 'warning', 'found "3.', { replace: [['"3\\.\\d+\\.\\d+"', '"4.0.0"']] }],
   ]
-  test.each(rows.map(([name, status, found, differences, limitMs]) => ({ name, status, found, differences, limitMs })))(
+  // CI breaks each check in one way for each status.
+  const played = rows.filter(
+    ([name, status], at) => PLAYS_ALL || rows.findIndex((row) => row[0] === name && row[1] === status) === at,
+  )
+  test.each(
+    played.map(([name, status, found, differences, limitMs]) => ({ name, status, found, differences, limitMs })),
+  )(
     '$name, $status: $found',
     async ({ name, status, found, differences, limitMs }) => {
       const expected = {

@@ -15,8 +15,13 @@ import { binaryUnderTest } from '../support/rqlited.js'
 import { silentLogger } from '../support/silent-logger.js'
 import { mountSmallDisk } from '../support/small-disk.js'
 import { testSecurity } from '../support/test-security.js'
+import { PLAYS_ALL } from '../support/variants.js'
 
 const MIB = 1024 * 1024
+/** Of three rounds, one kills the leader and one ends with a sleep. */
+const ROUNDS = PLAYS_ALL ? 6 : 3
+/** A replay takes a snapshot after every 5,000 entries. */
+const THOUSANDS = PLAYS_ALL ? 12 : 6
 const binary = await binaryUnderTest()
 let bench: HostBench
 afterEach(() => bench.dispose())
@@ -106,7 +111,7 @@ test('images under load and the shipped log give each later image page by page, 
         .catch(() => undefined)
     }
   }
-  for (let round = 0; round < 6; round += 1) {
+  for (let round = 0; round < ROUNDS; round += 1) {
     const leader = await leaderOf(hosts)
     const any = hosts[round % 3] as TestHost
     const loads = Promise.all(Array.from({ length: 8 }, () => load(leader)))
@@ -133,7 +138,7 @@ test('images under load and the shipped log give each later image page by page, 
   const last = await leaderOf(hosts)
   images.push(await imageOf(last))
   await ship(last)
-  expect(shipped.length).toBeGreaterThan(1_200)
+  expect(shipped.length).toBeGreaterThan(200 * ROUNDS)
   expect((await readLog(last)).firstIndex).toBeGreaterThan(1)
   images.sort((a, b) => a.index - b.index)
   for (const [at, to] of images.entries())
@@ -149,7 +154,10 @@ test('a log that is written all the time is read without a wrong entry, and a lo
   const one = await founder()
   const large = { sql: 'DELETE FROM t WHERE v = ?', params: [randomBytes(3 * MIB).toString('base64')] }
   let isWriting = true
-  const writes = Promise.all([flood(one, 12_000), write(one, 100).then(() => clientOf(one).execute([large]))])
+  const writes = Promise.all([
+    flood(one, 1_000 * THOUSANDS),
+    write(one, 100).then(() => clientOf(one).execute([large])),
+  ])
   void writes.finally(() => (isWriting = false)).catch(() => undefined)
   const shipped: LogEntry[] = []
   for (let through = 0, isLast = false; !isLast; ) {
@@ -162,11 +170,11 @@ test('a log that is written all the time is read without a wrong entry, and a lo
   }
   await writes
   const image = await imageOf(one)
-  expect(shipped).toHaveLength(12_102)
+  expect(shipped).toHaveLength(1_000 * THOUSANDS + 102)
   const [file, progress]: [string, number[]] = [join(one.dataDir, 'long.sqlite'), []]
   await writeFile(file, '')
   await one.host.logs.replay({ file, foreignKeys: true, entries: shipped, onProgress: (count) => progress.push(count) })
-  expect(progress).toEqual([...Array.from({ length: 12 }, (_, at) => 1_000 * (at + 1)), 12_102])
+  expect(progress).toEqual([...Array.from({ length: THOUSANDS }, (_, at) => 1_000 * (at + 1)), 1_000 * THOUSANDS + 102])
   expect(await pagesOf(file)).toBe(await pagesOf(image.file))
 }, 600_000)
 

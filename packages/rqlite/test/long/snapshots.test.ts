@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from '@jest/globals'
+import { DatabaseSync } from '@photostructure/sqlite'
 import { takeSnapshot } from '../../src/host/snapshots/take-snapshot.js'
-import { eventually } from '../support/eventually.js'
-import { createHostBench, type HostBench } from '../support/host-bench.js'
-import { ask, clientOf, directoryOf, isWholeAfterRestart, table, write } from '../support/replica-rows.js'
+import { createHostBench, type HostBench, NAME } from '../support/host-bench.js'
+import { clientOf, directoryOf, isWholeAfterRestart, table, write } from '../support/replica-rows.js'
 import { binaryUnderTest } from '../support/rqlited.js'
 
 const binary = await binaryUnderTest()
@@ -24,18 +24,12 @@ test('a snapshot that a long read prevents leaves no hole: the next one holds th
   await write(one, 20)
   await takeSnapshot(subject)
   await write(one, 30)
+  // An open read blocks the checkpoint as a long query does, and takes no processor time.
+  const reader = new DatabaseSync(one.host.file(NAME), { readOnly: true })
+  reader.exec('BEGIN; SELECT count(*) FROM t')
   const started = performance.now()
-  const numbers = (name: string) =>
-    `(WITH RECURSIVE ${name}(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM ${name} LIMIT 20000) SELECT n FROM ${name})`
-  const read = ask(
-    one,
-    `SELECT count(*) FROM t, ${numbers('a')} x, ${numbers('b')} y WHERE t.id = 1 AND x.n > y.n`,
-    'none',
-  )
-  await eventually('the read is under way', () => performance.now() - started > 200)
-  await expect(takeSnapshot(subject)).rejects.toThrow(/checkpoint/)
+  await expect(takeSnapshot(subject).finally(() => reader.close())).rejects.toThrow(/checkpoint/)
   expect(performance.now() - started).toBeGreaterThan(BUSY_MS)
-  await read
   // SQLite begins its WAL anew with this one.
   await write(one, 30)
   await takeSnapshot(subject)
