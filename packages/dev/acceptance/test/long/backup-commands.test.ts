@@ -11,7 +11,7 @@ let cluster: TestCluster
 let store: string
 beforeAll(async () => {
   store = await mkdtemp(join(tmpdir(), 'dbcluster-backups-'))
-  // These tests are about whole copies. `moments` and `history-commands` have restores from the history.
+  // These tests are about whole copies. `lists-and-moments` has restores from the history.
   const sets = [`backup.directory=${store}`, 'backup.history_days=0', 'backup.check_interval=1s']
   cluster = await startTestCluster(ofAnySize({ sets }))
 })

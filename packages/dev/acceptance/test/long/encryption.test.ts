@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, inTurn, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, expect, test } from '@jest/globals'
 import { runCommand } from '../support/command.js'
 import { hasImage, now } from '../support/history/moments.js'
@@ -84,10 +84,15 @@ test('a store with a key has only age files: backups, segments, packs and the re
   await expectEncrypted()
 })
 
-test.each([
-  [undefined, 'and this node has no key'],
-  ['second.key', 'and backup.encryption_key_file has only'],
-])('with the key %s, the store is refused, and gets nothing', async (key, reason) => {
+test.each(
+  inTurn<[string | undefined, string]>(
+    [
+      [undefined, 'and this node has no key'],
+      ['second.key', 'and backup.encryption_key_file has only'],
+    ],
+    1,
+  ),
+)('with the key %s, the store is refused, and gets nothing', async (key, reason) => {
   const before = await files()
   await startWith(key)
   const refused = { code: 1, stderr: expect.stringContaining(reason) }

@@ -1,5 +1,6 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { eventually, inTurn, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
@@ -140,6 +141,7 @@ test('all nodes are destroyed under load, and a new network lacks at most the la
         () => acknowledgedAtMs.push(Date.now()),
         () => undefined,
       )
+      await pause(50)
     }
   })
   await eventually('each has been written for much longer than it may lose', () =>

@@ -46,7 +46,7 @@ beforeAll(async () => {
   ]
   // s3rver removes an empty folder also while another node writes its probe there.
   await mkdir(join(directory, 'backups/dbcluster/probes/kept'), { recursive: true })
-  cluster = await startTestCluster({ gateway: false, sets })
+  cluster = await startTestCluster(ofAnySize({ gateway: false, sets }))
 })
 afterAll(async () => {
   await cluster?.stop()
@@ -54,7 +54,7 @@ afterAll(async () => {
   await rm(directory, { recursive: true })
 })
 
-test('a history in S3 goes on across a new leader and a sleep, and outlives its network', async () => {
+test('a history in S3 goes on across the death of its leader and a sleep, and outlives its network', async () => {
   await makeRowsSoon(cluster, database, [1])
   await hasImage(cluster, database)
   await writeSoon(cluster, 0, database, 2)
@@ -63,8 +63,10 @@ test('a history in S3 goes on across a new leader and a sleep, and outlives its 
   await cluster.ask(0, { op: 'shipHistory', database })
   const leader = nodeAt(cluster, await leaderOf(cluster, 0, database))
   await killAll(leader)
-  await writeSoon(cluster, (leader.index + 1) % 3, database, 3)
-  await leader.start()
+  const next = nodeAt(cluster, (leader.index + 1) % cluster.nodes.length)
+  if (!next.running) await next.start()
+  await writeSoon(cluster, next.index, database, 3)
+  if (!leader.running) await leader.start()
   await cluster.settled()
   await hibernate(cluster, 0, database)
   await cluster.client().backups.create(database)

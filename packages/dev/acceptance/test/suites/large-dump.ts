@@ -2,13 +2,14 @@ import { createWriteStream, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { REPEAT, type TestCluster } from '@dbcluster/testkit'
+import { PLAYS_ALL, REPEAT, type TestCluster } from '@dbcluster/testkit'
 import { expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { runCommand } from '../support/command.js'
 import { dumpOfFile } from '../support/sqlite-file.js'
 
-const ORDERS = Math.min(50_000 * REPEAT, 200_000)
+/** Even the small dump needs two parts of an upload. */
+const ORDERS = PLAYS_ALL ? Math.min(50_000 * REPEAT, 200_000) : 15_000
 const CUSTOMERS = 100
 
 /** What `sqlite3 shop.db .dump` writes: tables by name, so that rows come before those that they refer to. */

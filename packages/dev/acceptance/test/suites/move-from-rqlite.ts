@@ -3,12 +3,12 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { bareBinary, barePorts, eventually, LAST_NODE, type TestCluster } from '@dbcluster/testkit'
+import { bareBinary, barePorts, eventually, PLAYS_ALL, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { runCommand } from '../support/command.js'
 import { dump } from '../support/dump.js'
 
-const ROWS = 200_000
+const ROWS = PLAYS_ALL ? 200_000 : 20_000
 const database = 'users'
 
 interface Result {
@@ -83,10 +83,10 @@ export const describeMoveFromRqlite = (the: () => TestCluster, folder: string): 
       const hashOf = 'SELECT count(*), sum(id * team), sum(length(name)), min(made), max(made) FROM users'
       const expected = (await askOld('query', [hashOf])).results[0]?.values
       for (const name of [database, 'from-text']) {
-        const { rows } = await the().ask(LAST_NODE, { op: 'query', database: name, statement: { sql: hashOf } })
+        const { rows } = await the().ask(0, { op: 'query', database: name, statement: { sql: hashOf } })
         expect(rows).toEqual(expected)
         const read = async (sql: string) =>
-          (await the().ask(LAST_NODE, { op: 'query', database: name, statement: { sql } })).rows
+          (await the().ask(0, { op: 'query', database: name, statement: { sql } })).rows
         expect(await dump(async (sql) => (sql.includes('FROM "users"') ? [] : read(sql)))).toContain(
           'CURRENT_TIMESTAMP',
         )
