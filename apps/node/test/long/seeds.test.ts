@@ -1,5 +1,9 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { createLocalNetwork, type LocalNetwork, type LocalNode } from '../support/local-network.js'
+
+const { DBCLUSTER_TEST_REPEAT: repeat = 1, DBCLUSTER_TEST_VARIANTS: variants } = process.env
+const MEGABYTES = Math.min((variants === 'first' ? 50 : 200) * Number(repeat), 500)
 
 /** Three nodes, with replicas of each database on all of them. The tests follow one another. */
 let network: LocalNetwork
@@ -66,6 +70,33 @@ test('a database that lives is replaced once the new one is whole, and serves un
   expect(record.decree.generation).toBe((before?.decree.generation ?? 0) + 1)
   expect(await rowsOf('app_old')).toEqual([1, 2, 3])
   expect(network.warnings).not.toContain('The ports of a replica are taken')
+})
+
+test(`a database of ${MEGABYTES} MB takes the place of one that serves until then`, async () => {
+  await nodeA.coordinator.ask({ kind: 'ensure', name: 'app_large' })
+  await network.run('app_large', 'CREATE TABLE t (a, b)')
+  // In parts that Raft replicates in less than a heartbeat's time.
+  for (let part = 0; part < MEGABYTES / 10; part += 1)
+    await network.run(
+      'app_large',
+      `INSERT INTO t WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 10) SELECT i, zeroblob(1000000) FROM n`,
+    )
+  const seed = await nodeA.writeSeed(await network.copy('app_large'))
+  await nodeA.coordinator.ask({ kind: 'delete', name: 'app_large' })
+  await nodeA.coordinator.ask({ kind: 'ensure', name: 'app_big' })
+  await network.run('app_big', 'CREATE TABLE t (a)', 'INSERT INTO t VALUES (0)')
+  const count = async (): Promise<unknown> => (await network.run('app_big', 'SELECT count(*) FROM t'))[0]?.[0]
+  let isDone = false
+  const seeding = nodeA.coordinator
+    .ask({ kind: 'seed', name: 'app_big', seed, bytes: MEGABYTES * 1_000_000 })
+    .finally(() => {
+      isDone = true
+    })
+  let served = 0
+  for (; !isDone; await pause(50)) if ((await count()) === 1) served += 1
+  await seeding
+  expect(await count()).toBe(MEGABYTES)
+  expect(served).toBeGreaterThan(0)
 })
 
 test('a node that dies while its file is loaded leaves the database as it was, and the next attempt works', async () => {

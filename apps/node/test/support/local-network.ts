@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { setImmediate } from 'node:timers/promises'
+import { setTimeout as pause } from 'node:timers/promises'
 import { type Coordinator, type CoordinatorInit, createCoordinator } from '@dbcluster/coordinator'
 import { createMemoryDisk, createMemoryStore } from '@dbcluster/metadata'
 import { createNetPortProbe, createPortAllocator } from '@dbcluster/ports'
@@ -139,7 +139,7 @@ export const createLocalNetwork = async (config: Partial<CoordinatorInit> = {}):
         if (client === undefined || clusterId !== known) continue
         if ((await replicas.proveVoters(name))?.isLeader === true) return client
       }
-      await setImmediate()
+      await pause(20)
     }
   }
 
