@@ -28,8 +28,8 @@ export const addNetworkCommand = (program: Command, environment: Environment): v
         const { nodes } = await line.ask({ op: 'networkStatus' })
         const rows = nodes.map(({ name, address, health }) => ['', name, address, health])
         const up = nodes.filter(({ health }) => health !== 'unhealthy')
-        // The node refuses to recover a network with a majority, unless the disks of that majority are old.
-        const isSetBack = up.length > nodes.length / 2
+        // Nodes that have just died still count as up.
+        const isSetBack = up.length > nodes.length / 2 && (await hasOldDisks(line))
         process.stdout.write(`The nodes of the network:\n${table(rows)}\n\n${isSetBack ? SET_BACK_WARNING : WARNING}\n`)
         if (yes !== true && (await askUser('Type "yes" to recover the network: ')) !== 'yes')
           throw new DbClusterError('CANCELLED', 'nothing was done')
@@ -41,6 +41,9 @@ export const addNetworkCommand = (program: Command, environment: Environment): v
       }),
     )
 }
+
+const hasOldDisks = async (line: OperatorLine): Promise<boolean> =>
+  (await line.ask({ op: 'overview' })).problems.some(({ condition }) => condition === 'DbclusterDisksSetBack')
 
 /** Waits until the nodes are members again, and recovers the databases of which too few disks have a replica. */
 const finishSetBack = async (line: OperatorLine, expected: readonly NodeStatus[]): Promise<void> => {
@@ -64,8 +67,8 @@ const finishSetBack = async (line: OperatorLine, expected: readonly NodeStatus[]
 }
 
 const SET_BACK_WARNING = [
-  'Most nodes are up, so a recovery is possible only if their disks were set back. Each database then goes on from its newest',
-  'replica. Later writes are only in the backup store. Start all nodes first, and wipe a node that stays down.',
+  'The disks of most nodes were set back. After a recovery, each database goes on from its newest replica.',
+  'Later writes are only in the backup store. Start all nodes first, and wipe a node that stays down.',
 ].join('\n')
 
 const WARNING = [
