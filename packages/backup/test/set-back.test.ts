@@ -98,6 +98,16 @@ describe('after the disks of all nodes were set back', () => {
     expect(setBacks()).toBe(1)
   })
 
+  test('new writes up to the image of a purge are noticed, also if a slow clock dates them', async () => {
+    await abandon(() => world.net.node().purgeHistory(DATABASE, signal))
+    world.net.clocks.skewsMs[0] = -DAY_MS
+    const present = write(50)
+    world.net.clocks.skewsMs[0] = 0
+    for (const id of [0, 1, 2]) world.net.start(id)
+    await settle()
+    expect([await world.restored(), setBacks()]).toEqual([present, 1])
+  })
+
   test('a new database does not inherit the backups of an abandoned one with its name', async () => {
     const goBack = world.net.copyDisks()
     write(3)

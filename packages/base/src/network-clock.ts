@@ -68,6 +68,7 @@ interface Comparison {
   /** How far each known clock is ahead, or 0 if it is right. */
   readonly skews: readonly number[]
   readonly ownSkewMs: number
+  readonly doubtMs: number
 }
 
 /**
@@ -100,6 +101,9 @@ export class NetworkClock implements NetworkTime {
     const { reached, own, ownSkewMs } = this.#current(machineMs)
     return reached === undefined ? 0 : Math.floor(machineMs + Math.min(reached - own, -ownSkewMs))
   }
+
+  /** How far {@link nowMs} may be ahead, because the clocks differ and no node has learned the time since its start. Otherwise 0. */
+  readonly doubtMs = (): number => this.#current().doubtMs
 
   /** Whether this node has learned the time of the network since its start. Until then, {@link nowMs} is a guess. */
   get isKnown(): boolean {
@@ -146,6 +150,12 @@ export class NetworkClock implements NetworkTime {
   timesOf(machineMs: number, isOwn: boolean): readonly number[] {
     const { self, freshMs, steadyMs } = this.#init
     const nowMs = this.nowMs()
+    const isPast = (atMs: number): boolean => atMs <= nowMs + CLOCK_TOLERANCE_MS
+    const { doubtMs, ownSkewMs, skews } = this.#current()
+    if (doubtMs > 0) {
+      const guesses = (isOwn ? [ownSkewMs] : skews).map((skewMs) => machineMs - skewMs).filter(isPast)
+      return guesses.flatMap((atMs) => [atMs - doubtMs, atMs]).sort((a, b) => a - b)
+    }
     const periods = isOwn ? (this.#periods.get(self) ?? []) : [...this.#periods.values()].flat()
     const corrected = periods.flatMap(({ skewMs, fromMs, toMs }) => {
       const atMs = machineMs - skewMs
@@ -155,7 +165,7 @@ export class NetworkClock implements NetworkTime {
     const wasWrong =
       machineMs < startedMs || periods.some(({ fromMs, toMs }) => machineMs > fromMs && machineMs <= toMs)
     const times = isOwn && wasWrong && corrected.length > 0 ? corrected : [machineMs, ...corrected]
-    return times.filter((atMs) => atMs <= nowMs + CLOCK_TOLERANCE_MS).sort((a, b) => a - b)
+    return times.filter(isPast).sort((a, b) => a - b)
   }
 
   #current(machineMs = this.#init.machineMs()): Comparison {
@@ -184,8 +194,15 @@ export class NetworkClock implements NetworkTime {
     const bounds = boundsOf([...clocks.values()], Math.floor(roster.length / 2) + 1)
     const time = this.#choose(own, bounds)
     const skews = new Map([...clocks].map(([peerId, clock]) => [peerId, skewOf(clock, time)]))
-    if (this.#agreed !== undefined) for (const [peerId, skewMs] of skews) this.#remember(peerId, skewMs, atMs + time)
-    return { atMs, own, reached: bounds?.least, skews: [...skews.values()], ownSkewMs: Math.round(own - time) }
+    const reached = bounds?.least
+    const doubtMs = this.#agreed === undefined ? Math.round(time - (reached ?? time)) : 0
+    // Periods that were measured against a guess hold only while that guess does.
+    const last = this.#last
+    if (last && last.doubtMs > 0 && Math.abs(last.own - last.ownSkewMs - time) > CLOCK_TOLERANCE_MS)
+      this.#periods.clear()
+    if (this.#agreed !== undefined || doubtMs > 0)
+      for (const [peerId, skewMs] of skews) this.#remember(peerId, skewMs, atMs + time)
+    return { atMs, own, reached, skews: [...skews.values()], ownSkewMs: Math.round(own - time), doubtMs }
   }
 
   /** The offset of the network's time. Where the clocks leave a choice, the time goes on as it was last known. */

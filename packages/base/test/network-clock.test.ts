@@ -78,6 +78,18 @@ describe.each([FAR_MS, -FAR_MS])('a clock that is off by %d ms', (skewMs) => {
     expect([0, 1].map((at) => clock(at).skewMs)).toEqual([-skewMs, skewMs])
   })
 
+  test('of two that never agreed leaves both times possible, until a third clock decides', () => {
+    const { world, clock, round } = networkOf(skewMs, 0, 0)
+    world.down.add(2)
+    round()
+    const times = [world.trueMs, world.trueMs + skewMs].sort((a, b) => a - b)
+    expect([clock(0).doubtMs(), clock(0).timesOf(world.trueMs + skewMs, true)]).toEqual([FAR_MS, times])
+    expect(clock(1).timesOf(world.trueMs + skewMs, false)).toEqual(expect.arrayContaining(times))
+    world.down.clear()
+    round()
+    expect([0, 1, 2].map((at) => clock(at).doubtMs())).toEqual([0, 0, 0])
+  })
+
   test('on a node that is cut off keeps the known time, and reaches none', () => {
     const { world, round, errors } = networkOf(0, 0, 0)
     round()

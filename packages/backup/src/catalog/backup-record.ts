@@ -4,6 +4,15 @@ import { type Static, Type } from '@sinclair/typebox'
 /** Raised when an older version could not restore what a newer one writes. */
 export const BACKUP_FORMAT = 1
 
+/** The last write in the log up to an image. With only an index: the log had no write after that index, and was cut there. */
+const LastWriteSchema = Type.Object({
+  index: Type.Integer({ minimum: 0 }),
+  term: Type.Optional(Type.Integer()),
+  /** The time of the entry as the log has it. It identifies the entry, and need not be true. */
+  machine_ms: Type.Optional(Type.Number()),
+})
+export type LastWrite = Static<typeof LastWriteSchema>
+
 /**
  * What is stored beside the copy of a database. Fields may be added; a reader ignores those that it does not know.
  */
@@ -25,6 +34,8 @@ export const BackupRecordSchema = Type.Object({
   rqlite_major: Type.Integer({ minimum: 1 }),
   /** Of the rqlited that wrote an image, such as `3.45.1`. Absent: the backup is no image. */
   sqlite_version: Type.Optional(Type.String()),
+  /** Absent: the backup is no image, its log could not be read, or a version up to 0.5.0 wrote it. */
+  last_write: Type.Optional(LastWriteSchema),
   /** The database's own settings. Absent: it had none. */
   settings: Type.Optional(SettingValuesSchema),
   /** SQLite's schema cookie, which each change of the schema raises. */

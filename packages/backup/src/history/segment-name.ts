@@ -22,7 +22,7 @@ export interface SegmentRange {
   readonly writes: number
   /** The size of their commands, before compression. */
   readonly bytes: number
-  /** Of a merged segment that ends in parts without writes: the end of the last part with one. See {@link lastWriteOf}. */
+  /** Of a merged segment that ends in parts without writes: the end of the last part with one. Also set if a write may be later than `throughMs`. See {@link lastWriteOf}. */
   readonly lastWrite?: SegmentEnd | undefined
 }
 

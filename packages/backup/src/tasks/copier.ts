@@ -98,11 +98,14 @@ export class Copier {
       const copied = await this.#components.copy({ ...wanted, ...(history && { asImage: true }) }, file, signal)
       if (copied === undefined) return undefined
       const { endedAtMs } = copied
-      const about = copied.mayLackSettings ? await this.#withStoredSettings(copied.about, signal) : copied.about
+      const known = copied.mayLackSettings ? await this.#withStoredSettings(copied.about, signal) : copied.about
       const applied = copied.position?.index
       const isImage = history !== undefined && applied !== undefined && copied.isImage === true
       // For an image, use the time at which copying finished. A point-in-time restore assumes that no write in it is newer than `takenAtMs`.
       const copiedMs = isImage ? clock.nowMs() : nowMs
+      // The replica may cut its log as soon as the store has it.
+      const lastWrite = isImage && copied.position && (await history.lastWriteUpTo(database, copied.position, signal))
+      const about = { ...known, ...(lastWrite && { last_write: lastWrite }) }
       // A node with a faster clock may have dated its last write.
       const writtenMs = isImage ? await history.cover(database, applied, signal) : 0
       const takenAtMs = endedAtMs ?? Math.max(copiedMs, writtenMs)

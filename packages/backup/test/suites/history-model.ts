@@ -41,7 +41,6 @@ class Play {
   /** Starts all nodes from the last copy of their disks. */
   #goBack: (() => void) | undefined
   #wasSetBack = false
-  #hadFastClock = false
   /** Of 100 calls to the store. */
   #failing = 0
 
@@ -186,7 +185,6 @@ class Play {
 
   #shiftClock(): void {
     this.#net.clocks.skewsMs[this.#erratic] = this.#pick([FAR_MS, -FAR_MS, -HOUR_MS, 0])
-    this.#hadFastClock ||= this.#net.clocks.skewsMs.includes(FAR_MS)
     this.#net.clocks.exchange()
   }
 
@@ -238,9 +236,7 @@ class Play {
     for (const { fromMs } of this.#truth) await this.#judge(fromMs + 5, true)
     this.#expectPurged()
     await this.#judgeNeighbour()
-    // After a purge, only the times of entries can show a set-back.
-    const mayFindSetBack = this.#wasSetBack || (this.#hadFastClock && this.#purgedAtMs > 0)
-    if (!mayFindSetBack && net.warnings.some(({ message }) => message.includes('were set back')))
+    if (!this.#wasSetBack && net.warnings.some(({ message }) => message.includes('were set back')))
       throw new Error('a node has found a set-back that did not happen')
     const backups = await net.node().list(DATABASE, signal)
     const gaps = await net.node().historyReader.gaps({ network: NETWORK, database: DATABASE, backups }, signal)

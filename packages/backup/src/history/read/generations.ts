@@ -15,23 +15,30 @@ interface Stored extends Reading {
   readonly timelines: readonly Timeline[]
 }
 
+interface Beginning {
+  readonly index: number
+  readonly timeMs: number
+  readonly notBeforeMs: number | undefined
+}
+
 /** Segments that are searched for a first table. An application that goes on writing for so long has probably created one. */
 const SEARCHED_MAX = 200
 
 /**
  * Where the stored part of a timeline begins. If that is index 1, the database began empty: one from a file begins with a snapshot.
- * @returns the first index, and a time at which the timeline existed
+ * @returns the first index, a time at which the timeline existed, and an earlier one if a wrong clock leaves that in doubt
  */
 export const beginningOf = async (
   { store, signal }: Reading,
   timeline: Timeline | undefined,
-): Promise<{ readonly index: number; readonly timeMs: number } | undefined> => {
+): Promise<Beginning | undefined> => {
   if (timeline === undefined) return undefined
   for (const folder of await store.folders(timeline, signal)) {
     const [segment] = await store.segments(timeline, folder, signal)
     if (segment === undefined) continue
     const [record] = await store.get(segment, signal)
-    return { index: segment.first, timeMs: Math.min(record?.appendedAtMs ?? segment.throughMs, segment.throughMs) }
+    const timeMs = Math.min(record?.appendedAtMs ?? segment.throughMs, segment.throughMs)
+    return { index: segment.first, timeMs, notBeforeMs: record?.notBeforeMs }
   }
   return undefined
 }

@@ -6,6 +6,7 @@ import type { PackStore } from '../packs/pack-store.js'
 import { openWholeHistory } from '../packs/whole-history.js'
 import type { Timeline } from '../segment-name.js'
 import { anchorsOf, type Chain, findChain, isBeyond, isSameTimeline, type ReplayEnd, recordsOf } from './chain.js'
+import { CLOCKS_APART_MS, type Cut, cutAmong, mayLack } from './doubtful-times.js'
 import { beginningOf } from './generations.js'
 import { planAt } from './plan-at.js'
 import { planBefore } from './plan-before.js'
@@ -70,20 +71,26 @@ export class HistoryReader {
     let index = chain.afterIndex
     let nextAtMs: number | undefined
     const notes: string[] = []
+    const { atMs = Number.POSITIVE_INFINITY } = end
+    const nowMs = this.#init.nowMs()
     async function* entries(): AsyncGenerator<HistoryRecord> {
+      let cut: Cut | undefined
       for await (const record of recordsOf(chain, signal)) {
-        if (isBeyond(record, end)) {
-          nextAtMs = record.appendedAtMs
-          const { notBeforeMs = Number.POSITIVE_INFINITY } = record
-          if (end.atMs !== undefined && notBeforeMs <= end.atMs && end.atMs < nextAtMs)
-            notes.push(
-              `a wrong clock has dated writes up to ${new Date(nextAtMs).toISOString()}, so this state may lack some`,
-            )
-          return
+        const { appendedAtMs, notBeforeMs = appendedAtMs } = record
+        if (cut === undefined && notBeforeMs <= atMs && atMs < appendedAtMs) {
+          const segments = chain.segments.filter(({ last }) => last > index)
+          cut = await cutAmong(recordsOf({ ...chain, segments, afterIndex: index }, signal), { atMs, nowMs })
+        }
+        if (record.index > (cut?.lastIndex ?? 0) && isBeyond(record, end)) {
+          nextAtMs = appendedAtMs
+          const isInFuture = notBeforeMs > Math.max(atMs, nowMs + CLOCKS_APART_MS)
+          if (isInFuture && cut?.note === undefined) notes.push(mayLack(record))
+          break
         }
         index = record.index
         yield record
       }
+      if (cut?.note !== undefined) notes.push(cut.note)
     }
     return { entries: entries(), reached: () => ({ index, nextAtMs }), notes: () => notes }
   }

@@ -1,6 +1,8 @@
 import { SET_BACK_STEP, setBacksOf } from '@dbcluster/protocol/internal'
+import { SPREAD_MAX_MS } from '../../catalog/set-backs.js'
 import { hasEnded, isSameGeneration, type Restorable, takenAtMs } from '../../restorable.js'
 import { SEED_INDEX } from '../segment-name.js'
+import { CLOCKS_APART_MS } from './doubtful-times.js'
 import { beginningOf, gapAfterSeed, hasTableInHistory, lastSeenMs } from './generations.js'
 import { inGap, type Planning, type Start, timelineOf } from './planning.js'
 
@@ -17,14 +19,54 @@ interface Search {
   readonly atMs: number
 }
 
+/** Which of two generations had the name at a time. */
+interface Owner {
+  /** The beginning of the next generation. Absent: the previous one counts. */
+  readonly start?: Start | undefined
+  /** For the user, if it may have been the other one. */
+  readonly notes: readonly string[]
+}
+
 /**
- * @returns the beginning of the next generation, if the time is between that and its first copy
+ * Finds out whether the time is between the beginning of the next generation and its first copy.
  * @throws DbClusterError `HISTORY_GAP` if the store lacks that beginning
  */
-export const beforeFirstCopy = async (planning: Planning, search: Search): Promise<Start | undefined> => {
+export const beforeFirstCopy = async (planning: Planning, search: Search): Promise<Owner> => {
   const { atMs, previous } = search
   const copy = firstCopyOfNext(search)
-  if (copy === undefined || takenAtMs(copy) <= atMs) return undefined
+  if (copy === undefined || takenAtMs(copy) <= atMs) return { notes: [] }
+  const { start, notBeforeMs = Number.POSITIVE_INFINITY } = (await startOf(planning, search, copy)) ?? {}
+  if (previous === undefined || previous.info.generation >= copy.info.generation) return { start, notes: [] }
+  const isPast = (timeMs: number): boolean => timeMs <= planning.nowMs + CLOCKS_APART_MS
+  const notes = [
+    `a wrong clock may have dated the beginning of generation ${copy.info.generation}, so the name may have belonged to another generation at that time`,
+  ]
+  if (start === undefined) {
+    const mayHaveBegun = notBeforeMs <= atMs || !isPast(takenAtMs(copy))
+    return { notes: mayHaveBegun && (await servedUntilMs(planning, previous)) < atMs ? notes : [] }
+  }
+  // A generation cannot begin before its predecessor ends. But a node that was away dates the last copy too late.
+  const endedMs = Math.min(
+    ...search.copies.filter((one) => isSameGeneration(one, previous) && hasEnded(one)).map(takenAtMs),
+  )
+  if (Math.min(endedMs, takenAtMs(copy)) - start.timeMs <= SPREAD_MAX_MS) return { start, notes: [] }
+  const isTimely = isPast(endedMs) && endedMs <= takenAtMs(copy) + SPREAD_MAX_MS
+  return atMs < (isTimely ? endedMs : await servedUntilMs(planning, previous)) ? { notes } : { start, notes }
+}
+
+/** The time of the last segment of a copy's timeline; 0 without one. Unlike the time of a copy, it is never a late guess. */
+const servedUntilMs = async (planning: Planning, { stored, info }: Restorable): Promise<number> => {
+  const key = { network: stored?.network ?? planning.network, generation: info.generation }
+  const timeline = timelineOf(planning, { ...key, recovery: info.position?.recovery ?? 0 })
+  return (timeline && (await planning.store.last(timeline, planning.signal)))?.throughMs ?? 0
+}
+
+/** @param copy the first one of the next generation @returns its start if it had begun by the time, or else how early it may have begun */
+const startOf = async (
+  planning: Planning,
+  { atMs, previous }: Search,
+  copy: Restorable,
+): Promise<{ readonly start?: Start; readonly notBeforeMs?: number | undefined } | undefined> => {
   if (copy.stored === undefined) {
     // It was deleted before the store had a copy, so its beginning is not known yet.
     if (previous === undefined || !hasEnded(previous) || takenAtMs(copy) <= planning.keptSinceMs) return undefined
@@ -39,7 +81,7 @@ export const beforeFirstCopy = async (planning: Planning, search: Search): Promi
   if (timeline === undefined || began === undefined) return undefined
   const index = began.index - 1
   const hasBeginning = index === 0 || (index === SEED_INDEX && copy.info.position?.index === SEED_INDEX)
-  if (hasBeginning) return began.timeMs <= atMs ? { copy, key, index, timeMs: began.timeMs } : undefined
+  if (hasBeginning) return began.timeMs <= atMs ? { start: { copy, key, index, timeMs: began.timeMs } } : began
   const gap = (await gapAfterSeed(planning, timeline)) ?? { fromMs: began.timeMs - 1, toMs: takenAtMs(copy) }
   if (gap.fromMs < atMs && gap.toMs > planning.keptSinceMs) throw inGap(planning, gap)
   return undefined

@@ -25,13 +25,18 @@ import {
  * @throws DbClusterError `HISTORY_GAP`
  */
 export const planAt = async (planning: Planning): Promise<RestorePlan | undefined> => {
-  const { atMs = Number.POSITIVE_INFINITY, network, serving } = planning
+  const { atMs = Number.POSITIVE_INFINITY } = planning
   const copies = await withoutEmpty(planning)
   const copy = chooseCopy(copies, atMs)
   if (copy !== undefined && takenAtMs(copy) === atMs) return { copy, timeMs: atMs, notes: [] }
-  const early = await beforeFirstCopy(planning, { copies, previous: copy, atMs })
-  if (early !== undefined) return follow(planning, early, atMs)
-  if (copy === undefined) return undefined
+  const { start, notes } = await beforeFirstCopy(planning, { copies, previous: copy, atMs })
+  const plan = await (start === undefined ? copy && inGenerationOf(planning, copy) : follow(planning, start, atMs))
+  return plan && { ...plan, notes: [...notes, ...plan.notes] }
+}
+
+/** @param copy the newest one at the time */
+const inGenerationOf = async (planning: Planning, copy: Restorable): Promise<RestorePlan> => {
+  const { atMs = Number.POSITIVE_INFINITY, network, serving } = planning
   const plan = await fromCopy(planning, copy, atMs)
   const missing = await uncopiedGeneration(planning, copy, atMs)
   if (missing !== undefined) {

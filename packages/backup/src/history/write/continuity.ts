@@ -1,6 +1,6 @@
 /** A history continues only if the replica's log has the entries with which the store ends. An index alone proves nothing: disks that were set back use it again. */
-import type { HistoryRecord, LogEntry } from '@dbcluster/protocol'
-import { SPREAD_MAX_MS, type Verdict } from '../../catalog/set-backs.js'
+import type { HistoryRecord } from '@dbcluster/protocol'
+import type { Verdict } from '../../catalog/set-backs.js'
 import { unlessDamaged } from '../../store/store-errors.js'
 import type { HistoryStore } from '../history-store.js'
 import { lastWriteOf, SEGMENT_MAX_BYTES, type SegmentName, type Timeline } from '../segment-name.js'
@@ -62,17 +62,23 @@ const differsFromSegments = async (
   return own.length !== 1 || !isSameEntry(write, own[0])
 }
 
-/** A purge leaves an image without its segments. That image cannot contain a write that is younger than it. */
+/** A purge leaves an image without its segments. The record of that image has its last write, which is compared in the same way. */
 const differsFromImage = async (
-  { clock }: WriterContext,
-  { log, found: { image, lastSegmentIndex }, span }: Continuation & { readonly span: Span },
+  { catalog }: WriterContext,
+  { log, found: { image, lastSegmentIndex, timeline }, span }: Continuation & { readonly span: Span },
   signal: AbortSignal,
 ): Promise<boolean> => {
   if (image === undefined || image.index <= Math.max(lastSegmentIndex, span.first - 1)) return false
-  const read = await log.read({ afterIndex: span.first - 1, maxBytes: SEGMENT_MAX_BYTES }, signal)
-  const latestMs = image.backup.takenAtMs + SPREAD_MAX_MS
-  const isYounger = ({ appendedAtMs }: LogEntry): boolean => (clock.timesOf(appendedAtMs, false)[0] ?? 0) > latestMs
-  return read?.entries.some((entry) => entry.index <= image.index && isYounger(entry)) === true
+  const stored = (await catalog().lastOwn([image.backup], signal))?.record?.last_write
+  if (stored === undefined || stored.index > Math.min(image.index, span.last)) return false
+  const afterIndex = Math.max(span.first - 1, stored.term === undefined ? stored.index : stored.index - 1)
+  const read = await log.read({ afterIndex, maxBytes: SEGMENT_MAX_BYTES }, signal)
+  if (read?.recovery !== timeline.recovery) return false
+  const [own, ...more] = read.entries.filter(({ index }) => index <= image.index)
+  if (stored.index <= Math.max(afterIndex, read.firstIndex - 1)) return own !== undefined
+  return (
+    more.length > 0 || own?.index !== stored.index || own.term !== stored.term || own.appendedAtMs !== stored.machine_ms
+  )
 }
 
 /** Goes back through the segments within a span, until a write or a hole. Undefined if none is in the span, or one is damaged. */

@@ -17,23 +17,28 @@ export const dateRecords = (
 ): readonly HistoryRecord[] => {
   const nowMs = clock.nowMs()
   // After all clocks were set back, the stored time is no bound.
-  const earliestMs = afterMs <= nowMs ? afterMs : 0
+  let earliestMs = afterMs <= nowMs ? afterMs : 0
   // Only the leader's node knows outcomes, and a term has one leader. Its earlier entries may be from before this node's start.
   const firstOwn = new Map<number, number>()
   for (const { term, index, outcome } of records)
     if (outcome !== undefined && !firstOwn.has(term)) firstOwn.set(term, index)
-  let nextMs = nowMs
-  const date = (record: HistoryRecord): HistoryRecord => {
-    const machineMs = record.appendedAtMs
+  // Each entry is bounded by those before it, and then by those after it.
+  const bounded = records.map((record) => {
     const times = clock
-      .timesOf(machineMs, record.index >= (firstOwn.get(record.term) ?? Number.POSITIVE_INFINITY))
+      .timesOf(record.appendedAtMs, record.index >= (firstOwn.get(record.term) ?? Number.POSITIVE_INFINITY))
       .filter((atMs) => atMs >= earliestMs - COMMIT_MAX_MS)
-    const [firstMs = Math.min(earliestMs, machineMs)] = times
+    const [firstMs = Math.min(earliestMs, record.appendedAtMs)] = times
+    earliestMs = Math.max(earliestMs, firstMs)
+    return { record, times, firstMs }
+  })
+  let nextMs = nowMs
+  const date = ({ record, times, firstMs }: (typeof bounded)[number]): HistoryRecord => {
+    const machineMs = record.appendedAtMs
     const appendedAtMs = times.at(-1) ?? nextMs
     const isSure = times.length > 0 && appendedAtMs - firstMs <= CLOCK_TOLERANCE_MS
     nextMs = appendedAtMs
     if (isSure && appendedAtMs === machineMs) return record
     return { ...record, appendedAtMs, machineMs, ...(!isSure && { notBeforeMs: firstMs }) }
   }
-  return records.toReversed().map(date).reverse()
+  return bounded.toReversed().map(date).reverse()
 }

@@ -1,4 +1,5 @@
 import {
+  type CopyPosition,
   createChecker,
   DbClusterError,
   decodeMessage,
@@ -6,6 +7,7 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { HistoryFillSchema, setBacksOf } from '@dbcluster/protocol/internal'
+import type { LastWrite } from '../../catalog/backup-record.js'
 import type { LifeState } from '../../catalog/retention.js'
 import type { LastBackup, Subject } from '../../schedule/backup-plan.js'
 import type { Merger } from '../packs/merger.js'
@@ -13,6 +15,7 @@ import type { HistoryCounts } from './context.js'
 import { imageDueMs, isImageDue } from './image-plan.js'
 import { Images, type ImagesComponents } from './images.js'
 import type { ShipOptions, Standing } from './log-tail.js'
+import { ReplicaLog } from './replica-log.js'
 import { Replicas } from './replicas.js'
 import { Reporter } from './reporter.js'
 import { Shipper } from './shipper.js'
@@ -158,6 +161,14 @@ export class HistoryWriter {
     await this.#shipIfReadable(subject, { untilIndex, signal })
     const { index, throughMs = 0 } = this.#replicas.knownTail(subject.clusterId)?.known.cursor ?? {}
     return index === untilIndex ? throughMs : 0
+  }
+
+  /** See {@link ReplicaLog.lastWriteUpTo}. */
+  async lastWriteUpTo(database: string, position: CopyPosition, signal: AbortSignal): Promise<LastWrite | undefined> {
+    const subject = this.#replicas.subjectOf(database)
+    if (subject === undefined) return undefined
+    const log = new ReplicaLog(subject, this.#components)
+    return this.#unlessUnreadable(subject, log.lastWriteUpTo(position, signal), signal)
   }
 
   /** Whether a replay from the newest image reaches a position. */

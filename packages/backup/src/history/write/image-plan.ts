@@ -59,7 +59,9 @@ export const imageDueMs = (
     writes >= WRITES_MAX || bytes >= Math.max(image.fileBytes, BYTES_MIN) || silentSegments >= SILENT_SEGMENTS_MAX
   // A sleeping database without later writes needs no replay, so an upgrade does not copy all of those.
   if (isLong || (image.sqliteVersion !== source.sqliteVersion && (isAwake || writes > 0))) return nowMs()
-  const { emptyUntilMs = firstWriteMs + IMAGE_AFTER_MS } = image
+  // While the clocks differ, segments have the earliest possible time, and images have the latest.
+  const sinceMs = Math.max(firstWriteMs, image.takenAtMs <= nowMs() ? image.takenAtMs : 0)
+  const { emptyUntilMs = sinceMs + IMAGE_AFTER_MS } = image
   const byWriteMs = writes === 0 ? Number.POSITIVE_INFINITY : Math.max(firstWriteMs, emptyUntilMs)
   if (image.settings === digestOfSettings(settings)) return byWriteMs
   return Math.min(byWriteMs, isAwake ? Math.max(nowMs(), image.takenAtMs + settingsIntervalMs) : nowMs())

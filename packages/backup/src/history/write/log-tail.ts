@@ -41,6 +41,8 @@ interface Step {
   readonly read: ReplicaRead
   /** The time before the read. */
   readonly beforeMs: number
+  /** How far that time may be ahead. */
+  readonly doubtMs: number
   readonly coversAll: boolean
   readonly put: PutSegment
 }
@@ -157,7 +159,7 @@ export class LogTail {
     const { signal } = options
     const { clock } = this.#components
     await clock.settled()
-    const beforeMs = clock.nowMs()
+    const [beforeMs, doubtMs] = [clock.nowMs(), clock.doubtMs()]
     const dateOf = (entry?: LogEntry): number | undefined =>
       entry && (clock.timesOf(entry.appendedAtMs, false).at(-1) ?? beforeMs)
     const skipsEntries = this.#follows && options.coversAll !== true
@@ -183,7 +185,7 @@ export class LogTail {
     const missing = { recovery: read.recovery, afterIndex: cursor.index, untilIndex: read.firstIndex - 1 }
     if (options.passesCut !== true && missing.untilIndex > Math.max(cursor.scanned, SEED_INDEX))
       return { standing, isDone: false, missing }
-    const step = { read, beforeMs, coversAll, put }
+    const step = { read, beforeMs, doubtMs, coversAll, put }
     await this.#store(await this.#passCut(cursor, step), step)
     this.pendingSinceMs = read.isComplete ? undefined : dateOf(entries.at(-1))
     return { standing, isDone: read.isComplete }
@@ -196,7 +198,8 @@ export class LogTail {
     const { cursor, timeline } = this.known
     const read = await this.#log.read({ afterIndex: cursor?.scanned, maxBytes: SEGMENT_MAX_BYTES }, signal)
     if (cursor === undefined || read?.recovery !== timeline.recovery || read.firstIndex > cursor.scanned + 1) return
-    await this.#store(cursor, { read: partUpTo(read, untilIndex), beforeMs: 0, coversAll: true, put })
+    const doubtMs = this.#components.clock.doubtMs()
+    await this.#store(cursor, { read: partUpTo(read, untilIndex), beforeMs: 0, doubtMs, coversAll: true, put })
     // A purge does not wait for this node. It writes its mark before it deletes, so either it or this check sees the other's work.
     const mark = lastPurgeOf((await this.#components.catalog().listing(timeline.database, signal)).purges)
     if (mark === undefined || purgedIndexOf(timeline, [mark]) <= cursor.index) return
@@ -229,7 +232,7 @@ export class LogTail {
     return this.known.onCut(cursor, cutIndex)
   }
 
-  async #store(cursor: Cursor, { read, beforeMs, coversAll, put }: Step): Promise<void> {
+  async #store(cursor: Cursor, { read, beforeMs, doubtMs, coversAll, put }: Step): Promise<void> {
     const { source, clock } = this.#components
     const { database } = this.#subject
     const last = Math.max(read.throughIndex, cursor.scanned)
@@ -241,10 +244,13 @@ export class LogTail {
     const hasAll =
       read.isComplete && (read.isLeader || (read.isAsleep && (await source.confirmAsleep(database)) === last))
     // A write that was acknowledged before an entry was appended has a lower index than that entry.
-    const throughMs = hasAll ? beforeMs : records.findLast((one) => one.notBeforeMs === undefined)?.appendedAtMs
+    const sureMs = records.findLast((one) => one.notBeforeMs === undefined)?.appendedAtMs
     // The first segment needs a time, even if a wrong clock has dated all its writes.
     const firstMs = cursor.throughMs === 0 ? records.at(-1)?.appendedAtMs : undefined
-    await this.#put(cursor, { last, records, throughMs: throughMs ?? firstMs }, put)
+    const latestMs = hasAll ? beforeMs : (sureMs ?? firstMs)
+    // The time of a segment is a promise, so it must hold by each clock that may be right.
+    const throughMs = latestMs && doubtMs > 0 ? Math.max(latestMs - doubtMs, cursor.throughMs) : latestMs
+    await this.#put(cursor, { last, records, throughMs }, put)
   }
 
   async #put(
@@ -259,7 +265,10 @@ export class LogTail {
     const { last, records, throughMs = cursor.throughMs } = content
     // An empty segment without a time says nothing, and would date the beginning of the history to 1970.
     if (throughMs === 0) return
-    const range = { first: cursor.index + 1, last, throughMs, ...sizeOf(records) }
+    const { appendedAtMs = 0, notBeforeMs } = records.at(-1) ?? {}
+    const isGuessed = notBeforeMs !== undefined || this.#components.clock.doubtMs() > 0
+    const lastWrite = isGuessed && appendedAtMs > throughMs ? { last, throughMs: appendedAtMs } : undefined
+    const range = { first: cursor.index + 1, last, throughMs, ...sizeOf(records), ...(lastWrite && { lastWrite }) }
     await put({ name: { timeline: this.known.timeline, ...range }, records })
     this.known.onStored(cursor, range)
   }

@@ -44,7 +44,7 @@ export interface FoundEnd {
  * @param search with `isFirst`, packs are searched even if merged segments reach `applied`, because they may have abandoned entries
  */
 export const findStoredEnd = async (
-  context: Pick<WriterContext, 'segments' | 'packs' | 'catalog'>,
+  context: Pick<WriterContext, 'segments' | 'packs' | 'catalog' | 'clock'>,
   search: { readonly timeline: Timeline; readonly applied: number; readonly isFirst: boolean },
   signal: AbortSignal,
 ): Promise<FoundEnd> => {
@@ -61,7 +61,7 @@ export const findStoredEnd = async (
     const imageIndex = image?.index ?? 0
     // A first image may be stored long after its time.
     const imageMs = Math.min(image?.backup.note?.beganAtMs ?? 0, image?.backup.takenAtMs ?? 0)
-    const throughMs = last?.throughMs ?? imageMs
+    const throughMs = last?.throughMs ?? Math.max(0, imageMs - context.clock.doubtMs())
     const index = Math.max(last?.last ?? imageIndex, purgedIndexOf(timeline, listing.purges))
     return {
       timeline,

@@ -40,6 +40,7 @@ export class ModelClocks {
     const clock: BackupClock = {
       nowMs: () => this.#of(id).nowMs(),
       reachedMs: () => this.#of(id).reachedMs(),
+      doubtMs: () => this.#of(id).doubtMs(),
       timesOf: (...given) => this.#of(id).timesOf(...given),
       settled: async () => undefined,
     }
