@@ -61,6 +61,9 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: ./.github/actions/prepare
-      - run: node configs/tooling/with-pnpm.mjs --filter @dbcluster/acceptance test test/long/cycles.test.ts test/long/asleep.test.ts
+      - run: node configs/tooling/with-pnpm.mjs --filter @dbcluster/acceptance test test/long/asleep.test.ts
+        env:
+          DBCLUSTER_TEST_REPEAT: "15"
+      - run: node configs/tooling/with-pnpm.mjs --filter @dbcluster/acceptance test test/long/failover.test.ts -t '^a database that sleeps and wakes'
         env:
           DBCLUSTER_TEST_REPEAT: "15"

@@ -14,6 +14,7 @@ import {
 } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
+import { testSyncModel } from '../suites/sync-model.js'
 import { allActive, hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
 import { EmbeddedClient } from '../support/embedded-client.js'
@@ -29,7 +30,10 @@ const LAST = 'SELECT max(n) FROM rows'
 /** The client would send a PRAGMA to the nodes. */
 const INTEGRITY = 'SELECT * FROM pragma_integrity_check'
 
-const metricsPorts = (await findPortRanges(3, 1)).map(({ start }) => start)
+/** The model moves a replica to the node that has none. */
+const NODES = 4
+
+const metricsPorts = (await findPortRanges(NODES, 1)).map(({ start }) => start)
 const temporary = mkdtempSync(join(tmpdir(), 'dbcluster-embedded-'))
 const store = mkdtempSync(join(temporary, 'backups-'))
 let cluster: TestCluster
@@ -37,8 +41,9 @@ let admin: Client
 
 beforeAll(async () => {
   cluster = await startTestCluster({
-    sets: [`backup.directory=${store}`, 'http.listen=127.0.0.1:0', 'http.processes=1'],
-    launcher: (at) => (at < 3 ? ['env', `DBCLUSTER_METRICS__LISTEN=127.0.0.1:${metricsPorts[at]}`] : []),
+    nodes: NODES,
+    sets: [`backup.directory=${store}`, 'http.listen=127.0.0.1:0', 'http.processes=1', 'database.balance=false'],
+    launcher: (at) => (at < NODES ? ['env', `DBCLUSTER_METRICS__LISTEN=127.0.0.1:${metricsPorts[at]}`] : []),
   })
   admin = cluster.httpClient()
 })
@@ -144,7 +149,7 @@ describe('an embedded replica', () => {
     await allActive(cluster, source, 'notes')
     let leader = await leaderOf(cluster, source, 'notes')
     do {
-      const [earlier, other] = [leader, (leader + 1) % 3]
+      const [earlier, other] = [leader, (leader + 1) % NODES]
       // A node resumes its paused leader for a write, so one write may pass before the next signal.
       await whileFrozen(rqlitedOn(earlier), () =>
         eventually('another replica leads', async () => {
@@ -271,3 +276,5 @@ describe('the end of a database', () => {
     },
   )
 })
+
+testSyncModel(() => cluster)

@@ -1,21 +1,49 @@
-import { REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { PLAYS_ALL, REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll } from '@jest/globals'
+import { ACCESS_INIT, describeAccess } from '../suites/access.js'
 import { describeManyCreations } from '../suites/creation.js'
+import { describeHttps } from '../suites/https.js'
+import { describeKeySets } from '../suites/key-sets.js'
 import { describeNarrowTokens } from '../suites/narrow-tokens.js'
 import { describeValuesModel } from '../suites/values-model.js'
+import { type KeySetIssuer, startKeySetIssuer } from '../support/key-set-issuer.js'
+
+/** The issuers publish their keys here, before the cluster has a directory. */
+const directory = mkdtempSync(join(tmpdir(), 'dbcluster-keys-'))
+let issuers: { readonly byUrl: KeySetIssuer; readonly byFile: KeySetIssuer }
 
 /** Three nodes and a gateway that nothing happens to; `../steady.test.ts` has the rest. */
 let cluster: TestCluster
 beforeAll(async () => {
+  const keySetFile = join(directory, 'keys.json')
+  issuers = {
+    byUrl: await startKeySetIssuer(join(directory, 'unused.json')),
+    byFile: await startKeySetIssuer(keySetFile),
+  }
   cluster = await startTestCluster({
-    sets: ['http.listen=127.0.0.1:0', 'http.processes=2'],
+    ...ACCESS_INIT,
+    jwt: [...ACCESS_INIT.jwt, ...[issuers.byUrl.url, keySetFile].map((jwks) => ({ algorithm: 'EdDSA', jwks }))],
+    sets: [...ACCESS_INIT.sets, 'http.listen=127.0.0.1:0', 'http.processes=2'],
   })
 })
-afterAll(() => cluster?.stop())
+afterAll(async () => {
+  await Promise.allSettled([cluster?.stop(), issuers?.byUrl.close(), issuers?.byFile.close()])
+  rmSync(directory, { recursive: true })
+})
 
 const the = (): TestCluster => cluster
 
-// Early, while little else runs: it starts more processes at once than all others.
+// First, because it measures the gateway and expects that no file comes or goes.
+describeAccess(the)
+describeKeySets(the, () => issuers)
+describeHttps(the)
 describeManyCreations(the)
 describeNarrowTokens(the)
-describeValuesModel(the, { rounds: REPEAT, seedsPerRound: 20 })
+// `../steady.test.ts` plays the first eight seeds.
+describeValuesModel(
+  the,
+  PLAYS_ALL ? { rounds: REPEAT, seedsPerRound: 20 } : { rounds: 1, seedsPerRound: 8, skipped: 8 },
+)

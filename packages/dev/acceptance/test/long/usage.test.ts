@@ -1,8 +1,12 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { DatabasePage, UsageResult } from '@dbcluster/protocol'
 import { createHttpHelper, eventually, type HttpHelper, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { createClient } from '@libsql/client/http'
+import { describeLiveQueries } from '../suites/live-queries.js'
 import { allActive, hibernate } from '../support/asleep.js'
 import { CommandTerminal, runCommand } from '../support/command.js'
 import { errorOf, failure } from '../support/errors.js'
@@ -12,13 +16,26 @@ import { replicasOf } from '../support/rqlite-view.js'
 const SLEEP_MS = 3_000
 /** Three have a replica of a database, and one has none. */
 const NODES = [0, 1, 2, 3]
+const OUTSIDER = 3
+/** Several peeks fall into each idle time. */
+const PEEK_PAUSE_MS = SLEEP_MS / 6
 const BY_KEY = 'SELECT name FROM users WHERE id = ?'
 
+const store = mkdtempSync(join(tmpdir(), 'dbcluster-usage-'))
 let cluster: TestCluster
 beforeAll(async () => {
   cluster = await startTestCluster({
     nodes: NODES.length,
-    sets: [`database.hibernation_timeout=${SLEEP_MS}ms`, 'http.listen=127.0.0.1:0', 'http.processes=2'],
+    // Otherwise it would replace a killed node that restarts slowly.
+    launcher: (index) => (index === OUTSIDER ? ['env', 'DBCLUSTER_DATABASE__MAX_DATABASES=0'] : []),
+    sets: [
+      `backup.directory=${store}`,
+      `database.hibernation_timeout=${SLEEP_MS}ms`,
+      'database.balance=false',
+      'http.listen=127.0.0.1:0',
+      'http.processes=2',
+      'http.cors_origins=[https://app.example]',
+    ],
     keys: {
       other: { app: 'other', scope: 'admin' },
       reader: { app: 'demo', scope: 'read' },
@@ -26,7 +43,10 @@ beforeAll(async () => {
     },
   })
 })
-afterAll(() => cluster?.stop())
+afterAll(async () => {
+  await cluster?.stop()
+  rmSync(store, { recursive: true, force: true })
+})
 
 const httpAt = (node: number, key = cluster.key): HttpHelper => createHttpHelper(() => nodeAt(cluster, node).url, key)
 const everyHttp = (): readonly HttpHelper[] => [...NODES.map((node) => httpAt(node)), cluster.http]
@@ -161,9 +181,7 @@ describe('usage', () => {
     await cluster.ask(1, { op: 'transaction', database, statements: [write('b'), heavy('heavy_transaction')] })
     const statements = [{ sql: 'SAVEPOINT s' }, light('c'), heavy('heavy_open')]
     await cluster.ask(2, { op: 'interact', database, statements, end: 'rollback' })
-    const { replicas } = await cluster.ask(0, { op: 'status', database })
-    const outsider = cluster.nodes.findIndex(({ peerId }) => !replicas.some(({ peer_id }) => peer_id === peerId))
-    await cluster.ask(outsider, { op: 'query', database, statement: heavy('heavy_forwarded') })
+    await cluster.ask(OUTSIDER, { op: 'query', database, statement: heavy('heavy_forwarded') })
 
     const found = (await usageOf(database)).statements
     expect(found.filter(({ own_ms = 0, total_ms }) => own_ms <= 0 || total_ms <= 0)).toEqual([])
@@ -246,11 +264,15 @@ describe('peeks', () => {
     await makeUsers(database)
     const summary = async () => (await pageOf(`search=${database}`)).databases[0]
     const { last_query } = (await summary()) ?? {}
-    await eventually('the database falls asleep between peeks', async () => {
-      await look()
-      return (await summary())?.summary === '3 of 3 replicas asleep'
-    })
-    for (const untilMs = Date.now() + 2 * SLEEP_MS; Date.now() < untilMs; await pause(100)) await look()
+    await eventually(
+      'the database falls asleep between peeks',
+      async () => {
+        await look()
+        return (await summary())?.summary === '3 of 3 replicas asleep'
+      },
+      { everyMs: PEEK_PAUSE_MS },
+    )
+    for (const untilMs = Date.now() + 2 * SLEEP_MS; Date.now() < untilMs; await pause(PEEK_PAUSE_MS)) await look()
     const after = await summary()
     expect(after).toMatchObject({ status: 'hibernating', awake_because: null, reads: 0, writes: 2, wakes: 1 })
     // The time is computed from an age, so it varies a little. The last peek was more than twice this much later.
@@ -332,6 +354,8 @@ describe('the commands', () => {
     }
   })
 })
+
+describeLiveQueries(() => cluster, OUTSIDER)
 
 test('without a majority, usage names the silent nodes, and a peek names the cause', async () => {
   const database = 'shop'

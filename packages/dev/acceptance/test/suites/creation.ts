@@ -1,8 +1,9 @@
-import type { TestCluster } from '@dbcluster/testkit'
+import { PLAYS_ALL, type TestCluster } from '@dbcluster/testkit'
 import { describe, expect, test } from '@jest/globals'
 import { membersOf, replicasOf } from '../support/rqlite-view.js'
 
 const CLIENTS = 30
+const DATABASES = PLAYS_ALL ? 10 : 5
 /** Thirty processes start on a machine that may have two cores. */
 const PATIENCE = { timeoutMs: 30_000 } as const
 
@@ -46,9 +47,9 @@ export const describeCreation = (of: () => TestCluster): void =>
 /** Many names, many clusters. */
 export const describeManyCreations = (of: () => TestCluster): void =>
   describe('many creations', () => {
-    test('10 different databases at once all work', async () => {
+    test(`${DATABASES} different databases at once all work`, async () => {
       const cluster = of()
-      const names = Array.from({ length: 10 }, (_, at) => `ten-${at}`)
+      const names = Array.from({ length: DATABASES }, (_, at) => `many-${at}`)
       const opened = await Promise.all(
         names.map((database, at) => {
           const open = () => cluster.ask(at % 3, { op: 'open', database }, PATIENCE)

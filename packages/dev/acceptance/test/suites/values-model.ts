@@ -16,6 +16,13 @@ const IMPORTED = 'edge-values-imported'
 const FIRST_SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 const ROUND_LIMIT_MS = 300_000
 
+interface Size {
+  readonly rounds: number
+  readonly seedsPerRound: number
+  /** Seeds at the start that another file plays. @default 0 */
+  readonly skipped?: number
+}
+
 /** A seed that has run, with the statement that reads all its rows. */
 interface Played {
   readonly seed: number
@@ -27,7 +34,7 @@ interface Played {
  * Random values at the edges go through every API, and every answer must be that of plain SQLite. The nodes must serve HTTP.
  * The seeds of a round share one sleep, one export and one import, which take longer than many seeds.
  */
-export const describeValuesModel = (of: () => TestCluster, size: { rounds: number; seedsPerRound: number }): void =>
+export const describeValuesModel = (of: () => TestCluster, size: Size): void =>
   describe('random values come back as plain SQLite stores them', () => {
     let plain: PlainSqlite
     let gateway: Entry
@@ -103,7 +110,7 @@ export const describeValuesModel = (of: () => TestCluster, size: { rounds: numbe
     }
 
     const rounds = Array.from({ length: size.rounds }, (_, round) => {
-      const first = FIRST_SEED + round * size.seedsPerRound
+      const first = FIRST_SEED + (size.skipped ?? 0) + round * size.seedsPerRound
       return [first, first + size.seedsPerRound - 1, round % 2 === 0 ? 'sql' : 'sqlite'] as const
     })
     test.each(rounds)(
