@@ -1,6 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { Principal } from '@dbcluster/protocol'
 import type { NarrowRights } from '@dbcluster/protocol/internal'
+import { checkLifeId } from './check-life.js'
 import { type KeyLookup, principalOfKeyId } from './key-principal.js'
 import { databaseDeleted, unauthenticated } from './unauthenticated.js'
 
@@ -18,6 +19,8 @@ export interface TokenClaims {
   readonly app: string
   readonly database: string
   readonly life: number
+  /** Absent: release 0.5.0 or an earlier one signed the token, or the life has no id. @internal */
+  readonly lifeId?: string | undefined
   readonly scope: 'read' | 'write'
   /** @internal */
   readonly narrow?: NarrowRights
@@ -51,9 +54,10 @@ export const signToken = (secret: Uint8Array, claims: TokenClaims): string => {
 
 /** Whom a token stands for. The caller checks its life. @throws DbClusterError `UNAUTHENTICATED` */
 export const principalOfToken = (keys: TokenKeys, token: string): Principal => {
-  const { sub, key, app, database, life, scope, narrow, exp } = verifyToken(keys, token)
+  const { sub, key, app, database, life, lifeId, scope, narrow, exp } = verifyToken(keys, token)
   if (keys.nowMs() >= exp * 1_000) throw unauthenticated('expired', 'the token has expired')
   if (key !== undefined && principalOfKeyId(keys, key).databases?.includes(database) === false) throw databaseDeleted()
+  checkLifeId({ app, databases: [database], life, ...(lifeId && { lifeId }) }, keys.findDatabase)
   // The limits of a credential count by subject. So one customer's browser cannot use up those of the key, or of another customer.
   const subject = `${sub.slice(0, SUBJECT_MAX_CHARS - database.length - 1)}/${database}`
   return { app, scope, subject, databases: [database], mayCreate: false, life, ...(narrow && { narrow }) }

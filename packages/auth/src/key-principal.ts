@@ -8,6 +8,7 @@ import {
   recordOfKey,
 } from '@dbcluster/protocol'
 import { type ApiKeyRecord, parseApiKey, secretMatches } from './api-key.js'
+import { checkLifeId } from './check-life.js'
 import { mayCreateByDefault } from './scope.js'
 import { databaseDeleted, unauthenticated } from './unauthenticated.js'
 
@@ -19,7 +20,7 @@ export interface KeyLookup {
   readonly nowMs: () => number
 }
 
-type Grant = Omit<ApiKeyRecord, 'id'> & Pick<KeyGrant, 'life' | 'since'>
+type Grant = Omit<ApiKeyRecord, 'id'> & Pick<KeyGrant, 'life' | 'lifeId' | 'since'>
 
 /** What an unknown id is compared with, so that it takes as long as a wrong secret. */
 const NO_HASH = `sha256:${'0'.repeat(64)}`
@@ -33,12 +34,11 @@ export const principalOfKey = (lookup: KeyLookup, credential: string): Principal
   if (presented === undefined) throw unauthenticated('malformed', 'the API key is not of the form dbc_<id>_<secret>')
   const { grant, record } = find(lookup, presented.id)
   const matches = secretMatches(presented.secret, grant?.hash ?? NO_HASH)
-  return principalOf(presented.id, { grant: matches ? grant : undefined, record }, lookup.nowMs())
+  return principalOf(presented.id, { grant: matches ? grant : undefined, record }, lookup)
 }
 
 /** The same for the key that has made a token. The token's signature stands for the secret. */
-export const principalOfKeyId = (lookup: KeyLookup, id: string): Principal =>
-  principalOf(id, find(lookup, id), lookup.nowMs())
+export const principalOfKeyId = (lookup: KeyLookup, id: string): Principal => principalOf(id, find(lookup, id), lookup)
 
 /** When a key expires, in milliseconds since 1970. It does not check the secret. */
 export const expiryOfKey = (lookup: KeyLookup, credential: string): number => {
@@ -58,15 +58,16 @@ const find = ({ configured, findKey }: KeyLookup, id: string): Found => {
   return { grant: record?.grant ?? configured.get(id), record }
 }
 
-const principalOf = (id: string, { grant, record }: Found, nowMs: number): Principal => {
+const principalOf = (id: string, { grant, record }: Found, lookup: KeyLookup): Principal => {
   if (grant === undefined) throw unauthenticated('unknown_key', 'the API key is not known here')
   if (record?.revoked === true) throw unauthenticated('revoked', 'the API key was revoked')
-  if (grant.expiresAtMs !== undefined && nowMs >= grant.expiresAtMs) {
+  if (grant.expiresAtMs !== undefined && lookup.nowMs() >= grant.expiresAtMs) {
     throw unauthenticated('expired', 'the API key has expired')
   }
   const { app, scope, life, since, mayCreate = mayCreateByDefault(scope) } = grant
   const databases = databasesOfKey(grant, record)
   if (record?.without !== undefined && databases?.length === 0) throw databaseDeleted()
+  checkLifeId(grant, lookup.findDatabase)
   return {
     app,
     scope,

@@ -12,7 +12,7 @@ import {
   type Roster,
   type SettingValues,
 } from '@dbcluster/protocol'
-import { SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
+import { lifeIdOf, SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
 import { Backups } from './backups.js'
 import type { BackupsComponents, BackupsInit, CopiedDatabase } from './backups-components.js'
 import type { AboutCopy } from './catalog/backup-record.js'
@@ -270,15 +270,19 @@ const copyEnded = async (
   await checkRoom(dirname(file), bytes)
   await copies.copyDatabase(replica.file, file, { signal })
   const foreign_keys = replica.foreignKeys ?? record.decree.foreignKeys
-  const about = { ...aboutOf(record, settings), generation, cluster_id, foreign_keys }
+  const { life_id, ...known } = aboutOf(record, settings)
+  const life = life_id !== undefined && generation >= lifeOf(record) && { life_id }
+  const about = { ...known, ...life, generation, cluster_id, foreign_keys }
   return { about, endedAtMs: removedAtMs, position, mayLackSettings: settings === undefined }
 }
 
-const aboutOf = ({ name, decree, placement }: DatabaseRecord, settings: SettingValues = {}): AboutCopy => {
+const aboutOf = (record: DatabaseRecord, settings: SettingValues = {}): AboutCopy => {
+  const [{ name, decree, placement }, life_id] = [record, lifeIdOf(record)]
   return {
     database: name,
     generation: decree.generation,
     cluster_id: decree.clusterId,
+    ...(life_id && { life_id }),
     replication_factor: placement?.replicationFactor ?? decree.replicationFactor,
     foreign_keys: decree.foreignKeys,
     rqlite_major: decree.rqliteMajor,

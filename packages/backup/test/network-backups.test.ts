@@ -1,6 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { SET_BACK_STEP } from '@dbcluster/protocol/internal'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { BackupCatalog } from '../src/catalog/backup-catalog.js'
 import { NetworkBackups, type OwnNetwork } from '../src/network/network-backups.js'
@@ -83,6 +84,29 @@ test.each<[string, { life: number; stored: number; replaced?: Record<string, num
     expect((await networkOf('b').find(undefined, signal)).content.keys).toMatchObject([{ revoked }])
   },
 )
+
+test.each([1, 2])('after a set-back, only the key of the present life opens its generation %i', async (generation) => {
+  const [alice, bob] = ['a'.repeat(32), 'b'.repeat(32)]
+  const made = { hash: `sha256:${'0'.repeat(64)}`, mayCreate: false, createdAtMs: 1, createdBy: 'me' }
+  const file = join(store.place, 'copy.sqlite')
+  writeContent(file, 1)
+  for (const [lifeId, last, recovery] of [
+    [alice, 2, 0],
+    [bob, generation, SET_BACK_STEP],
+  ] as const) {
+    nowMs += 1_000
+    const grant = { app: 'myapp', scope: 'read' as const, databases: ['users'], life: 1, lifeId, ...made }
+    const keys = [{ ...key, id: lifeId, grant }]
+    await networkOf('a', { keys, replaced: last > 1 ? { myapp_users: last } : {} }).backUp(signal)
+    const about = { ...aboutOf(1), generation: last, cluster_id: last > 1 ? `${recovery}` : lifeId, life_id: lifeId }
+    const copy = { file, takenAtMs: nowMs, about, position: { recovery, index: 5 } }
+    await new BackupCatalog(store, 'a'.repeat(32)).save(copy, signal)
+  }
+  expect((await networkOf('b').find(undefined, signal)).content.keys).toMatchObject([
+    { id: alice, revoked: true },
+    { id: bob, revoked: false },
+  ])
+})
 
 test('with several networks in the store one has to be named; without any the answer says where to look', async () => {
   await expect(networkOf('c').find(undefined, signal)).rejects.toMatchObject({ code: 'BACKUP_NOT_FOUND' })

@@ -131,6 +131,17 @@ describe('a file for an empty, protected database', () => {
     })
   })
 
+  test.each([5, 6])('passes the id of its life on from level 6: level %i', (level) => {
+    const cluster = LocalCluster.of(NAMES, {}, level)
+    cluster.ensure('NodeA', name)
+    const first = recordIn(cluster)?.decree.clusterId
+    ask(cluster, 'NodeD', { ...SEED, ifEmpty: true })
+    ask(cluster, 'NodeD', SEAL)
+    ask(cluster, 'NodeD', { ...SEAL, sealed: 2 })
+    const { generation, originId } = recordIn(cluster)?.decree ?? {}
+    expect([generation, originId]).toEqual([2, level === 6 ? first : undefined])
+  })
+
   test('needs no place before the seal, for which the empty database must be awake', () => {
     const cluster = reserved()
     const claims = [...cluster.nodes.values()].map(({ core }) => core.parts.places.counts)

@@ -28,7 +28,8 @@ export const withGrant = (record: KeyRecord | undefined, actor: string, id: stri
     return { kind: 'key', id, grant, revoked: false, clock }
   const known = record.grant
   const getsLife = known?.life === AWAITED_LIFE && known.hash === grant.hash && grant.life
-  return getsLife ? { ...record, grant: { ...known, life: getsLife }, clock } : record
+  const { lifeId } = grant
+  return getsLife ? { ...record, grant: { ...known, life: getsLife, ...(lifeId && { lifeId }) }, clock } : record
 }
 
 /** Takes a database out of the list of a key, also of a key that only configurations know. */

@@ -1,5 +1,6 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
+export { lifeIdOf } from './database-life.js'
 export {
   COPY_PIECE_BYTES,
   type CopyPiece,

@@ -50,6 +50,8 @@ export const KeyGrantSchema = Type.Object(
     name: Type.Optional(KeyNameSchema),
     /** The key ends with this life of its only database. */
     life: Type.Optional(LifeSchema),
+    /** Level 6. The id of that life. */
+    lifeId: Type.Optional(Type.String({ pattern: '^[0-9a-f]{32}$' })),
     /** Has the databases whose names had been deleted before the key was made. */
     since: Type.Optional(SinceSchema),
     /** The actor that made the key. Only that one gives the record to another key, so no two keys get it at once. */

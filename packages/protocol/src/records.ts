@@ -64,6 +64,8 @@ export const DecreeSchema = Type.Object(
     seed: Type.Optional(Type.String({ pattern: SEED_PATTERN })),
     /** The generation whose settings this one inherits, because it replaces a database. Absent: its own. */
     origin: Type.Optional(Type.Integer({ minimum: 1 })),
+    /** Level 6. The cluster id of the generation `origin`. */
+    originId: Type.Optional(Hex128),
     /** The settings that the database has from its first moment. */
     settings: Type.Optional(SettingValuesSchema),
     /** The generation that lived when this one was proposed. */

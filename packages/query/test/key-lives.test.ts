@@ -9,7 +9,7 @@ import {
 } from '@dbcluster/admin'
 import { createApiKey, createAuthenticator } from '@dbcluster/auth'
 import { actorOf, MetadataTable } from '@dbcluster/metadata'
-import { type KeyInfo, LIMITS, type Principal, type TokenInfo } from '@dbcluster/protocol'
+import { type KeyInfo, LEVEL, LIMITS, type Principal, type TokenInfo } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 import { expect, test } from '@jest/globals'
 import { recordOf } from './support/world.js'
@@ -29,6 +29,7 @@ const nodeOf = (peerId = 'a', networkId = 'one') => {
   const coordinator = {
     key,
     record,
+    level: LEVEL,
     keys: () => table.keys(),
     database: (name: string) => (record(name)?.deleted ? undefined : record(name)),
     roster: { networkId, members: [{ peerId, incarnation: '1' }] },
@@ -44,8 +45,8 @@ const nodeOf = (peerId = 'a', networkId = 'one') => {
     const { key: info } = await manage({ op: 'createKey', hash: made.record.hash, scope: 'write', ...over })
     return { ...info, made, key: made.key.replace(made.record.id, info.id) }
   }
-  const begin = (generation: number, origin?: number): void => {
-    const decree = { ...recordOf('shop_acme').decree, generation, ...(origin && { origin }) }
+  const begin = (generation: number, origin?: number, ids: object = {}): void => {
+    const decree = { ...recordOf('shop_acme').decree, generation, ...(origin && { origin }), ...ids }
     table.putDecree({ name: 'shop_acme', decree, established: true })
   }
   const token = async (credential: string, over: object = {}): Promise<TokenInfo> => {
@@ -73,6 +74,23 @@ test('a key and a token survive a replacement of their database, and end with it
   const { keys } = await manage({ op: 'listKeys', opening: 'acme' })
   expect(keys).toHaveLength(2)
   expect(keys.find(({ id }) => id === bound.id)).toMatchObject({ name: 'Acme', database: 'acme', revoked: true })
+})
+
+test.each([
+  ['as it began', undefined, { clusterId: 'b'.repeat(32) }],
+  ['after a replacement', 1, { originId: 'b'.repeat(32) }],
+])('a key and a token do not open a life that got their number after a set-back, %s', async (_, origin, ids) => {
+  const [abandoned, present] = [nodeOf(), nodeOf()]
+  abandoned.begin(1, undefined, { clusterId: 'a'.repeat(32) })
+  const [bound, wide] = [await abandoned.create({ endsWith: 'acme' }), await abandoned.create()]
+  const credentials = [bound.key, (await abandoned.token(wide.key)).token]
+  abandoned.begin(2, 1, { originId: 'a'.repeat(32) })
+  present.begin(origin ? 2 : 1, origin, ids)
+  present.table.merge(abandoned.table.keys())
+  for (const one of credentials) {
+    expect(await abandoned.accept(one)).toMatchObject({ databases: ['acme'] })
+    await expect(present.accept(one)).rejects.toMatchObject(refusal('database_deleted'))
+  }
 })
 
 test('a node that knows only an earlier database of the name lets no key of the later one in', async () => {

@@ -14,6 +14,7 @@ import {
   type Operation,
   type Principal,
 } from '@dbcluster/protocol'
+import { lifeIdOf, SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
 import type { AdminComponents } from '../components.js'
 import { notFound } from '../find-database.js'
 
@@ -94,7 +95,7 @@ const grantOf = (node: KeyComponents, principal: Principal, wanted: WantedKey): 
   }
 }
 
-type Rights = Pick<KeyGrant, 'databases' | 'mayCreate' | 'life' | 'since'>
+type Rights = Pick<KeyGrant, 'databases' | 'mayCreate' | 'life' | 'lifeId' | 'since'>
 
 const rightsByName = (node: KeyComponents, principal: Principal, wanted: WantedKey): Rights => {
   const { app, scope, databases } = wanted
@@ -121,7 +122,13 @@ const rightsByLife = ({ coordinator }: KeyComponents, database: string, wanted: 
     )
   const record = coordinator.database(internalName(wanted.app, database))
   if (record === undefined) throw notFound(database, 'create it first: a key that ends with it cannot')
-  return { databases: [database], mayCreate: false, life: lifeOf(record) }
+  return { databases: [database], mayCreate: false, ...lifeInKey(record, coordinator.level) }
+}
+
+/** The fields of a key that ends with this database. @param level that of the network */
+export const lifeInKey = (record: DatabaseRecord, level: number): Pick<KeyGrant, 'life' | 'lifeId'> => {
+  const lifeId = level >= SET_BACK_LEVEL && lifeIdOf(record)
+  return { life: lifeOf(record), ...(lifeId && { lifeId }) }
 }
 
 const firstUndeleted = (record: DatabaseRecord | undefined): number =>

@@ -1,6 +1,6 @@
 import { authorize, CREDENTIAL_MAX_CHARS } from '@dbcluster/auth'
 import { DbClusterError, internalName, LIMITS, lifeOf, type Operation, type TokenInfo } from '@dbcluster/protocol'
-import type { NarrowRights } from '@dbcluster/protocol/internal'
+import { lifeIdOf, type NarrowRights } from '@dbcluster/protocol/internal'
 import type { RequestContext } from '@dbcluster/replica'
 import { canonicalTables, isSystemTable } from '@dbcluster/sql/internal'
 import type { AdminComponents } from '../components.js'
@@ -39,7 +39,16 @@ export const createToken = (
   const makerEndsMs = operator ? Number.POSITIVE_INFINITY : (authenticator.expiryMs?.(credential) ?? 0)
   const exp = Math.min(Math.ceil((nowMs() + lifeMs) / 1_000), Math.floor(makerEndsMs / 1_000))
   const narrow = tables !== undefined ? rightsTo(tables) : rowsOnly ? {} : undefined
-  const claims = { sub, app, database, life: lifeOf(record), scope, exp, ...(narrow && { narrow }) }
+  const claims = {
+    sub,
+    app,
+    database,
+    life: lifeOf(record),
+    lifeId: lifeIdOf(record),
+    scope,
+    exp,
+    ...(narrow && { narrow }),
+  }
   const token = authenticator.signToken(credential, claims)
   if (token.length > TOKEN_MAX_CHARS)
     throw new DbClusterError(

@@ -1,9 +1,9 @@
 import type { NetworkContent } from '@dbcluster/backup'
-import { AWAITED_LIFE, internalName, type KeyGrant, lifeOf, splitInternalName } from '@dbcluster/protocol'
+import { AWAITED_LIFE, internalName, type KeyGrant, splitInternalName } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 import type { StoreComponents } from '../components.js'
 import { isRestoredFrom } from '../seed-network.js'
-import { keysOfApp } from './create-key.js'
+import { keysOfApp, lifeInKey } from './create-key.js'
 
 type Components = Pick<StoreComponents, 'coordinator'>
 
@@ -17,13 +17,15 @@ export const restoreKeys = async (
   { deadline }: RequestContext,
   { network, keys }: { readonly network: string; readonly keys: NetworkContent['keys'] },
 ): Promise<void> => {
-  const lifeHere = ({ app, databases: [database = ''] = [] }: KeyGrant): number => {
+  const lifeHere = ({ app, databases: [database = ''] = [] }: KeyGrant): Pick<KeyGrant, 'life' | 'lifeId'> => {
     const record = coordinator.database(internalName(app, database))
-    return record !== undefined && isRestoredFrom(record, network) ? lifeOf(record) : AWAITED_LIFE
+    return record !== undefined && isRestoredFrom(record, network)
+      ? lifeInKey(record, coordinator.level)
+      : { life: AWAITED_LIFE }
   }
-  const here = (grant: KeyGrant): KeyGrant => ({
+  const here = ({ lifeId: _, ...grant }: KeyGrant): KeyGrant => ({
     ...grant,
-    ...(grant.life !== undefined && { life: lifeHere(grant) }),
+    ...(grant.life !== undefined && lifeHere(grant)),
     ...(grant.since && { since: Object.fromEntries(Object.keys(grant.since).map((database) => [database, 1])) }),
   })
   for (const { id, grant, revoked, without = [] } of keys) {
@@ -43,5 +45,5 @@ export const resumeKeys = async (node: Components, name: string, network: string
   const { app, database } = splitInternalName(name)
   for (const { id, grant } of keysOfApp(node, app))
     if (grant?.life === AWAITED_LIFE && grant.databases?.[0] === database)
-      await coordinator.ask({ kind: 'putKey', id, grant: { ...grant, life: lifeOf(record) } })
+      await coordinator.ask({ kind: 'putKey', id, grant: { ...grant, ...lifeInKey(record, coordinator.level) } })
 }

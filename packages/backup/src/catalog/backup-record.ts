@@ -25,6 +25,8 @@ export const BackupRecordSchema = Type.Object({
   database: Type.String(),
   generation: Type.Integer({ minimum: 1 }),
   cluster_id: Type.String(),
+  /** The id of the life that this generation belongs to. Absent: it is unknown. */
+  life_id: Type.Optional(Type.String()),
   /** RFC 3339. */
   taken_at: Type.String(),
   /** The awake period after which the database slept when it was copied; absent: it was awake, or had never been. */
