@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from '@jest/globals'
+import type { Memory, NodeCount } from '../src/core/events.js'
 import { EMPTY_MEMORY, LocalCluster, type LocalNode, rosterOf } from './support/local-cluster.js'
-import { NAME, recordAt, rememberedAt, start } from './support/repaired.js'
+import { NAME, PEERS, recordAt, rememberedAt, start } from './support/repaired.js'
 
 let cluster: LocalCluster
 beforeEach(() => {
@@ -38,6 +39,22 @@ describe('a node whose machine was set back to an older copy of its disk', () =>
     expect(node.all('startReplica')).toEqual([])
     const promises = node.all('send').flatMap(({ message }) => ('promised' in message ? [message.promised] : []))
     expect(promises).not.toContain(true)
+  })
+
+  test.each(['works', 'hangs'] as const)('stops a replica that it has started alone, and that %s', (rqlited) => {
+    const memory = { ...rememberedAt(cluster, 'NodeC'), level: 5, counts: [] }
+    cluster.pass(5_000)
+    cluster.drop('NodeC')
+    cluster.rqlited = rqlited
+    cluster.hold = ({ from, to }) => from === 'NodeC' || to === 'NodeC'
+    const node = cluster.add('NodeC', memory, { healthCheckIntervalMs: 1_000 })
+    for (const peerId of PEERS) node.dispatch({ type: 'peerDisconnected', peerId })
+    cluster.pass(2_000)
+    expect([node.all('startReplica').length, node.all('haltReplica').length]).toEqual([1, 0])
+    cluster.hold = () => false
+    node.dispatch({ type: 'peerConnected', peerId: 'NodeA' })
+    cluster.pass(5_000)
+    expect([node.all('startReplica').length, node.all('haltReplica').length]).toEqual([1, 1])
   })
 })
 
@@ -85,6 +102,73 @@ describe('at level 6', () => {
     cluster.pass(30_000)
     expect([givenUp(), NODES.map((one) => cluster.node(one).core.mayVote)]).toEqual([[], [true, true, true]])
     expect(recover(peerId)).toMatchObject({ ok: false, error: { code: 'CONFLICT' } })
+  })
+
+  test('an old disk confirms no other one', () => {
+    const [, middle] = [startAt('NodeA', 3), startAt('NodeB', 6)]
+    cluster.pass(30_000)
+    expect(middle.core.mayVote).toBe(false)
+  })
+
+  test('two equally old nodes wait a moment for a newer one', () => {
+    for (const one of ['NodeA', 'NodeB']) startAt(one, 3)
+    cluster.pass(1_000)
+    expect(cluster.node('NodeA').core.mayVote).toBe(false)
+    startAt('NodeC', 9)
+    cluster.pass(30_000)
+    expect([givenUp(), cluster.node('NodeC').core.parts.setBack.oldMembers]).toEqual([[], ['NodeA', 'NodeB']])
+  })
+
+  describe('after two nodes have gone on from old disks', () => {
+    /** NodeC remembers the abandoned time. The others have counted past that. @returns its disk */
+    const fork = (present = NODES): Memory => {
+      for (const one of present) startAt(one, 1)
+      work(2)
+      const counts = countsAt('NodeC')
+      for (const one of NODES) cluster.drop(one)
+      for (const one of ['NodeA', 'NodeB']) startAt(one, 1)
+      work(5)
+      return { ...EMPTY_MEMORY, roster: rosterOf(NODES), level: 6, counts }
+    }
+    const work = (rounds: number): void => {
+      for (let round = 0; round < rounds; round += 1) {
+        for (const node of cluster.nodes.values()) node.core.hasChanged = true
+        cluster.pass(15_000)
+      }
+    }
+    const countsAt = (peerId: string): NodeCount[] =>
+      cluster
+        .node(peerId)
+        .all('persist')
+        .flatMap(({ writes }) =>
+          writes.flatMap(({ key, value }) => (key.startsWith('count/') ? [value as NodeCount] : [])),
+        )
+    const voting = () => NODES.filter((one) => cluster.nodes.get(one)?.core.mayVote)
+
+    test('the third gives its store up, and sends none of its records', () => {
+      const node = cluster.add('NodeC', fork())
+      cluster.pass(30_000)
+      expect([givenUp(), voting()]).toEqual([['NodeC'], ['NodeA', 'NodeB']])
+      expect(node.all('send').map(({ message }) => message.type)).not.toContain('METADATA_ENTRIES')
+    })
+
+    test('the third takes no part while it reaches only one of them', () => {
+      const disk = fork()
+      const counts = countsAt('NodeB')
+      cluster.drop('NodeB')
+      const node = cluster.add('NodeC', disk)
+      cluster.pass(30_000)
+      expect([givenUp(), voting(), node.core.mayStart]).toEqual([[], ['NodeA'], false])
+      cluster.add('NodeB', { ...disk, counts })
+      cluster.pass(30_000)
+      expect([givenUp(), voting()]).toEqual([['NodeC'], ['NodeA', 'NodeB']])
+    })
+
+    test('a single one gives its store up, if the other one was only absent', () => {
+      cluster.add('NodeC', fork(['NodeA', 'NodeC']))
+      cluster.pass(30_000)
+      expect([givenUp(), voting()]).toEqual([['NodeA'], ['NodeB', 'NodeC']])
+    })
   })
 
   test('a second process of a node is reported while it runs, and a restart is not', () => {

@@ -48,6 +48,8 @@ export abstract class CoreContext {
   hasChanged = false
   /** Whether replicas may start with what is on the disk. */
   mayStart = false
+  /** Whether this disk may be from a time that most nodes have abandoned. The node then sends them only its level and counts. */
+  isApart = false
   /** The time of this step. */
   nowMs = 0
   /** The time of this step by the wall clock, in milliseconds since 1970. It deletes nothing. */
@@ -112,6 +114,8 @@ export abstract class CoreContext {
 
   /** Sends a message to one node. If that is this node, the shell delivers the message as an event. */
   send(to: string, message: NodeMessage): void {
+    if (this.isApart && to !== this.self.peerId && message.type !== 'NODE_COUNT' && message.type !== 'NODE_LEVEL')
+      return
     if (!this.refuses(to)) this.emit({ type: 'send', to, message })
   }
 
@@ -238,7 +242,7 @@ export abstract class CoreContext {
       if (!mayWait?.(record)) this.persist(`record/${recordKey(record)}`, record)
       this.emit({ type: 'recordChanged', record })
     }
-    if (news !== undefined) {
+    if (news !== undefined && !this.isApart) {
       const live = this.liveMembers()
       for (const peerId of live) if (peerId !== this.self.peerId) this.send(peerId, news)
       // Gossip costs each node as much as several direct messages, so use it only to reach members that are not connected.

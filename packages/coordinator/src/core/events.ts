@@ -66,6 +66,8 @@ export interface RosterVote {
 export interface NodeCount {
   readonly member: RosterMember
   readonly count: number
+  /** Level 6. The last processes of the node, each with the first count that it wrote. */
+  readonly starts?: { id: string; first: number }[]
   /** Level 6. Only in a node's own counter, while its disk is old and it waits for a majority or an operator. */
   readonly old?: OldDisk
 }

@@ -45,7 +45,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   const setBack: SetBack = new SetBack(context, memory.counts, {
     clones: new Clones(context),
     hasAwakeReplicas: () => replicas.count('up') > 0,
-    onMayStart: () => replicas.onChange(),
+    onMayStartChanged: () => replicas.onChange(),
     onAccepted: (newer) => {
       for (const { saved } of replicas.inPhase('up', 'asleep'))
         replicas.update(saved, (pass) => keepOrLose(pass, newer))

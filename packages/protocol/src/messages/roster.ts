@@ -53,6 +53,12 @@ export const NodeCountSchema = Type.Object(
     type: Type.Literal('NODE_COUNT'),
     member: RosterMemberSchema,
     count: Type.Integer({ minimum: 0 }),
+    /** Level 6. The last processes of the member up to that count, each with the first count that it wrote. */
+    starts: Type.Optional(
+      Type.Array(Type.Object({ id: Type.String({ maxLength: 64 }), first: Type.Integer({ minimum: 1 }) }, closed), {
+        maxItems: 64,
+      }),
+    ),
     /** Level 6. */
     sender: Type.Optional(
       Type.Object(

@@ -12,6 +12,7 @@ import { disownedBy } from '../replica/disowned.js'
 import { form, resumeForming } from '../replica/forming.js'
 import { clear, leave, leaveWhenDisowned } from '../replica/leaving.js'
 import { becomeMember, stopWaiting } from '../replica/newcomers.js'
+import { haltInDoubt } from '../replica/outdated.js'
 import { keepAwake, seekPlace } from '../replica/place-seeking.js'
 import { resumePorts, yieldPorts } from '../replica/ports.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
@@ -54,6 +55,7 @@ const begin: Rule = (pass) => {
 /** All rules, in the order of their priority. */
 const RULES: readonly Rule[] = [
   clear,
+  haltInDoubt,
   leaveWhenDisowned,
   learnCopy,
   keepCopiedVoters,

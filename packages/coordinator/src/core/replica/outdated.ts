@@ -1,6 +1,16 @@
 import { lose } from './leaving.js'
 import type { ReconcileContext } from './reconcile-context.js'
-import { runOf } from './replica.js'
+import { keyOf, runOf } from './replica.js'
+
+/** Stops an rqlited that runs or starts on a disk that has turned out to be old. It could win an election against a newer replica. */
+export const haltInDoubt = (pass: ReconcileContext): boolean => {
+  const { replica, context } = pass
+  if (context.mayStart || replica.phase !== 'up' || replica.process === 'down') return false
+  pass.emit({ type: 'haltReplica', ...keyOf(replica) })
+  pass.become({ process: 'down', actAtMs: 0 })
+  pass.report({ status: 'starting' })
+  return true
+}
 
 /**
  * Decides whether a replica goes on after most machines were set back by different amounts. Two old replicas could elect a leader that

@@ -3,6 +3,8 @@ import { SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
 import { type CoreContext, Part } from '../../context.js'
 import type { NodeCount, OldDisk } from '../../events.js'
 import type { Clones } from './clones.js'
+import { type Counted, leadsTo, nextCount } from './count-order.js'
+import { Doubts, type Sender } from './doubts.js'
 import { lineageOf } from './next-roster.js'
 
 /** With many databases, the start keeps a node busy for longer than this. It cannot connect to others meanwhile. */
@@ -12,13 +14,17 @@ const SETTLE_MS = 2_000
 /** After a recovery the count leaps, so that it is above all counts that were lost with the newer disk. */
 const COUNT_LEAP = 2 ** 24
 
-type Sender = NonNullable<NodeMessageOf<'NODE_COUNT'>['sender']>
+/** Each count carries many ids, so they are short. */
+const START_ID_CHARS = 16
+
+const SET_BACK_MESSAGE =
+  'This machine was set back to an older copy of its disk. The node joins as a new one, and its replicas are rebuilt'
 
 interface SetBackComponents {
   readonly clones: Clones
   hasAwakeReplicas(): boolean
-  /** Replicas may start from now on. */
-  onMayStart(): void
+  /** Replicas may start from now on, or must stop. */
+  onMayStartChanged(): void
   /** An operator lets this node go on with its old disk. @param newer the nodes whose disks are newer */
   onAccepted(newer: readonly string[]): void
 }
@@ -30,20 +36,21 @@ interface SetBackComponents {
  * that it knows no higher value.
  *
  * A node with an old disk gives its store up only if a majority of the roster has current disks. Otherwise it waits for an operator.
+ * If a majority has gone on from old disks, a node that remembers the abandoned time gives its store up.
  */
 export class SetBack extends Part {
   /** The highest known counter of each node, including this one. */
   readonly #counts: Map<string, NodeCount>
   /** The members that have confirmed that they know no higher counter for this node. */
   readonly #answeredBy = new Set<string>()
-  /** What each member has last said about its disk. */
-  readonly #senders = new Map<string, Sender>()
+  readonly #doubts = new Doubts(this.context)
   readonly #components: SetBackComponents
   /** The sum of the counts on this disk at the start. A later copy of any machine has a higher sum. */
   readonly #seen: number
   #old: OldDisk | undefined
   #process: string | undefined
   #countAtMs: number | undefined
+  #confirmedAtMs: number | undefined
   #askAtMs = 0
   #giveUpAtMs: number | undefined
   #hasGivenUp = false
@@ -65,7 +72,7 @@ export class SetBack extends Part {
     const { members, self, disk, connected } = this.context
     const isOld = ({ peerId, incarnation }: RosterMember): boolean => {
       if (peerId === self.peerId) return disk === 'old'
-      const sender = this.#senders.get(peerId)
+      const sender = this.#doubts.senders.get(peerId)
       return (
         connected.has(peerId) && sender !== undefined && (sender.disk === 'old' || sender.incarnation !== incarnation)
       )
@@ -80,39 +87,85 @@ export class SetBack extends Part {
 
   /** Sends this node's count. The answer has the highest count that the receiver has seen from this node. */
   sendCount(peerId: string): void {
-    this.#send(peerId, this.context.self, this.#countOf(this.context.self))
+    this.#send(peerId, this.context.self)
   }
 
-  onCount(from: string, { member, count, sender }: NodeMessageOf<'NODE_COUNT'>): void {
-    const known = this.#countOf(member)
+  onCount(from: string, { member, count, starts, sender }: NodeMessageOf<'NODE_COUNT'>): void {
+    const [theirs, known] = [{ count, ...(starts && { starts }) }, this.#countOf(member)]
+    if (sender !== undefined) this.#doubts.senders.set(from, sender)
     if (member.peerId !== this.context.self.peerId) {
-      if (count > known) this.#remember({ member, count })
-      this.#send(from, member, Math.max(count, known))
-    } else if (count > known) this.#onOld(from, sender)
-    else this.#answeredBy.add(from)
+      if (this.#doubts.compare(from, known, theirs) && count > known.count) this.#remember({ member, ...theirs })
+      this.#judgeForks()
+      // The answer would stop the sender, and with it a majority that may have acknowledged writes since.
+      if (!this.context.isApart || !this.#doubts.forked.includes(from)) this.#send(from, member)
+    } else if (leadsTo(theirs, known)) this.#answeredBy.add(from)
+    else this.#onOld(from, sender)
     if (sender !== undefined) this.#onSender(from, sender)
   }
 
   tick(): void {
-    const { nowMs, config, connected, self, hasChanged } = this.context
+    const { nowMs, config, connected, self, hasChanged, level } = this.context
+    this.#judgeForks()
+    if (this.context.isApart) return
     if (this.#old !== undefined) this.#waitAsOld(this.#old)
     if (this.#hasStalled()) this.#countAtMs = undefined
     this.#countAtMs ??= nowMs + config.healthCheckIntervalMs
     const isDue = this.context.isDue(this.#countAtMs)
     if (isDue) this.#countAtMs = nowMs + config.healthCheckIntervalMs
-    if (this.context.disk === 'unproven' && this.context.isMajorityWithUs(this.#answeredBy))
-      this.context.disk = 'current'
+    if (this.context.disk === 'unproven' && this.#isConfirmed()) this.context.disk = 'current'
     const { disk, mayStart } = this.context
-    if (isDue && disk === 'current' && (hasChanged || this.#components.hasAwakeReplicas())) {
-      this.#remember({ member: self, count: this.#countOf(self) + 1 })
+    const [own, id] = [this.#countOf(self), level < SET_BACK_LEVEL ? undefined : this.#startId]
+    // A process counts before it votes or starts a replica, so that its disk shows that it has gone on.
+    const isFirst = id !== undefined && id !== own.starts?.at(-1)?.id
+    if (disk === 'current' && (isFirst || (isDue && (hasChanged || this.#components.hasAwakeReplicas())))) {
+      this.#remember({ member: self, ...nextCount(own, id) })
       this.context.hasChanged = false
       this.#sendToAll()
     }
     // A node that reaches no majority cannot check its disk. It starts its replicas anyway, because they cannot elect a leader alone.
-    const isAlone = isDue && disk === 'unproven' && !this.context.isMajorityWithUs(connected)
+    const isAlone = isDue && disk === 'unproven' && !this.context.isMajorityWithUs(this.#doubts.undoubted(connected))
     if (mayStart || this.context.isDormant || !(disk === 'current' || isAlone)) return
-    this.context.mayStart = true
-    this.#components.onMayStart()
+    this.#allowStarts(true)
+  }
+
+  /** Whether a majority knows no higher count. Nodes that have only just started may all be old, so they wait a moment for the rest. */
+  #isConfirmed(): boolean {
+    const { context } = this
+    const confirming = this.#doubts.undoubted(this.#answeredBy)
+    if (!context.isMajorityWithUs(confirming)) return false
+    const proven = new Set([...confirming].filter((peerId) => this.#doubts.senders.get(peerId)?.disk !== 'unproven'))
+    const hasAll = context.members.every(({ peerId }) => peerId === context.self.peerId || this.#answeredBy.has(peerId))
+    this.#confirmedAtMs ??= context.nowMs + SETTLE_MS
+    return hasAll || context.isMajorityWithUs(proven) || context.isDue(this.#confirmedAtMs)
+  }
+
+  /** Gives the store up if a majority has forked from what it remembers. The node stays apart while that may yet turn out. */
+  #judgeForks(): void {
+    const { context } = this
+    if (this.#hasGivenUp) return
+    const [{ forked, forkedShare }, wasApart] = [this.#doubts, context.isApart]
+    context.isApart = forkedShare !== 'minority'
+    if (wasApart && !context.isApart)
+      for (const member of context.members) if (forked.includes(member.peerId)) this.#send(member.peerId, member)
+    if (context.isApart && context.disk === 'current') context.disk = 'unproven'
+    if (context.isApart) this.#allowStarts(false)
+    const nodes = forked.map((peerId) => context.labelOf(peerId))
+    if (forkedShare === 'majority')
+      this.#giveUp('Most machines were set back, and have gone on without this one. The node joins as a new one', {
+        nodes,
+        advice: 'writes that only this node has stay in its quarantine for database.quarantine_retention',
+      })
+    else if (context.isApart && !wasApart)
+      context.log('warn', 'Other machines were set back. This node waits until it knows whether they are a majority', {
+        nodes,
+        advice: 'start all nodes',
+      })
+  }
+
+  #allowStarts(mayStart: boolean): void {
+    if (this.context.mayStart === mayStart) return
+    this.context.mayStart = mayStart
+    this.#components.onMayStartChanged()
   }
 
   /** Whether the node that waits for the check of its disk has missed its ticks. It then waits again from now. */
@@ -125,18 +178,18 @@ export class SetBack extends Part {
     return gapMs > STALL_MS
   }
 
-  #send(to: string, member: RosterMember, count: number): void {
+  #send(to: string, member: RosterMember): void {
     const { disk, level, self } = this.context
-    if (level < SET_BACK_LEVEL) return this.context.send(to, { type: 'NODE_COUNT', member, count })
-    this.#process ??= this.context.freshId()
-    const sender = {
-      process: this.#process,
-      incarnation: self.incarnation,
-      disk,
-      seen: this.#seen,
-      lineage: this.#lineage,
-    }
-    this.context.send(to, { type: 'NODE_COUNT', member, count, sender })
+    const message = { type: 'NODE_COUNT', member, ...this.#countOf(member) } as const
+    if (level < SET_BACK_LEVEL) return this.context.send(to, message)
+    const [process, lineage] = [this.#startId, this.#lineage]
+    const sender = { process, incarnation: self.incarnation, disk, seen: this.#seen, lineage }
+    this.context.send(to, { ...message, sender })
+  }
+
+  get #startId(): string {
+    this.#process ??= this.context.freshId().slice(-START_ID_CHARS)
+    return this.#process
   }
 
   #sendToAll(): void {
@@ -153,8 +206,9 @@ export class SetBack extends Part {
     return known?.member.incarnation === incarnation ? known : undefined
   }
 
-  #countOf(member: RosterMember): number {
-    return this.#knownOf(member)?.count ?? 0
+  #countOf(member: RosterMember): Counted {
+    const { count = 0, starts } = this.#knownOf(member) ?? {}
+    return { count, ...(starts && { starts }) }
   }
 
   #remember(counted: NodeCount): void {
@@ -167,14 +221,14 @@ export class SetBack extends Part {
   #rememberOld(old: OldDisk): void {
     const { self } = this.context
     this.#old = old
-    this.#remember({ member: self, count: this.#countOf(self), old })
+    this.#remember({ member: self, ...this.#countOf(self), old })
   }
 
   #onOld(from: string, sender: Sender | undefined): void {
     const { context } = this
     if (context.disk === 'old') return
     context.disk = 'old'
-    context.mayStart = false
+    this.#allowStarts(false)
     // Below the level, nodes do not report their disks.
     if (sender === undefined) return this.#giveUp()
     this.#rememberOld({ lineage: Math.max(this.#lineage, sender.lineage), seen: this.#seen, newer: [] })
@@ -185,7 +239,6 @@ export class SetBack extends Part {
   }
 
   #onSender(from: string, sender: Sender): void {
-    this.#senders.set(from, sender)
     this.#components.clones.onHeard(from, sender.process)
     const old = this.#old
     // After the recovery, a disk that was old counts as current.
@@ -204,7 +257,7 @@ export class SetBack extends Part {
       this.#sendToAll()
     }
     const current = members.filter(({ peerId, incarnation }) => {
-      const sender = this.#senders.get(peerId)
+      const sender = this.#doubts.senders.get(peerId)
       return connected.has(peerId) && sender?.disk === 'current' && sender.incarnation === incarnation
     })
     this.#giveUpAtMs = current.length > members.length / 2 ? (this.#giveUpAtMs ?? nowMs + SETTLE_MS) : undefined
@@ -216,18 +269,15 @@ export class SetBack extends Part {
     // The replicas come first. After a crash in between, the node would otherwise start all of them.
     this.#components.onAccepted(newer)
     this.#old = undefined
-    this.#remember({ member: self, count: this.#countOf(self) + COUNT_LEAP })
+    this.#remember({ member: self, ...nextCount({ count: this.#countOf(self).count + COUNT_LEAP }, this.#startId) })
     this.context.disk = 'current'
     this.context.log('warn', 'An operator recovered the network: this node goes on with the older copy of its disk')
     this.#sendToAll()
   }
 
-  #giveUp(): void {
+  #giveUp(message = SET_BACK_MESSAGE, fields = {}): void {
     this.#hasGivenUp = true
-    this.context.log(
-      'error',
-      'This machine was set back to an older copy of its disk. The node joins as a new one, and its replicas are rebuilt',
-    )
+    this.context.log('error', message, fields)
     this.context.emit({ type: 'diskIsOld' })
   }
 }
