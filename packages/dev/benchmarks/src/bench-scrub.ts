@@ -15,7 +15,7 @@ const POLL_MS = 5_000
 const flip = (path: string): unknown => flipBit(path, (bits) => bits / 2)
 const halve = (path: string): unknown => truncateSync(path, Math.floor(statSync(path).size / 2))
 
-/** The faults, each in another database. The first three are in databases that were written to. */
+/** The faults, each in another database. The first five are in databases that were written to, because the others have an empty Raft log. */
 const FAULTS: readonly (readonly [file: string, harm: (path: string) => unknown])[] = [
   ['rqlite/db.sqlite', flip],
   ['rqlite/db.sqlite', halve],
@@ -28,7 +28,7 @@ const FAULTS: readonly (readonly [file: string, harm: (path: string) => unknown]
   ['member.json', halve],
   ['stopped.json', flip],
 ]
-const WRITTEN = 3
+const WRITTEN = 5
 
 const victimsOf = ({ journal }: Run): readonly string[] =>
   FAULTS.map((_, at) => nameOf(Math.floor(((at + 0.5) * journal.customers) / FAULTS.length)))
