@@ -1,8 +1,8 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { join } from 'node:path'
 import type { CapacityResult } from '@dbcluster/protocol'
-import { eventually, processesBelow, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, PLAYS_ALL, processesBelow, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterEach, describe, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
@@ -23,16 +23,8 @@ const configOf = (node: number): { database: Record<string, number> } =>
 const start = async (places: readonly number[]): Promise<void> => {
   const databasesMax = Math.max(...places)
   const sets = ['database.hibernation_timeout=0', 'discovery.health_check_interval=5s']
-  cluster = await startTestCluster({ nodes: places.length, databasesMax, gateway: false, sets })
-  for (const [node, count] of places.entries()) {
-    if (count === databasesMax) continue
-    const config = configOf(node)
-    config.database.max_databases = count
-    writeFileSync(configFile(node), JSON.stringify(config))
-    await nodeAt(cluster, node).kill('SIGTERM')
-    await nodeAt(cluster, node).start()
-  }
-  await cluster.settled()
+  const launcher = (node: number) => ['env', `DBCLUSTER_DATABASE__MAX_DATABASES=${places[node]}`]
+  cluster = await startTestCluster({ nodes: places.length, databasesMax, gateway: false, sets, launcher })
 }
 
 /** Listens, as another program would, on all but `left` ports of one range of a node that has no replicas yet. */
@@ -85,6 +77,8 @@ const failedReplica = async (number: number): Promise<unknown> => {
 }
 
 const PRESENT = 2
+/** The databases that fit one node. With fewer, the varying memory of the nodes themselves would decide the comparison. */
+const ROOM = PLAYS_ALL ? 12 : 8
 
 /** Creates a few databases. @returns what capacity says once it has measured all their replicas */
 const begin = async (): Promise<CapacityResult> => {
@@ -132,7 +126,7 @@ const expectMemory = (predicted: number, real: number): void => {
 
 describe('a network that is filled until it refuses', () => {
   test('runs out of places when capacity said so, and takes the memory that it predicted', async () => {
-    await start([12, 12, 12, 5])
+    await start([ROOM, ROOM, ROOM, ROOM / 2 - 1])
     const before = await begin()
     expect(before.network.first_limit).toBe('places')
     expect(before.node_loss.fits).toBe(true)
@@ -145,9 +139,17 @@ describe('a network that is filled until it refuses', () => {
 
     // A sleeping database keeps its places and gives up its ports, and a look at the capacity does not wake it.
     await hibernate(cluster, 0, 'db1')
-    const full = await capacity()
+    // A node reuses its list of listening ports for a few seconds.
+    const full = await eventually(
+      'the ports of db1 are free',
+      async () => {
+        const result = await capacity()
+        expect(result.network.resources.ports.used).toBe(3 * (result.databases - 1))
+        return result
+      },
+      { everyMs: 2_000 },
+    )
     expect(full).toMatchObject({ summary: 'No more databases fit. Places end first.', node_loss: { fits: false } })
-    expect(full.network.resources.ports.used).toBe(3 * (full.databases - 1))
     expect(cluster.rqliteds().filter(({ database }) => database === 'demo_db1')).toEqual([])
     // All four nodes are on this machine.
     expect(full.network.resources.processor.total).toBe(full.nodes[0]?.resources.processor.total)
@@ -155,12 +157,12 @@ describe('a network that is filled until it refuses', () => {
 
   test('runs out of ports when capacity said so, if other programs listen on some', async () => {
     await start([20, 20, 20])
-    await takePorts(1, 'raft', 12)
-    await takePorts(2, 'http', 15)
+    await takePorts(1, 'raft', ROOM)
+    await takePorts(2, 'http', ROOM + 3)
     const before = await begin()
-    expect(before.summary).toBe('10 more databases fit. Ports end first.')
+    expect(before.summary).toBe(`${ROOM - PRESENT} more databases fit. Ports end first.`)
     expect(before.node_loss.summary).toContain('the databases keep working. A further node is needed')
-    const { plan } = await capacity('--databases', '12', '--awake', '100%')
+    const { plan } = await capacity('--databases', String(ROOM), '--awake', '100%')
 
     // A creation needs no ports, so the shortage shows at the first wake.
     const { created, refusal, memory } = await fillUp(async (number) => (await create(number)) ?? failedReplica(number))

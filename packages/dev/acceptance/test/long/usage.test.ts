@@ -3,7 +3,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { DatabasePage, UsageResult } from '@dbcluster/protocol'
-import { createHttpHelper, eventually, type HttpHelper, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import {
+  createHttpHelper,
+  eventually,
+  type HttpHelper,
+  PLAYS_ALL,
+  startTestCluster,
+  type TestCluster,
+} from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { createClient } from '@libsql/client/http'
 import { describeLiveQueries } from '../suites/live-queries.js'
@@ -26,14 +33,18 @@ let cluster: TestCluster
 beforeAll(async () => {
   cluster = await startTestCluster({
     nodes: NODES.length,
-    // Otherwise it would replace a killed node that restarts slowly.
-    launcher: (index) => (index === OUTSIDER ? ['env', 'DBCLUSTER_DATABASE__MAX_DATABASES=0'] : []),
+    launcher: (index) => [
+      'env',
+      // One node shows that the counts of several processes add up.
+      `DBCLUSTER_HTTP__PROCESSES=${index === 0 || PLAYS_ALL ? 2 : 1}`,
+      // Otherwise it would replace a killed node that restarts slowly.
+      ...(index === OUTSIDER ? ['DBCLUSTER_DATABASE__MAX_DATABASES=0'] : []),
+    ],
     sets: [
       `backup.directory=${store}`,
       `database.hibernation_timeout=${SLEEP_MS}ms`,
       'database.balance=false',
       'http.listen=127.0.0.1:0',
-      'http.processes=2',
       'http.cors_origins=[https://app.example]',
     ],
     keys: {

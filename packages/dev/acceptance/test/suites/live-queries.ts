@@ -22,10 +22,12 @@ export const describeLiveQueries = (of: () => TestCluster, outsider: number): vo
   describe('live queries', () => {
     const loops: Watching[] = []
     let cluster: TestCluster
+    let clients: readonly Client[]
     let last = 1
 
     beforeAll(async () => {
       cluster = of()
+      clients = [cluster.client(), cluster.httpClient()]
       await eventually('all other databases sleep', () => cluster.rqliteds().length === 0)
       await makeRowsSoon(cluster, database, [last])
       await cluster.ask(0, { op: 'changeSettings', database, hibernation_timeout: '1h' })
@@ -53,9 +55,7 @@ export const describeLiveQueries = (of: () => TestCluster, outsider: number): vo
     }
     /** Over libp2p, through the gateway, and at the node without a replica. */
     const everyWay = (sql: string, options?: WatchOptions): Promise<Watching[]> =>
-      Promise.all(
-        [cluster.client(), cluster.httpClient(), atNode(outsider)].map((client) => watch(client, sql, options)),
-      )
+      Promise.all([...clients, atNode(outsider)].map((client) => watch(client, sql, options)))
     const allReach = (all: readonly Watching[], n: number) => Promise.all(all.map((loop) => loop.reaches(n)))
     const events = (url: string, json: object, headers = {}) =>
       openEvents(url, { database, sql: MAX, ...json }, { 'x-api-key': cluster.key, ...headers })
