@@ -1,3 +1,6 @@
 import { describeFuzz } from '../suites/fuzz.js'
 
-describeFuzz({ runs: 12_000 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })
+/** CI plays fewer than the run before a release. */
+const RUNS = process.env.DBCLUSTER_TEST_VARIANTS === 'first' ? 4_000 : 12_000
+
+describeFuzz({ runs: RUNS * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })

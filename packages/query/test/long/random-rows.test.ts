@@ -3,8 +3,10 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { startReplica, type TestReplica } from '../support/rqlited.js'
 import { createWorld, recordOf, type World } from '../support/world.js'
 
-/** As many as have 16 random bytes each within the limit. */
-const ROWS = 524_288
+/** Larger values reach the limit with fewer rows, which is cheaper for CI. */
+const BYTES = process.env.DBCLUSTER_TEST_VARIANTS === 'first' ? 128 : 16
+/** As many as fit the limit. */
+const ROWS = 2 ** 23 / BYTES
 const TIME_LIMIT_MS = 300_000
 
 let rqlited: TestReplica
@@ -29,11 +31,13 @@ test(
     await execute(
       `INSERT INTO t(id) WITH c(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM c LIMIT ${ROWS + 1}) SELECT i FROM c`,
     )
-    await expect(execute('UPDATE t SET token = randomblob(16)')).rejects.toMatchObject({
+    await expect(execute(`UPDATE t SET token = randomblob(${BYTES})`)).rejects.toMatchObject({
       code: 'NONDETERMINISTIC_SQL',
       message: expect.stringContaining('the limit is 8 MiB'),
     })
-    expect(await execute('UPDATE t SET token = randomblob(16) WHERE id > 0')).toMatchObject({ rowsAffected: ROWS })
+    expect(await execute(`UPDATE t SET token = randomblob(${BYTES}) WHERE id > 0`)).toMatchObject({
+      rowsAffected: ROWS,
+    })
     expect((await run<RowsResult>('query', 'SELECT count(DISTINCT token) FROM t')).rows).toEqual([[ROWS]])
   },
   TIME_LIMIT_MS,

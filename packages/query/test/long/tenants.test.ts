@@ -18,6 +18,8 @@ const many = (op: 'batch' | 'transaction' | 'interact', ...sqls: readonly string
 })
 const execute = (sql: string): Operation => ({ op: 'execute', database, statement: { sql } })
 
+/** An endless statement takes a processor for this long. A write reaches the log much sooner. */
+const TIMEOUT_MS = 600
 const WRITE = 'INSERT INTO notes VALUES (1)'
 const ENDLESS = 'WITH c(x) AS (SELECT 1 UNION ALL SELECT x FROM c) SELECT count(*) FROM c'
 
@@ -55,7 +57,7 @@ beforeEach(() => {
 
 describe('a request that only reads never enters the Raft log', () => {
   test.each(['transaction', 'batch', 'interact'] as const)('as %s, it ends at its time limit', async (op) => {
-    const answer = await world.ask(many(op, 'SELECT 1', 'SELECT * FROM endless'), { timeoutMs: 1_000 })
+    const answer = await world.ask(many(op, 'SELECT 1', 'SELECT * FROM endless'), { timeoutMs: TIMEOUT_MS })
     expect([logged, answer]).toMatchObject([[], { error: { code: 'TIMEOUT' } }])
   })
 
@@ -125,7 +127,7 @@ describe('what may take long is tried on a view, and never reaches the log if it
     ['a read beside a write', many('transaction', WRITE, ENDLESS)],
     ['a read in an open transaction that has written', many('interact', WRITE, JOIN)],
   ])('%s', async (_, operation) => {
-    const answer = await world.ask(operation, { timeoutMs: 1_500 })
+    const answer = await world.ask(operation, { timeoutMs: TIMEOUT_MS })
     expect([logged, answer]).toMatchObject([[], { error: { code: 'TIMEOUT' } }])
   })
 

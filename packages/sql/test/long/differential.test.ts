@@ -8,6 +8,10 @@ import { createRandom } from '../support/generate/random.js'
 import { generateStatement } from '../support/generate/statement.js'
 import { type Judge, openJudge } from '../support/sqlite.js'
 
+/** CI plays a third of the random texts, and the run before a release all. */
+const shareOf = (count: number): number =>
+  process.env.DBCLUSTER_TEST_VARIANTS === 'first' ? Math.round(count / 3) : count
+
 let judge: Judge
 beforeAll(async () => {
   judge = await openJudge(SCHEMA)
@@ -119,7 +123,8 @@ describe('SQLite agrees', () => {
       fc.tuple(fc.constantFrom(...statements), fc.constantFrom(...statements)).map((two) => two.join(';')),
       1_000,
     ],
-  ])('about %s', (_, arbitrary, numRuns) => {
+  ])('about %s', (_, arbitrary, count) => {
+    const numRuns = shareOf(count)
     let compared = 0
     fc.assert(
       fc.property(arbitrary, (sql) => {
@@ -135,7 +140,7 @@ describe('SQLite agrees', () => {
 })
 
 describe('statements that a grammar makes', () => {
-  const COUNT = 2_000 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1)
+  const COUNT = shareOf(2_000) * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1)
   const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 
   test(`have one class, by the grammar, here and to SQLite (DBCLUSTER_TEST_SEED=${seed})`, () => {

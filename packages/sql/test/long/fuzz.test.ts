@@ -1,3 +1,6 @@
 import { describeFuzz } from '../suites/fuzz.js'
 
-describeFuzz({ texts: 5_000 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })
+/** CI plays fewer than the run before a release. */
+const TEXTS = process.env.DBCLUSTER_TEST_VARIANTS === 'first' ? 2_000 : 5_000
+
+describeFuzz({ texts: TEXTS * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1) })
