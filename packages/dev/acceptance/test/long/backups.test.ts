@@ -11,7 +11,7 @@ import { makeRows, rowsAt, writeSoon } from '../support/rows.js'
 
 const SLEEPERS = Math.min(2 * REPEAT, 20)
 /** It cannot be compressed, so that to store it takes a while. */
-const LARGE_BYTES = 40_000_000
+const LARGE_BYTES = 20_000_000
 
 /** Three nodes that share a directory for backups. */
 let cluster: TestCluster

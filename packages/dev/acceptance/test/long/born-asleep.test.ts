@@ -2,7 +2,14 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Client } from '@dbcluster/client'
-import { eventually, processesBelow, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import {
+  eventually,
+  ofAnySize,
+  processesBelow,
+  startTestCluster,
+  type TestCluster,
+  type TestClusterInit,
+} from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { runCommand } from '../support/command.js'
 import { hasImage, now } from '../support/history/moments.js'
@@ -17,9 +24,9 @@ const store = mkdtempSync(join(tmpdir(), 'dbcluster-backups-'))
 let cluster: TestCluster
 let client: Client
 
-const start = async (): Promise<void> => {
+const start = async (shape = (init: TestClusterInit) => init): Promise<void> => {
   const sets = [`backup.directory=${store}`, 'database.max_databases=100', 'database.max_awake=5']
-  cluster = await startTestCluster({ sets })
+  cluster = await startTestCluster(shape({ sets }))
   client = cluster.httpClient()
 }
 beforeAll(async () => {
@@ -102,7 +109,7 @@ test('after the erasure of the template, a new network restores all databases wi
     { limitMs: 90_000 },
   )
   await cluster.stop()
-  await start()
+  await start(ofAnySize)
   expect(await dbcluster('backup', 'restore-all')).toMatchObject({ code: 0 })
   expect((await cluster.ask(0, { op: 'list' })).databases).toEqual(names)
   expect([await rowsAt(cluster, 0, 'customer0'), await rowsAt(cluster, 0, 'customer1')]).toEqual([

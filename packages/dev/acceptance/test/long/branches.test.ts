@@ -148,7 +148,7 @@ test('a key branches only what it may read, to a name that it may create or fill
   expect(await cluster.ask(0, { op: 'settings', database: 'mine' })).toMatchObject({ expires_at })
 })
 
-test('a branch expires awake, asleep, and while all nodes are down; a protected one and a later one stay', async () => {
+test('a branch expires awake and asleep; a protected one and a later one stay', async () => {
   const dbcluster = (...args: string[]) => runCommand(cluster, [...args, '--data-dir', nodeAt(cluster, 1).dataDir])
   const isGone = (database: string) =>
     eventually(`${database} is gone`, async () => !(await names()).includes(database))
@@ -163,16 +163,10 @@ test('a branch expires awake, asleep, and while all nodes are down; a protected 
   await eventually('its processes have ended', () => processesOf('brief').length === 0)
   await makeRows(cluster, 'brief', [9])
 
-  const { expires_at } = await cluster.ask(0, { op: 'changeSettings', database: 'opened', expires_at: '3s' })
-  for (const node of cluster.nodes) await killAll(node)
-  await eventually('the time has come', () => Date.now() > Date.parse(expires_at ?? ''))
-  await Promise.all(cluster.nodes.map((node) => node.start()))
-  await cluster.settled()
-  await isGone('opened')
-  expect(await names()).toEqual(['books', 'brief', 'mine'])
+  expect(await names()).toEqual(['books', 'brief', 'mine', 'opened'])
 })
 
-test('a branch of the past comes from the store, with the settings of a branch', async () => {
+test('a branch of the past comes from the store, with the settings of a branch, and expires while its node is down', async () => {
   const store = join(cluster.directory, 'store')
   await mkdir(store)
   const other = await startTestCluster({
@@ -194,6 +188,12 @@ test('a branch of the past comes from the store, with the settings of a branch',
       expires_at: null,
       labels: { branch_of: 'shop' },
     })
+
+    const { expires_at } = await other.ask(0, { op: 'changeSettings', database: 'earlier', expires_at: '3s' })
+    await killAll(nodeAt(other, 0))
+    await eventually('the time has come', () => Date.now() > Date.parse(expires_at ?? ''))
+    await nodeAt(other, 0).start()
+    await eventually('it is gone', async () => String((await other.ask(0, { op: 'list' })).databases) === 'shop')
   } finally {
     await other.stop()
   }

@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { eventually, startTestCluster, type TestCluster, type TestNode } from '@dbcluster/testkit'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
+import { describeRecovery } from '../suites/recovery.js'
 import { allActive, hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
 import { copyDisk, startFromCopies } from '../support/disk-copies.js'
@@ -92,33 +93,22 @@ describe("a replica's SQLite file", () => {
 })
 
 describe("a replica's directory", () => {
-  test('that was emptied while its node was down is never started again: it is removed and added anew, nothing is lost', async () => {
-    const database = 'emptied'
-    await make(database)
-    const before = await raftIds(database)
-    await victim().kill('SIGTERM')
-    await writeSoon(cluster, 0, database, 2)
-    rmSync(join(directory(database), 'rqlite'), { recursive: true })
-    await victim().start()
-    await isAddedAnew(database, before, [1, 2])
-  })
-
-  test('that was set back to an older copy is not started either', async () => {
-    const database = 'older'
-    await make(database)
+  test('that was emptied, or set back to an older copy, while its node was down is replaced, and nothing is lost', async () => {
+    const names = ['emptied', 'older']
+    for (const database of names) await make(database)
     const copy = join(cluster.directory, 'older-copy')
+    await hibernate(cluster, 0, 'older')
+    cpSync(directory('older'), copy, { recursive: true })
+    await writeSoon(cluster, VICTIM, 'older', 2)
+    await allActive(cluster, 0, 'older')
+    const before = await Promise.all(names.map(raftIds))
     await victim().kill('SIGTERM')
-    cpSync(directory(database), copy, { recursive: true })
+    await writeSoon(cluster, 0, 'emptied', 2)
+    rmSync(join(directory('emptied'), 'rqlite'), { recursive: true })
+    rmSync(directory('older'), { recursive: true })
+    cpSync(copy, directory('older'), { recursive: true })
     await victim().start()
-    await cluster.settled()
-    await writeSoon(cluster, VICTIM, database, 2)
-    await allActive(cluster, 0, database)
-    const before = await raftIds(database)
-    await victim().kill('SIGTERM')
-    rmSync(directory(database), { recursive: true })
-    cpSync(copy, directory(database), { recursive: true })
-    await victim().start()
-    await isAddedAnew(database, before, [1, 2])
+    for (const [at, database] of names.entries()) await isAddedAnew(database, before[at] ?? '', [1, 2])
   })
 
   test('that was emptied while the database slept: the others wake without it, and it is added anew', async () => {
@@ -131,6 +121,8 @@ describe("a replica's directory", () => {
     await isAddedAnew(database, before, [1, 2])
   })
 })
+
+describeRecovery(() => cluster)
 
 describe('a whole machine', () => {
   test('that was set back to an older copy of its disk is noticed: it joins as a new node, and nothing is lost', async () => {

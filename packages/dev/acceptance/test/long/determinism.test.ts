@@ -1,7 +1,8 @@
 import { TIMES } from '@dbcluster/sql/time-expressions'
 import { inTurn, REPEAT, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { describeBusyTable } from '../suites/busy-table.js'
+import { BUSY, describeBusyTable } from '../suites/busy-table.js'
+import { describeProtection } from '../suites/protection.js'
 import { type DatabaseHashes, databaseHashes, distinct } from '../support/dump.js'
 import { failure } from '../support/errors.js'
 import { REFUSED, writeEverything } from '../support/every-construct.js'
@@ -110,15 +111,19 @@ describe('what differs by time, chance or replica', () => {
     }
   })
 
+  describeBusyTable(() => cluster)
+
   test.each(
     inTurn([
-      ['stops', stopAndStart],
       ['is killed', killAndStart],
+      ['stops', stopAndStart],
     ] as const),
   )('stays what it was when everything %s and starts again', async (_, restart) => {
+    const busy = await databaseHashes(cluster, BUSY)
     await restart([0, 1, 2])
+    expect(await databaseHashes(cluster, BUSY)).toEqual(busy)
     expect(await databaseHashes(cluster, database)).toEqual(before)
   })
 })
 
-describeBusyTable(() => cluster, killAndStart)
+describeProtection(() => cluster)

@@ -2,6 +2,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually, isAlive, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
+import { describeLostMajority } from '../suites/lost-majority.js'
 import { describePausedLeaders } from '../suites/paused-leaders.js'
 import { errorOf, failure } from '../support/errors.js'
 import { makeRows, rowsAt, writeSoon } from '../support/rows.js'
@@ -152,3 +153,4 @@ describe("SIGKILL of the leader's rqlited", () => {
 })
 
 describePausedLeaders(() => cluster)
+describeLostMajority(() => cluster)

@@ -1,7 +1,7 @@
 import { eventually, PLAYS_ALL, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { nodeAt } from '../support/placement.js'
-import { makeRowsSoon, rowsAt, writeSoon } from '../support/rows.js'
+import { rowsAt, writeSoon } from '../support/rows.js'
 
 const DATABASES = Array.from({ length: PLAYS_ALL ? 12 : 8 }, (_, at) => `db${at}`)
 /** Ports in each range. */
@@ -38,8 +38,22 @@ const allServe = (node: number, database: string): Promise<unknown> =>
     { everyMs: 200 },
   )
 
+test('eight clients create more databases than there are places, and each creation waits for its turn', async () => {
+  const left = [...DATABASES]
+  // No request is repeated. Half of the clients sign up first.
+  const work = async (client: number): Promise<void> => {
+    const [node, options] = [client % 3, { timeoutMs: 30_000 }]
+    for (let database = left.pop(); database !== undefined; database = left.pop()) {
+      if (client % 2 === 0) await cluster.ask(node, { op: 'create', database }, options)
+      const statements = [{ sql: 'CREATE TABLE rows (n INTEGER PRIMARY KEY)' }, { sql: 'INSERT INTO rows VALUES (1)' }]
+      await cluster.ask(node, { op: 'transaction', database, statements }, options)
+    }
+  }
+  await Promise.all(Array.from({ length: 8 }, (_, client) => work(client)))
+  expect((await cluster.ask(0, { op: 'list' })).databases).toEqual(DATABASES.toSorted())
+}, 300_000)
+
 test('more databases than ports take writes, also after a node was killed, and keep every row', async () => {
-  await forAll(1, (database) => makeRowsSoon(cluster, database, [1]))
   await forAll(5, (database, node) => insert(node, database, 2))
 
   // It returns with sleepers that name the same ports, and with processes that still run on some of them.

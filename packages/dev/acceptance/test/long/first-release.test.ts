@@ -8,6 +8,7 @@ import {
   type EarlierRelease,
   earlierRelease,
   eventually,
+  inTurn,
   startTestCluster,
   type TestCluster,
   type TestNode,
@@ -113,10 +114,10 @@ test('its command manages nodes, databases and keys', async () => {
   await eventually('the key is refused', async () => (await status()) === 401)
 })
 
-test('its SDK and gateway go on while each node restarts', async () => {
+test('its SDK and gateway go on while a node restarts', async () => {
   const db = await oldClient.database('restarts')
   await db.createTable('CREATE TABLE t (id INTEGER PRIMARY KEY)')
-  for (const node of cluster.nodes) {
+  for (const node of inTurn(cluster.nodes)) {
     await node.kill('SIGTERM')
     await db.execute('INSERT INTO t DEFAULT VALUES')
     await node.start()

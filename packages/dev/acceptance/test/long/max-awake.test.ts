@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { eventually, PLAYS_ALL, runCrowd, startTestCluster } from '@dbcluster/testkit'
+import { eventually, runCrowd, startTestCluster } from '@dbcluster/testkit'
 import { expect, test } from '@jest/globals'
 
 test('more databases than places are written to at once: none fails, and no node runs more than max_awake', async () => {
@@ -8,24 +8,6 @@ test('more databases than places are written to at once: none fails, and no node
   expect(mostProcesses).toBeGreaterThan(1)
   expect(mostProcesses).toBeLessThanOrEqual(4)
 }, 240_000)
-
-test('eight clients create more databases than there are places, and each creation waits for its turn', async () => {
-  const count = PLAYS_ALL ? 60 : 16
-  const sets = ['database.max_awake=5', `database.max_databases=${count}`]
-  await using cluster = await startTestCluster({ gateway: false, sets })
-  const names = Array.from({ length: count }, (_, at) => `customer${at}`)
-  const left = [...names]
-  // No request is repeated. Half of the clients sign up first.
-  const work = async (client: number): Promise<void> => {
-    const [node, options] = [client % 3, { timeoutMs: 30_000 }]
-    for (let database = left.pop(); database !== undefined; database = left.pop()) {
-      if (client % 2 === 0) await cluster.ask(node, { op: 'create', database }, options)
-      await cluster.ask(node, { op: 'execute', database, statement: { sql: 'CREATE TABLE t (n)' } }, options)
-    }
-  }
-  await Promise.all(Array.from({ length: 8 }, (_, client) => work(client)))
-  expect((await cluster.ask(0, { op: 'list' })).databases).toEqual(names.toSorted())
-}, 300_000)
 
 test('a database gives its only place up after its open transaction, which goes on meanwhile', async () => {
   const sets = ['database.max_awake=1', 'database.replication_factor=1']

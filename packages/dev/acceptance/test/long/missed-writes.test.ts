@@ -7,7 +7,7 @@ import { createClient } from '@dbcluster/client'
 import {
   eventually,
   findPortRanges,
-  halfInTurn,
+  PLAYS_ALL,
   type RqlitedRef,
   startTestCluster,
   type TestCluster,
@@ -130,8 +130,11 @@ const expectEverywhere = async (database: string, rows: readonly number[]): Prom
 
 const FAULTY = ['the leader', 'one follower', 'both followers']
 
+/** Each way meets one of these faults, or all three with all variants. */
+const waysFor = (fault: number) => Object.entries(WAYS).filter((_, at) => PLAYS_ALL || at % FAULTY.length === fault)
+
 describe.each(FAULTY)('a statement that fails on %s alone', (where) => {
-  test.each(halfInTurn(Object.entries(WAYS), FAULTY.indexOf(where)))(
+  test.each(waysFor(FAULTY.indexOf(where)))(
     'is missing in no read or backup, and the replica is rebuilt: %s',
     async (way, write) => {
       const database = `${where.replace(' ', '-')}-${way}`

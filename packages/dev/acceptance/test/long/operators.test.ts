@@ -1,28 +1,59 @@
 import { eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
-import { afterEach, describe, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
 import { failure } from '../support/errors.js'
 import { filesWith } from '../support/files-with.js'
 import { operatorToken } from '../support/operator.js'
-import { killAll, leaderOf, makeUsers, nodeAt, placedOn, settledOn } from '../support/placement.js'
+import { leaderOf, makeUsers, nodeAt, placedOn, settledOn } from '../support/placement.js'
 import { rowsAt, writeSoon } from '../support/rows.js'
-import { membersOf, replicasOf } from '../support/rqlite-view.js'
 
 let cluster: TestCluster
-afterEach(() => cluster?.stop())
-
-const start = async (nodes: number): Promise<void> => {
+beforeAll(async () => {
   const sets = ['database.hibernation_timeout=0', 'discovery.health_check_interval=3s']
-  cluster = await startTestCluster({ nodes, gateway: false, sets })
-}
+  cluster = await startTestCluster({ nodes: 4, gateway: false, sets })
+  await makeUsers(cluster)
+})
+afterAll(() => cluster?.stop())
 
 const operatorCredential = (): string => operatorToken(cluster)
 
 describe('an operator', () => {
+  test('empties a node of a database that sleeps', async () => {
+    const [leaving = 0, other = 0, third = 0] = await placedOn(cluster, 0, 'users')
+    const { peerId } = nodeAt(cluster, leaving)
+    const after = [0, 1, 2, 3].filter((node) => node !== leaving)
+    await settledOn(cluster, 'users', { nodes: [leaving, other, third].sort(), ask: other })
+    await hibernate(cluster, other, 'users')
+    const credential = operatorCredential()
+    // Otherwise the copy could end before the status is read.
+    const targets = cluster.nodes.filter(({ index }) => ![leaving, other, third].includes(index))
+    for (const target of targets) target.signal('SIGSTOP')
+    await cluster.ask(other, { op: 'drainNode', peerId, on: true }, { credential })
+    const seenBy = async (who: { readonly credential?: string }) => {
+      const { nodes } = await cluster.ask(other, { op: 'networkStatus' }, who)
+      return nodes.find((node) => node.peer_id === peerId)
+    }
+    const told = await eventually('another node knows of it', async () => {
+      const node = await seenBy({ credential })
+      return node?.draining === true ? node : undefined
+    })
+    expect(told).toMatchObject({ databases: 1, leaving: [`${cluster.app}_users`] })
+    expect(await seenBy({})).not.toHaveProperty('leaving')
+    for (const target of targets) target.signal('SIGCONT')
+    await settledOn(cluster, 'users', { nodes: after, ask: other })
+    await eventually('nothing is left', async () => {
+      const node = await seenBy({ credential })
+      return node?.databases === 0 && node.leaving?.length === 0 && nodeAt(cluster, leaving).rqliteds().length === 0
+    })
+    // Its new members must outlast a sleep.
+    await hibernate(cluster, other, 'users')
+    await settledOn(cluster, 'users', { nodes: after, ask: other })
+    expect(await rowsAt(cluster, other, 'users', 'strong')).toEqual([0])
+    await cluster.ask(other, { op: 'drainNode', peerId, on: false }, { credential })
+  })
+
   test('changes the number of replicas, empties a node and has it forgotten; an application may not', async () => {
-    await start(4)
-    await makeUsers(cluster)
     await cluster.ask(0, { op: 'setReplication', database: 'users', replicationFactor: 4 })
     await settledOn(cluster, 'users', { nodes: [0, 1, 2, 3], ask: 0 })
     await cluster.ask(0, { op: 'setReplication', database: 'users', replicationFactor: 3 })
@@ -60,74 +91,5 @@ describe('an operator', () => {
     )
     expect(forgotten).toMatch(/is forgotten; the network has 3 nodes\nWipe its disk/)
     expect(await rowsAt(cluster, other, 'users', 'strong')).toEqual([0, 1])
-  })
-
-  test('empties a node of a database that sleeps', async () => {
-    await start(4)
-    await makeUsers(cluster)
-    const [leaving = 0, other = 0, third = 0] = await placedOn(cluster, 0, 'users')
-    const { peerId } = nodeAt(cluster, leaving)
-    const after = [0, 1, 2, 3].filter((node) => node !== leaving)
-    await settledOn(cluster, 'users', { nodes: [leaving, other, third].sort(), ask: other })
-    await hibernate(cluster, other, 'users')
-    const credential = operatorCredential()
-    // Otherwise the copy could end before the status is read.
-    const targets = cluster.nodes.filter(({ index }) => ![leaving, other, third].includes(index))
-    for (const target of targets) target.signal('SIGSTOP')
-    await cluster.ask(other, { op: 'drainNode', peerId, on: true }, { credential })
-    const seenBy = async (who: { readonly credential?: string }) => {
-      const { nodes } = await cluster.ask(other, { op: 'networkStatus' }, who)
-      return nodes.find((node) => node.peer_id === peerId)
-    }
-    const told = await eventually('another node knows of it', async () => {
-      const node = await seenBy({ credential })
-      return node?.draining === true ? node : undefined
-    })
-    expect(told).toMatchObject({ databases: 1, leaving: [`${cluster.app}_users`] })
-    expect(await seenBy({})).not.toHaveProperty('leaving')
-    for (const target of targets) target.signal('SIGCONT')
-    await settledOn(cluster, 'users', { nodes: after, ask: other })
-    await eventually('nothing is left', async () => {
-      const node = await seenBy({ credential })
-      return node?.databases === 0 && node.leaving?.length === 0 && nodeAt(cluster, leaving).rqliteds().length === 0
-    })
-    // Its new members must outlast a sleep.
-    await hibernate(cluster, other, 'users')
-    await settledOn(cluster, 'users', { nodes: after, ask: other })
-    expect(await rowsAt(cluster, other, 'users', 'strong')).toEqual([0])
-  })
-
-  test('recovers a database that lost its majority, from what is left', async () => {
-    await start(3)
-    await makeUsers(cluster)
-    await writeSoon(cluster, 0, 'users', 1)
-    await Promise.all([1, 2].map((node) => killAll(nodeAt(cluster, node))))
-    const statement = { sql: 'INSERT INTO rows VALUES (2)' }
-    expect(await failure(cluster.ask(0, { op: 'execute', database: 'users', statement }))).toMatch(
-      /NO_LEADER|DATABASE_UNAVAILABLE|OUTCOME_UNKNOWN|TIMEOUT/,
-    )
-    const left = await eventually('what is left is told', async () =>
-      cluster.ask(0, { op: 'recover', database: 'users' }),
-    )
-    expect(left).toMatchObject({ chosen: nodeAt(cluster, 0).peerId, recovered: false })
-    expect([...left.missing].sort()).toEqual([1, 2].map((node) => nodeAt(cluster, node).peerId).sort())
-    expect(await failure(cluster.ask(0, { op: 'recover', database: 'users', confirm: 'user' }))).toBe('INVALID_REQUEST')
-    const done = await cluster.ask(0, { op: 'recover', database: 'users', confirm: 'users' }, { timeoutMs: 60_000 })
-    expect(done).toMatchObject({ recovered: true })
-    await writeSoon(cluster, 0, 'users', 3)
-    expect(await rowsAt(cluster, 0, 'users', 'strong')).toEqual(expect.arrayContaining([0, 1, 3]))
-
-    // They come back before they can hear of it: with their old configuration they are a majority, and lead.
-    nodeAt(cluster, 0).signal('SIGSTOP')
-    await Promise.all([1, 2].map((node) => nodeAt(cluster, node).start()))
-    await eventually('the old majority has a leader', async () => {
-      const old = replicasOf(cluster, 'users').find(({ node }) => node !== 0)
-      return old !== undefined && (await membersOf(old)).some(({ leader }) => leader)
-    })
-    nodeAt(cluster, 0).signal('SIGCONT')
-    await settledOn(cluster, 'users', { nodes: [0, 1, 2], ask: 0 })
-    const rows = await rowsAt(cluster, 0, 'users', 'strong')
-    expect(rows).toEqual(expect.arrayContaining([0, 1, 3]))
-    expect(await rowsAt(cluster, 1, 'users', 'strong')).toEqual(rows)
   })
 })

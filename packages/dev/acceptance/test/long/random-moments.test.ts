@@ -1,6 +1,14 @@
 import { createHash } from 'node:crypto'
 import type { Client, Database } from '@dbcluster/client'
-import { eventually, halfInTurn, REPEAT, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import {
+  eventually,
+  halfInTurn,
+  PLAYS_ALL,
+  REPEAT,
+  signalProcess,
+  startTestCluster,
+  type TestCluster,
+} from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { allActive, hibernate } from '../support/asleep.js'
 import { chanceFrom, pick } from '../support/chance.js'
@@ -12,8 +20,8 @@ import { killAll, leaderOf, nodeAt, settledOn } from '../support/placement.js'
 import { replicasOf } from '../support/rqlite-view.js'
 
 const SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
-/** The beginning and the faults themselves make 15. */
-const MOMENTS = 15 + 11 * REPEAT
+/** The beginning and the faults themselves make 13, or 15 with all variants. */
+const MOMENTS = PLAYS_ALL ? 15 + 11 * REPEAT : 20
 const SLOW_RESTORE_MS = 20_000
 const database = 'shop'
 
@@ -162,7 +170,8 @@ const restore = async ({ what, at }: Moment): Promise<Moment> => {
 }
 
 test('a random workload runs through kills, sleeps, a recovery, and a store that is down', async () => {
-  const faults = [killRqlited, killRqlited, killNode, killMachine, sleep, sleep, makeImage, loseStore, recover]
+  const faults = [killRqlited, killNode, killMachine, sleep, makeImage, loseStore, recover]
+  if (PLAYS_ALL) faults.push(killRqlited, sleep)
   await rounds('at the beginning', 2)
   await hasImage(cluster, database)
   while (faults.length > 0) {

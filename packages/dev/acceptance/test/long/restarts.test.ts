@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { eventually, processesBelow, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
+import { describeNewAddresses } from '../suites/new-addresses.js'
+import { describePowerCut } from '../suites/power-cut.js'
 import { leaderOf, nodeAt } from '../support/placement.js'
-import { makeRows, rowsAt, writeSoon } from '../support/rows.js'
+import { deleteAll, makeRows, rowsAt, writeSoon } from '../support/rows.js'
 import { replicasOf } from '../support/rqlite-view.js'
 import { startWriters, type Writers } from '../support/writers.js'
 
@@ -19,8 +21,6 @@ const startAll = async (): Promise<void> => {
   await Promise.all(cluster.nodes.filter(({ running }) => !running).map((node) => node.start()))
   await cluster.settled()
 }
-// After a failure, the next test would wait for a stopped node until its time limit.
-afterEach(startAll)
 
 /** Writes to every database at once, through all nodes and the gateway. */
 const writers = (): Promise<readonly Writers[]> => {
@@ -29,10 +29,10 @@ const writers = (): Promise<readonly Writers[]> => {
 }
 
 /** Every acknowledged row is there, on every replica. */
-const expectAll = async (load: readonly Writers[], before: readonly (readonly unknown[])[]): Promise<void> => {
+const expectAll = async (load: readonly Writers[]): Promise<void> => {
   for (const [at, database] of DATABASES.entries()) {
     const rows = await eventually(`${database} can be read`, async () => rowsAt(cluster, at, database))
-    const missing = [...(load[at]?.acknowledged ?? []), ...(before[at] ?? [])].filter((n) => !rows.includes(n))
+    const missing = (load[at]?.acknowledged ?? []).filter((n) => !rows.includes(n))
     expect({ database, missing }).toEqual({ database, missing: [] })
     for (const node of [0, 1, 2]) {
       await eventually(
@@ -43,11 +43,6 @@ const expectAll = async (load: readonly Writers[], before: readonly (readonly un
   }
 }
 
-const allRows = (): Promise<readonly (readonly unknown[])[]> =>
-  Promise.all(
-    DATABASES.map((database, at) => eventually(`${database} can be read`, () => rowsAt(cluster, at, database))),
-  )
-
 const clear = async (): Promise<void> => {
   for (const database of DATABASES) {
     await cluster.ask(0, { op: 'execute', database, statement: { sql: 'DELETE FROM rows' } })
@@ -55,6 +50,10 @@ const clear = async (): Promise<void> => {
 }
 
 describe('everything ends and starts again', () => {
+  // After a failure, the next test would wait for a stopped node until its time limit.
+  afterEach(startAll)
+  afterAll(() => deleteAll(cluster))
+
   test('SIGTERM under load: every acknowledged row is there, and no rqlited was left', async () => {
     const load = await writers()
     await Promise.all(load.map((one) => one.reached(60)))
@@ -63,7 +62,7 @@ describe('everything ends and starts again', () => {
     expect(cluster.rqliteds()).toEqual([])
     await Promise.all(load.map((one) => one.stop()))
     await startAll()
-    await expectAll(load, [])
+    await expectAll(load)
     await clear()
   })
 
@@ -126,7 +125,7 @@ describe('everything ends and starts again', () => {
     for (const rqlited of cluster.rqliteds()) signalProcess(rqlited, 'SIGKILL')
     await Promise.all(load.map((one) => one.stop()))
     await startAll()
-    await expectAll(load, [])
+    await expectAll(load)
     await clear()
   })
 
@@ -138,14 +137,10 @@ describe('everything ends and starts again', () => {
     await Promise.all(load.map((one) => one.stop()))
     expect(DATABASES.flatMap((database) => replicasOf(cluster, database))).toEqual(processes)
     await startAll()
-    await expectAll(load, [])
+    await expectAll(load)
     expect(DATABASES.flatMap((database) => replicasOf(cluster, database))).toEqual(processes)
   })
-
-  test('and once more in peace: what was written before is still what it was', async () => {
-    const before = await allRows()
-    await Promise.all(cluster.nodes.map((node) => node.kill('SIGTERM')))
-    await startAll()
-    await expectAll([], before)
-  })
 })
+
+describePowerCut(() => cluster)
+describeNewAddresses(() => cluster)

@@ -42,6 +42,12 @@ const dbcluster = async (...args: readonly string[]): Promise<string> => {
 const execute = (node: number, database: string, sql: string) =>
   cluster.ask(node, { op: 'execute', database, statement: { sql } })
 const settingsAt = (node: number, database: string) => cluster.ask(node, { op: 'settings', database })
+const expectGuarded = async (database: string): Promise<void> => {
+  for (const node of [0, 1, 2]) {
+    await expect(execute(node, database, 'DELETE FROM rows')).rejects.toMatchObject({ code: 'DATABASE_READ_ONLY' })
+    await expect(cluster.ask(node, { op: 'delete', database })).rejects.toMatchObject({ code: 'DATABASE_PROTECTED' })
+  }
+}
 const dumpOf = (bytes: number): Blob => new Blob([`CREATE TABLE t (a); INSERT INTO t VALUES (zeroblob(${bytes}));`])
 
 test('a database at its max_size refuses an insert and takes a delete, through a follower and libSQL', async () => {
@@ -92,32 +98,19 @@ test('an import keeps the settings, and neither exceeds nor lifts the limit', as
   }
 })
 
-test('read_only and protected hold at once on all nodes, wake nothing, and outlive a restart', async () => {
+test('read_only and protected hold at once on all nodes, and wake nothing', async () => {
   await makeRows(cluster, 'books', [1])
   await cluster.ask(0, { op: 'hibernate', database: 'books' })
   expect(await dbcluster('db', 'set', 'demo_books', 'read_only=true', 'protected=true', 'labels.plan=pro')).toMatch(
     /^labels\.plan +pro$/m,
   )
-  const refuses = async (): Promise<void> => {
-    for (const node of [0, 1, 2]) {
-      await expect(execute(node, 'books', 'DELETE FROM rows')).rejects.toMatchObject({ code: 'DATABASE_READ_ONLY' })
-      await expect(cluster.ask(node, { op: 'delete', database: 'books' })).rejects.toMatchObject({
-        code: 'DATABASE_PROTECTED',
-      })
-    }
-  }
-  await refuses()
+  await expectGuarded('books')
   const libsql = createClient({ url: `${cluster.gateway.url}/db/books/`, authToken: cluster.key })
   await expect(libsql.batch(['DELETE FROM rows'], 'write')).rejects.toMatchObject({ code: 'SQLITE_READONLY' })
   expect((await libsql.execute('SELECT * FROM rows')).rows).toHaveLength(1)
   expect(await dbcluster('db', 'status', 'demo_books')).toMatch(
     /is hibernating.*\nSettings: read_only=true, protected=true, labels\.plan=pro\n/,
   )
-
-  for (const node of cluster.nodes) await killAll(node)
-  await Promise.all(cluster.nodes.map((node) => node.start()))
-  await cluster.settled()
-  await refuses()
 })
 
 test('the settings of a sleeper reach the store by themselves, and come back with a restore', async () => {
@@ -179,3 +172,5 @@ test('a protected, empty database outlives a failed import, and a deletion that 
   await cluster.client(1).databases.import(database, dumpOf(1))
   expect(await settingsAt(1, database)).toMatchObject({ protected: true })
 })
+
+test('read_only and protected have outlived those kills of all nodes', () => expectGuarded('copy'))

@@ -7,6 +7,7 @@ import {
   createTestIssuer,
   eventually,
   forgedTokens,
+  inTurn,
   processesIn,
   REPEAT,
   runAttacker,
@@ -71,7 +72,13 @@ const attackers = async (): Promise<readonly Attacker[]> => {
   return [
     { name: 'no network key', credential: '', reads: false },
     { name: 'network key only', networkKey, credential: '', reads: false },
-    ...Object.entries(credentials).map(([name, credential = '']) => ({ name, networkKey, credential, reads: false })),
+    // `credentials` tries each kind at one endpoint.
+    ...inTurn(Object.entries(credentials), 4).map(([name, credential = '']) => ({
+      name,
+      networkKey,
+      credential,
+      reads: false,
+    })),
     { name: 'read-only', networkKey, credential: cluster.keys.reader ?? '', reads: true },
   ]
 }

@@ -4,7 +4,8 @@ import { databaseHashes, distinct } from '../support/dump.js'
 import { leaderOf } from '../support/placement.js'
 import { localValue, replicasOf } from '../support/rqlite-view.js'
 
-const DATABASE = 'busy'
+/** The database of that table. */
+export const BUSY = 'busy'
 const ROUNDS = 60
 /** Leaders die when the loop gets there. */
 const KILLS = [10, 25, 40]
@@ -19,27 +20,22 @@ const STATED: ReadonlySet<string> = new Set([
 const STATED_BY_SQLITE = /no such table|already exists|already another table|no column named/
 
 /** A table that comes, goes and is renamed through one node, under INSERTs from another, while leaders are killed. */
-export const describeBusyTable = (
-  of: () => TestCluster,
-  restart: (indexes: readonly number[]) => Promise<void>,
-): void => {
+export const describeBusyTable = (of: () => TestCluster): void => {
   beforeAll(async () => {
-    await eventually(`${DATABASE} is made`, () =>
-      of().ask(0, { op: 'createTable', database: DATABASE, schema: 'CREATE TABLE IF NOT EXISTS kept (a)' }),
+    await eventually(`${BUSY} is made`, () =>
+      of().ask(0, { op: 'createTable', database: BUSY, schema: 'CREATE TABLE IF NOT EXISTS kept (a)' }),
     )
   })
 
   test('a table comes, goes and is renamed under rows that omit its time, while leaders are killed', async () => {
     const inserted = await disturb(of())
     expect(inserted).toBeGreaterThan(20)
-    const before = await databaseHashes(of(), DATABASE)
+    const before = await databaseHashes(of(), BUSY)
     expect(distinct(before)).toEqual({ nodes: 1, rqliteds: 1 })
-    const [replica] = replicasOf(of(), DATABASE)
+    const [replica] = replicasOf(of(), BUSY)
     if (replica === undefined) throw new Error('no process')
     const tables = "SELECT count(*) FROM sqlite_schema WHERE name GLOB 'busy_*'"
     expect(await localValue(replica, tables)).toBeGreaterThan(20)
-    await restart([0, 1, 2])
-    expect(await databaseHashes(of(), DATABASE)).toEqual(before)
   })
 }
 
@@ -48,7 +44,7 @@ const disturb = async (cluster: TestCluster): Promise<number> => {
   /** Whether it worked; every other error than the stated ones is thrown. */
   const attempt = async (node: number, sql: string): Promise<boolean> => {
     try {
-      await cluster.ask(node, { op: 'execute', database: DATABASE, statement: { sql } }, { timeoutMs: 5_000 })
+      await cluster.ask(node, { op: 'execute', database: BUSY, statement: { sql } }, { timeoutMs: 5_000 })
       return true
     } catch (error) {
       const { code, message } = error as { readonly code?: string; readonly message: string }
@@ -76,8 +72,8 @@ const disturb = async (cluster: TestCluster): Promise<number> => {
   const kills = async (): Promise<void> => {
     for (const reached of KILLS) {
       await eventually(`round ${reached}`, () => over || round >= reached)
-      const leader = await leaderOf(cluster, 2, DATABASE)
-      for (const one of replicasOf(cluster, DATABASE)) if (one.node === leader) signalProcess(one, 'SIGKILL')
+      const leader = await leaderOf(cluster, 2, BUSY)
+      for (const one of replicasOf(cluster, BUSY)) if (one.node === leader) signalProcess(one, 'SIGKILL')
     }
   }
   try {
