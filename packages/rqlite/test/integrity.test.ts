@@ -191,7 +191,7 @@ describe('a running replica', () => {
   })
 
   test('is damaged if the meta.json of its snapshot cannot be read, because it can take no other snapshot', async () => {
-    HARMS['half a file'](paths.meta, BALANCE)
+    HARMS['half a file'](paths.meta)
     expect(await verify()).toMatchObject({ damage: { kind: 'state', finding: expect.stringContaining('meta.json') } })
   })
 

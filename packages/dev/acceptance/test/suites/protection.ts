@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually, type TestCluster, type TestNode } from '@dbcluster/testkit'
-import { beforeAll, describe, expect, test } from '@jest/globals'
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { deleteAll } from '../support/rows.js'
 import { replicasOf, statusWith } from '../support/rqlite-view.js'
 import { describeBroughtOver } from './brought-over.js'
