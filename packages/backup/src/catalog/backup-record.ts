@@ -48,10 +48,20 @@ export const BackupRecordSchema = Type.Object({
   /** Of the compressed file. Absent: version 0.1.0 wrote the record. */
   stored_bytes: Type.Optional(Type.Integer({ minimum: 1 })),
 })
-export type BackupRecord = Static<typeof BackupRecordSchema>
+
+/** The fields that programs cannot rely on. */
+interface InternalFields {
+  /** @internal */
+  life_id?: string
+  /** @internal */
+  last_write?: LastWrite
+}
+type PublicFields = Omit<Static<typeof BackupRecordSchema>, keyof InternalFields>
+export type BackupRecord = PublicFields & InternalFields
 
 /** What the maker of a backup says about the database; the rest follows from the file. */
-export type AboutCopy = Omit<
-  BackupRecord,
-  'format' | 'key' | 'position' | 'taken_at' | 'schema_version' | 'bytes' | 'sha256' | 'stored_bytes'
->
+export type AboutCopy = InternalFields &
+  Omit<
+    PublicFields,
+    'format' | 'key' | 'position' | 'taken_at' | 'schema_version' | 'bytes' | 'sha256' | 'stored_bytes'
+  >
