@@ -68,11 +68,16 @@ const orderAsleep = async (directory: string, copied: RemovalReason['voters']): 
   return stopped === undefined ? [] : (copied ?? stopped.voters).map(({ id }) => id)
 }
 
-/** The checksums of the SQLite file and its write-ahead log, once the process has ended. @throws as `checksumOf` */
-export const checksumsOfRows = async (directory: string, signal?: AbortSignal): Promise<string> => {
+/**
+ * The checksums of the SQLite file and its write-ahead log, once the process has ended.
+ * @returns undefined if the file cannot be read
+ * @throws as `checksumOf`
+ */
+export const checksumsOfRows = async (directory: string, signal?: AbortSignal): Promise<string | undefined> => {
   const { database, wal } = replicaFiles(directory)
+  const sum = await checksumOf(database, { signal })
   // A reader may create an empty log.
-  return `${await checksumOf(database, { signal })} ${(await checksumOf(wal, { signal })) ?? 0}`
+  return sum === undefined ? undefined : `${sum} ${(await checksumOf(wal, { signal })) ?? 0}`
 }
 
 /** Writes the state into the replica's directory. Errors are ignored, because a full disk must not prevent the removal. */
