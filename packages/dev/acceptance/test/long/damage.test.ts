@@ -2,6 +2,7 @@ import { closeSync, cpSync, openSync, readdirSync, rmSync, statSync, writeSync }
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
+import { HARMS } from '@dbcluster/rqlite/harm'
 import { eventually, startTestCluster, type TestCluster, type TestNode } from '@dbcluster/testkit'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
@@ -120,6 +121,28 @@ describe("a replica's directory", () => {
     await writeSoon(cluster, VICTIM, database, 2)
     await isAddedAnew(database, before, [1, 2])
   })
+})
+
+test('a damaged replica in quarantine is passed over by a restore', async () => {
+  const database = 'flipped'
+  await make(database)
+  await cluster.ask(0, { op: 'execute', database, statement: { sql: "CREATE TABLE t AS SELECT '1100 euros' AS v" } })
+  await hibernate(cluster, 0, database)
+  await cluster.ask(0, { op: 'delete', database })
+  const folders = await eventually('all have set it aside', () => {
+    const found = cluster.nodes.flatMap(({ dataDir }) =>
+      readdirSync(join(dataDir, 'quarantine'))
+        .filter((one) => one.startsWith(`demo_${database}.`))
+        .map((one) => join(dataDir, 'quarantine', one)),
+    )
+    return found.length === cluster.nodes.length && found
+  })
+  const best = (await cluster.ask(0, { op: 'backupsOf', database })).backups.at(-1)?.quarantine?.peer_id
+  const damaged = cluster.nodes.findIndex(({ peerId }) => peerId === best)
+  HARMS['a flipped bit'](join(folders[damaged] ?? '', 'rqlite', 'db.sqlite'), '1100 euros')
+  await cluster.client((damaged + 1) % 3).backups.restore(database)
+  const statement = { sql: 'SELECT v FROM t' }
+  expect((await cluster.ask((damaged + 1) % 3, { op: 'query', database, statement })).rows).toEqual([['1100 euros']])
 })
 
 describeRecovery(() => cluster)
