@@ -112,6 +112,8 @@ describe('a database', () => {
 
 describe("a node's own file", () => {
   const OWN_FILES = /^(?!demo_|quarantine|marks)/
+  /** Each start gives the files of the metadata store new numbers. */
+  const kindOf = (name: string): string => name.replaceAll(/\d+/g, '')
   const harms = PLAYS_ALL ? (Object.keys(HARMS) as Harm[]) : []
 
   for (const harm of harms)
@@ -121,11 +123,14 @@ describe("a node's own file", () => {
         const [database, node] = [`own${harms.indexOf(harm)}`, nodeAt(cluster, 2)]
         await prepare(cluster, database, FLIPPED)
         await node.kill('SIGTERM')
-        const names = readdirSync(node.dataDir, { recursive: true, encoding: 'utf8' }).filter((name) => {
-          const found = statSync(join(node.dataDir, name))
-          return OWN_FILES.test(name) && !name.startsWith('jobs') && found.isFile() && found.size > 0
-        })
-        for (const name of names) {
+        const ownFiles = () =>
+          readdirSync(node.dataDir, { recursive: true, encoding: 'utf8' }).filter((name) => {
+            const found = statSync(join(node.dataDir, name))
+            return OWN_FILES.test(name) && !name.startsWith('jobs') && found.isFile() && found.size > 0
+          })
+        for (const kind of new Set(ownFiles().map(kindOf))) {
+          const name = ownFiles().find((one) => kindOf(one) === kind)
+          if (name === undefined) continue
           const path = join(node.dataDir, name)
           const [sound, logged] = [readFileSync(path), node.output.length]
           HARMS[harm](path, database)
