@@ -138,6 +138,7 @@ test.each<[string, string, Remnant, DatabaseRecord | undefined, readonly string[
 test.each([
   ['keeps a replica that is as new', {}, 7, false, true],
   ['keeps an older replica', {}, 6, false, false],
+  ['keeps a damaged replica', { isDamaged: true }, 7, false, false],
   ['is being drained too', { draining: true }, 7, false, false],
   ['keeps an older replica, and the store has the last copy', {}, 6, true, true],
 ])('another node that %s: a deleted database has another copy', async (_, info, index, isStored, hasCopy) => {
@@ -149,7 +150,10 @@ test.each([
         nodes: () => [{ peerId: 'other', info: { value: info } }],
       },
       network: { peerId, connectedPeers: () => ['other'], ...network },
-      removedReplicas: { list: async () => [{ clusterId: 'c', position: { recovery: 0, ...position } }] },
+      removedReplicas: {
+        list: async () => [{ clusterId: 'c', position: { recovery: 0, ...position } }],
+        isSound: async () => !('isDamaged' in info),
+      },
       backups: { hasLastCopy: () => isStored },
     }) as unknown as OtherCopiesComponents
   const request = (_to: string, _protocol: string, payload: Uint8Array) =>

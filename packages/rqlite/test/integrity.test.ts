@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path'
 import { LEVEL, type StopRecord } from '@dbcluster/protocol'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
-import { RemovedReplicas } from '../src/index.js'
+import { type RemovedReplica, RemovedReplicas } from '../src/index.js'
 import { whileChanging } from '../src/integrity/sleeping-files.js'
 import { readStopFile, writeStopFile } from '../src/integrity/stop-file.js'
 import { raftLogFile } from '../src/internals/raft-log.js'
@@ -230,6 +230,8 @@ describe('a running replica', () => {
     const { file } = (await removed.list()).at(-1) ?? { file: '' }
     expect(await removed.verify(file)).toBe(true)
     appendFileSync(`${file}${suffix}`, 'x')
+    const restarted = new RemovedReplicas(one.dataDir)
+    expect(await restarted.isSound((await restarted.list()).at(-1) as RemovedReplica)).toBe(false)
     expect(await removed.verify(file)).toBe(false)
     expect(await removed.list()).not.toContainEqual(expect.objectContaining({ file }))
   })

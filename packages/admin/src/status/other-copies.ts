@@ -20,7 +20,7 @@ export interface OtherCopiesComponents extends Pick<AdminComponents, 'network' |
   readonly backups: Pick<Backups, 'hasLastCopy'> | undefined
 }
 
-/** The cluster ids of the replicas whose last state is also in the backup store, or on a node that is up and not being drained. */
+/** The cluster ids of the replicas whose last state is also in the backup store, or undamaged on a node that is up and not being drained. */
 export const copiedElsewhere = async (node: OtherCopiesComponents): Promise<ReadonlySet<string>> => {
   const { coordinator, network, removedReplicas, backups } = node
   const own = await removedReplicas.list()
@@ -53,12 +53,17 @@ export const answerQuarantine = async (
   payload: Uint8Array,
 ): Promise<Uint8Array> => {
   const asked = checker.check(decodeMessage(payload))
-  const positions = new Map((await removedReplicas.list()).map(({ clusterId, position }) => [clusterId, position]))
   // Two drained nodes would otherwise each delete their copy because the other has one.
   const isStaying = coordinator.nodes().some(({ peerId, info }) => peerId === network.peerId && !info.value.draining)
-  const isKept = ({ clusterId, recovery, index }: QuarantinedReplicas[number]): boolean => {
-    const own = positions.get(clusterId)
-    return own !== undefined && own.estimated !== true && (own.recovery - recovery || own.index - index) >= 0
+  const replicas = new Map((await removedReplicas.list()).map((replica) => [replica.clusterId, replica]))
+  const isKept = async ({ clusterId, recovery, index }: QuarantinedReplicas[number]): Promise<boolean> => {
+    const replica = replicas.get(clusterId)
+    if (replica?.position === undefined || replica.position.estimated === true) return false
+    const isAsNew = (replica.position.recovery - recovery || replica.position.index - index) >= 0
+    return isAsNew && (await removedReplicas.isSound?.(replica)) !== false
   }
-  return encodeMessage(isStaying ? asked.filter(isKept) : [])
+  // If the verifications outlast the request, the drained node keeps its replicas and asks again.
+  const kept: QuarantinedReplicas[number][] = []
+  for (const one of isStaying ? asked : []) if (await isKept(one)) kept.push(one)
+  return encodeMessage(kept)
 }

@@ -37,12 +37,16 @@ export interface RemovedReplica {
   readonly bytes: number
 }
 
+/** How long {@link RemovedReplicas.isSound} trusts a verification. */
+const VERIFIED_FOR_MS = 3_600_000
+
 /** Finds the replicas in a node's quarantine whose databases were deleted or replaced. */
 export class RemovedReplicas {
   readonly #dataDir: string
   /** Caches the result of `lookInto` for each quarantine directory. The results stay valid, because quarantined files never change. */
   #known = new Map<string, RemovedReplica | undefined>()
   readonly #damaged = new Set<string>()
+  readonly #verified = new WeakMap<RemovedReplica, { readonly atMs: number; readonly isSound: Promise<boolean> }>()
 
   constructor(dataDir: string) {
     this.#dataDir = dataDir
@@ -75,6 +79,15 @@ export class RemovedReplicas {
     if (checksums === undefined || checksums === (await checksumsOfRows(directory, signal))) return true
     this.#damaged.add(file)
     return false
+  }
+
+  /** Like {@link verify}, for callers that ask again and again: it reads the files at most once an hour. An unreadable replica is not sound. @internal */
+  isSound(replica: RemovedReplica): Promise<boolean> {
+    const last = this.#verified.get(replica)
+    if (last !== undefined && performance.now() - last.atMs < VERIFIED_FOR_MS) return last.isSound
+    const isSound = this.verify(replica.file).catch(() => false)
+    this.#verified.set(replica, { atMs: performance.now(), isSound })
+    return isSound
   }
 
   /**
