@@ -15,7 +15,7 @@ export class ChildNodes {
   readonly #all: ChildProcess[] = []
 
   async start(...args: readonly string[]): Promise<ChildNode> {
-    const options = ['-C', '@dbcluster/source', '--no-warnings', '--import', here('./ts-hooks.mjs')]
+    const options = ['-C', '@dbcluster/source', '--no-warnings', '--expose-gc', '--import', here('./ts-hooks.mjs')]
     const child = spawn(process.execPath, [...options, here('./child-node.ts'), ...args], {
       stdio: ['ignore', 'pipe', 'inherit'],
       env: { ...process.env, NODE_OPTIONS: '' },

@@ -1,10 +1,9 @@
-import { readFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterEach, expect, test } from '@jest/globals'
 import { FRAME } from '../../src/frames/frame.js'
 import { Hosts, string, text } from '../helpers/hosts.js'
 import { muxerFrame, PING, SYN } from '../helpers/muxer-frame.js'
-import { type ChildNode, ChildNodes } from '../helpers/processes.js'
+import { ChildNodes } from '../helpers/processes.js'
 import { type RawPeer, startRawPeer } from '../helpers/raw-peer.js'
 
 const MIB = 1024 * 1024
@@ -25,20 +24,15 @@ const startRaw = async (): Promise<RawPeer> => {
 /** On a busy machine one doesn't get to send all; many together do. */
 const ATTACK_MS = 5_000
 
-/** Resident, in MiB. */
-const residentMiB = ({ process: { pid } }: ChildNode): number =>
-  Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024
-
 test('guests that never finish their frames do not fill a node, and a modest one is served', async () => {
   const bound = 32
   const node = await children.start('/ip4/127.0.0.1/tcp/0', '', String(bound * MIB))
   const honest = await hosts.start({ mode: 'client' })
   honest.want(node.peerId, node.multiaddrs)
-  const works = async (): Promise<void> => {
-    expect(string(await honest.request(node.peerId, ECHO, text('ok')))).toBe('ok')
-  }
-  await works()
-  const before = residentMiB(node)
+  // The resident size would count garbage too, of which a busy machine keeps more.
+  const heldMiB = async (): Promise<number> =>
+    Number(string(await honest.request(node.peerId, ECHO, text('memory')))) / MIB
+  const before = await heldMiB()
   let most = before
   let sent = 0
   let cut = 0
@@ -59,18 +53,17 @@ test('guests that never finish their frames do not fill a node, and a modest one
       stream.send(chunk)
       while (stream.status === 'open' && stream.writeBufferLength > MIB && performance.now() < deadlineMs)
         await pause(2)
-      most = Math.max(most, residentMiB(node))
     }
   }
   for (let round = 0; round < 6; round++) {
     await Promise.all(Array.from({ length: 4 }, attack))
-    await works()
+    most = Math.max(most, await heldMiB())
   }
   process.stdout.write(
-    `${(sent / MIB).toFixed(0)} MiB of unfinished frames, bound ${bound} MiB: resident ${before.toFixed(0)} MiB before, at most ${most.toFixed(0)}; ${cut} guests disconnected\n`,
+    `${(sent / MIB).toFixed(0)} MiB of unfinished frames, bound ${bound} MiB: the node holds ${before.toFixed(0)} MiB before, at most ${most.toFixed(0)}; ${cut} guests disconnected\n`,
   )
   expect(cut).toBeGreaterThan(5)
-  expect(most - before).toBeLessThan(5 * bound)
+  expect(most - before).toBeLessThan(2 * bound)
 })
 
 test('a guest that asks for answers of the muxer and does not read them is disconnected', async () => {
