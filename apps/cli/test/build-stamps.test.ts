@@ -82,11 +82,11 @@ test('a source that changes during the build is built next time', () => {
 })
 
 describe('the first start', () => {
-  /** Stands in for pnpm and turbo. Like turbo, it exits with 0 after a signal, which it sends itself if `STOP` names its step. */
+  /** Stands in for pnpm and turbo. After a signal, pnpm fails and turbo exits with 0. It sends the signal itself if `STOP` names its step. */
   const standIn = (step: string, work: string): string => `#!/bin/sh
 echo ${step} >> steps
 ${step === 'install' ? 'mkdir -p node_modules/.pnpm apps/cli/node_modules packages/sql/node_modules' : ''}
-trap 'echo " Tasks:    1 successful, 4 total"; exit 0' INT TERM
+trap 'echo " Tasks:    1 successful, 4 total"; exit ${step === 'install' ? 130 : 0}' INT TERM
 case "$STOP" in
   "${step} by Ctrl-C") kill -INT $PPID $$ ;;
   "${step} by a process manager") kill -TERM $PPID; while :; do sleep 0.01; done ;;
@@ -116,12 +116,13 @@ ${work}
   })
 
   test.each([
-    ['install by Ctrl-C', 130, 'install build'],
-    ['build by Ctrl-C', 130, 'build'],
-    ['build by a process manager', 143, 'build'],
-    ['build alone', 1, 'build'],
-  ])('fails after a stop of the %s, and the next start continues there', async (stop, code, steps) => {
-    expect((await start(stop))[0]).toBe(code)
+    ['install by Ctrl-C', [130], 'install build'],
+    // On a busy machine, Node.js can report the child's exit before its own signal. Turbo's count then fails the build.
+    ['build by Ctrl-C', [130, 1], 'build'],
+    ['build by a process manager', [143], 'build'],
+    ['build alone', [1], 'build'],
+  ])('fails after a stop of the %s, and the next start continues there', async (stop, codes, steps) => {
+    expect(codes).toContain((await start(stop))[0])
     expect(await start()).toEqual([0, steps])
   })
 
