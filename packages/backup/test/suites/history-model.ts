@@ -36,6 +36,8 @@ class Play {
   readonly #mayLose: boolean
   /** The node whose clock may be wrong. */
   readonly #erratic: number
+  /** Whether a wrong clock has dated the neighbour's first write. A restore may then refuse the moments before its first backup. */
+  #isBirthMisdated = false
   #purgedAtMs = 0
   #exists = false
   /** Starts all nodes from the last copy of their disks. */
@@ -127,6 +129,8 @@ class Play {
 
   #writeNeighbour(): void {
     const content = this.#net.write({ name: NEIGHBOUR })
+    if (this.#ofNeighbour.length === 0)
+      this.#isBirthMisdated = this.#net.clocks.skewsMs[this.#net.database(NEIGHBOUR).leader] !== 0
     this.#ofNeighbour.push({ fromMs: this.#net.nowMs - 10, content })
   }
 
@@ -175,9 +179,11 @@ class Play {
   }
 
   async #judgeNeighbour(): Promise<void> {
+    const [first] = await this.#net.node().list(NEIGHBOUR, signal)
     for (const { fromMs, content } of this.#ofNeighbour) {
       if (fromMs < this.#net.nowMs - HISTORY.keepMs) continue
       const restored = await this.#net.restore(fromMs + 5, { database: NEIGHBOUR })
+      if (restored === undefined && this.#isBirthMisdated && fromMs < (first?.takenAtMs ?? 0)) continue
       if (restored?.content !== content && !isUndated(restored))
         throw new Error(`at ${fromMs} the neighbour gave ${JSON.stringify(restored)}`)
     }
