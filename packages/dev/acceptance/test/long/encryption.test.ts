@@ -106,9 +106,14 @@ test.each(
 test('after a rotation, a new network restores each moment from the store and the new key alone', async () => {
   const keys = await Promise.all(['second.key', 'first.key'].map((key) => readFile(join(directory, key), 'utf8')))
   await writeFile(join(directory, 'both.key'), keys.join(''), { mode: 0o600 })
+  // With so many objects, the command has more requests in progress than Node.js allows without a warning.
+  const padding = join(store, 'networks', 'padding')
+  await mkdir(padding)
+  for (let at = 0; at < 100; at += 1) await writeFile(join(padding, `${at}.json`), MARKED)
   const encrypt = await dbcluster('backup', 'encrypt', ...setsWith('both.key').flatMap((set) => ['--set', set]))
   expect(encrypt).toMatchObject({ code: 0, stderr: '', stdout: expect.stringMatching(/encrypted [1-9]\d* objects/) })
   await expectEncrypted()
+  await rm(padding, { recursive: true })
   await startWith('second.key', 'backup.encrypted_only=true')
   await cluster.client().backups.restore(database, { at: betweenWrites, as: 'early' })
   expect(await atNode('backup', 'restore-all')).toMatchObject({ code: 0 })
