@@ -26,6 +26,7 @@ const hashings = (): readonly number[] => NODES.map((peerId) => node(peerId).all
 
 beforeEach(() => {
   cluster = LocalCluster.of(NODES, {}, LEVEL)
+  for (const one of cluster.nodes.values()) one.checksum = 7
   cluster.ensure('NodeA', NAME)
   const { decree } = node('NodeA').core.table.database(NAME) ?? {}
   clusterId = decree?.clusterId ?? ''
@@ -35,7 +36,6 @@ beforeEach(() => {
       voters: decree?.replicas.map(({ raftId }) => raftId) ?? [],
       isLeader: one.peerId === 'NodeA',
     }
-    one.checksum = 7
   }
   cluster.pass(10_000)
 })
@@ -168,6 +168,40 @@ describe('sleeping replicas', () => {
     expect(answer()).toBeUndefined()
     hash({ NodeC: OTHER, NodeA: SAME, NodeB: SAME })
     expect(lost()).toEqual(['NodeC'])
+  })
+
+  describe('that release 0.5.0 has hashed', () => {
+    const OLD = { ...SAME, madeBy: 'dbcluster 0.5.0' }
+    beforeEach(() => {
+      for (const peerId of NODES) node(peerId).checksum = undefined
+      sleep()
+      hash({ NodeA: OLD, NodeB: OLD, NodeC: OLD })
+      for (const peerId of NODES) cluster.restart(peerId)
+      cluster.pass(10_000)
+    })
+
+    test('wait for the new hash of a slow third one', () => {
+      node('NodeA').verified = { checksum: 7 }
+      node('NodeB').verified = undefined
+      node('NodeC').verified = { checksum: 8 }
+      const answer = verify('NodeC')
+      hash({ NodeC: OTHER, NodeA: SAME })
+      expect([answer(), stateOf('NodeA')?.differs, stateOf('NodeC')?.differs]).toEqual(Array(3).fill(undefined))
+    })
+
+    test('are hashed again if they can get no checksum', () => {
+      const answer = verify('NodeC', 'routine')
+      cluster.pass(2_000)
+      expect([answer(), hashings()[2]]).toEqual([undefined, 1])
+    })
+
+    test('are compared when they wake before their first verification', () => {
+      node('NodeC').dispatch({ type: 'queryHeld', name: NAME })
+      cluster.pass(3_000)
+      hash({ NodeC: { ahead: { index: 20, term: 2 } } })
+      hash({ NodeC: OTHER, NodeA: SAME, NodeB: SAME })
+      expect(lost()).toEqual(['NodeC'])
+    })
   })
 })
 

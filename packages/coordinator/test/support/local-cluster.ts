@@ -161,7 +161,8 @@ export class LocalNode {
         return later({ type: 'replicaGathered', ...about, voters: effect.gather })
       }
       case 'writeReplica': {
-        const answer = { clusterId: effect.clusterId, run: 0, lastIndex: 1, lastTerm: 1, voters: [...effect.voters] }
+        const record = { clusterId: effect.clusterId, run: 0, lastIndex: 1, lastTerm: 1, voters: [...effect.voters] }
+        const answer = { ...record, ...(this.checksum && { checksum: this.checksum }) }
         if (this.files === 'hangs') return void this.#unwritten.push(effect)
         const outcome = this.files === 'works' ? { answer } : { error: new DbClusterError('INTERNAL', 'no luck') }
         return later({ type: 'answered', question: effect, ...outcome })

@@ -36,6 +36,10 @@ export const hashedMsAtStart = (nowMs: number): number => nowMs + QUIET_AFTER_ST
 export const wasComparedToday = ({ replica, nowMs }: ReconcileContext): boolean =>
   nowMs < replica.hashedMs + COMPARE_EVERY_MS
 
+/** Whether a sleeper without checksums has the files of an earlier release. They may have been damaged for long, also since their last hash. */
+export const hasEarlierFiles = ({ replica, saved, context }: ReconcileContext): boolean =>
+  context.level >= CHECKSUM_LEVEL && replica.processSinceMs === 0 && saved.role !== 'copy' && !saved.copied
+
 /** Asks for a comparison now. Attempts that have failed begin again. */
 export const wantComparison = (pass: ReconcileContext): void => {
   const { hashing } = pass.integrity
@@ -135,7 +139,14 @@ const contentsAt = (
 ): readonly [Content | undefined, readonly Content[]] => {
   const contentOf = (state: Report | undefined): readonly Content[] =>
     state?.content?.lastIndex === index ? [state.content] : []
-  return [contentOf(pass.own)[0], comparedStates(pass).flatMap(contentOf)]
+  const [own] = contentOf(pass.own)
+  // A sleeper of an earlier release is about to replace its hash.
+  const isOutdated = ({ checksum, content }: ReplicaState): boolean =>
+    own !== undefined &&
+    pass.stopped?.checksum !== undefined &&
+    checksum === undefined &&
+    content?.madeBy !== own.madeBy
+  return [own, comparedStates(pass).flatMap((state) => (isOutdated(state) ? [] : contentOf(state)))]
 }
 
 /** The checksums of all replicas that sleep where this one does, also on nodes that are down. */

@@ -8,6 +8,8 @@ export interface Integrity {
   readonly verifyAtMs?: number
   /** The replica was started although it is damaged. */
   readonly startedDamaged?: boolean
+  /** The replica has woken with the files of an earlier release, which nothing has verified. */
+  readonly wokeUnverified?: boolean
   /** An operator has asked to recover the database. */
   readonly isSurveyed?: boolean
   /** A caller or a copy waits for a comparison, so the daily limit does not apply. */

@@ -1,7 +1,7 @@
 import { CHECKSUM_LEVEL } from '@dbcluster/protocol/internal'
 import type { CallerRequest } from '../caller-requests.js'
 import type { HostAnswer, HostQuestion, Verified } from '../host-questions.js'
-import { comparisonOf, wantComparison, wasComparedToday } from './comparing.js'
+import { comparisonOf, hasEarlierFiles, wantComparison, wasComparedToday } from './comparing.js'
 import { isAskedToVerify, onDamage } from './damage.js'
 import type { Verification, Verifier } from './integrity.js'
 import { isLastCopy } from './leniency.js'
@@ -105,17 +105,17 @@ const needsChecksum = ({ stopped, integrity, replica, states }: ReconcileContext
 }
 
 const noteAnswer = (pass: ReconcileContext, { question, answer, error }: HostAnswer<'verifyReplica'>): void => {
-  const { stopped, nowMs, replica, saved } = pass
+  const { stopped, nowMs, replica, integrity } = pass
   if (stopped !== undefined && stopped.checksum === undefined) {
+    const { checksum } = answer ?? {}
     pass.noteIntegrity({ verifiedMs: nowMs })
-    if (answer?.checksum !== undefined) {
-      pass.save({ stopped: { ...stopped, checksum: answer.checksum } })
+    if (checksum !== undefined) {
+      pass.save({ stopped: { ...stopped, checksum } })
       pass.report({ status: 'stopped' })
-      // Its files are those of an earlier release, and may have been damaged for long, also since their last hash.
-      if (replica.processSinceMs === 0 && saved.role !== 'copy' && !saved.copied) {
-        pass.publish({ content: undefined })
-        wantComparison(pass)
-      }
+    }
+    if (hasEarlierFiles(pass) && (checksum !== undefined || integrity.verifiedMs === undefined)) {
+      pass.publish({ content: undefined })
+      wantComparison(pass)
     }
   }
   if (answer?.damage !== undefined) return onDamage(pass, answer.damage)

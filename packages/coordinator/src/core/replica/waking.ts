@@ -1,4 +1,5 @@
 import type { NodeMessageOf } from '@dbcluster/protocol'
+import { hasEarlierFiles, wantComparison } from './comparing.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { keyOf, NEVER, NEW_RUN, runOf } from './replica.js'
 
@@ -11,9 +12,11 @@ const FIRST_POLL_MS = 2_000
 
 /** Starts the replica, once it has a place, with the state and the address that it has. A majority is enough to serve, and the rest follows. */
 export const bringUp = (pass: ReconcileContext): void => {
-  const { nowMs, replica } = pass
+  const { nowMs, replica, saved } = pass
+  const wokeUnverified = replica.phase === 'asleep' && saved.stopped?.checksum === undefined && hasEarlierFiles(pass)
   pass.become({ phase: 'up', process: 'down', actAtMs: 0, failures: 0, wakingSinceMs: nowMs, isOpen: false })
   pass.become({ hasSlept: replica.phase === 'asleep', wakeAgainAtMs: nowMs + WAKE_AGAIN_MS, drainUntilMs: 0 })
+  if (wokeUnverified) pass.noteIntegrity({ wokeUnverified })
   if (replica.hasPlace) pass.report({ status: 'starting' })
 }
 
@@ -97,6 +100,7 @@ export const onReady = (pass: ReconcileContext, recovery?: number): void => {
   pass.become({ failures: 0, hasMoved: false, takesName: false, wakingSinceMs: undefined, checkAtMs: nowMs })
   pass.watch({ pollAtMs: replica.wakingSinceMs === undefined ? 0 : nowMs + FIRST_POLL_MS })
   pass.report({ status: 'active' })
+  if (pass.integrity.wokeUnverified) wantComparison(pass)
   if (replica.wakingSinceMs !== undefined)
     pass.log('info', 'Database woke up successfully', {
       run: saved.run,
