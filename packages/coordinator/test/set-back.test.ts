@@ -164,6 +164,23 @@ describe('at level 6', () => {
       expect([givenUp(), voting()]).toEqual([['NodeC'], ['NodeA', 'NodeB']])
     })
 
+    test('the third stops neither of them, if it was suspended and has not noticed their restarts', () => {
+      for (const one of NODES) startAt(one, 1)
+      work(2)
+      const suspended = cluster.node('NodeC')
+      cluster.nodes.delete('NodeC')
+      for (const one of ['NodeA', 'NodeB']) cluster.drop(one)
+      for (const one of ['NodeA', 'NodeB']) startAt(one, 1)
+      work(5)
+      cluster.nodes.set('NodeC', suspended)
+      for (const peerId of ['NodeA', 'NodeB']) {
+        suspended.dispatch({ type: 'peerConnected', peerId })
+        cluster.node(peerId).dispatch({ type: 'peerConnected', peerId: 'NodeC' })
+      }
+      cluster.pass(30_000)
+      expect([givenUp(), voting()]).toEqual([['NodeC'], ['NodeA', 'NodeB']])
+    })
+
     test('a single one gives its store up, if the other one was only absent', () => {
       cluster.add('NodeC', fork(['NodeA', 'NodeC']))
       cluster.pass(30_000)

@@ -11,12 +11,21 @@ export class Doubts extends Part {
   readonly senders = new Map<string, Sender>()
   /** The members whose last count does not follow from what this node remembers. A `forked` one has gone on from its old disk. */
   readonly #doubted = new Map<string, 'behind' | 'forked'>()
+  /** The members that have spoken since the first fork was found. The others may have been set back too, even if they seem connected. */
+  readonly #heard = new Set<string>()
+
+  onHeard(peerId: string, sender: Sender): void {
+    this.senders.set(peerId, sender)
+    this.#heard.add(peerId)
+  }
 
   /** Compares the count that a member has sent with the remembered one. @returns whether it follows from that */
   compare(peerId: string, known: Counted, sent: Counted): boolean {
     const isSound = leadsTo(known, sent)
+    const doubt = leadsTo(sent, known) ? 'behind' : 'forked'
+    if (!isSound && doubt === 'forked' && this.forked.length === 0 && !this.#knowsItIsOld(peerId)) this.#heard.clear()
     if (isSound) this.#doubted.delete(peerId)
-    else this.#doubted.set(peerId, leadsTo(sent, known) ? 'behind' : 'forked')
+    else this.#doubted.set(peerId, doubt)
     return isSound
   }
 
@@ -39,7 +48,7 @@ export class Doubts extends Part {
     if (forked.length === 0) return 'minority'
     if (forked.length > members.length / 2) return 'majority'
     const isHeard = (peerId: string): boolean =>
-      peerId === self.peerId || (connected.has(peerId) && this.senders.has(peerId))
+      peerId === self.peerId || (connected.has(peerId) && this.#heard.has(peerId))
     const suspects = members.filter(({ peerId }) => forked.includes(peerId) || !isHeard(peerId))
     return suspects.length > members.length / 2 ? 'unknown' : 'minority'
   }

@@ -92,7 +92,7 @@ export class SetBack extends Part {
 
   onCount(from: string, { member, count, starts, sender }: NodeMessageOf<'NODE_COUNT'>): void {
     const [theirs, known] = [{ count, ...(starts && { starts }) }, this.#countOf(member)]
-    if (sender !== undefined) this.#doubts.senders.set(from, sender)
+    if (sender !== undefined) this.#doubts.onHeard(from, sender)
     if (member.peerId !== this.context.self.peerId) {
       if (this.#doubts.compare(from, known, theirs) && count > known.count) this.#remember({ member, ...theirs })
       this.#judgeForks()
@@ -106,7 +106,8 @@ export class SetBack extends Part {
   tick(): void {
     const { nowMs, config, connected, self, hasChanged, level } = this.context
     this.#judgeForks()
-    if (this.context.isApart) return
+    // The answers show which members have not forked.
+    if (this.context.isApart) return this.#hasGivenUp ? undefined : this.#askAll()
     if (this.#old !== undefined) this.#waitAsOld(this.#old)
     if (this.#hasStalled()) this.#countAtMs = undefined
     this.#countAtMs ??= nowMs + config.healthCheckIntervalMs
@@ -196,6 +197,14 @@ export class SetBack extends Part {
     for (const peerId of this.context.liveMembers()) if (peerId !== this.context.self.peerId) this.sendCount(peerId)
   }
 
+  /** Sends this node's count to all members, at most once in `retryMs`. */
+  #askAll(): void {
+    const { nowMs, config } = this.context
+    if (!this.context.isDue(this.#askAtMs)) return
+    this.#askAtMs = nowMs + config.retryMs
+    this.#sendToAll()
+  }
+
   get #lineage(): number {
     return lineageOf(this.context.roster?.epoch ?? 0)
   }
@@ -249,13 +258,10 @@ export class SetBack extends Part {
   }
 
   #waitAsOld(old: OldDisk): void {
-    const { nowMs, config, members, connected, admitted } = this.context
+    const { nowMs, members, connected, admitted } = this.context
     if (this.#hasGivenUp) return
     if (this.#lineage > old.lineage) return admitted ? this.#accept(old) : undefined
-    if (this.context.isDue(this.#askAtMs)) {
-      this.#askAtMs = nowMs + config.retryMs
-      this.#sendToAll()
-    }
+    this.#askAll()
     const current = members.filter(({ peerId, incarnation }) => {
       const sender = this.#doubts.senders.get(peerId)
       return connected.has(peerId) && sender?.disk === 'current' && sender.incarnation === incarnation
