@@ -195,12 +195,14 @@ describe('sleeping replicas', () => {
       expect([answer(), hashings()[2]]).toEqual([undefined, 1])
     })
 
-    test('are compared when they wake before their first verification', () => {
+    test('are compared when they wake before their first verification, and give no copy until then', () => {
       node('NodeC').dispatch({ type: 'queryHeld', name: NAME })
       cluster.pass(3_000)
       hash({ NodeC: { ahead: { index: 20, term: 2 } } })
+      const answer = verify('NodeC')
       hash({ NodeC: OTHER, NodeA: SAME, NodeB: SAME })
-      expect(lost()).toEqual(['NodeC'])
+      expect([lost(), answer()]).toMatchObject([['NodeC'], { mayCopy: false }])
+      expect(verify('NodeA')()).toMatchObject({ mayCopy: true })
     })
   })
 })

@@ -75,6 +75,8 @@ export const onVerified = ({ context, replicas }: Components, event: HostAnswer<
 /** Answers the callers whose comparison has ended. */
 export const answerVerifiers = (pass: ReconcileContext): boolean => {
   const { verifiers = [] } = pass.replica
+  if (pass.integrity.wokeUnverified && comparisonOf(pass, false) !== 'pending')
+    pass.noteIntegrity({ wokeUnverified: false })
   for (const verifier of verifiers) {
     const isOver = verifier.period !== pass.period || pass.own?.damage !== undefined
     const result = isOver ? afterPeriod(pass) : afterComparison(pass, verifier)
@@ -140,7 +142,8 @@ const resultOf = (
   const verifier = { askId, period, isScrub: scrub !== undefined, mended }
   if (replica.phase === 'up') {
     if (mended !== undefined) return { verdict: 'mended', finding: mended, mayCopy: false }
-    if (scrub === undefined || (scrub === 'routine' && wasComparedToday(pass))) return sound(verifier)
+    const isCompared = scrub === undefined || (scrub === 'routine' && wasComparedToday(pass))
+    if (isCompared && !pass.integrity.wokeUnverified) return sound(verifier)
   } else if (isForRead || comparisonOf(pass, verifier.isScrub) === 'agrees') return sound(verifier)
   const { verifiers = [] } = replica
   if (verifiers.length >= VERIFIERS_MAX) return UNKNOWN
