@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import {
   type AdminComponents,
+  checkedOwnPastOf,
   createToken,
   type KeyOperation,
   keysNaming,
@@ -118,6 +119,28 @@ test('a key reads no past that was deleted before it was made, and none that its
   expect(await generationsOf(between, 'constructor')).toEqual([1, 2, 3, 4])
   expect(await generationsOf(await create({ endsWith: 'acme' }))).toEqual([2, 3])
   expect(keysNaming(node, 'shop', 'acme').filter(({ outlasts }) => outlasts)).toHaveLength(2)
+})
+
+test("after a set-back, a key reads no past while its generation's backups may be another owner's", async () => {
+  const { node, begin, create, accept } = nodeOf()
+  begin(1, undefined, { clusterId: 'b'.repeat(32) })
+  const context = { principal: await accept((await create({ endsWith: 'acme' })).key), deadline: {} } as RequestContext
+  const backupOf = (owner: string, takenAtMs: number, recovery: number) => ({
+    ...{ generation: 1, takenAtMs, note: { position: { recovery } } },
+    record: { cluster_id: owner.repeat(32) },
+  })
+  const [alice, bob] = [backupOf('a', 1, 0), backupOf('b', 2, 1_000)]
+  let isMarked = false
+  const catalog = () => ({
+    list: async () => [bob, alice],
+    lastOwn: async (some: readonly object[]) => some.at(-1),
+    setBackMarks: { isOrphan: (_: unknown, recovery: number) => isMarked && recovery === 0 },
+  })
+  const check = (given: RequestContext) => checkedOwnPastOf({ ...node, backups: { catalog } as never }, given, 'acme')
+  await expect(check(context)).rejects.toMatchObject({ code: 'DATABASE_UNAVAILABLE' })
+  expect([alice, bob].filter(await check({ ...context, principal: ADMIN }))).toEqual([alice, bob])
+  isMarked = true
+  expect([alice, bob].filter(await check(context))).toEqual([bob])
 })
 
 test('a token ends with its key, at its time, and at the border of its network', async () => {

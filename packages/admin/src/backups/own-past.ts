@@ -1,6 +1,8 @@
 import type { Backups } from '@dbcluster/backup'
 import type { Coordinator } from '@dbcluster/coordinator'
-import { DbClusterError, internalName, type Principal } from '@dbcluster/protocol'
+import { DbClusterError, internalName, lifeOf, type Principal } from '@dbcluster/protocol'
+import { lifeIdOf } from '@dbcluster/protocol/internal'
+import type { RequestContext } from '@dbcluster/replica'
 
 /** A copy of a database's past data: a backup, a quarantined replica, or part of a history. An absent `network` means this network. */
 export interface PastCopy {
@@ -43,6 +45,32 @@ export const ownPastOf = (
       backups?.catalog().setBackMarks.isOrphan({ database: name, generation }, recovery) !== true
     )
   }
+}
+
+/**
+ * Like {@link ownPastOf}, for a request that reads the store. After a set-back, the store may have another owner's database under this
+ * generation. Nothing but its cluster id shows that, until a node has written the mark of the set-back.
+ * @throws DbClusterError `DATABASE_UNAVAILABLE` in that time; `BACKUP_STORE_FAILED`
+ */
+export const checkedOwnPastOf = async (
+  node: Parameters<typeof ownPastOf>[0],
+  { principal, deadline }: Pick<RequestContext, 'principal' | 'deadline'>,
+  database: string,
+): Promise<(copy: PastCopy) => boolean> => {
+  const isOwn = ownPastOf(node, principal, database)
+  const record = node.coordinator.record(internalName(principal.app, database))
+  if (firstGenerationOf(principal, database) === undefined || record === undefined || !node.backups) return isOwn
+  const [catalog, lifeId] = [node.backups.catalog(), lifeIdOf(record)]
+  const stored = await catalog.list(record.name, deadline.signal)
+  const firsts = stored.filter((one) => one.generation === lifeOf(record) && isOwn(one))
+  const oldest = await catalog.lastOwn(
+    firsts.toSorted((a, b) => b.takenAtMs - a.takenAtMs),
+    deadline.signal,
+  )
+  if (lifeId === undefined || (oldest?.record?.cluster_id ?? lifeId) === lifeId) return isOwn
+  throw new DbClusterError('DATABASE_UNAVAILABLE', `the backups of ${database} are mixed with an earlier owner's`, {
+    hint: 'disks were set back. Try again in a few seconds, or use a credential for all databases of the app',
+  })
 }
 
 /** The error for a request that would touch the backups of another owner of the same database name. */

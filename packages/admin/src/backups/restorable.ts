@@ -2,7 +2,7 @@ import { type Backup, hasHadTable, type Restorable, restorableFrom } from '@dbcl
 import { type BackupInfo, type DatabaseRecord, internalName, type OperationResults } from '@dbcluster/protocol'
 import { holdersOf, peerAnswers, type RequestContext } from '@dbcluster/replica'
 import type { AdminComponents } from '../components.js'
-import { firstGenerationOf, ownPastOf } from './own-past.js'
+import { checkedOwnPastOf, firstGenerationOf, ownPastOf } from './own-past.js'
 
 /** What a node needs to find the copies of a database. */
 export type RestorableComponents = Pick<AdminComponents, 'backups' | 'coordinator' | 'network' | 'removedReplicas'>
@@ -86,7 +86,8 @@ const find = async (node: RestorableComponents, context: RequestContext, databas
     context.hops > 0 ? [] : node.backups?.list(name, context.deadline.signal),
     inOtherQuarantines(node, context, database),
   ])
-  const isOwn = ownPastOf(node, context.principal, database)
+  const isOwn =
+    context.hops > 0 ? ownPastOf(node, context.principal, database) : await checkedOwnPastOf(node, context, database)
   return { name, stored: stored.filter(isOwn), quarantined: [...others, ...own].filter(isOwn) }
 }
 

@@ -9,7 +9,7 @@ import {
 } from '@dbcluster/protocol'
 import type { RequestContext } from '@dbcluster/replica'
 import { backupsOf } from '../backups/backups.js'
-import { ownPastOf } from '../backups/own-past.js'
+import { checkedOwnPastOf } from '../backups/own-past.js'
 import type { StoreComponents } from '../components.js'
 import { checkHasExisted } from '../find-database.js'
 import { describeEntry } from './describe-entry.js'
@@ -40,7 +40,7 @@ export const listHistory = async (
   if (before === undefined) await shipLastWrites(node, context, database)
   const { signal } = context.deadline
   const { network } = store.catalog()
-  const only = ownPastOf(node, context.principal, database)
+  const only = await checkedOwnPastOf(node, context, database)
   const backups = (await store.listOf(network, name, signal)).filter(only)
   const describe = (record: HistoryRecord) => describeEntry(record, { values, match, minRows })
   const withinMs = Math.min(SEARCH_MAX_MS, context.deadline.leftMs() / 2)

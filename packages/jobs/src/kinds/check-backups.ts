@@ -1,7 +1,7 @@
 import {
   backupsOf,
+  checkedOwnPastOf,
   failuresOf,
-  ownPastOf,
   type RebuildComponents,
   type StoreComponents,
   shipLastWrites,
@@ -25,8 +25,8 @@ export const checkBackups = async (
   const { app } = context.principal
   const name = internalName(app, database)
   const backups = backupsOf(node)
-  const only = ownPastOf(node, context.principal, database)
   await shipLastWrites(node, context, database)
+  const only = await checkedOwnPastOf(node, context, database)
   return start(async (work) => {
     const { signal, report } = work
     const onProgress = (bytes: number): void => report({ phase: 'checking', bytes })

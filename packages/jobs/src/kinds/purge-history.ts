@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import {
   backupsOf,
+  checkedOwnPastOf,
   checkHasExisted,
   firstGenerationOf,
   notOwnPast,
-  ownPastOf,
   type StoreComponents,
 } from '@dbcluster/admin'
 import { internalName, type TransferStatus } from '@dbcluster/protocol'
@@ -23,9 +23,9 @@ export const purgeHistory = async (
   const name = internalName(context.principal.app, database)
   const backups = backupsOf(node)
   checkHasExisted(node, name, database)
-  if ((firstGenerationOf(context.principal, database) ?? 1) > 1) {
+  if (firstGenerationOf(context.principal, database) !== undefined) {
     const stored = await backups.listOf(backups.catalog().network, name, context.deadline.signal)
-    if (!stored.every(ownPastOf(node, context.principal, database)))
+    if (!stored.every(await checkedOwnPastOf(node, context, database)))
       throw notOwnPast(database, 'purge the backups of an earlier database of this name')
   }
   const here = (): Promise<TransferStatus> =>
