@@ -36,13 +36,14 @@ class Play {
   readonly #mayLose: boolean
   /** The node whose clock may be wrong. */
   readonly #erratic: number
-  /** Whether a wrong clock has dated the neighbour's first write. A restore may then refuse the moments before its first backup. */
-  #isBirthMisdated = false
+  #wasClockWrong = false
   #purgedAtMs = 0
   #exists = false
   /** Starts all nodes from the last copy of their disks. */
   #goBack: (() => void) | undefined
-  #wasSetBack = false
+  readonly #setBacksMs: number[] = []
+  /** When a database ended that its nodes may not have compared with the store since a set-back. */
+  readonly #uncomparedMs: number[] = []
   /** Of 100 calls to the store. */
   #failing = 0
 
@@ -129,13 +130,12 @@ class Play {
 
   #writeNeighbour(): void {
     const content = this.#net.write({ name: NEIGHBOUR })
-    if (this.#ofNeighbour.length === 0)
-      this.#isBirthMisdated = this.#net.clocks.skewsMs[this.#net.database(NEIGHBOUR).leader] !== 0
     this.#ofNeighbour.push({ fromMs: this.#net.nowMs - 10, content })
   }
 
   async #replace(): Promise<void> {
     const [content, endedMs] = [1 + this.#random(1_000_000), this.#net.nowMs]
+    this.#noteEnd()
     // The file is offered to the store only once.
     if (this.#failing > 0) this.#lossesMs.push(endedMs)
     await this.#net.replace(content)
@@ -153,12 +153,23 @@ class Play {
     await this.#wait(HOUR_MS)
     this.#failing = failing
     this.#goBack()
-    this.#wasSetBack = true
+    this.#setBacksMs.push(net.nowMs)
     this.#lossesMs.push(net.nowMs)
     this.#truth.push({ fromMs: net.nowMs, content: net.database().contentAt() })
   }
 
+  #noteEnd(): void {
+    const setBackMs = this.#setBacksMs.at(-1)
+    if (setBackMs !== undefined && this.#net.nowMs - setBackMs < HISTORY.intervalMs) this.#uncomparedMs.push(setBackMs)
+  }
+
+  /** The new writes of an uncompared database continue the stored log. That hides a gap at its end, which a recovery has left. */
+  #hidesLoss(atMs: number): boolean {
+    return this.#uncomparedMs.some((setBackMs) => this.#lossesMs.some((lossMs) => atMs < lossMs && lossMs < setBackMs))
+  }
+
   #delete(): void {
+    this.#noteEnd()
     this.#net.delete()
     this.#exists = false
   }
@@ -179,17 +190,23 @@ class Play {
   }
 
   async #judgeNeighbour(): Promise<void> {
-    const [first] = await this.#net.node().list(NEIGHBOUR, signal)
     for (const { fromMs, content } of this.#ofNeighbour) {
       if (fromMs < this.#net.nowMs - HISTORY.keepMs) continue
       const restored = await this.#net.restore(fromMs + 5, { database: NEIGHBOUR })
-      if (restored === undefined && this.#isBirthMisdated && fromMs < (first?.takenAtMs ?? 0)) continue
+      if (restored === undefined && (await this.#mayRefuse(NEIGHBOUR, fromMs))) continue
       if (restored?.content !== content && !isUndated(restored))
         throw new Error(`at ${fromMs} the neighbour gave ${JSON.stringify(restored)}`)
     }
   }
 
+  /** A wrong clock can leave open when a database began. A restore then refuses the moments before its first backup. */
+  async #mayRefuse(database: string, atMs: number): Promise<boolean> {
+    const backups = await this.#net.node(Math.min(...this.#net.nodes.keys())).list(database, signal)
+    return this.#wasClockWrong && backups.every(({ takenAtMs }) => atMs < takenAtMs)
+  }
+
   #shiftClock(): void {
+    this.#wasClockWrong = true
     this.#net.clocks.skewsMs[this.#erratic] = this.#pick([FAR_MS, -FAR_MS, -HOUR_MS, 0])
     this.#net.clocks.exchange()
   }
@@ -213,7 +230,8 @@ class Play {
     try {
       const restored = await net.restore(atMs)
       if (restored?.content === heldAt(atMs)) return
-      if (isUndated(restored)) return
+      if (isUndated(restored) || (restored === undefined && (await this.#mayRefuse(DATABASE, atMs)))) return
+      if (this.#hidesLoss(atMs)) return
       const found = `at ${atMs} a restore gave ${JSON.stringify(restored)}, and the database held ${heldAt(atMs)}`
       if (isSettled && this.#lossesMs.length === 0) throw new Error(found)
       // The store may lack the moment. The restore must then say so, and give the true state of the time that it names.
@@ -226,7 +244,10 @@ class Play {
       const bornMs = this.#birthsMs.findLast((timeMs) => timeMs <= atMs) ?? 0
       const backups = await net.node(Math.min(...net.nodes.keys())).list(DATABASE, signal)
       const sinceMs = backups.some(({ takenAtMs }) => takenAtMs > bornMs && takenAtMs <= fromMs) ? fromMs : bornMs
-      if (isSettled && !this.#lossesMs.some((lossMs) => lossMs >= sinceMs))
+      // So does a set-back, until the first image of the new lineage.
+      const awaitsImage = (setBackMs: number): boolean =>
+        setBackMs <= atMs && !backups.some(({ takenAtMs }) => takenAtMs > setBackMs && takenAtMs <= fromMs)
+      if (isSettled && !this.#lossesMs.some((lossMs) => lossMs >= sinceMs) && !this.#setBacksMs.some(awaitsImage))
         throw new Error(`at ${atMs} there is a gap without a loss: ${error.message}`)
     }
   }
@@ -242,7 +263,7 @@ class Play {
     for (const { fromMs } of this.#truth) await this.#judge(fromMs + 5, true)
     this.#expectPurged()
     await this.#judgeNeighbour()
-    if (!this.#wasSetBack && net.warnings.some(({ message }) => message.includes('were set back')))
+    if (this.#setBacksMs.length === 0 && net.warnings.some(({ message }) => message.includes('were set back')))
       throw new Error('a node has found a set-back that did not happen')
     const backups = await net.node().list(DATABASE, signal)
     const gaps = await net.node().historyReader.gaps({ network: NETWORK, database: DATABASE, backups }, signal)
@@ -250,7 +271,7 @@ class Play {
     for (let months = 0; months < 3; months += 1) {
       const [restored, last] = [await net.restore(), this.#truth.at(-1)]
       if (months < 1 || this.#exists)
-        if (restored?.content !== last?.content && !(this.#wasSetBack && mayBeAbandoned(restored)))
+        if (restored?.content !== last?.content && !(this.#setBacksMs.length > 0 && mayBeAbandoned(restored)))
           throw new Error(`the last state is ${JSON.stringify(restored)}`)
       await this.#wait(KEEP_MS + DAY_MS)
       await net.node().deleteExpired(signal)

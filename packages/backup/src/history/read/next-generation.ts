@@ -79,6 +79,9 @@ const startOf = async (
     return undefined
   const began = await beginningOf(planning, timeline)
   if (timeline === undefined || began === undefined) return undefined
+  // The segments of its abandoned time may have expired.
+  if (previous !== undefined && setBacksIn(previous) < setBacksIn(copy) && began.timeMs < takenAtMs(previous))
+    return undefined
   const index = began.index - 1
   const hasBeginning = index === 0 || (index === SEED_INDEX && copy.info.position?.index === SEED_INDEX)
   if (hasBeginning) return began.timeMs <= atMs ? { start: { copy, key, index, timeMs: began.timeMs } } : began

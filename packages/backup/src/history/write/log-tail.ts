@@ -1,5 +1,5 @@
 import type { HistoryRecord, HistoryReport, LogEntry } from '@dbcluster/protocol'
-import type { HistoryFill } from '@dbcluster/protocol/internal'
+import { type HistoryFill, setBacksOf } from '@dbcluster/protocol/internal'
 import { lastPurgeOf, purgedIndexOf } from '../../catalog/purge-mark.js'
 import type { Subject } from '../../schedule/backup-plan.js'
 import { OneAtATime } from '../../store/one-at-a-time.js'
@@ -113,6 +113,8 @@ export class LogTail {
    * @throws as {@link ship} does
    */
   async fill({ recovery, afterIndex, untilIndex }: HistoryFill, signal: AbortSignal): Promise<boolean> {
+    // A follower does not list the store by itself, so it may not know of the caller's set-back.
+    if (setBacksOf(recovery) > setBacksOf(this.known.timeline.recovery)) await this.locate(signal)
     const standing = await this.#log.read({}, signal)
     const first = await this.#log.read({ afterIndex }, signal)
     if (standing?.recovery !== recovery || standing.throughIndex < untilIndex || first === undefined) return false
