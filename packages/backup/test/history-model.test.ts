@@ -3,8 +3,12 @@ import { playHistoryModel } from './suites/history-model.js'
 
 test('in random weeks of a database, each moment is restored as it was, or is a gap', () => playHistoryModel(2, 4))
 
+test('other nodes store the first entries that a new leader lacks, while the first image waits for the store', () =>
+  playHistoryModel(263, 1))
+
 test.each([
   ['a database that is replaced right after it gives no abandoned state without a note', 33],
   ['a new lineage gets its image at once, although the followers have not listed the store', 340],
   ['a log that still has its first entry does not pass for the abandoned time', 301],
+  ['a log that differs only within a gap begins a new lineage', 171],
 ])('after a set-back, %s', (_, seed) => playHistoryModel(seed, 1))

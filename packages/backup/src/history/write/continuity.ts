@@ -1,6 +1,7 @@
 /** A history continues only if the replica's log has the entries with which the store ends. An index alone proves nothing: disks that were set back use it again. */
 import type { HistoryRecord } from '@dbcluster/protocol'
-import type { Verdict } from '../../catalog/set-backs.js'
+import { SET_BACK_STEP } from '@dbcluster/protocol/internal'
+import { SPREAD_MAX_MS, type Verdict } from '../../catalog/set-backs.js'
 import { unlessDamaged } from '../../store/store-errors.js'
 import type { HistoryStore } from '../history-store.js'
 import { lastWriteOf, SEGMENT_MAX_BYTES, type SegmentName, type Timeline } from '../segment-name.js'
@@ -47,10 +48,11 @@ export const checkContinuity = async (
 
 /** Compares the last stored write, and the absence of writes after it. A log that was cut there was compared before the cut. */
 const differsFromSegments = async (
-  { source }: WriterContext,
-  { log, found, span }: Continuation & { readonly span: Span },
+  context: WriterContext,
+  continuation: Continuation & { readonly span: Span },
   signal: AbortSignal,
 ): Promise<boolean> => {
+  const [{ source }, { log, found, span }] = [context, continuation]
   if (span.first > Math.min(span.last, found.lastSegmentIndex)) return false
   const stored = await lastStoredSpan(found.segments, { ...span, timeline: found.timeline }, signal)
   const read = stored && (await log.read({ afterIndex: stored.first - 1, maxBytes: SEGMENT_MAX_BYTES }, signal))
@@ -58,8 +60,23 @@ const differsFromSegments = async (
   const entries = read.entries.filter(({ index }) => index <= stored.last)
   const own = entries.length === 0 ? [] : await source.annotate(log.subject.database, entries)
   const { write } = stored
+  if (write === undefined && stored.first > span.first && (await isLaterThanImage(context, continuation, signal)))
+    return true
   if (write === undefined || write.index < read.firstIndex) return own.length > 0
   return own.length !== 1 || !isSameEntry(write, own[0])
+}
+
+/** A gap has no write to compare. But the image after it cannot hold a write that was made later. */
+const isLaterThanImage = async (
+  { clock }: WriterContext,
+  { log, found: { image, timeline } }: Continuation,
+  signal: AbortSignal,
+): Promise<boolean> => {
+  if (image === undefined) return false
+  const position = { recovery: timeline.recovery % SET_BACK_STEP, index: image.index }
+  const machineMs = (await log.lastWriteUpTo(position, signal))?.machine_ms
+  const [earliestMs = 0] = machineMs === undefined ? [] : clock.timesOf(machineMs, false)
+  return earliestMs > image.backup.takenAtMs + SPREAD_MAX_MS
 }
 
 /** A purge leaves an image without its segments. The record of that image has its last write, which is compared in the same way. */

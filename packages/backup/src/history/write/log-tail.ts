@@ -118,7 +118,7 @@ export class LogTail {
     const standing = await this.#log.read({}, signal)
     const first = await this.#log.read({ afterIndex }, signal)
     if (standing?.recovery !== recovery || standing.throughIndex < untilIndex || first === undefined) return false
-    if (first.firstIndex > afterIndex + 1) return true
+    if (lacksEntries(first, afterIndex)) return true
     // After a set-back, the caller learns of the new lineage from its next listing.
     if (!(await this.locate(signal))) return false
     if (this.known.timeline.recovery !== recovery) return true
@@ -185,8 +185,7 @@ export class LogTail {
     this.#isUnconfirmed = false
     if (needsListing) return (await known.locate(this.#log, signal)) ? { isDone: false } : { isDone: true }
     const missing = { recovery: read.recovery, afterIndex: cursor.index, untilIndex: read.firstIndex - 1 }
-    if (options.passesCut !== true && missing.untilIndex > Math.max(cursor.scanned, SEED_INDEX))
-      return { standing, isDone: false, missing }
+    if (options.passesCut !== true && lacksEntries(read, cursor.scanned)) return { standing, isDone: false, missing }
     const step = { read, beforeMs, doubtMs, coversAll, put }
     await this.#store(await this.#passCut(cursor, step), step)
     this.pendingSinceMs = read.isComplete ? undefined : dateOf(entries.at(-1))
@@ -199,9 +198,10 @@ export class LogTail {
   ): Promise<void> {
     const { cursor, timeline } = this.known
     const read = await this.#log.read({ afterIndex: cursor?.scanned, maxBytes: SEGMENT_MAX_BYTES }, signal)
-    if (cursor === undefined || read?.recovery !== timeline.recovery || read.firstIndex > cursor.scanned + 1) return
+    if (cursor === undefined || read?.recovery !== timeline.recovery || lacksEntries(read, cursor.scanned)) return
     const doubtMs = this.#components.clock.doubtMs()
-    await this.#store(cursor, { read: partUpTo(read, untilIndex), beforeMs: 0, doubtMs, coversAll: true, put })
+    const step = { read: partUpTo(read, untilIndex), beforeMs: 0, doubtMs, coversAll: true, put }
+    await this.#store(await this.#passCut(cursor, step), step)
     // A purge does not wait for this node. It writes its mark before it deletes, so either it or this check sees the other's work.
     const mark = lastPurgeOf((await this.#components.catalog().listing(timeline.database, signal)).purges)
     if (mark === undefined || purgedIndexOf(timeline, [mark]) <= cursor.index) return
@@ -282,3 +282,7 @@ const partUpTo = (read: ReplicaRead, lastIndex: number): ReplicaRead => ({
   throughIndex: Math.min(read.throughIndex, lastIndex),
   isComplete: false,
 })
+
+/** Whether a log begins too late to continue an index. No log has the index of a seed, whose image may still wait for the store. */
+const lacksEntries = ({ firstIndex }: ReplicaRead, afterIndex: number): boolean =>
+  firstIndex > Math.max(afterIndex, SEED_INDEX) + 1
