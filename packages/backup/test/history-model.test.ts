@@ -6,6 +6,9 @@ test('in random weeks of a database, each moment is restored as it was, or is a 
 test('other nodes store the first entries that a new leader lacks, while the first image waits for the store', () =>
   playHistoryModel(263, 1))
 
+test('writes that a slow clock dated before all nodes restarted do not pass for earlier ones', () =>
+  playHistoryModel(645, 1))
+
 test.each([
   ['a database that is replaced right after it gives no abandoned state without a note', 33],
   ['a new lineage gets its image at once, although the followers have not listed the store', 340],

@@ -221,13 +221,15 @@ export class NetworkClock implements NetworkTime {
   }
 
   #remember(peerId: string, skewMs: number, nowMs: number): void {
+    // A clock that is wrong at its first reading may have been wrong for long.
+    const fromMs = this.#periods.has(peerId) ? nowMs : 0
     const periods = this.#periods.get(peerId) ?? []
     const last = periods.at(-1)
     if (last?.isOver === false && Math.abs(last.skewMs - skewMs) < CLOCK_TOLERANCE_MS) last.toMs = nowMs
     else {
       if (last !== undefined) last.isOver = true
-      const next = { skewMs, fromMs: nowMs, toMs: nowMs, isOver: false }
-      if (skewMs !== 0) this.#periods.set(peerId, [...periods, next].slice(-PERIODS_MAX))
+      const next = { skewMs, fromMs, toMs: nowMs, isOver: false }
+      this.#periods.set(peerId, skewMs === 0 ? periods : [...periods, next].slice(-PERIODS_MAX))
     }
   }
 }
