@@ -1,17 +1,21 @@
-import { eventually, PLAYS_ALL, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { eventually, isAlive, PLAYS_ALL, rqlitedsIn, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { nodeAt } from '../support/placement.js'
 import { rowsAt, writeSoon } from '../support/rows.js'
+import { SteadyWriter } from '../support/steady-writer.js'
 
 const DATABASES = Array.from({ length: PLAYS_ALL ? 12 : 8 }, (_, at) => `db${at}`)
 /** Ports in each range. */
 const PORTS = 6
 const AT_ONCE = 3
+const MAX_AWAKE = AT_ONCE + 1
+const COUNT_EVERY_MS = 100
 
 let cluster: TestCluster
 beforeAll(async () => {
-  const sets = [`database.max_databases=${DATABASES.length}`, `database.max_awake=${AT_ONCE + 1}`]
-  cluster = await startTestCluster({ gateway: false, databasesMax: PORTS / 2, sets })
+  const sets = [`database.max_databases=${DATABASES.length + 1}`, `database.max_awake=${MAX_AWAKE}`]
+  const keys = { other: { app: 'other', scope: 'write' } } as const
+  cluster = await startTestCluster({ gateway: false, databasesMax: PORTS / 2, sets, keys })
 })
 afterAll(() => cluster?.stop())
 
@@ -38,6 +42,31 @@ const allServe = (node: number, database: string): Promise<unknown> =>
     { everyMs: 200 },
   )
 
+/** A scan takes time. Processes that are still there after it have all run at the same moment. */
+const processesByNode = (): readonly number[] => {
+  const alive = rqlitedsIn(cluster.directory).filter(isAlive)
+  return cluster.nodes.map(({ dataDir }) => alive.filter(({ data }) => data.startsWith(`${dataDir}/`)).length)
+}
+
+/** During the work, another app keeps its database busy without a failure, and no node runs more than `max_awake` processes. */
+const withinPlaces = async (work: () => Promise<unknown>): Promise<void> => {
+  const ofOther = (sql: string) =>
+    cluster.ask(0, { op: 'execute', database: 'busy', statement: { sql } }, { credential: cluster.keys.other ?? '' })
+  await ofOther('CREATE TABLE IF NOT EXISTS names (name)')
+  await ofOther('DELETE FROM names')
+  const writer = new SteadyWriter('row', (name) => ofOther(`INSERT INTO names VALUES ('${name}')`))
+  const counts: number[] = []
+  const timer = setInterval(() => counts.push(...processesByNode()), COUNT_EVERY_MS)
+  await work().finally(() => {
+    clearInterval(timer)
+    return writer.stop()
+  })
+  expect(writer.errors).toEqual([])
+  expect((await ofOther('SELECT name FROM names')).rows?.flat()).toEqual(writer.acknowledged)
+  expect(Math.max(...counts)).toBeGreaterThan(1)
+  expect(Math.max(...counts)).toBeLessThanOrEqual(MAX_AWAKE)
+}
+
 test('eight clients create more databases than there are places, and each creation waits for its turn', async () => {
   const left = [...DATABASES]
   // No request is repeated. Half of the clients sign up first.
@@ -49,12 +78,12 @@ test('eight clients create more databases than there are places, and each creati
       await cluster.ask(node, { op: 'transaction', database, statements }, options)
     }
   }
-  await Promise.all(Array.from({ length: 8 }, (_, client) => work(client)))
+  await withinPlaces(() => Promise.all(Array.from({ length: 8 }, (_, client) => work(client))))
   expect((await cluster.ask(0, { op: 'list' })).databases).toEqual(DATABASES.toSorted())
 }, 300_000)
 
 test('more databases than ports take writes, also after a node was killed, and keep every row', async () => {
-  await forAll(5, (database, node) => insert(node, database, 2))
+  await withinPlaces(() => forAll(5, (database, node) => insert(node, database, 2)))
 
   // It returns with sleepers that name the same ports, and with processes that still run on some of them.
   await nodeAt(cluster, 1).kill('SIGKILL')

@@ -1,13 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { eventually, runCrowd, startTestCluster } from '@dbcluster/testkit'
+import { eventually, startTestCluster } from '@dbcluster/testkit'
 import { expect, test } from '@jest/globals'
-
-test('more databases than places are written to at once: none fails, and no node runs more than max_awake', async () => {
-  const { failures, mostProcesses } = await runCrowd({ databases: 8, maxAwake: 4, atOnce: 4, again: 4 })
-  expect(failures).toEqual([])
-  expect(mostProcesses).toBeGreaterThan(1)
-  expect(mostProcesses).toBeLessThanOrEqual(4)
-}, 240_000)
 
 test('a database gives its only place up after its open transaction, which goes on meanwhile', async () => {
   const sets = ['database.max_awake=1', 'database.replication_factor=1']
