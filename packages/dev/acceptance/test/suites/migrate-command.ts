@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { prepareMigrations } from '@dbcluster/client'
 import { appProgram, eventually, signalProcess, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
 import { deleteAll } from '../support/rows.js'
 import { expectShop, SHOP } from './schema-migrations.js'
@@ -23,9 +22,8 @@ export const describeMigrateCommand = (of: () => TestCluster): void =>
     beforeAll(async () => {
       cluster = of()
       for (const name of [...TENANTS, 'other']) {
-        await cluster.client().database(name)
+        await cluster.ask(0, { op: 'create', database: name, wake: false })
         await cluster.ask(0, { op: 'changeSettings', database: name, hibernation_timeout: '1h' })
-        await hibernate(cluster, 0, name)
       }
       await mkdir(join(cluster.directory, 'migrations'))
       for (const { name, sql } of SHOP) await write(`${name}.sql`, `${sql}\n-- +goose Down\nDROP TABLE runs;\n`)

@@ -1,6 +1,7 @@
 /** Histories in which an open transaction follows each kind of image, and what their restores must give. */
 import { readdirSync } from 'node:fs'
 import { type Client, createClient } from '@dbcluster/client'
+import { PLAYS_ALL } from '@dbcluster/testkit'
 import { expect } from '@jest/globals'
 import { createClient as createLibsqlClient } from '@libsql/client/http'
 import type { StoredNetwork } from '../support/stored-network.js'
@@ -76,7 +77,7 @@ export const expectHistories = async (access: Access): Promise<void> => {
     const as = `${name}-restored`
     const { position, time } = await mistakeIn(client, name)
     const moment = name === 'while-awake' ? { at: new Date(Date.parse(time) - 1) } : { before: position }
-    await client.backups.restore(name, { as, ...moment })
+    await client.backups.restore(name, { as, wake: PLAYS_ALL, ...moment })
     found[name] = (await (await client.database(as)).query('SELECT * FROM people')).rows
   }
   const rows = [
