@@ -97,16 +97,15 @@ describe('what differs by time, chance or replica', () => {
     }
   })
 
-  test('stays what it was when one node after the other stops and starts', async () => {
+  // In CI, one node stops here, and all are killed below.
+  test.each(
+    inTurn([
+      ['stops and starts', stopAndStart],
+      ['is killed together with its rqlited', killAndStart],
+    ] as const),
+  )('stays what it was when one node after the other %s', async (_, restart) => {
     for (const index of inTurn([0, 1, 2])) {
-      await stopAndStart([index])
-      expect(await databaseHashes(cluster, database, index)).toEqual(before)
-    }
-  })
-
-  test('stays what it was when one node after the other is killed together with its rqlited', async () => {
-    for (const index of inTurn([0, 1, 2], 1)) {
-      await killAndStart([index])
+      await restart([index])
       expect(await databaseHashes(cluster, database, index)).toEqual(before)
     }
   })

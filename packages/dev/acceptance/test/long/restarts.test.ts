@@ -1,5 +1,12 @@
 import { readFileSync } from 'node:fs'
-import { eventually, processesBelow, signalProcess, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import {
+  eventually,
+  PLAYS_ALL,
+  processesBelow,
+  signalProcess,
+  startTestCluster,
+  type TestCluster,
+} from '@dbcluster/testkit'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
 import { describeNewAddresses } from '../suites/new-addresses.js'
 import { describePowerCut } from '../suites/power-cut.js'
@@ -115,19 +122,21 @@ describe('everything ends and starts again', () => {
     await clear()
   })
 
-  test('SIGKILL of every node and every rqlited at once, under load', async () => {
-    const load = await writers()
-    await Promise.all(load.map((one) => one.reached(60)))
-    for (const node of cluster.nodes) node.signal('SIGKILL')
-    for (const rqlited of cluster.rqliteds()) signalProcess(rqlited, 'SIGKILL')
-    await Promise.all(cluster.nodes.map((node) => node.kill('SIGKILL')))
-    // One that a dying node had just started.
-    for (const rqlited of cluster.rqliteds()) signalProcess(rqlited, 'SIGKILL')
-    await Promise.all(load.map((one) => one.stop()))
-    await startAll()
-    await expectAll(load)
-    await clear()
-  })
+  // In CI, the test of new addresses below kills everything under load.
+  if (PLAYS_ALL)
+    test('SIGKILL of every node and every rqlited at once, under load', async () => {
+      const load = await writers()
+      await Promise.all(load.map((one) => one.reached(60)))
+      for (const node of cluster.nodes) node.signal('SIGKILL')
+      for (const rqlited of cluster.rqliteds()) signalProcess(rqlited, 'SIGKILL')
+      await Promise.all(cluster.nodes.map((node) => node.kill('SIGKILL')))
+      // One that a dying node had just started.
+      for (const rqlited of cluster.rqliteds()) signalProcess(rqlited, 'SIGKILL')
+      await Promise.all(load.map((one) => one.stop()))
+      await startAll()
+      await expectAll(load)
+      await clear()
+    })
 
   test('SIGKILL of every node, their rqlited processes stay and are adopted', async () => {
     const load = await writers()

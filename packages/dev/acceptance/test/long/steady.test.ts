@@ -42,8 +42,5 @@ describeKeySets(the, () => issuers)
 describeHttps(the)
 describeManyCreations(the)
 describeNarrowTokens(the)
-// `../steady.test.ts` plays the first eight seeds.
-describeValuesModel(
-  the,
-  PLAYS_ALL ? { rounds: REPEAT, seedsPerRound: 20 } : { rounds: 1, seedsPerRound: 8, skipped: 8 },
-)
+// In CI, `../steady.test.ts` plays this model.
+if (PLAYS_ALL) describeValuesModel(the, { rounds: REPEAT, seedsPerRound: 20 })

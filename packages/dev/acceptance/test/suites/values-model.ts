@@ -19,8 +19,6 @@ const ROUND_LIMIT_MS = 300_000
 interface Size {
   readonly rounds: number
   readonly seedsPerRound: number
-  /** Seeds at the start that another file plays. @default 0 */
-  readonly skipped?: number
 }
 
 /** A seed that has run, with the statement that reads all its rows. */
@@ -110,7 +108,7 @@ export const describeValuesModel = (of: () => TestCluster, size: Size): void =>
     }
 
     const rounds = Array.from({ length: size.rounds }, (_, round) => {
-      const first = FIRST_SEED + (size.skipped ?? 0) + round * size.seedsPerRound
+      const first = FIRST_SEED + round * size.seedsPerRound
       return [first, first + size.seedsPerRound - 1, round % 2 === 0 ? 'sql' : 'sqlite'] as const
     })
     test.each(rounds)(
