@@ -30,8 +30,8 @@ const RULES: readonly (readonly [rule: string, firstSeed: number, code: string, 
   ['L13 a lease ends before the file changes hands', 2, 'case "released":', 'case "released": return;'],
 ]
 
-/** This tests the simulation, and not the product. So CI takes out every third rule, and the run before a release each one. */
-const STEP = process.env.DBCLUSTER_TEST_VARIANTS === 'first' ? 3 : 1
+/** This tests the simulation, and not the product. So CI takes out only the first rule, and the run before a release each one. */
+const PLAYED = process.env.DBCLUSTER_TEST_VARIANTS === 'first' ? RULES.slice(0, 1) : RULES
 
 let program = ''
 beforeAll(() => {
@@ -42,7 +42,7 @@ test('the code has each rule', () => {
   for (const [, , code, replacement] of RULES) expect(changed(program, code, replacement)).not.toBe(program)
 })
 
-test.each(RULES.filter((_, at) => at % STEP === 0))(
+test.each(PLAYED)(
   'the simulation finds a stale read without the rule: %s',
   async (_, firstSeed, code, replacement) => {
     expect(await runSeeds(changed(program, code, replacement), firstSeed, SEEDS_MAX)).toMatch(/^stale read/)

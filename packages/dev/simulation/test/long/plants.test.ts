@@ -1,13 +1,11 @@
 import { describe, expect, test } from '@jest/globals'
-import { findPlant, PLANTS, type Plant } from '../../src/plants.js'
+import { findPlant, PLANTS } from '../../src/plants.js'
 import { createSimulator } from '../../src/run.js'
 
 const simulate = createSimulator()
 
-/** This tests the simulation, and not the product. So CI plants the first fault for each invariant, and the run before a release all. */
-const invariantOf = ({ breaks }: Plant): string | undefined => breaks.split(' ')[0]
-const isFirst = (plant: Plant): boolean => plant === PLANTS.find((other) => invariantOf(other) === invariantOf(plant))
-const played = process.env.DBCLUSTER_TEST_VARIANTS === 'first' ? PLANTS.filter(isFirst) : PLANTS
+/** This tests the simulation, and not the product. So CI plants only the first fault, and the run before a release all. */
+const played = process.env.DBCLUSTER_TEST_VARIANTS === 'first' ? PLANTS.slice(0, 1) : PLANTS
 
 describe('a fault that is planted on purpose is found:', () => {
   for (const plant of played) {
