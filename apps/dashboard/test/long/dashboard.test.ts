@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type Client, createClient } from '@dbcluster/client'
-import { createTestIssuer, eventually, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { createTestIssuer, eventually, PLAYS_ALL, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import type { Browser, Route } from 'playwright-core'
@@ -436,7 +436,9 @@ withChromium('the dashboard over real nodes', () => {
       '/nodes',
       '/capacity',
       '/keys',
-      ...['notes', 'my-shop'].flatMap((name) => views.map((view) => `/databases/demo/${name}${view}`)),
+      // A request that keeps a database awake also counts as a read of the sleeping one.
+      ...(PLAYS_ALL ? views : ['/rows']).map((view) => `/databases/demo/notes${view}`),
+      ...views.map((view) => `/databases/demo/my-shop${view}`),
     ]
     const before = await shop.usage()
     for (const address of addresses) {

@@ -1,4 +1,4 @@
-import { inTurn } from '@dbcluster/testkit'
+import { inTurn, PLAYS_ALL } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { Browser } from 'playwright-core'
 import { launch, Tab, withChromium } from '../support/browser.js'
@@ -22,7 +22,8 @@ const VIEWS = [
   ['backups', `${DATABASE}/backups`, 'No backups yet', 'Restore'],
 ] as const
 
-const CASES = [0, 10_000].flatMap((count) => [1_360, 390].map((width) => ({ count, width })))
+/** CI sees the empty pages only narrow, where they have less room. */
+const CASES = [0, 10_000].flatMap((count) => [1_360, 390].map((width) => ({ count, width }))).slice(PLAYS_ALL ? 0 : 1)
 
 // DBCLUSTER_SCREENSHOTS=DIR keeps a picture of each.
 withChromium('the pages over recorded answers', () => {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { createLocalNetwork, type LocalNetwork, type LocalNode } from '../support/local-network.js'
 
 const { DBCLUSTER_TEST_REPEAT: repeat = 1, DBCLUSTER_TEST_VARIANTS: variants } = process.env
-const MEGABYTES = Math.min((variants === 'first' ? 50 : 200) * Number(repeat), 500)
+const MEGABYTES = Math.min((variants === 'first' ? 20 : 200) * Number(repeat), 500)
 
 /** Three nodes, with replicas of each database on all of them. The tests follow one another. */
 let network: LocalNetwork

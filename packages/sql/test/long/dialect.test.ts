@@ -8,7 +8,8 @@ import { type Rqlited, startRqlited } from '../support/rqlited.js'
 
 /* Random expressions, mostly without parentheses, so that a mistake in the precedence of an operator shows. */
 
-const RUNS = 1_000 * Number(process.env.DBCLUSTER_TEST_REPEAT ?? 1)
+const { DBCLUSTER_TEST_REPEAT: repeat = 1, DBCLUSTER_TEST_VARIANTS: variants } = process.env
+const RUNS = (variants === 'first' ? 400 : 1_000) * Number(repeat)
 const seed = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 
 const TABLE = `CREATE TABLE t AS SELECT column1 AS n, column2 AS "like", column3 AS j, column4 AS offset FROM (VALUES

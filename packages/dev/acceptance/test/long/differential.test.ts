@@ -1,4 +1,4 @@
-import { REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { PLAYS_ALL, REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { Findings } from '../support/sql/findings.js'
 import { scenarioOf } from '../support/sql/generate/scenario.js'
@@ -8,7 +8,7 @@ import { type Group, groupsOf, type Way } from '../support/sql/play.js'
 import { isRefusal, readSqlPage } from '../support/sql/sql-page.js'
 
 /** Statements to generate. Each is sent three times: alone, in a batch or transaction, and in an open transaction. */
-const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? 600 * REPEAT)
+const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? (PLAYS_ALL ? 600 * REPEAT : 400))
 /** `DBCLUSTER_TEST_SEED=17 DBCLUSTER_TEST_STATEMENTS=1` repeats one scenario. */
 const FIRST_SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
 /** After this many scenarios, the replicas are compared. */
@@ -83,7 +83,7 @@ test(
     expect(reports.map((report) => report.split('\n')[0])).toEqual([])
     expect(unequal).toEqual([])
     // A product that refuses much, or a generator that makes mostly wrong statements, would pass without these.
-    if (generated < 600) return
+    if (generated < 400) return
     expect(findings.count('refused') / findings.count()).toBeLessThan(0.05)
     expect(findings.count('same result') / findings.count()).toBeGreaterThan(0.7)
   },

@@ -1,4 +1,4 @@
-import { REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
+import { PLAYS_ALL, REPEAT, startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll } from '@jest/globals'
 import { describeLibsql, LIBSQL_KEYS } from '../suites/libsql.js'
 import { describeSqlCases } from '../suites/sql-cases.js'
@@ -17,4 +17,7 @@ const the = (): TestCluster => cluster
 describeSqlPage(the)
 describeSqlCases(the)
 describeLibsql(the)
-testTransactionModel(the, { rounds: REPEAT, seeds: 20, databases: 4 })
+testTransactionModel(the, {
+  rounds: REPEAT,
+  ...(PLAYS_ALL ? { seeds: 20, databases: 4 } : { seeds: 10, databases: 2 }),
+})

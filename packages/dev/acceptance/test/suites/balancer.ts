@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { createClient, type Database } from '@dbcluster/client'
-import { eventually, type TestCluster } from '@dbcluster/testkit'
+import { eventually, PLAYS_ALL, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { hibernate } from '../support/asleep.js'
 import { runCommand } from '../support/command.js'
@@ -10,6 +10,7 @@ import { leaderOf, nodeAt, placedOn } from '../support/placement.js'
 import { deleteAll } from '../support/rows.js'
 
 const INTERVAL_MS = 200
+const BUSY_PAUSE_MS = PLAYS_ALL ? 250 : 500
 const BUSY = ['busy0', 'busy1', 'busy2']
 const ASLEEP = ['asleep0']
 const NAMES = [...BUSY, ...ASLEEP]
@@ -34,7 +35,7 @@ const keepBusy = (database: Database): (() => Promise<void>) => {
         await pause(20)
       })
       expect((await database.query('SELECT count(*) AS n FROM rows')).rows).toEqual([{ n: rows }])
-      await pause(250)
+      await pause(BUSY_PAUSE_MS)
     }
   }
   const outcome = work().catch((error: unknown) => error)

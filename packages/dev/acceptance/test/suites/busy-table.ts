@@ -1,4 +1,4 @@
-import { eventually, signalProcess, type TestCluster } from '@dbcluster/testkit'
+import { eventually, PLAYS_ALL, signalProcess, type TestCluster } from '@dbcluster/testkit'
 import { beforeAll, expect, test } from '@jest/globals'
 import { databaseHashes, distinct } from '../support/dump.js'
 import { leaderOf } from '../support/placement.js'
@@ -6,9 +6,9 @@ import { localValue, replicasOf } from '../support/rqlite-view.js'
 
 /** The database of that table. */
 export const BUSY = 'busy'
-const ROUNDS = 60
+const ROUNDS = PLAYS_ALL ? 60 : 30
 /** Leaders die when the loop gets there. */
-const KILLS = [10, 25, 40]
+const KILLS = PLAYS_ALL ? [10, 25, 40] : [7, 18]
 
 const DEFAULTS = ['CURRENT_TIMESTAMP', '(julianday())', '(random())', '(lower(hex(randomblob(4))))', '1']
 
@@ -29,13 +29,13 @@ export const describeBusyTable = (of: () => TestCluster): void => {
 
   test('a table comes, goes and is renamed under rows that omit its time, while leaders are killed', async () => {
     const inserted = await disturb(of())
-    expect(inserted).toBeGreaterThan(20)
+    expect(inserted).toBeGreaterThan(ROUNDS / 3)
     const before = await databaseHashes(of(), BUSY)
     expect(distinct(before)).toEqual({ nodes: 1, rqliteds: 1 })
     const [replica] = replicasOf(of(), BUSY)
     if (replica === undefined) throw new Error('no process')
     const tables = "SELECT count(*) FROM sqlite_schema WHERE name GLOB 'busy_*'"
-    expect(await localValue(replica, tables)).toBeGreaterThan(20)
+    expect(await localValue(replica, tables)).toBeGreaterThan(ROUNDS / 3)
   })
 }
 
