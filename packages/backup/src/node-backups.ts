@@ -194,11 +194,11 @@ const subjectOfRemoved = ({ name, ...replica }: RemovedReplica, record: Database
 })
 
 const historySourceOf = (
-  { coordinator, history, peerId }: NodeBackupsComponents,
+  { coordinator, history, peerId, clock }: NodeBackupsComponents,
   ended: HistorySource['ended'],
 ): HistorySource | undefined => {
   if (history === undefined || coordinator.onChanged === undefined) return undefined
-  const follower = new MetadataFollower(peerId, () => coordinator.databases(''))
+  const follower = new MetadataFollower(peerId, () => coordinator.databases(''), clock?.nowMs)
   coordinator.onChanged((change) => follower.onChange(change))
   return {
     ...history,

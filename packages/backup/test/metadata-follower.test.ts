@@ -1,5 +1,6 @@
 import type { DatabaseRecord, Logger, ReplicaState } from '@dbcluster/protocol'
 import { expect, test } from '@jest/globals'
+import { isImageDue, NO_GROWTH } from '../src/history/write/image-plan.js'
 import { BackupKeeper } from '../src/schedule/backup-keeper.js'
 import { MetadataFollower } from '../src/schedule/metadata-follower.js'
 
@@ -61,6 +62,32 @@ test('the schedule reads all databases once, and then only those that change', a
   expect(await after(recordOf(7, { status: 'stopped', run: 2 }))).toEqual(['app_7/1'])
   expect(await after()).toEqual([])
   expect(work.scans).toBe(1)
+})
+
+test('a damaged replica makes one image due, if writes follow the last one', () => {
+  const record = recordOf(0, { status: 'active', run: 2 })
+  let nowMs = 10
+  const follower = new MetadataFollower(
+    'a',
+    () => [record],
+    () => nowMs,
+  )
+  follower.takeChanges()
+  const b = {
+    value: { clusterId: record.decree.clusterId, status: 'lost', damage: 'a flipped bit' },
+    clock: {},
+  } as const
+  for (nowMs of [20, 30])
+    follower.onChange({ type: 'recordChanged', record: { ...record, replicas: { ...record.replicas, b } } })
+  const subject = follower.takeChanges().get(record.decree.clusterId) ?? {}
+  const rules = { source: { sqliteVersion: '3' }, settingsIntervalMs: 0, nowMs: () => nowMs }
+  const isDue = (takenAtMs: number, writes: number): boolean =>
+    isImageDue(
+      { id: '', takenAtMs, settings: '', sqliteVersion: '3', fileBytes: 0, growth: { ...NO_GROWTH, writes } },
+      subject,
+      rules,
+    )
+  expect([isDue(15, 1), isDue(15, 0), isDue(25, 1)]).toEqual([true, false, false])
 })
 
 test('a database that was deleted or replaced leaves the schedule', async () => {

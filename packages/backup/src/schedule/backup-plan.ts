@@ -31,6 +31,8 @@ export interface Subject {
   readonly settings?: SettingValues | undefined
   /** @internal Its log begins after a snapshot of an empty file. */
   readonly beganEmpty?: boolean | undefined
+  /** @internal When this node last learned that a replica was damaged. */
+  readonly damagedAtMs?: number | undefined
   /** Of a replica whose database has ended: when this node set it aside, and what it holds. */
   readonly removedAtMs?: number
   readonly position?: CopyPosition | undefined

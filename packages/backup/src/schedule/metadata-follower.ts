@@ -13,16 +13,20 @@ export interface MetadataChange {
 export class MetadataFollower {
   readonly #peerId: string
   readonly #all: () => readonly DatabaseRecord[]
+  readonly #nowMs: () => number
   /** By name: the records that were taken last. Undefined before the first time. */
   #taken: Map<string, DatabaseRecord> | undefined
   readonly #changed = new Map<string, DatabaseRecord>()
   /** By peer id: the name and the address. The other fields of a node change with each wake. */
   readonly #nodes = new Map<string, string>()
+  /** By name: when a record began to show a damaged replica. */
+  readonly #damagedAtMs = new Map<string, number>()
   /** Grows with each change that the record of the network may show. Sleeps and wakes are none. */
   revision = 0
 
   /** @param all the usable databases */
-  constructor(peerId: string, all: () => readonly DatabaseRecord[]) {
+  constructor(peerId: string, all: () => readonly DatabaseRecord[], nowMs: () => number = Date.now) {
+    this.#nowMs = nowMs
     this.#peerId = peerId
     this.#all = all
   }
@@ -36,6 +40,9 @@ export class MetadataFollower {
     const before = this.#changed.get(record.name) ?? this.#taken.get(record.name)
     if (before === undefined || compareCanonical(lasting(before), lasting(record)) !== 0) this.revision += 1
     this.#changed.set(record.name, record)
+    if (record.deleted) this.#damagedAtMs.delete(record.name)
+    else if (damagedOf(record).some((peerId) => !damagedOf(before).includes(peerId)))
+      this.#damagedAtMs.set(record.name, this.#nowMs())
   }
 
   /** By cluster id: the databases that changed since the last call, at first all. Undefined: this node cannot copy that one. */
@@ -53,7 +60,8 @@ export class MetadataFollower {
       else this.#taken.delete(record.name)
     }
     const usable = records.filter(({ established, deleted }) => established && !deleted)
-    for (const subject of subjectsOf(usable, this.#peerId)) changes.set(subject.clusterId, subject)
+    for (const subject of subjectsOf(usable, this.#peerId))
+      changes.set(subject.clusterId, { ...subject, damagedAtMs: this.#damagedAtMs.get(subject.database) })
     return changes
   }
 
@@ -63,6 +71,9 @@ export class MetadataFollower {
     this.#nodes.set(peerId, shown)
   }
 }
+
+const damagedOf = (record: DatabaseRecord | undefined): readonly string[] =>
+  Object.entries(record?.replicas ?? {}).flatMap(([peerId, { value }]) => (value.damage === undefined ? [] : peerId))
 
 /** A record without the reports of its replicas. */
 const lasting = ({ replicas: _replicas, clock: _clock, ...rest }: DatabaseRecord): unknown => rest

@@ -49,7 +49,7 @@ export interface ImageRules {
 /** When the next image of a database is due. `Infinity`: not before the next write. */
 export const imageDueMs = (
   image: StoredImage | undefined,
-  { rest, settings }: Pick<Subject, 'rest' | 'settings'>,
+  { rest, settings, damagedAtMs = -1 }: Pick<Subject, 'rest' | 'settings' | 'damagedAtMs'>,
   { source, settingsIntervalMs, nowMs }: ImageRules,
 ): number => {
   if (image === undefined) return nowMs()
@@ -59,6 +59,8 @@ export const imageDueMs = (
     writes >= WRITES_MAX || bytes >= Math.max(image.fileBytes, BYTES_MIN) || silentSegments >= SILENT_SEGMENTS_MAX
   // A sleeping database without later writes needs no replay, so an upgrade does not copy all of those.
   if (isLong || (image.sqliteVersion !== source.sqliteVersion && (isAwake || writes > 0))) return nowMs()
+  // A damaged leader may have stored wrong outcomes of its writes, and no replay gets past those.
+  if (writes > 0 && image.takenAtMs < damagedAtMs && damagedAtMs <= nowMs()) return nowMs()
   // While the clocks differ, segments have the earliest possible time, and images have the latest.
   const sinceMs = Math.max(firstWriteMs, image.takenAtMs <= nowMs() ? image.takenAtMs : 0)
   const { emptyUntilMs = sinceMs + IMAGE_AFTER_MS } = image

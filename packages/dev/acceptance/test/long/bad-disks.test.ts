@@ -85,6 +85,26 @@ describe('a database', () => {
     await eventually('it has healed', () => expectHealed(cluster, database).then(() => true))
   })
 
+  test('whose damaged leader has accepted a duplicate key can be restored to the present', async () => {
+    const [database, client] = ['doubled', cluster.client(0)]
+    await cluster.ask(0, { op: 'create', database, from: 'accounts', wake: false })
+    const orders = await client.database(database)
+    await orders.execute('CREATE TABLE orders (id TEXT PRIMARY KEY) WITHOUT ROWID')
+    const order = () => orders.transaction(["INSERT INTO orders VALUES ('1100 pens')"])
+    await order()
+    await hibernate(cluster, 0, database)
+    await cluster.ask(0, { op: 'wake', database })
+    const leader = await leaderOf(cluster, 0, database)
+    HARMS['a flipped bit'](FILES['SQLite file'](directoryOf(cluster, leader, database)), '1100 pens')
+    await order()
+    await eventually('it has healed', async () => (await scrub(cluster, database)).sound === 3)
+    const restore = () => client.backups.restore(database, { at: new Date(), as: 'single', wake: false })
+    await eventually('it has a new image', () => restore().then(() => true))
+    expect(await (await client.database('single')).query('SELECT id FROM orders')).toMatchObject({
+      rows: [{ id: '1100 pens' }],
+    })
+  })
+
   test('that was never awake is read from another replica', async () => {
     const database = 'unborn'
     await cluster.ask(0, { op: 'create', database, from: 'accounts', wake: false })
