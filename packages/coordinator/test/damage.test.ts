@@ -176,7 +176,8 @@ describe('sleeping replicas', () => {
       for (const peerId of NODES) node(peerId).checksum = undefined
       sleep()
       hash({ NodeA: OLD, NodeB: OLD, NodeC: OLD })
-      for (const peerId of NODES) cluster.restart(peerId)
+      // With few places, a replica that wakes reports nothing until it has one.
+      for (const peerId of NODES) cluster.restart(peerId, { maxAwake: 1 })
       cluster.pass(10_000)
     })
 

@@ -86,6 +86,7 @@ export const comparisonOf = (
   isScrub: boolean,
 ): 'agrees' | 'differs' | 'pending' | 'unknown' => {
   const { integrity, replica, stopped, context } = pass
+  if (integrity.wokeUnverified && pass.own === undefined) return 'pending'
   const at = positionOf(pass)
   if (at === undefined || context.level < CHECKSUM_LEVEL) return 'agrees'
   const [own, others] = contentsAt(pass, at)

@@ -75,7 +75,7 @@ export const onVerified = ({ context, replicas }: Components, event: HostAnswer<
 /** Answers the callers whose comparison has ended. */
 export const answerVerifiers = (pass: ReconcileContext): boolean => {
   const { verifiers = [] } = pass.replica
-  if (pass.integrity.wokeUnverified && comparisonOf(pass, false) !== 'pending')
+  if (pass.integrity.wokeUnverified && pass.replica.process === 'ready' && comparisonOf(pass, false) !== 'pending')
     pass.noteIntegrity({ wokeUnverified: false })
   for (const verifier of verifiers) {
     const isOver = verifier.period !== pass.period || pass.own?.damage !== undefined
