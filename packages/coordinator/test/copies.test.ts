@@ -44,6 +44,15 @@ test('a drain copies many sleepers, a few at a time and without a process or a p
   expect([starts(cluster), cluster.node('NodeD').leases.size]).toEqual([[], 0])
 })
 
+test("a copy has its source's checksum from its first report on", () => {
+  const state = { checksum: { lastIndex: 9, value: 7 } }
+  const cluster = startWith('ABCD', [sleeper(NAME, 'ABC', { NodeA: state, NodeB: state, NodeC: state })], CONFIG)
+  drain(cluster, 'NodeC')
+  cluster.pass(2_000)
+  expect([placed(cluster), savedAt(cluster, 'NodeD')?.stopped?.checksum]).toEqual(['ABD', 7])
+  expect(cluster.node('NodeD').all('verifyReplica')).toEqual([])
+})
+
 test('the balancer moves sleepers without its pause', () => {
   const records = Array.from({ length: 60 }, (_, index) => sleeper(`app_db${index}`, 'ABC'))
   const cluster = startWith('ABCD', records, { balanceIntervalMs: 1_000 })

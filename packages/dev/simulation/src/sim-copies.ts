@@ -33,6 +33,8 @@ export const simCopies = (
         const { log, snapshotIndex, slack, harm } = original
         if (harm !== undefined) return fail(new Error('the files were damaged since their check'))
         const stopRecord = machine.temper.verifies ? withChecksum(stopped, original) : stopped
+        if (stopRecord.checksum !== (stopped.checksum ?? stopRecord.checksum))
+          return fail(new Error('the files do not match the checksum of their source'))
         Object.assign(directory, { log: log.copy(), snapshotIndex, slack, stopRecord, recovery })
         after(random.between(0, 5), () => settle(true))
       })

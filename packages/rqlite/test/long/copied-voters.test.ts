@@ -38,6 +38,8 @@ test('after a copy, a survivor refuses the replaced voter, and serves with the n
   await expect(absent.host.newReplicas.copies.check(sleeperOf(absent))).rejects.toThrow('no finished snapshot')
   const { decree } = newcomer
   const from = { source: survivor.assignment.peerId, stopped: stopped as StopRecord, recovery: 0, decree }
+  const other = { ...sleeperOf(newcomer), ...from, stopped: { ...from.stopped, checksum: 1 } }
+  await expect(newcomer.host.newReplicas.copies.fetch(other)).rejects.toThrow('checksum of their source')
   await newcomer.host.newReplicas.copies.fetch({ ...sleeperOf(newcomer), ...from })
   const history = await newcomer.host.logs.read(NAME, { afterIndex: 0, maxBytes: 100_000 })
   expect(history?.entries).toHaveLength(1)

@@ -50,8 +50,11 @@ const begin = (
   { record, newcomer, plan, source, from }: Fetch & { readonly from: string },
   assignment: ReplicaAssignment,
 ): void => {
-  const { stopped, placement } = plan
-  const { copyTerm, recovery = 0 } = placement
+  const { copyTerm, recovery = 0 } = plan.placement
+  // The copy must have the checksum of its source. Without one, it gets its own when it is first verified.
+  const { checksum: _, ...plain } = plan.stopped
+  const { checksum } = record.replicas[source]?.value ?? {}
+  const stopped = checksum?.lastIndex === plain.lastIndex ? { ...plain, checksum: checksum.value } : plain
   replicas.begin({ ...newReplica(vacant(record, assignment)), phase: 'found' }, (pass) => {
     const copy = { newcomer, plan, promised: ZERO_BALLOT }
     pass.save({ role: 'copy', spawned: true, asleep: true, run: stopped.run, recovery, copy, copyTerm })
@@ -76,9 +79,7 @@ export const onFetched = ({ replicas }: Components, { question, answer, error }:
   const obstacle = error?.message ?? 'its host cannot copy replicas'
   replicas.update(question, (pass) => {
     if (answer === undefined) return leave(pass, obstacle)
-    // The copy gets its own checksum when it is first verified.
-    const { checksum: _, ...plain } = stopped
-    pass.save({ stopped: plain })
+    pass.save({ stopped })
     pass.become({ copying: undefined })
     pass.report({ status: 'stopped' })
   })

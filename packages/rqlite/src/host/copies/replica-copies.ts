@@ -88,6 +88,8 @@ export class ReplicaCopies implements SleeperCopies {
       for (const path of lineage) createMarkedFile(path, { recovery })
       const { damage, ...own } = await withChecksums(directory, stopped, signal)
       if (damage !== undefined) throw obstacle(damage.finding)
+      if (own.record.checksum !== (stopped.checksum ?? own.record.checksum))
+        throw obstacle('its files do not match the checksum of their source')
       createStopFile(directory, own)
       await Promise.all([files.member, ...lineage, files.stopped, directory, this.#dataDir].map(syncLocalPath))
       return true as const
