@@ -84,7 +84,7 @@ export class Rebuilds {
       : 'its last write has failed, and no leader has confirmed that'
     this.#components.logger.error('A replica may lack a write: it is rebuilt from its log', { database, finding })
     // A replay has not helped, so the leader may be the one that is wrong.
-    const details = { disputes: differs && this.isSuspect(database) }
+    const details = { disputes: this.isSuspect(database) }
     if (leads) this.#suspects.set(database, { yieldedFor: doubts[0] })
     const message = `the replica may lack a write: ${finding}`
     this.#rebuild(replica, new DbClusterError('DATABASE_UNAVAILABLE', message, { details }))

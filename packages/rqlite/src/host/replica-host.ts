@@ -117,7 +117,7 @@ export type ReplicaNews =
   /** It serves: a read through Raft worked. Its directory is of this recovery. A newcomer waits, and names none. */
   | { readonly type: 'replicaReady'; readonly recovery?: number }
   | { readonly type: 'replicaGathered'; readonly voters: number }
-  /** `cause`: another program has its ports, or the disk is full. `disputes`: it contradicts the leader's proof, also after a replay. */
+  /** `cause`: another program has its ports, or the disk is full. `disputes`: its proof has failed, also after a replay. */
   | {
       readonly type: 'replicaFailed'
       readonly error: string
