@@ -1,4 +1,5 @@
-import { open, stat } from 'node:fs/promises'
+import { statSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { freeBytes as freeBytesOf } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 
@@ -42,14 +43,13 @@ export const usedBytesOf = async (file: string): Promise<number> => {
 }
 
 /** Returns the total size in bytes of a database's file and its write-ahead log. */
-export const sizeOf = async (file: string): Promise<number> => {
-  const sizes = await Promise.all(
-    [file, `${file}-wal`].map((path) =>
-      stat(path).then(
-        ({ size }) => size,
-        () => 0,
-      ),
-    ),
-  )
-  return sizes.reduce((sum, size) => sum + size, 0)
+export const sizeOf = async (file: string): Promise<number> => bytesOf(file) + bytesOf(`${file}-wal`)
+
+/** Each sign-up calls this. A turn of the thread pool, and the error for a missing file, would cost more than the call. */
+const bytesOf = (path: string): number => {
+  try {
+    return statSync(path, { throwIfNoEntry: false })?.size ?? 0
+  } catch {
+    return 0
+  }
 }
