@@ -11,6 +11,7 @@ import {
   type TestClusterInit,
 } from '@dbcluster/testkit'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { scrub } from '../suites/damage-table.js'
 import { runCommand } from '../support/command.js'
 import { hasImage, now } from '../support/history/moments.js'
 import { nodeAt } from '../support/placement.js'
@@ -76,10 +77,9 @@ test.each<[string, (name: string) => Promise<unknown>]>([
 test('a damaged replica of a template is not the source of a sign-up', async () => {
   await hasImage(cluster, 'customer1')
   const path = join(nodeAt(cluster, 0).dataDir, 'demo_customer1', 'rqlite', 'db.sqlite')
-  const sound = readFileSync(path)
-  writeFileSync(path, Buffer.from(sound).fill(0xff, 4_096))
+  writeFileSync(path, readFileSync(path).fill(0xff, 4_096))
   await cluster.ask(0, { op: 'create', database: 'spared', from: 'customer1', wake: false })
-  writeFileSync(path, sound)
+  await eventually('the template is whole again', async () => (await scrub(cluster, 'customer1')).sound === 3)
   await eventually('the node knows it', () => cluster.ask(0, { op: 'settings', database: 'spared' }))
   expect(await rowsAt(cluster, 0, 'spared')).toEqual([1, 2])
 })
