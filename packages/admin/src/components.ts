@@ -32,7 +32,7 @@ export interface AdminComponents extends DatabaseComponents {
   /** Measures the disk space that each replica on this node uses. */
   readonly sizes: Pick<ReplicaSizes, 'of'>
   /** Lists this node's quarantined replicas of deleted or replaced databases, oldest first. */
-  readonly removedReplicas: Pick<RemovedReplicas, 'list'> & Partial<Pick<RemovedReplicas, 'verify' | 'isSound'>>
+  readonly removedReplicas: Pick<RemovedReplicas, 'list'> & Partial<Pick<RemovedReplicas, 'verify'>>
   /** Lists all replicas in this node's quarantine, for the status of a drained node. If undefined, that status shows no quarantined replicas. */
   readonly remains: Pick<Remains, 'list'> | undefined
   /** Copies a replica at an exact Raft index, and replays archived writes. Undefined if the node cannot read the log of its rqlited. */

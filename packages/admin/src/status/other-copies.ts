@@ -9,13 +9,15 @@ import {
   type QuarantinedReplicas,
   QuarantinedReplicasSchema,
 } from '@dbcluster/protocol/internal'
+import type { RemovedReplicas } from '@dbcluster/rqlite'
 import type { AdminComponents } from '../components.js'
 
 const ANSWER_WITHIN_MS = 3_000
 const checker = createChecker(QuarantinedReplicasSchema)
 
 /** What a node needs to compare its quarantine with those of the other nodes. */
-export interface OtherCopiesComponents extends Pick<AdminComponents, 'network' | 'removedReplicas'> {
+export interface OtherCopiesComponents extends Pick<AdminComponents, 'network'> {
+  readonly removedReplicas: AdminComponents['removedReplicas'] & Partial<Pick<RemovedReplicas, 'isSound'>>
   readonly coordinator: Pick<Coordinator, 'nodes' | 'roster' | 'level'>
   readonly backups: Pick<Backups, 'hasLastCopy'> | undefined
 }

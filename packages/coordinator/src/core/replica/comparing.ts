@@ -3,6 +3,7 @@ import { CHECKSUM_LEVEL } from '@dbcluster/protocol/internal'
 import type { HostAnswer } from '../host-questions.js'
 import { onDamage } from './damage.js'
 import { DIFFERS } from './disowned.js'
+import { COMPARE_EVERY_MS, HASHING } from './due-comparisons.js'
 import { lose } from './leaving.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { keyOf, NEVER, type Report, runOf } from './replica.js'
@@ -17,35 +18,10 @@ import { keyOf, NEVER, type Report, runOf } from './replica.js'
 type Content = NonNullable<ReplicaState['content']>
 type Position = NonNullable<ReplicaState['comparesAt']>
 
-/** How often the rows of one database are hashed, unless a caller waits. */
-const COMPARE_EVERY_MS = 24 * 60 * 60_000
-const QUIET_AFTER_START_MS = 10 * 60_000
-const HASHING = { triesMax: 3, againMs: 2_000 } as const
 /** How long callers wait for the checksums of the other replicas. */
 const CHECKSUM_WAIT_MS = 1_000
 /** Callers wait this long for the hashes of the other replicas, plus a multiple of the time that their own has taken. */
 const HASH_WAIT = { ms: 30_000, times: 3 } as const
-
-/**
- * The initial `hashedMs` of a replica that sleeps when its node starts. It makes a comparison due soon, because the node may
- * never run for a whole day. The delay of `QUIET_AFTER_START_MS` keeps a start from hashing all sleeping replicas at once.
- */
-export const hashedMsAtStart = (nowMs: number): number => nowMs + QUIET_AFTER_START_MS - COMPARE_EVERY_MS
-
-/** Whether the rows of the replica were hashed within a day. */
-export const wasComparedToday = ({ replica, nowMs }: ReconcileContext): boolean =>
-  nowMs < replica.hashedMs + COMPARE_EVERY_MS
-
-/** Whether a sleeper without checksums has the files of an earlier release. They may have been damaged for long, also since their last hash. */
-export const hasEarlierFiles = ({ replica, saved, context }: ReconcileContext): boolean =>
-  context.level >= CHECKSUM_LEVEL && replica.processSinceMs === 0 && saved.role !== 'copy' && !saved.copied
-
-/** Asks for a comparison now. Attempts that have failed begin again. */
-export const wantComparison = (pass: ReconcileContext): void => {
-  const { hashing } = pass.integrity
-  const hasFailed = hashing !== undefined && hashing.againMs !== NEVER && hashing.tries >= HASHING.triesMax
-  pass.noteIntegrity({ wantsComparison: true, ...(hasFailed && { hashing: { ...hashing, tries: 0 } }) })
-}
 
 /** Hashes the replica's rows if that is due, and judges it by the hashes of the others. */
 export const compare = (pass: ReconcileContext): boolean => {

@@ -1,5 +1,5 @@
 import type { NodeMessageOf } from '@dbcluster/protocol'
-import { hasEarlierFiles, wantComparison } from './comparing.js'
+import { hasEarlierFiles, wantComparison } from './due-comparisons.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { keyOf, NEVER, NEW_RUN, runOf } from './replica.js'
 
