@@ -127,6 +127,8 @@ export const AcceptorReadSchema = Type.Object(
     after: Type.String(),
     /** Level 5. The hash of the reader's own page. */
     hash: Type.Optional(PageHash),
+    /** Level 6. The reader recovers the network, so a member that may not vote answers too. */
+    recovers: Type.Optional(Type.Literal(true)),
   },
   closed,
 )

@@ -17,6 +17,7 @@ export class MemoryReader {
   readonly #context: CoreContext
   readonly readId: string
   readonly #roster: Roster
+  readonly #recovers: boolean
   readonly #entries = new AcceptorTable()
   readonly #done = new Set<string>()
   /** For each acceptor that is still being read, the last name received. */
@@ -31,8 +32,9 @@ export class MemoryReader {
   /** When a cursor last advanced. Final pages do not count. */
   advancedAtMs = Number.NEGATIVE_INFINITY
 
-  /** Asks each acceptor for its first page. */
-  constructor(context: CoreContext, roster: Roster) {
+  /** Asks each acceptor for its first page. @param recovers also ask the members that may not vote. Their answers prove no majority */
+  constructor(context: CoreContext, roster: Roster, recovers = false) {
+    this.#recovers = recovers
     this.#context = context
     this.readId = context.freshId()
     this.#roster = roster
@@ -116,6 +118,7 @@ export class MemoryReader {
       epoch: this.#roster.epoch,
       after,
       ...(hash && { hash }),
+      ...(this.#recovers && { recovers: true }),
     })
   }
 

@@ -1,4 +1,5 @@
 import type { NodeMessageOf, Roster } from '@dbcluster/protocol'
+import { SET_BACK_LEVEL } from '@dbcluster/protocol/internal'
 import { type CoreContext, Part } from '../../context.js'
 import { hashOfPage, lastNameOf, pageAfter } from '../consensus/memory-page.js'
 import { MemoryReader, rememberAll } from '../consensus/memory-reader.js'
@@ -105,7 +106,7 @@ export class Membership extends Part {
 
   /** The first step of a network's recovery: reads the memory of the members that are still up. */
   readSurvivors(roster: Roster): Pick<MemoryReader, 'advancedAtMs'> {
-    this.#survivors = new MemoryReader(this.context, roster)
+    this.#survivors = new MemoryReader(this.context, roster, this.context.level >= SET_BACK_LEVEL)
     return this.#survivors
   }
 
@@ -124,9 +125,10 @@ export class Membership extends Part {
   }
 
   /** Sends a page of this node's memory to a proposer. A proposer in a different epoch gets the roster instead. */
-  onRead(from: string, { readId, epoch, after, hash }: NodeMessageOf<'NODE_ACCEPTOR_READ'>): void {
+  onRead(from: string, { readId, epoch, after, hash, recovers }: NodeMessageOf<'NODE_ACCEPTOR_READ'>): void {
     const { acceptors, mayVote, roster } = this.context
-    if (roster === undefined || !mayVote) return
+    // Beside a majority of old disks, the newest one cannot be confirmed. A recovery needs its memory most.
+    if (roster === undefined || !(mayVote || recovers)) return
     if (roster.epoch !== epoch) return this.context.send(from, { type: 'NODE_ROSTER', roster })
     if (after !== '') this.#components.rosterChanges.onCopyBy(from)
     const page = pageAfter(this.context, acceptors, after)
