@@ -221,8 +221,8 @@ export class NetworkClock implements NetworkTime {
   }
 
   #remember(peerId: string, skewMs: number, nowMs: number): void {
-    // A clock that is wrong at its first reading may have been wrong for long.
-    const fromMs = this.#periods.has(peerId) ? nowMs : 0
+    // A clock that is slow at its first reading may have been so for long. For a fast one, that would put all earlier entries in doubt.
+    const fromMs = this.#periods.has(peerId) || skewMs > 0 ? nowMs : 0
     const periods = this.#periods.get(peerId) ?? []
     const last = periods.at(-1)
     if (last?.isOver === false && Math.abs(last.skewMs - skewMs) < CLOCK_TOLERANCE_MS) last.toMs = nowMs
