@@ -117,6 +117,8 @@ test('after all disks were set back, a restore gives the present rows, and the a
   await startFromCopies(cluster.nodes)
   await cluster.settled()
   for (const n of numbers(1, 50)) await writeSoon(cluster, 0, awake, n)
+  // The moments before the first image of the new lineage are a gap.
+  await hasImage(cluster, awake, 1_000)
   expect(await restoredRows(cluster, awake, { at: await now() })).toEqual(numbers(0, 51))
   expect(await restoredRows(cluster, awake, { at })).toEqual([0, ...numbers(100, 30)])
   expect(await backups.check(awake)).toMatchObject({ damaged: [], gaps: [{ to: expect.any(String) }] })
