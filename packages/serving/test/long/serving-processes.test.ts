@@ -89,7 +89,11 @@ const create = (processes: number, port = 0): ServingProcesses => {
   return serving
 }
 
-const pids = (): readonly number[] => Object.values(cluster.workers ?? {}).map((worker) => worker?.process.pid ?? 0)
+/** Node.js lists a worker that has exited until its channel has closed too, and the two events come in either order. */
+const pids = (): readonly number[] =>
+  Object.values(cluster.workers ?? {}).flatMap((worker) =>
+    worker?.isDead() === false ? [worker.process.pid ?? 0] : [],
+  )
 
 /** The name that a query returns, over a connection of its own, so that all processes get some. */
 const ask = async (url: string, sql = BY_KEY): Promise<string> => {
