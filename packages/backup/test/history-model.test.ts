@@ -9,6 +9,9 @@ test('other nodes store the first entries that a new leader lacks, while the fir
 test('writes that a slow clock dated before all nodes restarted do not pass for earlier ones', () =>
   playHistoryModel(645, 1))
 
+test('a restore after the end of the history names no time before the writes that it has', () =>
+  playHistoryModel(715, 1))
+
 test.each([
   ['a database that is replaced right after it gives no abandoned state without a note', 33],
   ['a new lineage gets its image at once, although the followers have not listed the store', 340],

@@ -3,7 +3,7 @@ import type { Backup } from '../../catalog/listing.js'
 import { fetchAhead } from '../../store/fetch-ahead.js'
 import type { HistoryStore } from '../history-store.js'
 import type { Segment } from '../segment.js'
-import { folderIndexOf, type SegmentName, type Timeline } from '../segment-name.js'
+import { folderIndexOf, lastWriteOf, type SegmentEnd, type SegmentName, type Timeline } from '../segment-name.js'
 
 /** Segments without a hole between them. */
 export interface Chain {
@@ -73,6 +73,10 @@ export async function* recordsOf(
     lastIndex = name.last
   }
 }
+
+/** Where the last write of a chain is. Undefined if it has none. */
+export const lastWriteIn = ({ segments }: Chain): SegmentEnd | undefined =>
+  segments.map(lastWriteOf).findLast((end) => end !== undefined)
 
 /** Whether a replay stops before this entry. */
 export const isBeyond = ({ index, appendedAtMs }: HistoryRecord, end: ReplayEnd): boolean =>

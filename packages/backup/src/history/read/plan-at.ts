@@ -1,8 +1,7 @@
 import { chooseBackup } from '@dbcluster/protocol'
 import { SPREAD_MAX_MS } from '../../catalog/set-backs.js'
 import { hasEnded, isSameGeneration, type Restorable, takenAtMs } from '../../restorable.js'
-import { lastWriteOf } from '../segment-name.js'
-import { isSameTimeline, recordsOf } from './chain.js'
+import { isSameTimeline, lastWriteIn, recordsOf } from './chain.js'
 import { hasTableInHistory } from './generations.js'
 import { beforeFirstCopy, uncopiedGeneration } from './next-generation.js'
 import {
@@ -76,8 +75,8 @@ const chooseCopy = (copies: readonly Restorable[], atMs: number): Restorable | u
 const lastBackup = async (planning: Planning, copy: Restorable, latest: RestorePlan): Promise<RestorePlan> => {
   if (copy.stored?.note?.isEmpty === true) return latest
   const index = copy.info.position?.index ?? 0
-  const later = latest.replay?.chain.segments.map(lastWriteOf).findLast((end) => end !== undefined && end.last > index)
-  if (later === undefined) return asItIs(planning, copy)
+  const later = latest.replay && lastWriteIn(latest.replay.chain)
+  if (later === undefined || later.last <= index) return asItIs(planning, copy)
   const oldestMs = planning.nowMs - planning.intervalMs
   if (later.throughMs <= oldestMs) return latest
   const plan = takenAtMs(copy) < oldestMs ? await fromCopy(planning, copy, oldestMs) : asItIs(planning, copy)
@@ -99,7 +98,7 @@ const fromCopy = async (planning: Planning, copy: Restorable, atMs: number): Pro
   if (chain.lastIndex <= position.index) return withoutReplay(planning, alone)
   if (!hasEnded(copy)) return follow(planning, start, atMs)
   const plan = { ...asItIs(planning, copy), copy: start.copy, replay: { chain, end } }
-  const written = chain.segments.map(lastWriteOf).findLast((one) => one !== undefined)
+  const written = lastWriteIn(chain)
   if (written === undefined || written.last <= position.index || takenAtMs(copy) - written.throughMs < SPREAD_MAX_MS)
     return plan
   // No majority can say any more which of the two happened.
@@ -128,17 +127,19 @@ const follow = async (planning: Planning, start: Start, atMs: number): Promise<R
   const endMs = endOf(planning, start, chain)
   if (endMs >= atMs) return { ...replayed, timeMs: atMs, notes: [] }
   const gap = gapAfter(planning, start, chain)
+  // Writes that a wrong clock has dated can be later than the time up to which the history is complete.
+  const timeMs = Math.max(endMs, Math.min(atMs, lastWriteIn(chain)?.throughMs ?? 0))
   if (gap === undefined) {
     const { shipped, network, nowMs } = planning
     const isCurrent = shipped !== undefined && isSameTimeline({ network, ...shipped }, start.key)
     if (isCurrent) return { ...replayed, timeMs: Math.min(atMs, nowMs), notes: [] }
-    const note = `the history ends at ${timeOf(endMs)}: if there were later writes, they are not in the store`
-    return { ...replayed, timeMs: endMs, notes: [note] }
+    const note = `the history ends at ${timeOf(timeMs)}: if there were later writes, they are not in the store`
+    return { ...replayed, timeMs, notes: [note] }
   }
   const isLast = atMs > planning.nowMs
   if (!isLast && atMs >= planning.keptSinceMs) throw inGap(planning, gap)
-  const note = isLast ? `the store lacks the writes after ${timeOf(endMs)}` : notKept(atMs, endMs)
-  return { ...replayed, timeMs: endMs, notes: [note] }
+  const note = isLast ? `the store lacks the writes after ${timeOf(timeMs)}` : notKept(atMs, timeMs)
+  return { ...replayed, timeMs, notes: [note] }
 }
 
 /** The copies, without the mark `empty` where a generation got its first table after its last copy. */

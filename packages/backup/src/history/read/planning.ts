@@ -2,13 +2,14 @@ import { DbClusterError, type HistoryPosition, type HistoryRecord, splitInternal
 import type { Backup } from '../../catalog/listing.js'
 import { type Restorable, takenAtMs } from '../../restorable.js'
 import type { HistoryStore } from '../history-store.js'
-import { lastWriteOf, type Timeline } from '../segment-name.js'
+import type { Timeline } from '../segment-name.js'
 import {
   afterRecovery,
   anchorsOf,
   type Chain,
   findChain,
   isSameTimeline,
+  lastWriteIn,
   type ReplayEnd,
   type TimelineKey,
 } from './chain.js'
@@ -99,9 +100,10 @@ export const gapAfter = (planning: Planning, start: Start, chain: Chain): Gap | 
 }
 
 /** The last time at which the database is known to have had no writes beyond a chain. */
-export const endOf = (planning: Planning, start: Start, { segments, lastIndex }: Chain): number => {
+export const endOf = (planning: Planning, start: Start, chain: Chain): number => {
+  const { segments, lastIndex } = chain
   // A copy without the chain's last write proves nothing about later times: its replica lagged, or its disk was set back.
-  const writtenIndex = segments.map(lastWriteOf).findLast((end) => end !== undefined)?.last ?? 0
+  const writtenIndex = lastWriteIn(chain)?.last ?? 0
   const state = statesOf(planning, start.key).findLast(
     ({ index, mayLag }) => index >= writtenIndex && index <= lastIndex && !mayLag,
   )
