@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { cleanCatalog } from '../src/catalog/clean-catalog.js'
 import { WHOLE_ROUND } from '../src/tasks/cleaning-round.js'
-import { DATABASE, DAY_MS, HOUR_MS, KEEP_MS, signal } from './support/backup-node.js'
+import { DATABASE, DAY_MS, HOUR_MS, KEEP_MS, NETWORK, signal } from './support/backup-node.js'
 import { useHistoryWorld } from './support/history-world.js'
 
 const world = useHistoryWorld()
@@ -166,6 +166,24 @@ describe('after the disks of all nodes were set back', () => {
       await world.net.pass(KEEP_MS + DAY_MS)
     }
     expect(await lineages()).toEqual(new Set())
+  })
+
+  test('a deletion in the abandoned time does not shorten the retention after a later one', async () => {
+    const { net } = world
+    const kept = write(5)
+    await settle()
+    const goBack = net.copyDisks()
+    await net
+      .node()
+      .catalog()
+      .markEnd({ network: NETWORK, database: DATABASE, generation: 1, endedAtMs: net.nowMs }, signal)
+    goBack()
+    await net.pass(KEEP_MS + DAY_MS)
+    await net.node().deleteExpired(signal)
+    await net.pass(KEEP_MS + DAY_MS)
+    net.delete()
+    await net.node().deleteExpired(signal)
+    expect(await world.restored()).toBe(kept)
   })
 
   test('a purge also deletes the abandoned lineage', async () => {

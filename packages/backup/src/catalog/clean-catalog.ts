@@ -59,9 +59,11 @@ const cleanGeneration = async (
   const [{ network, database, generation }] = entries
   const backups = backupsInOrder(entries.filter((entry) => 'takenAtMs' in entry))
   const allMarks = entries.filter((entry) => 'endedAtMs' in entry)
+  // A node without the clocks of a majority may not have its metadata either.
+  const isLiving = stateOf(database, generation) === 'living' && retention.reachedMs !== 0
   // The generation went on after such a mark, so only the abandoned disks saw it end.
   const isAbandoned = ({ endedAtMs }: EndMark): boolean =>
-    backups.some(({ note, takenAtMs }) => setBacksOf(note?.position?.recovery) > 0 && takenAtMs > endedAtMs)
+    isLiving || backups.some(({ note, takenAtMs }) => setBacksOf(note?.position?.recovery) > 0 && takenAtMs > endedAtMs)
   for (const mark of allMarks.filter(isAbandoned)) await catalog.store.delete(endKeyOf(mark), signal)
   const marks = allMarks.filter((mark) => !isAbandoned(mark))
   const ends = [
