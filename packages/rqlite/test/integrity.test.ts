@@ -195,6 +195,15 @@ describe('a running replica', () => {
     expect(await verify()).toMatchObject({ damage: { kind: 'state', finding: expect.stringContaining('meta.json') } })
   })
 
+  test('is damaged if a page of its Raft log is lost, because it could never be compared', async () => {
+    await insert('3333 euros')
+    await write(one, 60)
+    expect(await verify()).toEqual({})
+    // Free pages have earlier versions of the entry.
+    while (readFileSync(paths.log).includes('3333 euros')) HARMS['a zeroed page'](paths.log, '3333 euros')
+    expect(await verify()).toMatchObject({ damage: { kind: 'state', finding: expect.stringContaining('Raft log') } })
+  })
+
   test('is rebuilt instead of taking a snapshot of a damaged write-ahead log', async () => {
     await insert('1111 euros')
     HARMS['a flipped bit'](`${paths.database}-wal`, '1111 euros')

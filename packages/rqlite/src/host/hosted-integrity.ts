@@ -10,6 +10,7 @@ import { hasChecksums, verifySleeper } from '../integrity/sleeping-files.js'
 import { readStopFile } from '../integrity/stop-file.js'
 import { checksumsOfTwins, twinsOf } from '../integrity/twins.js'
 import { DAMAGED_FRAME, type Damage, MENDED, TWINS_DIFFER, type Verified } from '../integrity/verified.js'
+import { hasUnreadableEntry } from '../internals/live-raft-log.js'
 import { bytesOf, replicaFiles, statOf } from '../internals/replica-files.js'
 import { snapshotMeta, storedSnapshot } from '../internals/snapshot-store.js'
 import { isMarked } from '../power/snapshot-records.js'
@@ -26,6 +27,8 @@ const READ_CHECK_HOLDS_MS = 10_000
 const READ_CHECKS_REMEMBERED = 1_000
 /** A node that returns after an upgrade may have to give all its replicas their checksums. */
 const FIRST_CHECKSUMS_AT_ONCE = 4
+
+const UNREADABLE_LOG: Damage = { kind: 'state', finding: 'a part of its Raft log cannot be read' }
 
 interface Components {
   readonly dataDir: string
@@ -138,6 +141,7 @@ export class HostedIntegrity implements ReplicaIntegrity {
         return isSteady ? { damage } : undefined
       }
     }
+    if (await hasDamagedLog(directory, signal)) return { damage: UNREADABLE_LOG }
     if (takesSnapshot && (snapshot === undefined || bytesOf(replicaFiles(directory).wal) > 0))
       await snapshots.takeAmidWrites(subjectOf(hosted))
     return {}
@@ -151,6 +155,10 @@ const findDamage = async (directory: string, id: string, signal?: AbortSignal): 
   if ((await snapshotMeta(directory, id)) !== undefined) return undefined
   return { kind: 'state', finding: 'the meta.json of its snapshot cannot be read' }
 }
+
+/** A second look rules out that rqlited has reused a page during the first one. */
+const hasDamagedLog = async (directory: string, signal?: AbortSignal): Promise<boolean> =>
+  (await hasUnreadableEntry(directory, signal)) && hasUnreadableEntry(directory, signal)
 
 /** Changes whenever rqlited writes a twin. Undefined unless rqlited has built its file. */
 const versionOf = async ({ process, spec, file, condemned }: Hosted): Promise<string | undefined> => {

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { LogEntry } from '@dbcluster/protocol'
-import { LiveBucket } from './live-bolt-file.js'
+import { BoltBusyError, LiveBucket } from './live-bolt-file.js'
 import { type Packed, Unpacker } from './msgpack.js'
 import { indexOf, keyOf, LOG_BUCKET, raftLogFile } from './raft-log.js'
 
@@ -61,6 +61,22 @@ export const hasCommandAfter = (directory: string, index: number): Promise<boole
   LiveRaftLog.read(directory, async (log) => {
     for await (const { isCommand } of log.entries(index + 1)) if (isCommand) return true
     return false
+  })
+
+/**
+ * Whether some entry of a log cannot be read. Its pages have no checksums, so a flipped bit within a command does not show.
+ * @throws Error of the file system; `BoltBusyError`; the reason of the signal
+ */
+export const hasUnreadableEntry = (directory: string, signal?: AbortSignal): Promise<boolean> =>
+  LiveRaftLog.read(directory, async (log) => {
+    try {
+      for await (const _ of log.entries(0, signal));
+      return false
+    } catch (error) {
+      const { syscall, code } = error as NodeJS.ErrnoException
+      if (signal?.aborted || error instanceof BoltBusyError || (syscall !== undefined && code !== 'EIO')) throw error
+      return true
+    }
   })
 
 const entryOf = (index: number, value: Buffer): RaftEntry => {
