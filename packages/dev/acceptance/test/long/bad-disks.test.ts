@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Client } from '@dbcluster/client'
@@ -153,6 +153,9 @@ describe("a node's own file", () => {
           if (name === undefined) continue
           const path = join(node.dataDir, name)
           const [sound, logged] = [readFileSync(path), node.output.length]
+          // Opening the store can move the damage into a new file, so all of it is put back.
+          const [metadata, saved] = [join(node.dataDir, 'metadata'), join(cluster.directory, `metadata-${logged}`)]
+          cpSync(metadata, saved, { recursive: true })
           HARMS[harm](path, database)
           const starts = await node.start().then(
             () => true,
@@ -163,6 +166,8 @@ describe("a node's own file", () => {
           if (starts) expect(await summaryAt(2, database).catch(() => SOUND)).toEqual(SOUND)
           if (starts) await node.kill('SIGTERM')
           if (!starts || name.startsWith('keys')) writeFileSync(path, sound)
+          if (!starts) rmSync(metadata, { recursive: true })
+          if (!starts) renameSync(saved, metadata)
         }
         await node.start()
         await cluster.settled()

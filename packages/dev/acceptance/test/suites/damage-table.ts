@@ -206,10 +206,10 @@ const orRecover = (cluster: TestCluster, database: string, use: () => Promise<un
 
 /** Scrubs one database on all nodes, as an operator would. */
 export const scrub = async (cluster: TestCluster, database: string) => {
-  const operator = { credential: operatorToken(cluster) }
-  const { id } = await cluster.ask(0, { op: 'scrub', name: `${cluster.app}_${database}` }, operator)
+  const operator = () => ({ credential: operatorToken(cluster) })
+  const { id } = await cluster.ask(0, { op: 'scrub', name: `${cluster.app}_${database}` }, operator())
   return eventually(`the scrub of ${database} has ended`, async () =>
-    (await cluster.ask(0, { op: 'scrubStatus' }, operator)).requested.find(
+    (await cluster.ask(0, { op: 'scrubStatus' }, operator())).requested.find(
       (one) => one.id === id && one.state === 'ended',
     ),
   )
