@@ -421,3 +421,22 @@ test.each(['import', 'restore', 'branch'] as const)(
     expect((steps[0] as CallerRequest<'seed'>).isChecked).toBe(kind !== 'import' || undefined)
   },
 )
+
+test.each(['backup', 'purgeHistory', 'export', 'branch'] as const)(
+  'a job of the kind %s does not begin at a damaged replica, because it could not move to another node later',
+  async (kind) => {
+    const { components, ask, list, steps } = startNode(kind, { isDamaged: true })
+    const others = components.coordinator.ask
+    const begun: unknown[] = []
+    Object.assign(components.coordinator, {
+      ask: async (request: CallerRequest) => {
+        if (request.kind === 'verify') begun.push(...(await list()))
+        return others(request)
+      },
+    })
+    // An export waits for a wake instead, which these doubles never answer.
+    const [code, timeoutMs] = kind === 'export' ? ['TIMEOUT', 300] : ['NOT_REPLICA', 60_000]
+    expect(await ask(REQUESTS[kind], { hops: 1, timeoutMs })).toMatchObject({ error: { code } })
+    expect({ steps, begun }).toEqual({ steps: [], begun: [] })
+  },
+)

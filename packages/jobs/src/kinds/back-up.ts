@@ -1,7 +1,8 @@
-import { backupsOf, existing, nameOfNode, type StoreComponents } from '@dbcluster/admin'
+import { backupsOf, type CopyComponents, existing, nameOfNode, type StoreComponents } from '@dbcluster/admin'
 import { describeBackup } from '@dbcluster/backup'
 import { DbClusterError, type TransferStatus, toDbClusterError } from '@dbcluster/protocol'
 import { atOneHolder, type RequestContext } from '@dbcluster/replica'
+import { requireSource } from '../source-replica.js'
 import type { JobOrder } from '../work.js'
 
 /**
@@ -9,13 +10,14 @@ import type { JobOrder } from '../work.js'
  * @throws DbClusterError `BACKUPS_OFF`, `DATABASE_UNAVAILABLE`, or the job's error if the job fails within its first second
  */
 export const backUp = (
-  node: StoreComponents,
+  node: StoreComponents & CopyComponents,
   context: RequestContext,
   { database, start }: JobOrder<'backup'>,
 ): Promise<TransferStatus> => {
   const record = existing(node, context, database)
-  return atOneHolder(node.network, context, record, () =>
-    start(async ({ signal, report }) => {
+  return atOneHolder(node.network, context, record, async () => {
+    await requireSource(node, context, record.name)
+    return start(async ({ signal, report }) => {
       const onStored = (bytes: number): void => report({ phase: 'storing', bytes })
       try {
         const { backup, isNew } = await backupsOf(node).backUpNow(record.name, { signal, onStored })
@@ -23,8 +25,8 @@ export const backUp = (
       } catch (error) {
         throw onThisNode(node, error)
       }
-    }),
-  )
+    })
+  })
 }
 
 /** Adds this node's name to a backup error. The caller needs the name, because the backup store may be failing for only this node. */

@@ -9,6 +9,7 @@ import {
   toDbClusterError,
 } from '@dbcluster/protocol'
 import { checkStatements, hasCaughtUp, type LocalWork, type RequestContext, type Routing } from '@dbcluster/replica'
+import { requireVerified } from '../source-replica.js'
 import type { JobOrder } from '../work.js'
 
 /** The errors after which a follower's failed export is not retried on the leader's node, because it would fail there too. */
@@ -62,11 +63,11 @@ const exportWork = (node: Components, context: RequestContext, operation: JobOrd
     const { name } = record
     if (!node.gates.isClosed(name)) return exportAtFollower(node, context, { record, operation })
     const lease = await node.databases.get(name).lease('strong', context.deadline)
-    return lease && beginExport(node, name, operation)
+    return lease && beginExport(node, context, name, operation)
   },
   async run({ record: { name } }) {
     await node.databases.get(name).leaseForWrite('strong', context.deadline)
-    return beginExport(node, name, operation)
+    return beginExport(node, context, name, operation)
   },
 })
 
@@ -74,12 +75,14 @@ const exportWork = (node: Components, context: RequestContext, operation: JobOrd
  * Begins an export from the local replica, without waking it. The replica must contain all writes that were acknowledged before the request.
  * @throws DbClusterError `CONCURRENCY_LIMITED`, or the job's error if the job fails within its first second
  */
-const beginExport = (
+const beginExport = async (
   node: Components,
+  context: RequestContext,
   name: string,
   { format, table, spreadsheet = false, start }: JobOrder<'export'>,
 ): Promise<TransferStatus> => {
   const { copies, gates } = node
+  await requireVerified(node, context, name)
   return start(async ({ directory, signal, report }) => {
     const [copy, to] = [join(directory, 'copy.sqlite'), join(directory, `export.${format}`)]
     // Keep the database from falling asleep while it is copied. If it is already asleep, `enterAsleep` does not wake it.
@@ -112,7 +115,7 @@ const exportAtFollower = async (
   const { name } = record
   try {
     if (context.hops > 0 || !(await hasCaughtUp(node, context, record))) return undefined
-    return await beginExport(node, name, operation)
+    return await beginExport(node, context, name, operation)
   } catch (error) {
     if (CERTAIN.has(toDbClusterError(error).code)) throw error
     // The export failed on this follower. Let the leader's node try, unless the request's deadline has expired.

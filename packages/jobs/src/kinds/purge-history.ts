@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import {
   backupsOf,
+  type CopyComponents,
   checkedOwnPastOf,
   checkHasExisted,
   firstGenerationOf,
@@ -9,6 +10,7 @@ import {
 } from '@dbcluster/admin'
 import { internalName, type TransferStatus } from '@dbcluster/protocol'
 import { atOneHolder, checkUnprotected, type RequestContext } from '@dbcluster/replica'
+import { requireSource } from '../source-replica.js'
 import type { JobOrder } from '../work.js'
 
 /**
@@ -16,7 +18,7 @@ import type { JobOrder } from '../work.js'
  * @throws DbClusterError `BACKUPS_OFF`, `FORBIDDEN`, `DATABASE_NOT_FOUND`, `DATABASE_PROTECTED`, `DATABASE_UNAVAILABLE`
  */
 export const purgeHistory = async (
-  node: StoreComponents,
+  node: StoreComponents & CopyComponents,
   context: RequestContext,
   { database, start }: JobOrder<'purgeHistory'>,
 ): Promise<TransferStatus> => {
@@ -37,7 +39,10 @@ export const purgeHistory = async (
   const record = node.coordinator.database(name)
   if (record === undefined) return here()
   checkUnprotected(record)
-  return atOneHolder(node.network, context, record, here)
+  return atOneHolder(node.network, context, record, async () => {
+    await requireSource(node, context, name)
+    return here()
+  })
 }
 
 /**

@@ -130,15 +130,15 @@ test('an export is made again if rqlited starts anew while it is copied: it may 
   await result({ op: 'endTransfer', transfer })
 })
 
-describe('an export that was asked of the node of a follower', () => {
-  const follower = (fsmIndex: number): HostedReplica['client'] =>
-    new Proxy(rqlited.replica.client, {
-      get: (client, name) =>
-        name === 'status'
-          ? async () => ({ ...(await client.status()), isLeader: false, leaderId: raftIdOf('leading'), fsmIndex })
-          : Reflect.get(client, name, client),
-    })
+const follower = (fsmIndex: number): HostedReplica['client'] =>
+  new Proxy(rqlited.replica.client, {
+    get: (client, name) =>
+      name === 'status'
+        ? async () => ({ ...(await client.status()), isLeader: false, leaderId: raftIdOf('leading'), fsmIndex })
+        : Reflect.get(client, name, client),
+  })
 
+describe('an export that was asked of the node of a follower', () => {
   /** @returns the operations that the leader's node was asked for */
   const exported = async (fsmIndex: number, clusterId = 'c'.repeat(32)): Promise<readonly string[]> => {
     const asked: string[] = []
@@ -173,6 +173,21 @@ describe('an export that was asked of the node of a follower', () => {
     expect(await exported(10, 'd'.repeat(32))).toEqual(['locate', 'export'])
   })
 })
+
+test.each(['backup', 'purgeHistory'] as const)(
+  "a follower passes a %s to the leader's node, however slow its own copy would be to fail",
+  async (op) => {
+    const never = () => new Promise(() => undefined)
+    const begun = { transfer: transferId('leading', 'a'.repeat(32)), phase: 'copying', bytes: null }
+    const { result } = worldOf({
+      records: [recordOf('app_users', [HERE, 'leading'])],
+      replicas: { app_users: { ...rqlited.replica, client: follower(10) } },
+      optional: { backups: { backUpNow: never, purgeHistory: never } as never },
+      answer: (servedBy) => ({ ok: true, result: begun, meta: { servedBy } }),
+    })
+    expect(await result({ op, database })).toEqual(begun)
+  },
+)
 
 test('a backup by a leader that still replays its log waits for the acknowledged rows', async () => {
   await execute('CREATE TABLE replayed (a)')

@@ -79,6 +79,8 @@ export interface WorldInit {
   /** @default a real one */
   readonly reader?: QueryComponents['reader']
   readonly records?: readonly DatabaseRecord[]
+  /** Whether the replicas fail their verification. @default false */
+  readonly isDamaged?: boolean
   /** In quarantine here. */
   readonly removed?: readonly RemovedReplica[]
   readonly principal?: Partial<Principal>
@@ -196,6 +198,7 @@ export const createWorld = (init: WorldInit = {}): World => {
     stopRecord: async () => undefined,
     readFile: async (name, read) => read(init.replicas?.[name]?.file ?? '', new AbortController().signal),
     seeds: { bytes: async () => 0, progress: () => 0.5 },
+    ...(init.isDamaged && { integrity: {} as never }),
   }
   const answer = async (request: CallerRequest): Promise<object> => {
     switch (request.kind) {
@@ -206,6 +209,8 @@ export const createWorld = (init: WorldInit = {}): World => {
         records.set(request.name, record)
         return { record, created: true }
       }
+      case 'verify':
+        return { verdict: 'damaged', mayCopy: false }
       case 'delete':
         removed.push(request.name)
         records.delete(request.name)

@@ -23,11 +23,16 @@ import {
   checkFreeSpace,
   hasLineage,
   lineageOf,
-  mayCopy,
-  type ReadLease,
   type RequestContext,
   sizeOf,
 } from '@dbcluster/replica'
+import {
+  neitherLeadsNorSleeps,
+  requireComplete,
+  requireSound,
+  requireSource,
+  requireVerified,
+} from '../../source-replica.js'
 import { hasTables, type TargetComponents } from '../empty-target.js'
 import type { Fetched, Source } from './source.js'
 import { copyTemplate, leaseOnTemplate } from './template.js'
@@ -45,9 +50,6 @@ const PAUSE_MS = 100
 const ATTEMPTS_BEFORE_READ = 10
 /** An install needs `COPIES * file size` of disk space. rqlited keeps one copy as its snapshot and one as its database. */
 const COPIES = 2
-
-/** A file up to this size is always verified before the job begins. That includes all files that `copySmallFile` takes. */
-const VERIFIED_FIRST_MAX_BYTES = 64 * 1024 * 1024
 
 /** The database that is copied. */
 interface Original {
@@ -72,12 +74,8 @@ export const fromPresent = async <T>(
   const first = node.coordinator.database(name)
   if (first === undefined) throw notFound(database, 'list shows the databases; a branch of a deleted one needs a time')
   const here = async (): Promise<T> => {
-    await requireVerified(node, context, name)
-    const lease = isTemplate ? await leaseOnTemplate(node, name) : undefined
-    if (lease !== undefined) requireSound(node, name, lease)
-    const isHere = lease === undefined ? await isComplete(node, context, name) : lease.role !== 'follower'
-    if (isHere) return begin(copyPresent(node, first, isTemplate))
-    throw new DbClusterError('NOT_REPLICA', `the replica of ${name} on this node neither leads nor sleeps`)
+    await (isTemplate ? requireTemplate : requireSource)(node, context, name)
+    return begin(copyPresent(node, first, isTemplate))
   }
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -95,31 +93,13 @@ export const fromPresent = async <T>(
   }
 }
 
-/** Whether the local replica seems to have every write. An estimate is enough to select the node, because the copy step checks again. */
-const isComplete = async (node: PresentComponents, { deadline }: RequestContext, name: string): Promise<boolean> => {
-  const running = node.databases.running(name)
-  if (running !== undefined) return (await running.viewNow(deadline))?.raft.isLeader === true
-  if (node.coordinator.ownReplica(name).stopped === undefined) return false
-  return (
-    (await node.databases.get(name).whileAsleep('strong', async (lease) => requireSound(node, name, lease))) === true
-  )
-}
-
-/**
- * Damage would reach all replicas of the new database, so another node must make the copy. A large file gets half of the request's time,
- * because the job verifies it again.
- */
-const requireVerified = async (node: PresentComponents, { deadline }: RequestContext, name: string): Promise<void> => {
-  const isLarge = (await sizeOf(node.replicas.file(name))) > VERIFIED_FIRST_MAX_BYTES
-  const limit = isLarge ? [pause(deadline.leftMs() / 2, true, { ref: false })] : []
-  if (await Promise.race([mayCopy(node, name), ...limit])) return
-  throw new DbClusterError('NOT_REPLICA', `the replica of ${name} on this node is missing, damaged or not ready`)
-}
-
-/** Finds a malformed page in a file that has had no checksum. */
-const requireSound = ({ databases }: PresentComponents, name: string, { file }: Pick<ReadLease, 'file'>): true => {
-  if (!databases.files.isDamaged(file)) return true
-  throw new DbClusterError('NOT_REPLICA', `the file of ${name} on this node is damaged`)
+/** Like `requireSource`, but a read lease is enough. */
+const requireTemplate = async (node: PresentComponents, context: RequestContext, name: string): Promise<void> => {
+  await requireVerified(node, context, name)
+  const lease = await leaseOnTemplate(node, name)
+  if (lease === undefined) return requireComplete(node, context, name)
+  requireSound(node, name, lease)
+  if (lease.role === 'follower') throw neitherLeadsNorSleeps(name)
 }
 
 /** Copies the local replica. The copy is the exact state at one index of the Raft log. */
