@@ -1,25 +1,34 @@
 import { createHash } from 'node:crypto'
 import { eventually, type OperationOf } from '@dbcluster/testkit'
 import type { Member } from '../cluster/member.js'
-import type { TortureCluster } from '../cluster/torture-cluster.js'
+import type { Field } from '../nemesis/field.js'
 import { TABLE_NAMES } from '../workload/tables.js'
 
 const PAGE_ROWS = 5_000
 const SCHEMA = "SELECT type, name, tbl_name, sql FROM sqlite_master WHERE name NOT LIKE 'sqlite_%' ORDER BY type, name"
 
-/** Everything that the replica on this node holds, as a hash: schema, rows, their ids. @throws when it can't be read */
+/**
+ * Everything that the replica on this node holds, as a hash: schema, rows, their ids.
+ * @returns undefined if the balancer has moved the replica meanwhile
+ * @throws when it can't be read
+ */
 export const dumpReplica = async (
-  { line }: TortureCluster,
+  field: Field,
   { peerId, name }: Member,
   database: string,
-): Promise<{ readonly hash: string; readonly rows: number }> => {
+): Promise<{ readonly hash: string; readonly rows: number } | undefined> => {
+  const hasMoved = async (): Promise<boolean> => !(await field.holdersOf(database)).some((one) => one.peerId === peerId)
+  let isOwn = true
   const read = async (sql: string, args: readonly number[] = []): Promise<readonly (readonly unknown[])[]> => {
     const statement = { sql, args: [...args] }
     const operation: OperationOf<'query'> = { op: 'query', database, statement, consistency: 'none' }
     // The database may just have woken: until this node's replica has applied its log, others answer in its place.
     const { result } = await eventually(`the replica of ${database} on ${name} answers`, async () => {
-      const answer = await line.answer(peerId, operation, { timeoutMs: 10_000 })
-      return answer.meta.servedBy === peerId && answer
+      const answer = await field.cluster.line.answer(peerId, operation, { timeoutMs: 10_000 })
+      if (answer.meta.servedBy === peerId) return answer
+      if (!(await hasMoved())) return false
+      isOwn = false
+      return answer
     })
     return result.rows
   }
@@ -42,5 +51,5 @@ export const dumpReplica = async (
       last = Number(rows.at(-1)?.[0])
     }
   }
-  return { hash: hash.digest('hex'), rows: count }
+  return isOwn ? { hash: hash.digest('hex'), rows: count } : undefined
 }

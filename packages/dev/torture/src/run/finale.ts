@@ -70,17 +70,15 @@ type Record = (invocation: Invocation, via: string, work: () => Promise<unknown>
 const dumpAll = async (field: Field, database: string, record: Record): Promise<void> => {
   const same = async (): Promise<boolean> => {
     const members = await field.holdersOf(database)
-    const hashes = new Set<string>()
-    let dumped = 0
+    const hashes: string[] = []
     for (const member of members) {
-      const dump = async (): Promise<unknown> => {
-        const found = await dumpReplica(field.cluster, member, database)
-        hashes.add(found.hash)
-        return found
-      }
-      if (await record({ f: 'replica.dump', key: database, value: member.name }, member.name, dump)) dumped += 1
+      const dumping = dumpReplica(field, member, database)
+      const found = await dumping.catch(() => null)
+      if (found === undefined) return false
+      await record({ f: 'replica.dump', key: database, value: member.name }, member.name, () => dumping)
+      if (found !== null) hashes.push(found.hash)
     }
-    return dumped >= 3 && hashes.size === 1
+    return hashes.length >= 3 && new Set(hashes).size === 1
   }
   await eventually(`the replicas of ${database} are equal`, same, { limitMs: RECOVERY_LIMIT_MS, everyMs: 500 }).catch(
     () => undefined,
