@@ -1,11 +1,43 @@
-/** Whether a job may copy the local replica. Only an error within a job's first second moves it to another node, so these checks come before it. */
+/** Finds the replica that a job copies. Only an error within a job's first second moves it to another node, so these checks come before it. */
 import { setTimeout as pause } from 'node:timers/promises'
-import type { CopyComponents } from '@dbcluster/admin'
-import { DbClusterError } from '@dbcluster/protocol'
-import { mayCopy, type ReadLease, type RequestContext, sizeOf } from '@dbcluster/replica'
+import type { AdminComponents, CopyComponents } from '@dbcluster/admin'
+import { type DatabaseRecord, DbClusterError, toDbClusterError } from '@dbcluster/protocol'
+import { atOneHolder, mayCopy, type ReadLease, type RequestContext, sizeOf } from '@dbcluster/replica'
 
 /** A file up to this size is always verified before the job begins. That includes all files that `copySmallFile` takes. */
 const VERIFIED_FIRST_MAX_BYTES = 64 * 1024 * 1024
+
+/** How many times to look for an up-to-date replica (about 5 s). The search fails while the database falls asleep, wakes or elects a leader. */
+export const ATTEMPTS_MAX = 50
+/** The pause between two attempts. */
+export const PAUSE_MS = 100
+const ATTEMPTS_BEFORE_WAKE = 10
+
+interface Search {
+  readonly record: DatabaseRecord
+  /** Called once if the search takes long. */
+  wake?(): Promise<unknown>
+}
+
+/** Like `atOneHolder`, but asks all nodes again for a while. @throws DbClusterError `DATABASE_UNAVAILABLE`; the error of `here` */
+export const atSource = async <T>(
+  node: Pick<AdminComponents, 'coordinator' | 'network'>,
+  context: RequestContext,
+  { record, wake }: Search,
+  here: () => Promise<T>,
+): Promise<T> => {
+  const { deadline, hops } = context
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await atOneHolder(node.network, context, node.coordinator.database(record.name) ?? record, here)
+    } catch (error) {
+      const hasNoReplica = toDbClusterError(error).details?.replicas !== undefined
+      if (!hasNoReplica || hops > 0 || attempt === ATTEMPTS_MAX || deadline.leftMs() < 2 * PAUSE_MS) throw error
+      if (wake !== undefined && attempt === ATTEMPTS_BEFORE_WAKE) await deadline.wait(wake())
+      await deadline.pause(PAUSE_MS)
+    }
+  }
+}
 
 /** @throws DbClusterError `NOT_REPLICA` unless the local replica is sound, and leads or sleeps */
 export const requireSource = async (node: CopyComponents, context: RequestContext, name: string): Promise<void> => {

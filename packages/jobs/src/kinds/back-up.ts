@@ -1,8 +1,8 @@
 import { backupsOf, type CopyComponents, existing, nameOfNode, type StoreComponents } from '@dbcluster/admin'
 import { describeBackup } from '@dbcluster/backup'
 import { DbClusterError, type TransferStatus, toDbClusterError } from '@dbcluster/protocol'
-import { atOneHolder, type RequestContext } from '@dbcluster/replica'
-import { requireSource } from '../source-replica.js'
+import type { RequestContext } from '@dbcluster/replica'
+import { atSource, requireSource } from '../source-replica.js'
 import type { JobOrder } from '../work.js'
 
 /**
@@ -15,7 +15,7 @@ export const backUp = (
   { database, start }: JobOrder<'backup'>,
 ): Promise<TransferStatus> => {
   const record = existing(node, context, database)
-  return atOneHolder(node.network, context, record, async () => {
+  return atSource(node, context, { record }, async () => {
     await requireSource(node, context, record.name)
     return start(async ({ signal, report }) => {
       const onStored = (bytes: number): void => report({ phase: 'storing', bytes })

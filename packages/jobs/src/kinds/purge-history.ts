@@ -9,8 +9,8 @@ import {
   type StoreComponents,
 } from '@dbcluster/admin'
 import { internalName, type TransferStatus } from '@dbcluster/protocol'
-import { atOneHolder, checkUnprotected, type RequestContext } from '@dbcluster/replica'
-import { requireSource } from '../source-replica.js'
+import { checkUnprotected, type RequestContext } from '@dbcluster/replica'
+import { atSource, requireSource } from '../source-replica.js'
 import type { JobOrder } from '../work.js'
 
 /**
@@ -39,7 +39,7 @@ export const purgeHistory = async (
   const record = node.coordinator.database(name)
   if (record === undefined) return here()
   checkUnprotected(record)
-  return atOneHolder(node.network, context, record, async () => {
+  return atSource(node, context, { record }, async () => {
     await requireSource(node, context, name)
     return here()
   })

@@ -175,15 +175,16 @@ describe('an export that was asked of the node of a follower', () => {
 })
 
 test.each(['backup', 'purgeHistory'] as const)(
-  "a follower passes a %s to the leader's node, however slow its own copy would be to fail",
+  "a follower passes a %s to the leader's node, also if that is only being elected",
   async (op) => {
     const never = () => new Promise(() => undefined)
     const begun = { transfer: transferId('leading', 'a'.repeat(32)), phase: 'copying', bytes: null }
+    const refusals = [{ ok: false, error: { code: 'NOT_REPLICA', message: 'it does not lead yet' } }]
     const { result } = worldOf({
       records: [recordOf('app_users', [HERE, 'leading'])],
       replicas: { app_users: { ...rqlited.replica, client: follower(10) } },
       optional: { backups: { backUpNow: never, purgeHistory: never } as never },
-      answer: (servedBy) => ({ ok: true, result: begun, meta: { servedBy } }),
+      answer: (servedBy) => refusals.pop() ?? { ok: true, result: begun, meta: { servedBy } },
     })
     expect(await result({ op, database })).toEqual(begun)
   },

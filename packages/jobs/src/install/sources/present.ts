@@ -10,24 +10,13 @@ import {
   notFound,
 } from '@dbcluster/admin'
 import { settingValuesOf } from '@dbcluster/metadata'
+import { type DatabaseRecord, DbClusterError, formatPosition, internalName } from '@dbcluster/protocol'
+import { type CopyTarget, checkFreeSpace, hasLineage, lineageOf, type RequestContext, sizeOf } from '@dbcluster/replica'
 import {
-  type DatabaseRecord,
-  DbClusterError,
-  formatPosition,
-  internalName,
-  toDbClusterError,
-} from '@dbcluster/protocol'
-import {
-  atOneHolder,
-  type CopyTarget,
-  checkFreeSpace,
-  hasLineage,
-  lineageOf,
-  type RequestContext,
-  sizeOf,
-} from '@dbcluster/replica'
-import {
+  ATTEMPTS_MAX,
+  atSource,
   neitherLeadsNorSleeps,
+  PAUSE_MS,
   requireComplete,
   requireSound,
   requireSource,
@@ -43,11 +32,6 @@ export type PresentComponents = CopyComponents &
   TargetComponents &
   Pick<AdminComponents, 'backups' | 'nowMs'>
 
-/** How many times to look for an up-to-date replica (about 5 s). The search fails while the database falls asleep, wakes or elects a leader. */
-const ATTEMPTS_MAX = 50
-const PAUSE_MS = 100
-/** The number of failed searches for an up-to-date replica after which the node wakes the database. */
-const ATTEMPTS_BEFORE_READ = 10
 /** An install needs `COPIES * file size` of disk space. rqlited keeps one copy as its snapshot and one as its database. */
 const COPIES = 2
 
@@ -77,20 +61,10 @@ export const fromPresent = async <T>(
     await (isTemplate ? requireTemplate : requireSource)(node, context, name)
     return begin(copyPresent(node, first, isTemplate))
   }
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return await atOneHolder(node.network, context, node.coordinator.database(name) ?? first, here)
-    } catch (error) {
-      const hasNoReplica = toDbClusterError(error).details?.replicas !== undefined
-      if (!hasNoReplica || context.hops > 0 || attempt === ATTEMPTS_MAX || context.deadline.leftMs() < 2 * PAUSE_MS)
-        throw error
-      // Wake the database with an arbitrary read (`hasTables`), so that it elects a leader to copy from.
-      // While asleep, the replicas may be unable to confirm that they are up to date. For example, one was killed and another is down.
-      if (attempt === ATTEMPTS_BEFORE_READ)
-        await context.deadline.wait(hasTables(node, context, { database, record: first }).catch(() => undefined))
-      await context.deadline.pause(PAUSE_MS)
-    }
-  }
+  // While asleep, the replicas may be unable to confirm that they are up to date. For example, one was killed and another is down.
+  // Any read then wakes the database, so that it elects a leader to copy from.
+  const wake = () => hasTables(node, context, { database, record: first }).catch(() => undefined)
+  return atSource(node, context, { record: first, wake }, here)
 }
 
 /** Like `requireSource`, but a read lease is enough. */
