@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const turbo = fileURLToPath(new URL('../../../node_modules/turbo/bin/turbo', import.meta.url))
-const commands = ['migrate', 'many', 'size', 'large', 'customers', 'replace', 'scrub'].some((name) =>
+const commands = ['migrate', 'many', 'size', 'large', 'customers', 'replace', 'scrub', 'traffic'].some((name) =>
   process.argv.includes(name),
 )
   ? ['./apps/cli']

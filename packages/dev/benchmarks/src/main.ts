@@ -23,6 +23,7 @@ import { benchStore, STORE_OPTIONS, STORE_USAGE } from './bench-store.js'
 import { benchSync, SYNC_USAGE } from './bench-sync.js'
 import { benchThroughput } from './bench-throughput.js'
 import { benchTls } from './bench-tls.js'
+import { benchTraffic } from './bench-traffic.js'
 import { benchTransfers } from './bench-transfers.js'
 import { benchUsage } from './bench-usage.js'
 import { benchVectors } from './bench-vectors.js'
@@ -37,10 +38,12 @@ import { SIZE_OPTIONS, SIZE_USAGE } from './size/options.js'
 import { OptionError, positiveInteger, THROUGHPUT_OPTIONS } from './throughput/options.js'
 import { TARGETS } from './throughput/targets.js'
 import { WORKLOADS } from './throughput/workloads.js'
+import { TRAFFIC_OPTIONS, TRAFFIC_USAGE } from './traffic/options.js'
 
 const BENCHMARKS = {
   life: { run: benchLife, runs: 5, what: 'a sign-up, a first write, a wake and a repair, with the targets' },
   mixed: { run: benchMixed, runs: 3, what: 'reads and writes over many databases beside the limit, with the targets' },
+  traffic: { run: benchTraffic, runs: 1_000, what: 'requests at a fixed rate to so many sleeping customers' },
   throughput: { run: benchThroughput, runs: 3, what: 'requests a second and processor time, with the goals for them' },
   many: { run: benchMany, runs: 3, what: 'many databases beside one, and beside bare clusters, with the targets' },
   size: { run: benchSize, runs: 3, what: 'the same statements in databases of 1, 20 and 200 MB, with the targets' },
@@ -113,6 +116,8 @@ ${LIFE_USAGE}
 
 ${MIXED_USAGE}
 
+${TRAFFIC_USAGE}
+
 ${MANY_USAGE}
 
 ${SIZE_USAGE}
@@ -175,6 +180,7 @@ const main = async (): Promise<void> => {
       ...LARGE_OPTIONS,
       ...STORE_OPTIONS,
       ...CUSTOMERS_OPTIONS,
+      ...TRAFFIC_OPTIONS,
     },
     allowPositionals: true,
   })

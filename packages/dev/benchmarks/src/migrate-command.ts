@@ -38,12 +38,12 @@ export const migrateOne = async (
 
 /**
  * Runs `dbcluster migrate` to its end.
- * @param killAfter the number of migrated databases after which the command gets SIGKILL
+ * @param kill when the command gets SIGKILL: after this number of migrated databases, or at this signal
  */
 export const runMigrate = async (
   cluster: Pick<TestCluster, 'directory' | 'key'>,
   options: readonly string[],
-  killAfter?: number,
+  kill?: number | AbortSignal,
 ) => {
   const args = ['migrate', FOLDER, ...options]
   const sinceMs = performance.now()
@@ -53,11 +53,12 @@ export const runMigrate = async (
     stdio: ['ignore', 'pipe', 'inherit'],
   })
   const closed = once(child, 'close') as Promise<[number | null, string | null]>
+  if (typeof kill === 'object') kill.addEventListener('abort', () => child.kill('SIGKILL'))
   let migrated = 0
   const lines: string[] = []
   for await (const line of createInterface({ input: child.stdout })) {
     lines.push(line)
-    if (line.includes(': applied ') && ++migrated === killAfter) child.kill('SIGKILL')
+    if (line.includes(': applied ') && ++migrated === kill) child.kill('SIGKILL')
   }
   const [code, signal] = await closed
   const seconds = (performance.now() - sinceMs) / 1_000

@@ -17,23 +17,32 @@ import { QUIET } from '../quiet.js'
 /** Three nodes found the network, and a fourth can join. */
 const [FIRST_NODES, NODES] = [3, 4]
 const MAX_AWAKE = 20
-const PORTS_PER_RANGE = 6 * MAX_AWAKE
+const PORTS_PER_RANGE = { few: 6 * MAX_AWAKE, default: 999 }
 const START_LIMIT_MS = 600_000
 const OUTPUT_MAX_BYTES = 2 ** 28
 
 const SETS = [
   ...QUIET.sets,
   'database.max_databases=1000000',
-  `database.max_awake=${MAX_AWAKE}`,
   // The default. Test clusters check more often.
   'discovery.health_check_interval=10s',
   'limits.databases_per_app=0',
   'limits.requests_per_second=0',
 ]
 
+/** How the nodes of a network differ from the usual ones. */
+export interface NetworkInit {
+  /** `default` gives each node the default `max_awake` and as many ports as the default ranges have. @default few */
+  readonly places?: 'few' | 'default'
+  /** The node program of another release, until a node is started with another one. */
+  readonly program?: string | undefined
+}
+
 /** What stays the same over all starts of a network. */
 interface Plan {
   readonly apiKey: ReturnType<typeof createApiKey>
+  /** The key of a second app. */
+  readonly otherKey?: ReturnType<typeof createApiKey>
   /** The ports of libp2p, HTTP and the metrics; then two ranges for the replicas of each node. */
   readonly ranges: readonly PortRange[]
 }
@@ -43,21 +52,26 @@ export class Network implements AsyncDisposable {
   readonly #directory: string
   readonly #plan: Plan
   readonly #nodes: readonly TestNode[]
+  readonly #program: string | undefined
   readonly #clients = new Map<TestNode, Client>()
 
   /** Starts no node. @param sets further settings of each node */
-  static async open(directory: string, sets: readonly string[] = []): Promise<Network> {
+  static async open(directory: string, sets: readonly string[] = [], init: NetworkInit = {}): Promise<Network> {
+    const { places = 'few', program } = init
     const file = join(directory, 'plan.json')
     if (!existsSync(file)) {
-      const ranges = await findPortRanges(1 + 2 * NODES, PORTS_PER_RANGE)
-      const plan: Plan = { apiKey: createApiKey({ app: 'demo', scope: 'admin' }), ranges }
+      const ranges = await findPortRanges(1 + 2 * NODES, PORTS_PER_RANGE[places])
+      const keyOf = (app: string): Plan['apiKey'] => createApiKey({ app, scope: 'admin' })
+      const plan: Plan = { apiKey: keyOf('demo'), otherKey: keyOf('other'), ranges }
       mkdirSync(directory, { recursive: true })
       writeFileSync(file, JSON.stringify(plan), { mode: 0o600 })
     }
-    return new Network(directory, JSON.parse(readFileSync(file, 'utf8')) as Plan, sets)
+    const all = places === 'few' ? [`database.max_awake=${MAX_AWAKE}`, ...sets] : sets
+    return new Network(directory, JSON.parse(readFileSync(file, 'utf8')) as Plan, all, program)
   }
 
-  private constructor(directory: string, plan: Plan, sets: readonly string[]) {
+  private constructor(directory: string, plan: Plan, sets: readonly string[], program: string | undefined) {
+    this.#program = program
     this.#directory = directory
     this.#plan = plan
     this.#nodes = Array.from({ length: NODES }, (_, index) => {
@@ -73,6 +87,10 @@ export class Network implements AsyncDisposable {
     return this.#plan.apiKey.key
   }
 
+  get otherKey(): string {
+    return this.#plan.otherKey?.key ?? ''
+  }
+
   get running(): readonly TestNode[] {
     return this.#nodes.filter((node) => node.running)
   }
@@ -86,7 +104,7 @@ export class Network implements AsyncDisposable {
   /** Starts all nodes, or founds the network. Resolves when they are members and connected. */
   async start(): Promise<void> {
     const known = this.#nodes.filter(({ index }) => existsSync(this.#configFile(index)))
-    await Promise.all(known.filter(({ running }) => !running).map((node) => node.start()))
+    await Promise.all(known.filter(({ running }) => !running).map((node) => node.start(this.#program)))
     if (known.length === 0) for (let index = 0; index < FIRST_NODES; index += 1) await this.add(index)
     const { running } = this
     for (const node of running) {
@@ -110,7 +128,7 @@ export class Network implements AsyncDisposable {
       http: this.#range(1 + 2 * index),
       raft: this.#range(2 + 2 * index),
       bootstrapPeers: node === founder ? [] : founder.multiaddrs,
-      apiKeys: [this.#plan.apiKey.record],
+      apiKeys: [this.#plan.apiKey, this.#plan.otherKey].flatMap((key) => key?.record ?? []),
       jwtSecret: undefined,
       jwt: [],
       rqlitedPath: process.env.DBCLUSTER_RQLITED,
@@ -119,7 +137,7 @@ export class Network implements AsyncDisposable {
     for (const file of node === founder ? [] : ['network.key', 'cluster.key'])
       copyFileSync(join(founder.dataDir, 'keys', file), join(node.dataDir, 'keys', file))
     writeFileSync(this.#configFile(index), text)
-    await node.start()
+    await node.start(this.#program)
   }
 
   /** Leaves a node out of later starts. */

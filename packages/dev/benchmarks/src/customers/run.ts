@@ -107,7 +107,8 @@ export const resumable =
     return journal.report()
   }
 
-const directoryOf = ({ directory }: RunValues): string => {
+/** The directory of `--directory`, or one that is removed at the end. */
+export const directoryOf = ({ directory }: RunValues): string => {
   if (directory !== undefined) return resolve(process.env.INIT_CWD ?? '', directory)
   const temporary = mkdtempSync(join(realpathSync(tmpdir()), 'dbcluster-test-'))
   startReaper(temporary)

@@ -1,0 +1,65 @@
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
+import { earlierRelease } from '@dbcluster/testkit'
+import { Network } from './customers/network.js'
+import { directoryOf } from './customers/run.js'
+import { progress } from './many/progress.js'
+import { App } from './traffic/app.js'
+import { EVENTS } from './traffic/events.js'
+import { Load, OTHER_EVERY_SECONDS } from './traffic/load.js'
+import { type TrafficConfig, type TrafficValues, trafficConfig } from './traffic/options.js'
+
+/** The pause between the load and a last write to a sleeping database. */
+const REST_MS = 30_000
+const RESTART = /A replica cannot reach the other replicas/g
+
+/** The load that dbcluster exists for: many customers of which few are busy, at a fixed rate. It begins with all asleep. */
+export const benchTraffic = async (runs: number, values: TrafficValues): Promise<string> => {
+  const config = trafficConfig(runs, values)
+  const { databases, rates, seconds, event } = config
+  const directory = directoryOf(values)
+  const program = event === 'upgrade' ? (await earlierRelease('bc3295a3')).node : undefined
+  await using network = await Network.open(directory, settingsOf(config, directory), { places: 'default', program })
+  await network.start()
+  const first = network.node(0)
+  const app = new App(first.url, network.key, databases)
+  const other = new App(first.url, network.otherKey, Math.ceil((rates.length * seconds) / OTHER_EVERY_SECONDS) + 2)
+  progress('signing the customers up')
+  for (const one of [app, other]) await one.prepare()
+
+  const countRestarts = (): number => [0, 1, 2].flatMap((at) => network.node(at).output.match(RESTART) ?? []).length
+  const restartsBefore = countRestarts()
+  const load = new Load(app, other, () => network.gauge(first, 'awake'))
+  const ending = new AbortController()
+  const happening = pause(1_000 * seconds * (rates.length - 2 / 3)).then(
+    () => event && EVENTS[event]({ network, directory, ended: ending.signal }),
+  )
+  for (const rate of rates) await load.run(rate, seconds)
+  ending.abort()
+  const [happened] = await Promise.all([happening, load.ended(), pause(REST_MS)])
+  const last = await other.write(other.customers - 1, 0)
+
+  progress('checking the rows')
+  const faults = [...(await app.check()), ...(await other.check())]
+  if (faults.length > 0) process.exitCode = 1
+  return [
+    `# Traffic of ${databases} customers`,
+    '',
+    load.tally.report(),
+    '',
+    ...(happened === undefined ? [] : [happened]),
+    `Replicas that were restarted to find the others: ${countRestarts() - restartsBefore}.`,
+    `A write to a sleeping database after the load: ${last.code ?? 'acknowledged'} in ${last.ms.toFixed(0)} ms.`,
+    faults.length === 0 ? 'Each database has its acknowledged writes, and no refused one.' : faults.join('\n'),
+    '',
+  ].join('\n')
+}
+
+const settingsOf = ({ hasInitSettings }: TrafficConfig, directory: string): readonly string[] => {
+  if (!hasInitSettings) return ['rqlite.timing=lan']
+  const store = join(directory, 'store')
+  mkdirSync(store, { recursive: true })
+  const ofInit = ['database.hibernation_timeout=15m', 'database.create_on_majority=true']
+  return ['rqlite.timing=lan', ...ofInit, `backup.directory=${store}`]
+}

@@ -1,0 +1,44 @@
+import { chosen, positive, positiveInteger } from '../throughput/options.js'
+import { EVENTS, type EventName } from './events.js'
+
+const DEFAULTS = { rates: '30,100', seconds: '300' }
+
+/** Options of the command line that no other benchmark has, as `parseArgs` takes them. */
+export const TRAFFIC_OPTIONS = {
+  rates: { type: 'string' },
+  init: { type: 'boolean' },
+  during: { type: 'string' },
+} as const
+
+/** Their section of `--help`. */
+export const TRAFFIC_USAGE = `Of traffic, which exits with 1 when a database has other rows than its writes allow:
+  --databases N     the same as --runs
+  --rates A,B       requests a second, one rate after the other (${DEFAULTS.rates})
+  --seconds N       the time of each rate (${DEFAULTS.seconds})
+  --init            the settings of dbcluster init, and a backup store
+  --during ${Object.keys(EVENTS).join('|')}
+                    what happens after a third of the last rate's time
+  --directory DIR   keeps the nodes and their logs there`
+
+/** The options as they were given. */
+export type TrafficValues = {
+  readonly [K in 'databases' | 'rates' | 'seconds' | 'during' | 'directory']?: string | undefined
+} & { readonly init?: boolean | undefined }
+
+/** What to measure. */
+export interface TrafficConfig {
+  readonly databases: number
+  readonly rates: readonly number[]
+  readonly seconds: number
+  readonly hasInitSettings: boolean
+  readonly event: EventName | undefined
+}
+
+/** @throws OptionError */
+export const trafficConfig = (runs: number, values: TrafficValues): TrafficConfig => ({
+  databases: positiveInteger('databases', values.databases ?? runs),
+  rates: (values.rates ?? DEFAULTS.rates).split(',').map((rate) => positive('rates', rate)),
+  seconds: positive('seconds', values.seconds ?? DEFAULTS.seconds),
+  hasInitSettings: values.init === true,
+  event: values.during === undefined ? undefined : chosen('during', EVENTS, values.during)[0],
+})
