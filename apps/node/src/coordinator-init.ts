@@ -9,6 +9,7 @@ export const coordinatorInitOf = ({ database, discovery }: NodeConfig) =>
     foreignKeys: database.foreignKeys,
     maxDatabases: database.maxDatabases,
     maxAwake: database.maxAwake,
+    ...(database.wakesAtOnce && { wakesAtOnce: database.wakesAtOnce }),
     creationTimeoutMs: database.creationTimeoutMs,
     antiEntropyMs: discovery.antiEntropyIntervalMs,
     healthCheckIntervalMs: discovery.healthCheckIntervalMs,

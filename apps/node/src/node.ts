@@ -146,7 +146,11 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     },
   })
   onStop(() => replicas.stopAll())
-  const gates: QueryGates = new QueryGates(replicas, (name) => coordinator.ownReplica(name).waitsBecause)
+  const gates: QueryGates = new QueryGates(
+    replicas,
+    (name) => coordinator.ownReplica(name).waitsBecause,
+    (name) => coordinator.ownReplica(name).turnWaitMs,
+  )
   const sizes = new ReplicaSizes(dataDir)
   const disk = new DiskWatch(dataDir, logger)
   const portPairs = Math.min(rangeSize(config.database.httpPorts), rangeSize(config.database.raftPorts))

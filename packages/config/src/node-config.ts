@@ -69,6 +69,8 @@ export interface NodeConfig {
     readonly maxSizeBytes: number
     readonly maxDatabases: number
     readonly maxAwake: number
+    /** @internal */
+    readonly wakesAtOnce?: number
     readonly httpPorts: PortRange
     readonly raftPorts: PortRange
     readonly foreignKeys: boolean
@@ -186,6 +188,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
       maxSizeBytes: toBytes(database.max_size),
       maxDatabases: database.max_databases,
       maxAwake: database.max_awake ?? defaultMaxAwake({ database, rqlite }),
+      wakesAtOnce: database.wakes_at_once ?? Math.max(2, availableParallelism()),
       httpPorts: { start: database.port_range_http_start, end: database.port_range_http_end },
       raftPorts: { start: database.port_range_raft_start, end: database.port_range_raft_end },
       foreignKeys: database.foreign_keys,

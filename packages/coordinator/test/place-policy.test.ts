@@ -1,5 +1,13 @@
 import { describe, expect, test } from '@jest/globals'
-import { type Entry, limitsOf, nextGrant, planEvictions } from '../src/core/places/policy.js'
+import {
+  type Entry,
+  limitsOf,
+  nextGrant,
+  type PlaceLimits,
+  planEvictions,
+  type Standing,
+  turnsAhead,
+} from '../src/core/places/policy.js'
 
 const NOW_MS = 100_000
 
@@ -8,6 +16,9 @@ const holder = (name: string, idleMs: number, more: Partial<Entry> = {}): Entry 
   app: name.slice(0, name.indexOf('_')),
   state: 'serving',
   isUrgent: false,
+  isSecond: false,
+  hasTurn: false,
+  isStopping: false,
   isForRepair: false,
   isPinned: false,
   isInOrder: true,
@@ -26,13 +37,19 @@ const large = (name: string, idleMs: number): Entry => holder(name, idleMs, { wa
 const waiter = (name: string, waitedMs = 0, more: Partial<Entry> = {}): Entry =>
   holder(name, 0, { state: 'waiting', demand: 'new', sinceMs: NOW_MS - waitedMs, ...more })
 
+const standing = (entries: Entry[], limits: Partial<PlaceLimits>, rotation: Partial<Standing['rotation']> = {}) => ({
+  entries,
+  limits: { max: 100, ordinary: 100, turns: 4, ...limits },
+  rotation: { isSecondDue: false, lastOf: () => 0, ...rotation },
+})
+
 test.each([
   [1, 100, 1],
   [2, 100, 2],
   [3, 100, 2],
   [100, 100, 100],
 ])('of %i places for %i replicas, %i are for applications', (maxAwake, maxDatabases, ordinary) => {
-  expect(limitsOf({ maxAwake, maxDatabases })).toEqual({ max: maxAwake, ordinary })
+  expect(limitsOf({ maxAwake, maxDatabases })).toMatchObject({ max: maxAwake, ordinary })
 })
 
 describe('of three places, a free one goes to', () => {
@@ -57,8 +74,59 @@ describe('of three places, a free one goes to', () => {
     ],
     ['a newcomer before any app', [holder('a_1', 0), waiter('b_1', 9), waiter('a_2', 0, { isUrgent: true })], 'a_2'],
   ])('%s', (_, entries, expected) => {
-    expect(nextGrant(entries, { max: 3, ordinary: 2 })?.name).toBe(expected)
+    expect(nextGrant(standing(entries, { max: 3, ordinary: 2 }))?.name).toBe(expected)
   })
+})
+
+describe('of two turns, a free one goes to', () => {
+  const starting = (name: string, state: Entry['state'] = 'starting') => holder(name, 0, { state, hasTurn: true })
+  const both = [starting('a_1'), starting('a_2')]
+  const second = waiter('a_8', 9, { demand: 'spare', isSecond: true })
+  test.each<[string, Entry[], string | undefined, Partial<Standing['rotation']>?]>([
+    ['nobody, if both are in use', [...both, waiter('b_1'), second], undefined],
+    ['a wake that another node has begun', [...both, waiter('b_1', 0, { demand: 'needed' })], 'b_1'],
+    ['but not without limit', [...both, starting('a_3'), starting('a_4'), waiter('b_1', 0, { demand: 'needed' })], undefined],
+    ['a newcomer even then', [...both, waiter('b_1', 0, { isUrgent: true })], 'b_1'],
+    [
+      'the next one, when a start has passed its limit',
+      [starting('a_1'), holder('a_2', 0, { state: 'starting' }), waiter('a_3')],
+      'a_3',
+    ],
+    [
+      'a replica in order, if an incomplete database has the other',
+      [starting('a_1', 'incomplete'), waiter('a_2', 9, { isInOrder: false }), waiter('a_3')],
+      'a_3',
+    ],
+    ['a replica whose others are starting', [waiter('a_1', 9), waiter('a_2', 0, { demand: 'spare' })], 'a_2'],
+    ['a query before a replica that its database does without', [second, waiter('a_1')], 'a_1'],
+    ['that replica now and then', [second, waiter('a_1')], 'a_8', { isSecondDue: true }],
+    [
+      'the app whose turn is longest ago, even if it has more places',
+      [holder('b_1', 0), waiter('a_1', 9), waiter('b_2')],
+      'b_2',
+      { lastOf: (app) => (app === 'a' ? 7 : 6) },
+    ],
+  ])('%s', (...[, entries, expected, rotation]) => {
+    expect(nextGrant(standing(entries, { turns: 2 }, rotation))?.name).toBe(expected)
+  })
+})
+
+test.each([
+  ['a_new', 4],
+  ['a_2', 2],
+  ['b_new', 3],
+  ['c_new', 2],
+  ['a_awake', 0],
+])('%s waits for %i turns', (name, turns) => {
+  const ofFirst = [waiter('a_1', 9), waiter('a_2', 8), waiter('a_3', 7), waiter('a_4', 99, { isSecond: true })]
+  const entries = [...ofFirst, holder('a_awake', 0), waiter('b_1')]
+  expect(turnsAhead(entries, { name, app: name.slice(0, 1) })).toBe(turns)
+})
+
+test('a long queue evicts only for the replicas whose turns are near', () => {
+  const idle = Array.from({ length: 20 }, (_, at) => holder(`a_idle${at}`, 9_000))
+  const queue = Array.from({ length: 20 }, (_, at) => waiter(`a_${at}`))
+  expect(planEvictions(standing([...idle, ...queue], { max: 20, ordinary: 20, turns: 2 }), NOW_MS).size).toBe(4)
 })
 
 describe('a full node evicts', () => {
@@ -135,14 +203,14 @@ describe('a full node evicts', () => {
       { a_1: { reason: 'stuck' } },
     ],
   ])('%s', (_, entries, expected) => {
-    const evictions = Object.fromEntries(planEvictions(entries, { max: 3, ordinary: 3 }, NOW_MS))
+    const evictions = Object.fromEntries(planEvictions(standing(entries, { max: 3, ordinary: 3 }), NOW_MS))
     expect(Object.keys(evictions)).toEqual(Object.keys(expected))
     expect(evictions).toMatchObject({ ...expected })
   })
 })
 
 test('an app that waits for a place does not end its own transactions', () => {
-  const evictions = planEvictions([holder('a_1', 0), waiter('a_2', 6_000)], { max: 1, ordinary: 1 }, NOW_MS)
+  const evictions = planEvictions(standing([holder('a_1', 0), waiter('a_2', 6_000)], { max: 1, ordinary: 1 }), NOW_MS)
   expect(evictions.get('a_1')).toEqual({ reason: 'busy', drainMs: 3_000 })
 })
 
@@ -151,5 +219,5 @@ test.each([
   [5_000, 1],
 ])('a database that started slowly and has served for %i ms is drained %i times', (servedMs, drains) => {
   const slow = holder('a_1', 0, { sinceMs: NOW_MS - servedMs, startedInMs: 11_000 })
-  expect(planEvictions([slow, waiter('a_2', 6_000)], { max: 1, ordinary: 1 }, NOW_MS).size).toBe(drains)
+  expect(planEvictions(standing([slow, waiter('a_2', 6_000)], { max: 1, ordinary: 1 }), NOW_MS).size).toBe(drains)
 })

@@ -42,7 +42,7 @@ describe('a creation without a free place', () => {
     letSleep(node, 'app_old')
     cluster.pass(500)
     expect(started(node)).toEqual(['app_old', 'app_new'])
-    expect(node.core.parts.places.counts).toEqual({
+    expect(node.core.parts.places.counts).toMatchObject({
       max: 1,
       used: 1,
       waiting: 0,

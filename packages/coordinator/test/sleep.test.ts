@@ -241,21 +241,12 @@ describe('a database wakes', () => {
     expect(statuses()).toEqual(['active 2', 'active 2', 'active 2'])
   })
 
-  const spares = (): readonly boolean[] =>
-    nodes.flatMap((node) => node.all('startReplica').slice(1)).map(({ isSpare = false }) => isSpare)
-
-  test('with all replicas at once, of which one is spare', () => {
-    sleep()
-    for (const node of nodes) node.rqlited = 'hangs'
-    query('NodeC')
-    expect([...spares()].sort()).toEqual([false, false, true])
-  })
-
-  test.each(NODES)('with no spare replica while %s is down', (lost) => {
+  test.each(NODES)('with a replica that stands for election while %s is down', (lost) => {
     sleep()
     cluster.drop(lost)
     query(lost === 'NodeC' ? 'NodeA' : 'NodeC')
-    expect(spares()).toEqual([false, false])
+    const ranks = nodes.flatMap((node) => node.all('startReplica').slice(1)).map(({ rank }) => rank)
+    expect(ranks.sort()).toEqual([0, 1])
   })
 
   // Its rqlited may have outlived the node, as the leader or without protection, and only a start takes it over.
@@ -263,7 +254,6 @@ describe('a database wakes', () => {
     const node = cluster.restart(peerId, { hibernationTimeoutMs: TIMEOUT_MS })
     cluster.pass(500)
     expect(node.all('startReplica')).toHaveLength(1)
-    expect(node.all('startReplica')[0]).not.toHaveProperty('isSpare')
   })
 
   test('and what slept when a node went down sleeps on when it comes back', () => {

@@ -1,14 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, LIMITS, type OperationName } from '@dbcluster/protocol'
 import type { ReplicaHost } from '@dbcluster/rqlite'
+import { heldLimitMs, late, refusalOf } from './held-limits.js'
 
-/** The maximum number of operations that may wait for one database. Further operations are refused. */
-const MAX_HELD = 1_000
-/**
- * How long an operation may wait for its database to wake.
- * A wake usually takes half a second, but it can take ten seconds when many databases wake at once on a busy machine.
- */
-const HELD_LIMIT_MS = 20_000
 /** Interval between wake requests to the coordinator. */
 const WAKE_REQUEST_INTERVAL_MS = 500
 
@@ -65,12 +59,20 @@ export class QueryGates {
   #sweepAtSize = 0
   #lastTouchMs = Number.NEGATIVE_INFINITY
   readonly #waitsBecause: (name: string) => string | undefined
+  readonly #turnWaitMs: (name: string) => number | undefined
+  /** Operations that were refused with `DATABASE_WAKING`, at once or after their wait. @internal */
+  refusals = 0
 
-  /** @param waitsBecause returns the reason to show when a wake times out, namely which nodes have too many awake databases */
+  /**
+   * @param waitsBecause returns the reason to show when a wake times out, namely which nodes have too many awake databases
+   * @param turnWaitMs returns how long a database would wait for its turn to wake
+   */
   constructor(
     replicas: Pick<ReplicaHost, 'get'>,
     waitsBecause: (name: string) => string | undefined = () => undefined,
+    turnWaitMs: (name: string) => number | undefined = () => 0,
   ) {
+    this.#turnWaitMs = turnWaitMs
     this.#waitsBecause = waitsBecause
     this.#replicas = replicas
   }
@@ -108,12 +110,16 @@ export class QueryGates {
 
   /**
    * Holds an operation until the database `name` is awake and its gate is open. Rejects with the signal's reason if `signal` aborts.
+   * @param leftMs the time that the operation has. It is refused at once if too many databases wait to wake for that
    * @throws DbClusterError `DATABASE_WAKING` if too many operations are waiting, or if the wait takes too long
    */
-  pass(name: string, signal: AbortSignal): Promise<Passed> {
+  pass(name: string, signal: AbortSignal, leftMs = Number.POSITIVE_INFINITY): Promise<Passed> {
     const gate = this.#gate(name)
     if (!this.isClosed(name)) return Promise.resolve({ woke: false })
-    if (gate.waiters.length >= MAX_HELD) return Promise.reject(crowded(name))
+    const turnWaitMs = this.#turnWaitMs(name) ?? 0
+    const refusal = refusalOf(name, { held: gate.waiters.length, turnWaitMs, leftMs })
+    if (refusal !== undefined) return Promise.reject(this.#counted(refusal))
+    const limitMs = heldLimitMs(turnWaitMs)
     return new Promise((resolve, reject) => {
       const end = (): void => {
         clearTimeout(timer)
@@ -133,7 +139,7 @@ export class QueryGates {
         fail,
       }
       const onAbort = (): void => fail(signal.reason)
-      const timer = setTimeout(() => fail(late(name, this.#waitsBecause(name))), HELD_LIMIT_MS)
+      const timer = setTimeout(() => fail(this.#counted(late(name, limitMs, this.#waitsBecause(name)))), limitMs)
       gate.waiters = [...gate.waiters, waiter]
       if (signal.aborted) return onAbort()
       signal.addEventListener('abort', onAbort, { once: true })
@@ -232,6 +238,11 @@ export class QueryGates {
     }
   }
 
+  #counted(refusal: DbClusterError): DbClusterError {
+    this.refusals += 1
+    return refusal
+  }
+
   #touch(gate: Gate): void {
     gate.busyAtMs = performance.now()
     gate.queriedAtMs = gate.busyAtMs
@@ -279,21 +290,3 @@ export class QueryGates {
     return gate
   }
 }
-
-const crowded = (name: string): DbClusterError =>
-  new DbClusterError('DATABASE_WAKING', `${name} is waking, and ${MAX_HELD} requests wait for it here already`, {
-    hint: 'nothing was applied: send it again in a moment',
-    details: { retry_after: 1 },
-  })
-
-const late = (name: string, shortage: string | undefined): DbClusterError =>
-  new DbClusterError(
-    'DATABASE_WAKING',
-    `${name} did not wake within ${HELD_LIMIT_MS} ms${shortage ? `: ${shortage}` : ''}`,
-    {
-      hint: shortage
-        ? 'nothing was applied: send it again in a moment. If this happens often, raise database.max_awake or add nodes'
-        : 'nothing was applied. The status of the database shows its replicas; the logs of their nodes show the reason',
-      details: { retry_after: 2 },
-    },
-  )

@@ -111,7 +111,7 @@ class HttpTransport implements Transport {
           // An error in the SQL is the same at every node.
           if (!error.code.startsWith('SQL')) this.#servers.forget(sending)
           if (error.code === 'SHUTTING_DOWN') server.isDown = true
-          else if (error.status >= 499) this.#servers.suspect(server)
+          else if (error.status >= 499 && error.code !== 'DATABASE_WAKING') this.#servers.suspect(server)
           if (!attempts.failed(error)) throw error
           if (this.#servers.hasAnother(failed.add(server))) continue
           if (!attempts.isPatient && (round >= ATTEMPTS_MAX || !isWorthWaiting(error.code))) throw error

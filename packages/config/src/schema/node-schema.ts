@@ -80,6 +80,14 @@ const DatabaseSection = section('The databases that this node creates and hosts.
         'and never above 999.',
     }),
   ),
+  wakes_at_once: Type.Optional(
+    Type.Integer({
+      minimum: 2,
+      maximum: 1_000,
+      description:
+        'Replicas that start at once on this node. Others wait for a turn. Default: one per CPU core, at least 2.',
+    }),
+  ),
   port_range_http_start: port(
     5001,
     "Start of rqlited's HTTP port range. The range should contain twice as many ports as max_awake.",

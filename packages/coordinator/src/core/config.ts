@@ -58,6 +58,8 @@ export type CoordinatorConfig = Readonly<typeof DEFAULTS> & {
   readonly rqliteMajor: number
   /** Whether the hosts of all nodes can write and fetch the files of replicas. @default false @internal */
   readonly createByFiles?: boolean
+  /** How many replicas start at the same time, and how many fall asleep. At least 2. @default 4 @internal */
+  readonly wakesAtOnce?: number
 }
 
 /** What the embedding node sets. */

@@ -36,6 +36,7 @@ export class Registers {
   readonly #open = new Map<string, { readonly query: Query; readonly sinceMs: number }>()
   readonly failures: { readonly query: Query; readonly why: string; readonly atMs: number }[] = []
   answered = 0
+  slowestReadMs = 0
   /** The history of each database that counts, where it was recovered or replaced. */
   readonly #histories = new Map<string, string>()
   #count = 0
@@ -189,6 +190,7 @@ export class Registers {
       if (!this.#open.delete(id)) return
       then(reply)
       this.lastAskedMs.set(name, schedule.nowMs)
+      if (value === undefined) this.slowestReadMs = Math.max(this.slowestReadMs, schedule.nowMs - nowMs)
       if (reply.ok) this.answered += 1
       else this.failures.push({ query, why: reply.why, atMs: schedule.nowMs })
     }
@@ -205,7 +207,8 @@ export class Registers {
         hops: 0,
         done: (reply) => {
           // What was surely applied nowhere is tried elsewhere.
-          if (!reply.ok && reply.sure && schedule.nowMs < deadlineMs - 1_000) schedule.after(50, tryOne)
+          if (!reply.ok && reply.sure && !reply.isFinal && schedule.nowMs < deadlineMs - 1_000)
+            schedule.after(50, tryOne)
           else end(reply)
         },
       })

@@ -28,6 +28,7 @@ import { queries } from './scenarios/queries.js'
 import { recovery } from './scenarios/recovery.js'
 import { fullDisk, lostDirectories, replacement, setBack } from './scenarios/repair.js'
 import { deleteStorm, givenUp, leftAlone, startFailures, tooFew } from './scenarios/replicas.js'
+import { rush, rushStorm } from './scenarios/rush.js'
 import { seedStorm, seeds } from './scenarios/seeds.js'
 import { settings } from './scenarios/settings.js'
 import { sleepCycles, sleepingReads, sleepStorm, stolenHomes, wakeStorm } from './scenarios/sleep.js'
@@ -63,6 +64,8 @@ export const SCENARIOS: ReadonlyMap<string, Scenario> = new Map(
     crowd,
     busyCrowd,
     crowdStorm,
+    rush,
+    rushStorm,
     stolenHomes,
     newAddresses,
     fewPorts,
@@ -142,7 +145,7 @@ const play = (
   const { fewestPlaces = 2 } = scenario
   const places = dice.chance(0.3) ? { maxAwake: fewestPlaces + dice.integer(0, 2) } : {}
   // Some runs create databases as a program does that embeds the coordinator.
-  const config = { ...places, createByFiles: seed % 8 !== 4, ...own.config }
+  const config = { ...places, createByFiles: seed % 8 !== 4, wakesAtOnce: 2 + (seed % 3), ...own.config }
   // In a third of the runs, each node has the setting or not.
   const differ = dice.chance(1 / 3) && own.config?.createOnMajority === undefined
   const configs = Array.from({ length: own.nodes }, () => (differ ? { createOnMajority: dice.chance(0.6) } : {}))

@@ -15,10 +15,10 @@ export interface Query {
   readonly deadlineMs: number
 }
 
-/** What became of it, and in which history of its database. A write that failed `sure`ly was applied nowhere. */
+/** What became of it, and in which history of its database. A write that failed `sure`ly was applied nowhere, and is repeated unless that `isFinal`. */
 export type Reply =
   | { readonly ok: true; readonly value: number | undefined; readonly history: string }
-  | { readonly ok: false; readonly sure: boolean; readonly why: string }
+  | { readonly ok: false; readonly sure: boolean; readonly why: string; readonly isFinal?: true }
 
 /** Names what goes on from one state: a cluster, as it was recovered last. */
 export const historyOf = ({ clusterId, recovery }: { readonly clusterId: string; readonly recovery: number }): string =>
@@ -28,6 +28,8 @@ export const historyOf = ({ clusterId, recovery }: { readonly clusterId: string;
 const LOOK_AGAIN_MS = 60
 /** How long another replica is tried before all is looked at again. */
 const ELSEWHERE_MS = 1_500
+/** A write is refused if the wait for its database's turn would take more than this share of its time. */
+const QUEUE_SHARE = 0.5
 /** As many nodes as a query may be passed on to. */
 const HOPS_MAX = 2
 
@@ -67,8 +69,12 @@ export class Serving {
       return this.#lookAgain(task, () => this.serve(task), `${node.peerId} knows no such database`)
     const placed = effectiveReplicas(record).map(({ peerId }) => peerId)
     if (!placed.includes(node.peerId)) return this.#passOn(task, placed)
-    if (query.value === undefined && node.gates.isClosed(query.name)) return this.#readAsleep(task)
-    this.#enter(task)
+    if (!node.gates.isClosed(query.name)) return this.#enter(task)
+    if (query.value === undefined) return this.#readAsleep(task)
+    const { turnWaitMs = 0 } = node.core?.ownReplica(query.name) ?? {}
+    const isTooLong = turnWaitMs > 0 && turnWaitMs > QUEUE_SHARE * (query.deadlineMs - this.#world.nowMs)
+    if (isTooLong) task.done({ ok: false, sure: true, why: 'too many databases are waking', isFinal: true })
+    else this.#enter(task)
   }
 
   #enter(task: Task): void {

@@ -18,6 +18,16 @@ describe('a run', () => {
   })
 })
 
+test('the rush fails on nodes that wake all databases at once', () => {
+  const rush = SCENARIOS.get('rush')
+  if (rush === undefined) throw new Error('there is no rush')
+  const world: typeof rush.world = (pick) => {
+    const own = rush.world(pick)
+    return { ...own, config: { ...own.config, maxAwake: 100, wakesAtOnce: 1_000 } }
+  }
+  expect(createSimulator()({ ...rush, world }, 1).violation).toMatch(/I10 turns/)
+})
+
 test('a replica that takes the name of its database while a node starts runs under that name alone', () => {
   const scenario = SCENARIOS.get('seed-storm')
   if (scenario === undefined) throw new Error('there is no seed-storm')

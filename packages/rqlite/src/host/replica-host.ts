@@ -29,7 +29,7 @@ export interface ReplicaHostInit {
   readonly timing: TimingProfile | ReplicaTiming
   /** The time that a directory gets when it is set aside. @default that of this machine @internal */
   readonly dateMs?: () => Promise<number>
-  /** Processes that come up at the same time; further ones wait in a queue. @default the processors, at least 2 */
+  /** @deprecated It has no effect. The coordinator decides how many replicas start at once. */
   readonly startsAtOnce?: number
   /**
    * With less free room than this under `dataDir`, replicas are stopped, and start again once there is twice as much.
@@ -104,7 +104,7 @@ export interface HostedReplicaRequest {
    * majority is up.
    */
   readonly rank?: number
-  /** The others are a majority without it, so it lets other waiting starts go first. */
+  /** @deprecated It has no effect. */
   readonly isSpare?: boolean
   /** It is the last copy, so it starts unless its rows are known to be wrong. @internal */
   readonly despiteDamage?: boolean
@@ -189,6 +189,8 @@ export interface ReplicaHostWithLogs extends ReplicaHost {
   readonly newReplicas: NewReplicas
   /** @internal */
   readonly integrity: ReplicaIntegrity
+  /** Those of the replicas whose rqlited may have outlived the node's last run. @internal */
+  survivors(names: readonly string[]): Promise<ReadonlySet<string>>
 }
 
 /** Makes replicas by writing their files. */

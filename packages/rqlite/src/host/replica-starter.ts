@@ -1,6 +1,5 @@
 import { join } from 'node:path'
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
-import type { ReplicaProcess } from '../process/replica-process.js'
 import { createHosted, type HostedInit } from './create-hosted.js'
 import { type Hosted, subjectOf } from './hosted.js'
 import type { HostedIntegrity } from './hosted-integrity.js'
@@ -9,14 +8,12 @@ import type { HostedLogs } from './logs/hosted-logs.js'
 import type { Rebuilds } from './rebuilds.js'
 import type { HostComponents, HostedReplicaListener, HostedReplicaRequest, ReplicaHostInit } from './replica-host.js'
 import { noRoom, type RoomWatch } from './room-watch.js'
-import type { SeedPreparation, Seeds } from './seeds/seeds.js'
+import type { Seeds } from './seeds/seeds.js'
 import type { Snapshots } from './snapshots/snapshots.js'
 import type { LaunchMarks } from './start/launch-mark.js'
 import { type Preparation, prepareStart } from './start/prepare-start.js'
 import { replicaSpecOf } from './start/replica-spec-of.js'
 import { isOfMember } from './start/start-of.js'
-import { StartQueue } from './start/start-queue.js'
-import { whenUp } from './start/when-up.js'
 import { makeRoom, type Owner } from './take-name.js'
 import type { TaskQueues } from './task-queues.js'
 
@@ -41,44 +38,24 @@ interface HostParts {
   takeName(name: string, owner: Owner): Promise<void>
 }
 
-/** Starts the replicas of a host: each waits for its turn, gets its directory prepared, and is launched. */
+/** Starts the replicas of a host: each gets its directory prepared and is launched. */
 export class ReplicaStarter {
   readonly #init: ReplicaHostInit
   readonly #components: HostComponents
   readonly #host: HostParts
-  readonly #queue: StartQueue
   #launches = 0
 
   constructor(init: ReplicaHostInit, components: HostComponents, host: HostParts) {
     this.#init = init
     this.#components = components
     this.#host = host
-    this.#queue = new StartQueue({ limit: init.startsAtOnce })
   }
 
-  /** Ends what runs under the name, and starts the replica in its turn. */
-  async start(request: HostedReplicaRequest, listener: HostedReplicaListener, superseded: AbortSignal): Promise<void> {
-    const { name, isSpare = false } = request
-    await this.#host.end(name)
-    // Nothing on disk has changed yet: what is called off while it waits was never begun.
-    const leave = await this.#queue.enter({ name, isSpare }, superseded)
-    if (leave === undefined) return
-    let process: ReplicaProcess | undefined
-    try {
-      process = await this.#bring(request, listener, { signal: superseded, onWait: leave })
-    } finally {
-      if (process === undefined) leave()
-      else void whenUp(process).then(leave)
-    }
-  }
-
-  /** @returns undefined when the replica is lost or damaged, or its start was called off */
-  async #bring(
-    request: HostedReplicaRequest,
-    listener: HostedReplicaListener,
-    slot: Pick<SeedPreparation, 'signal' | 'onWait'>,
-  ): Promise<ReplicaProcess | undefined> {
+  /** Ends what runs under the name, and starts the replica, unless it is lost or damaged, or its start is called off. */
+  async start(request: HostedReplicaRequest, listener: HostedReplicaListener, signal: AbortSignal): Promise<void> {
     const { name, decree, assignment } = request
+    await this.#host.end(name)
+    if (signal.aborted) return
     const [directory, stopStrays] = [join(this.#init.dataDir, name), (): Promise<void> => this.#host.stopStrays(name)]
     this.#host.room.start()
     if (await this.#host.room.look()) {
@@ -93,16 +70,16 @@ export class ReplicaStarter {
     const { marks, integrity } = this.#host
     const verify: Preparation['verify'] = (stopped) => integrity.verifyInTurn({ name, stopped })
     const launch = await prepareStart(request, { directory, marks, logger, reservePorts, verify, stopStrays })
-    if ('type' in launch) return void listener(launch)
+    if ('type' in launch) return listener(launch)
     const { stopped, ...how } = launch
     const spec = replicaSpecOf(request, { directory, ...how, timing: this.#init.timing, security })
-    const start = await this.#host.seeds.prepareReplica(spec, request.decree, { stopStrays, ...slot })
+    const start = await this.#host.seeds.prepareReplica(spec, request.decree, { stopStrays, signal })
     // A replica that started now would outlive this node: those that run are stopped already.
-    if (start === undefined || this.#host.isStopping()) return undefined
-    return this.#launch({ ...spec, start }, { request, listener, stopped })
+    if (start === undefined || this.#host.isStopping()) return
+    this.#launch({ ...spec, start }, { request, listener, stopped })
   }
 
-  #launch(spec: ReplicaSpec, start: Pick<HostedInit, 'request' | 'listener' | 'stopped'>): ReplicaProcess {
+  #launch(spec: ReplicaSpec, start: Pick<HostedInit, 'request' | 'listener' | 'stopped'>): void {
     const { request, listener } = start
     const [{ name }, { logger }, { rebuilds }] = [request, this.#components, this.#host]
     const own = { binary: this.#init.binary, rebuilds, ordinal: ++this.#launches }
@@ -115,6 +92,5 @@ export class ReplicaStarter {
     listenTo(process, request, { listener, logger, prove, signal: end.signal, recovery: spec.recovery ?? 0 })
     this.#host.snapshots.keep(subjectOf(hosted), end.signal, (work) => this.#host.tasks.queue(name, work))
     hosted.launch()
-    return process
   }
 }

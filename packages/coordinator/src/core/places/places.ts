@@ -1,10 +1,20 @@
 import type { NodeInfo } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../context.js'
-import { type Claim, claimOf } from '../replica/place-claim.js'
+import { appOf, type Claim, claimOf } from '../replica/place-claim.js'
 import { occupy } from '../replica/place-seeking.js'
 import type { AwakePlaces, LocalReplicas, ReconcileContext } from '../replica/reconcile-context.js'
 import { evict } from './evicting.js'
-import { type Entry, type Eviction, limitsOf, nextGrant, type PlaceLimits, planEvictions } from './policy.js'
+import {
+  type Entry,
+  type Eviction,
+  limitsOf,
+  nextGrant,
+  type PlaceLimits,
+  planEvictions,
+  type Standing,
+  turnsAhead,
+} from './policy.js'
+import { Turns } from './turns.js'
 
 /** While replicas wait, the policy runs at least this often, because its decisions depend on the time. */
 const PLAN_EVERY_MS = 100
@@ -19,14 +29,17 @@ const PUBLISH_EVERY_MS = { nearLimit: 1_000, otherwise: 5_000 } as const
 export interface PlaceCounts {
   readonly max: number
   readonly used: number
-  /** Replicas that wait for a place. */
+  /** Replicas that wait for a place or a turn. */
   readonly waiting: number
+  /** Replicas that may start at once, that do now, and that have since the node's start; the recent mean time of a start. @internal */
+  readonly turns?: { readonly max: number; readonly used: number; readonly total: number; readonly meanMs: number }
   /** Replicas that gave their places up at the request of this node, since its start. */
   readonly evictions: Readonly<Record<Eviction['reason'], number>>
 }
 
 /**
  * Manages this node's `maxAwake` places. A replica holds a place from before its rqlited starts until that process has ended.
+ * With the place it gets one of `wakesAtOnce` turns, which ends when it serves.
  * This class tracks only the replicas that have a place or wait for one, and carries out the decisions of `policy.ts`.
  */
 export class Places extends Part implements AwakePlaces {
@@ -36,6 +49,9 @@ export class Places extends Part implements AwakePlaces {
   /** The reason of the last eviction request for each replica. A refusal removes the entry. */
   readonly #asked = new Map<string, Eviction['reason']>()
   readonly #evictions = { idle: 0, busy: 0, stuck: 0 }
+  readonly #turns = new Turns()
+  /** The replicas whose runs are ending. */
+  readonly #stopping = new Set<string>()
   #waiting = 0
   #planAtMs = 0
   #published = { awake: 0, atMs: Number.NEGATIVE_INFINITY }
@@ -47,11 +63,21 @@ export class Places extends Part implements AwakePlaces {
   }
 
   get hasPlenty(): boolean {
-    return this.#waiting === 0 && this.#used + 1 < this.#limits.ordinary
+    return this.#waiting === 0 && !this.isFull && this.#turns.size + 1 < this.#limits.turns
+  }
+
+  get isFull(): boolean {
+    return this.#used + 1 >= this.#limits.ordinary
+  }
+
+  get mayStop(): boolean {
+    return this.#stopping.size < this.#limits.turns
   }
 
   get counts(): PlaceCounts {
-    return { max: this.#limits.max, used: this.#used, waiting: this.#waiting, evictions: { ...this.#evictions } }
+    const [{ max, turns: maxTurns }, { size, count, meanMs }] = [this.#limits, this.#turns]
+    const turns = { max: maxTurns, used: size, total: count, meanMs }
+    return { max, used: this.#used, waiting: this.#waiting, turns, evictions: { ...this.#evictions } }
   }
 
   /** The figures that this node publishes in its record. */
@@ -61,6 +87,16 @@ export class Places extends Part implements AwakePlaces {
 
   get #used(): number {
     return this.#entries.size - this.#waiting
+  }
+
+  get #standing(): Standing {
+    return { entries: [...this.#entries.values()], limits: this.#limits, rotation: this.#turns }
+  }
+
+  /** How long a replica would wait for its turn, if a query wanted it now. */
+  expectedWaitMs(name: string): number {
+    if (this.#waiting === 0) return 0
+    return (turnsAhead(this.#standing.entries, { name, app: appOf(name) }) * this.#turns.meanMs) / this.#limits.turns
   }
 
   track(pass: ReconcileContext): void {
@@ -85,6 +121,8 @@ export class Places extends Part implements AwakePlaces {
     if (entry.state === 'waiting') this.#waiting -= 1
     this.#asked.delete(name)
     this.#entries.delete(name)
+    this.#stopping.delete(name)
+    this.#turns.track(name, entry, undefined, this.context.nowMs)
     this.#onChanged()
   }
 
@@ -109,13 +147,13 @@ export class Places extends Part implements AwakePlaces {
 
   #plan(): void {
     const { nowMs } = this.context
-    const entries = (): readonly Entry[] => [...this.#entries.values()]
     for (let grants = this.#waiting; grants > 0; grants -= 1) {
-      const waiter = nextGrant(entries(), this.#limits)
+      const waiter = nextGrant(this.#standing)
       if (waiter === undefined) break
       this.#update(waiter.name, occupy)
     }
-    for (const [name, eviction] of planEvictions(entries(), this.#limits, nowMs)) this.#evict(name, eviction)
+    if (this.#entries.size > this.#limits.ordinary)
+      for (const [name, eviction] of planEvictions(this.#standing, nowMs)) this.#evict(name, eviction)
     this.#planAtMs = nowMs + PLAN_EVERY_MS
   }
 
@@ -129,12 +167,17 @@ export class Places extends Part implements AwakePlaces {
   }
 
   #set(entry: Entry): void {
-    this.#waiting += Number(entry.state === 'waiting') - Number(this.#entries.get(entry.name)?.state === 'waiting')
-    this.#entries.set(entry.name, entry)
+    const { name, state, isStopping } = entry
+    const before = this.#entries.get(name)
+    this.#waiting += Number(state === 'waiting') - Number(before?.state === 'waiting')
+    this.#entries.set(name, entry)
+    this.#stopping[isStopping ? 'add' : 'delete'](name)
+    this.#turns.track(name, before, entry, this.context.nowMs)
     this.#onChanged()
   }
 
   #onChanged(): void {
+    if (this.#waiting === 0) this.#turns.onQueueEmpty()
     this.#planAtMs = 0
     this.context.isDue(this.context.nowMs)
   }

@@ -1,10 +1,12 @@
 import { compareText } from '@dbcluster/protocol'
+import type { CoordinatorConfig } from '../config.js'
 import type { Claim } from '../replica/place-claim.js'
 
 /*
- * Decides which replicas get a place on this node, and which give theirs up. DESIGN.md, "Places", says why this cannot deadlock.
+ * Decides which replicas get a place and a turn on this node, and which give their places up. DESIGN.md, "Places", says why this cannot deadlock.
  */
 
+const DEFAULT_TURNS = 4
 /** A database without a query for this long is idle. Any app may have its place. */
 const IDLE_MS = 1_000
 /** The app with the most awake databases must let a database sleep after this idle time. */
@@ -42,11 +44,28 @@ export interface Entry extends Claim {
   readonly askAgainAtMs: number
 }
 
-/** How many places a node has. */
+/** How many places and turns a node has. */
 export interface PlaceLimits {
   readonly max: number
   /** The places that are not reserved for repairs. */
   readonly ordinary: number
+  /** Replicas that start at the same time. */
+  readonly turns: number
+}
+
+/** Who had the last turns. */
+export interface Rotation {
+  /** Whether the next turn belongs to a replica with `isSecond`. */
+  readonly isSecondDue: boolean
+  /** The later an app's last turn, the higher this number. */
+  lastOf(app: string): number
+}
+
+/** All that the policy decides on, besides the time. */
+export interface Standing {
+  readonly entries: readonly Entry[]
+  readonly limits: PlaceLimits
+  readonly rotation: Rotation
 }
 
 /** How a database is made to give up its place. */
@@ -59,31 +78,52 @@ export type Eviction =
   | { readonly reason: 'stuck' }
 
 /** Reserves one place for repairs, if that leaves at least two for users and the node can have more replicas than places. */
-export const limitsOf = (config: { readonly maxAwake: number; readonly maxDatabases: number }): PlaceLimits => {
-  const { maxAwake: max, maxDatabases } = config
-  return { max, ordinary: max >= 3 && maxDatabases > max ? max - 1 : max }
+export const limitsOf = (config: Pick<CoordinatorConfig, 'maxAwake' | 'maxDatabases' | 'wakesAtOnce'>): PlaceLimits => {
+  const { maxAwake: max, maxDatabases, wakesAtOnce: turns = DEFAULT_TURNS } = config
+  return { max, ordinary: max >= 3 && maxDatabases > max ? max - 1 : max, turns }
 }
 
-/** The waiting replica that gets a free place now. */
-export const nextGrant = (entries: readonly Entry[], limits: PlaceLimits): Entry | undefined => {
+/**
+ * The waiting replica that gets a free place and a turn now. Newcomers and recoveries need no free turn, because they are few. A wake
+ * that another node has begun may exceed the turns here, because its replicas should start together: a late one may have to start twice.
+ */
+export const nextGrant = (standing: Standing): Entry | undefined => {
+  const { entries, limits } = standing
   const holders = entries.filter(({ state }) => state !== 'waiting')
   const hasRoom = roomAmong(holders, limits)
-  const waiters = entries.filter((entry) => entry.state === 'waiting' && hasRoom(entry))
-  return firstOf(waiters, holders, limits)
+  const starting = holders.filter(({ hasTurn }) => hasTurn)
+  const hasTurnFor = ({ isUrgent, isInOrder, isSecond, demand }: Entry): boolean => {
+    const turns = demand === 'new' || isSecond ? limits.turns : 2 * limits.turns
+    return isUrgent || (starting.length < turns && (isInOrder || leavesOne(starting, turns)))
+  }
+  const waiters = entries.filter((entry) => entry.state === 'waiting' && hasRoom(entry) && hasTurnFor(entry))
+  return firstOf(waiters, holders, standing)
 }
 
-/** Chooses the replicas that must give up their places to waiting ones. Places that will soon be free are used first. */
-export const planEvictions = (
-  entries: readonly Entry[],
-  limits: PlaceLimits,
-  nowMs: number,
-): ReadonlyMap<string, Eviction> => {
+/** How many turns a replica will wait for, if a query wants it now. Each other app gets as many turns as its own. */
+export const turnsAhead = (entries: readonly Entry[], { name, app }: Pick<Entry, 'name' | 'app'>): number => {
+  const own = entries.find((entry) => entry.name === name)
+  if (own !== undefined && (own.state !== 'waiting' || own.demand !== 'new')) return 0
+  const waiters = entries.filter((entry) => entry.state === 'waiting' && !entry.isSecond && entry !== own)
+  const ofOwnApp = waiters.filter((entry) => entry.app === app && entry.sinceMs <= (own?.sinceMs ?? Infinity)).length
+  const others = [...countByApp(waiters)].filter(([other]) => other !== app)
+  return others.reduce((sum, [, count]) => sum + Math.min(count, ofOwnApp + 1), ofOwnApp)
+}
+
+/**
+ * Chooses the replicas that must give up their places to waiting ones. Places that will soon be free are used first. Only the
+ * replicas whose turns are near count, so a long queue causes no flood of stops.
+ */
+export const planEvictions = (standing: Standing, nowMs: number): ReadonlyMap<string, Eviction> => {
+  const { entries, limits } = standing
   const evictions = new Map<string, Eviction>()
   let waiters = entries.filter(({ state }) => state === 'waiting')
   let holders = entries.filter((entry) => entry.state !== 'waiting' && !isLeaving(entry, nowMs))
-  for (let waiter = firstOf(waiters, holders, limits); waiter; waiter = firstOf(waiters, holders, limits)) {
-    const first = waiter
+  for (let left = 2 * limits.turns; left > 0; ) {
+    const first = firstOf(waiters, holders, standing)
+    if (first === undefined) break
     if (roomAmong(holders, limits)(first)) {
+      left -= 1
       waiters = waiters.filter((other) => other !== first)
       holders.push({ ...first, state: first.demand === 'spare' ? 'starting' : 'incomplete', isPinned: true })
       continue
@@ -107,17 +147,28 @@ const roomAmong = (holders: readonly Entry[], { max, ordinary }: PlaceLimits): (
   return ({ isForRepair }) => holders.length < max && (isForRepair || isOrdinaryFree)
 }
 
-/**
- * The first waiting replica. To prevent a deadlock, a replica without `isInOrder` is skipped if incomplete databases would then
- * hold all places.
- */
-const firstOf = (waiters: readonly Entry[], holders: readonly Entry[], limits: PlaceLimits): Entry | undefined => {
-  const mayBeOutOfOrder = holders.filter(({ state }) => state === 'incomplete').length + 1 < limits.ordinary
-  const placesOf = placesByApp(holders)
+/** Whether one more incomplete database would leave one of these places or turns. Only then can it be out of order without a deadlock. */
+const leavesOne = (holders: readonly Entry[], limit: number): boolean =>
+  holders.filter(({ state }) => state === 'incomplete').length + 1 < limit
+
+/** The first waiting replica. While places are short, the app with fewest places goes first. Otherwise the apps take turns. */
+const firstOf = (
+  waiters: readonly Entry[],
+  holders: readonly Entry[],
+  { limits, rotation }: Standing,
+): Entry | undefined => {
+  const mayBeOutOfOrder = leavesOne(holders, limits.ordinary)
+  const placesOf = placesByApp(holders.length + waiters.length > limits.ordinary ? holders : [])
+  const rankOf = ({ demand, isSecond }: Entry): number => {
+    if (demand === 'needed') return 0
+    if (isSecond) return rotation.isSecondDue ? 2 : 4
+    return demand === 'spare' ? 1 : 3
+  }
   const compare = (a: Entry, b: Entry): number =>
     Number(b.isUrgent) - Number(a.isUrgent) ||
     placesOf(a.app) - placesOf(b.app) ||
-    Number(b.demand === 'needed') - Number(a.demand === 'needed') ||
+    rankOf(a) - rankOf(b) ||
+    rotation.lastOf(a.app) - rotation.lastOf(b.app) ||
     a.sinceMs - b.sinceMs ||
     compareText(a.name, b.name)
   let first: Entry | undefined
@@ -188,7 +239,12 @@ const evictableAtMs = ({ state, sinceMs, laggard, isPinned, askAgainAtMs }: Entr
 }
 
 const placesByApp = (holders: readonly Entry[]): ((app: string) => number) => {
-  const counts = new Map<string, number>()
-  for (const { app } of holders) counts.set(app, (counts.get(app) ?? 0) + 1)
+  const counts = countByApp(holders)
   return (app) => counts.get(app) ?? 0
+}
+
+const countByApp = (entries: readonly Entry[]): ReadonlyMap<string, number> => {
+  const counts = new Map<string, number>()
+  for (const { app } of entries) counts.set(app, (counts.get(app) ?? 0) + 1)
+  return counts
 }

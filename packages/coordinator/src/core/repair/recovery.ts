@@ -79,7 +79,7 @@ const byAmount = (a: Survivor, b: Survivor): number =>
 
 /** Reports the state of this node's replica to the node that handles the operator's recovery request. */
 export const onSurveyed = (
-  hosting: Pick<Hosting, 'context' | 'health' | 'replicas'>,
+  hosting: Pick<Hosting, 'context' | 'health' | 'replicas' | 'places'>,
   { question, answer: view }: HostAnswer<'surveyReplica'>,
 ): void => {
   const { name, clusterId, from, recoverId } = question

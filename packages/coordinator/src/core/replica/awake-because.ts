@@ -1,6 +1,5 @@
 import { settingsOf } from '@dbcluster/metadata'
 import type { StopRecord } from '@dbcluster/protocol'
-import type { CoreContext } from '../context.js'
 import { allPlacesTaken, nodesOf } from '../database/place-shortage.js'
 import type { NetworkView } from '../database/placement/repair-facts.js'
 import type { Hosting } from './reconcile-context.js'
@@ -14,6 +13,8 @@ export interface OwnReplica {
   readonly awakeBecause: string | undefined
   /** While the database wakes: a message that names the nodes without a free place. It is computed on access. */
   readonly waitsBecause?: string | undefined
+  /** How long the replica would wait for its turn, if a query wanted it now. It is computed on access. @internal */
+  readonly turnWaitMs?: number
   /** Whether the replica has known no leader for 10 s, which is longer than any election takes. */
   readonly leaderless: boolean
   /** Whether the replica was the leader at the last poll, a few seconds ago at most. For display only: no read may rely on it. */
@@ -24,13 +25,19 @@ export interface OwnReplica {
   readonly stopped?: StopRecord | undefined
 }
 
-export const ownReplica = (hosting: Pick<Hosting, 'context' | 'health' | 'replicas'>, name: string): OwnReplica => {
+export const ownReplica = (
+  hosting: Pick<Hosting, 'context' | 'health' | 'replicas' | 'places'>,
+  name: string,
+): OwnReplica => {
   const replica = hosting.replicas.get(name)
   const { run, stopped } = replica?.saved ?? {}
   return {
     awakeBecause: awakeBecause(hosting, replica),
     get waitsBecause() {
-      return replica && placeWait(hosting.context, replica)
+      return replica && placeWait(hosting, replica)
+    },
+    get turnWaitMs() {
+      return hosting.places.expectedWaitMs(name)
     },
     leaderless: replica?.watch.isUnavailable === true,
     leads: replica?.watch.leads === true,
@@ -53,17 +60,23 @@ const awakeBecause = (view: NetworkView, replica: Replica | undefined): string |
   return replica.refusal === undefined ? undefined : `it could not fall asleep: ${replica.refusal}`
 }
 
-/** A message that names the nodes on which a waking database waits for a place; undefined if it waits for none. */
-const placeWait = (context: CoreContext, { saved, wish, phase, hasPlace, failures }: Replica): string | undefined => {
+/** A message that names the nodes on which a waking database waits for a place or a turn; undefined if it waits for none. */
+const placeWait = (
+  { context, places }: Pick<Hosting, 'context' | 'places'>,
+  { saved, wish, phase, hasPlace, failures }: Replica,
+): string | undefined => {
   const record = context.usable(saved.name)
   if (record === undefined || (phase !== 'up' && wish === undefined)) return undefined
   const isFull = (peerId: string): boolean => {
-    if (peerId === context.self.peerId) return !hasPlace && failures === 0
+    if (peerId === context.self.peerId) return !hasPlace && failures === 0 && places.isFull
     const state = record.replicas[peerId]?.value
     const { awake = 0, maxAwake = Number.POSITIVE_INFINITY } = context.table.node(peerId)?.info.value ?? {}
     const sleeps = state?.status === 'stopped' && runOf(state) < (wish?.run ?? saved.run)
     return sleeps && context.isLive(peerId) && awake >= maxAwake - 1
   }
   const full = nodesOf(record).filter(isFull)
-  return full.length === 0 ? undefined : allPlacesTaken(context, full)
+  if (full.length > 0) return allPlacesTaken(context, full)
+  return hasPlace || failures > 0
+    ? undefined
+    : `too many databases are waking on ${context.labelOf(context.self.peerId)}`
 }

@@ -3,12 +3,20 @@ import type { ReplicaAssignment, ReplicaState } from '@dbcluster/protocol'
 import { needsRepair } from '../database/placement/repair-need.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { keepsPlaceFor } from './repair-wake.js'
-import { isRecovering, runOf } from './replica.js'
+import { isRecovering, NEVER, runOf } from './replica.js'
 
 /** The amount of data that adds 1 to a replica's `wakeCost`. Large databases wake slowly, because rqlite 8 rewrites the whole file at each start. */
 const WAKE_COST_BYTES = 25 * 1024 * 1024
 /** The maximum of `wakeCost`. A higher cost delays eviction, so without this cap a huge idle database could stay awake far too long. */
 const WAKE_COST_MAX = 8
+/**
+ * The limits of a turn:
+ * - `starting`: until the database serves
+ * - `spare`: until this replica serves too
+ * - `peers`: until the other replicas have their turns. A replica that starts late costs more work, so the nodes keep in step
+ * - `alone`: if too few of its nodes are up for it to serve
+ */
+const TURN_MS = { starting: 8_000, spare: 3_000, peers: 2_000, alone: 500 } as const
 
 /** What the eviction policy knows about a replica that has or wants a place (the node's permission to run an rqlited). */
 export interface Claim {
@@ -24,13 +32,19 @@ export interface Claim {
   readonly state: 'waiting' | 'incomplete' | 'stalled' | 'starting' | 'serving' | 'leaving'
   /** Whether the replica starts ahead of other waiting replicas. True if it is joining an existing cluster, or if an operator is recovering it. */
   readonly isUrgent: boolean
+  /** Whether no query waits for the replica, or its database has been serving without it for a while. Other starts go first then. */
+  readonly isSecond: boolean
+  /** Whether the replica has just got its place, and its start still takes processor time. */
+  readonly hasTurn: boolean
+  /** Whether its run is ending. */
+  readonly isStopping: boolean
   /** Whether the replica may use the part of the node's capacity (`database.max_awake`) that is reserved for repairs. */
   readonly isForRepair: boolean
   /** Whether the replica is exempt from eviction. */
   readonly isPinned: boolean
   /**
-   * Whether it is this replica's turn to start. The waiting replicas of a database take turns, lowest peer id first.
-   * A replica skips the line if the database can serve once it runs. Without turns, partly started databases could fill all nodes and deadlock.
+   * Whether the replicas with lower peer ids have their places, or the database can serve once this one runs.
+   * Without that order, partly started databases could fill all nodes and deadlock.
    */
   readonly isInOrder: boolean
   /** How many other replicas of the database have permission to run: none (`new`), too few to serve (`needed`), or enough (`spare`). */
@@ -63,9 +77,12 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
   const state = stateOf(pass, isComplete)
   const isWanted = state === 'serving' && pinnedBy(pass) !== undefined
   return {
-    app: saved.name.slice(0, saved.name.indexOf('_')),
+    app: appOf(saved.name),
     state,
     isUrgent,
+    isSecond: state === 'waiting' && isSecond(pass),
+    hasTurn: hasTurn(pass, { mayServe: isUrgent || peers.length + 1 >= needed, isAhead: awaited.length > 0 }),
+    isStopping: replica.phase === 'stopping' || replica.closing !== undefined,
     isForRepair: isUrgent || needsRepair(hosting, record),
     isPinned: isUrgent || record === undefined || replica.takesName || isWanted,
     isInOrder: isComplete || awaited.every(({ peerId }) => peerId > pass.context.self.peerId),
@@ -73,6 +90,23 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
     laggard: isStarting ? 'starting' : awaited.length > 0 ? 'waiting' : undefined,
     wakeCost: Math.min(1 + Math.floor((replica.watch.dataBytes ?? 0) / WAKE_COST_BYTES), WAKE_COST_MAX),
   }
+}
+
+export const appOf = (name: string): string => name.slice(0, name.indexOf('_'))
+
+const isSecond = (pass: ReconcileContext): boolean => {
+  const { phase, wantedUntilMs = 0, wakingSinceMs = 0 } = pass.replica
+  if (phase !== 'up' || pass.record === undefined) return false
+  return pass.isDue(pass.isServedWithout ? wakingSinceMs + TURN_MS.peers : wantedUntilMs)
+}
+
+/** @param isAhead whether a replica on a node that is up has no place yet */
+const hasTurn = (pass: ReconcileContext, { mayServe, isAhead }: { mayServe: boolean; isAhead: boolean }): boolean => {
+  const { phase, process, actAtMs, hasPlace, turnSinceMs } = pass.replica
+  const pauses = actAtMs !== NEVER && actAtMs > pass.nowMs
+  if (turnSinceMs === undefined || !hasPlace || phase !== 'up' || pauses) return false
+  if (process === 'ready') return isAhead && !pass.isDue(turnSinceMs + TURN_MS.peers)
+  return !pass.isDue(turnSinceMs + TURN_MS[pass.isServedWithout ? 'spare' : mayServe ? 'starting' : 'alone'])
 }
 
 /** Whether the replica would start now if the node allowed one more rqlited to run. */

@@ -6,10 +6,10 @@ import { wake, wakeFor } from './waking.js'
 /*
  * These rules obtain a place for a replica. A place is the node's permission to run an rqlited.
  * A replica normally waits for its place in the phase `asleep`, where its file stays readable and an unneeded wake can still be cancelled.
- * A replica waits in the phase `up` instead if it is new, or if its database is already awake on other nodes.
+ * A replica waits in the phase `up` instead if it is new, if it was awake when its node stopped, or if a majority runs without it.
  */
 
-/** Drops an outdated wake request (`wish`). Otherwise gives a waiting replica a place, if plenty are free. Returns whether anything changed. */
+/** Drops an outdated wake request (`wish`). Otherwise gives a waiting replica a place, if plenty of places and turns are free. Returns whether anything changed. */
 export const seekPlace = (pass: ReconcileContext): boolean => {
   const { wish } = pass.replica
   if (wish !== undefined && (wish.run <= pass.saved.run || pass.isDue(wish.untilMs))) {
@@ -24,7 +24,7 @@ export const seekPlace = (pass: ReconcileContext): boolean => {
 /** Gives the replica permission to run its rqlited, and wakes the replica if a wake request is pending. */
 export const occupy = (pass: ReconcileContext): void => {
   const { phase, wish, failures } = pass.replica
-  pass.become({ hasPlace: true })
+  pass.become({ hasPlace: true, turnSinceMs: pass.nowMs })
   if (phase === 'asleep' && wish !== undefined) wakeFor(pass, wish.run)
   // Do not report `starting` after a failure. That status would overwrite the failure, which must stay visible until the replica serves requests.
   else if (pass.record !== undefined && failures === 0) pass.report({ status: 'starting' })

@@ -43,8 +43,14 @@ export interface LocalReplicas {
 
 /** This node's places for awake replicas, as rules and handlers see them. */
 export interface AwakePlaces {
-  /** Whether a replica may take a place without queuing: enough places are free, and no replica waits. */
+  /** Whether a replica may take a place without queuing: enough places and turns are free, and no replica waits. */
   readonly hasPlenty: boolean
+  /** Whether at most one place is free. */
+  readonly isFull: boolean
+  /** Whether few enough databases are falling asleep for one more to begin. */
+  readonly mayStop: boolean
+  /** How long a replica would wait for its turn, if a query wanted it now. */
+  expectedWaitMs(name: string): number
   /** Notes whether the replica has a place after this pass, or waits for one. */
   track(pass: ReconcileContext): void
   forget(name: string): void

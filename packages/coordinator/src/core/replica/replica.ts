@@ -65,6 +65,10 @@ export interface Replica {
   readonly processSinceMs: number
   /** Whether the replica has one of this node's places for awake replicas. No rqlited starts without one. */
   readonly hasPlace: boolean
+  /** When it got its place, and with it a turn to start. Undefined if its rqlited has outlived a restart of the node. */
+  readonly turnSinceMs?: number | undefined
+  /** Until this time, a query counts as waiting for a replica that is `up` without a place. */
+  readonly wantedUntilMs?: number | undefined
   /** A pending request to wake in `run`, once the replica gets a place. It expires at `untilMs`, unless a node repeats it. */
   readonly wish?: { readonly run: number; readonly untilMs: number } | undefined
   /**

@@ -11,6 +11,8 @@ const IDLE_AGAIN_MS = 5_000
 const IDLE_HOLDS_MS = 12_000
 /** The shortest pause between two checks whether a database is idle. */
 const CHECK_AT_LEAST_MS = 50
+/** The pause of an idle database while too many others are falling asleep. */
+const STOP_AGAIN_MS = 500
 /** How long the leader waits for the other replicas to stop. */
 const LEADER_WAIT_MS = 1_500
 /** During a drain, the interval between checks whether the running queries have ended. */
@@ -78,6 +80,8 @@ export const closeWhenIdle = (pass: ReconcileContext): boolean => {
   const isIdle = ({ peerId }: { readonly peerId: string }): boolean =>
     nowMs - (replica.idleReportedMs.get(peerId) ?? Number.NEGATIVE_INFINITY) < IDLE_HOLDS_MS
   if (living.length < pass.majority || !living.every(isIdle)) return false
+  // The gate is still open, so no query waits while other databases stop first.
+  if (!pass.hosting.places.mayStop) return pass.isDue(nowMs + STOP_AGAIN_MS)
   close(pass, pass.hibernationTimeoutMs)
   return true
 }

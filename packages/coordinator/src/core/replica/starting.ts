@@ -43,12 +43,10 @@ export const start = (pass: ReconcileContext): boolean => {
   const { decree, established, placement } = known
   const bootstraps = decree.replicas[0]?.raftId === assignment.raftId
   const voters = standingsOf(pass.hosting, known)
-  // The replica with rank 0 stands for election, so rank only replicas that stay. A repair needs all replicas, and the creator of a
-  // database waits for all. So none is spare then.
-  const staying = voters.filter(({ condition }) => condition === 'sound' || condition === 'away')
+  // The replica with rank 0 stands for election, so rank only replicas that stay, and whose nodes are up.
+  const staying = voters.filter(({ condition }) => condition === 'sound')
   const raftIds = (staying.length > 0 ? staying : voters).map(({ raftId }) => raftId)
   const rank = established && how.kind === 'restart' ? startRank(name, raftIds, assignment.raftId) : undefined
-  const isSpare = rank !== undefined && staying.length === voters.length && canDoWithout(pass, rank)
   // Report the address without the claim, because Raft's configuration may list it from now on.
   if (saved.role === 'joining' && pass.stateOf(context.self.peerId)?.claim) pass.report({ status: 'starting' })
   const recovery = replica.recovering ?? Math.max(saved.recovery ?? 0, placement?.recovery ?? 0)
@@ -63,7 +61,6 @@ export const start = (pass: ReconcileContext): boolean => {
     ...(recovery === 0 ? {} : { recovery }),
     ...(bootstraps && !established ? { gather: decree.replicas.length } : {}),
     ...(rank === undefined ? {} : { rank }),
-    ...(isSpare && { isSpare }),
   })
   // This node has restarted during a creation from a file, so the caller of that creation is gone.
   const hasLostCaller = bootstraps && saved.spawned && decree.seed !== undefined
@@ -83,17 +80,6 @@ export const start = (pass: ReconcileContext): boolean => {
   return true
 }
 
-/** Whether the other replicas are a majority that starts before this one. */
-const canDoWithout = (pass: ReconcileContext, rank: number): boolean => {
-  const { replica, others, majority, context } = pass
-  if (rank < majority || !replica.hasSlept || replica.takesName) return false
-  // Count only replicas that have reported their address. The rest may still wait for a place, and the cluster starts without them.
-  const coming = others.filter(
-    ({ peerId }) => context.isLive(peerId) && pass.stateOf(peerId)?.status !== 'lost' && hasReported(pass, peerId),
-  )
-  return coming.length >= majority
-}
-
 /**
  * Restarts a replica that knows no leader, if old addresses may be the cause. Either its rqlited has old addresses of the other
  * replicas, or the others serve and have an old address of this one.
@@ -111,11 +97,15 @@ export const onLeaderless = (pass: ReconcileContext, voters: readonly RaftPeer[]
   )
   const areElsewhere = moved.length > 0 && (reachable.length + 1 < pass.majority || runsMs >= SEEK_WITH_MAJORITY_MS)
   const hadNoPorts = saved.stopped?.run === 0 || saved.copied !== undefined
-  const mayBeUnknown = hadNoPorts || pass.stateOf(pass.context.self.peerId)?.former !== undefined
+  const mayBeUnknown = replica.hasMoved || hadNoPorts || pass.stateOf(pass.context.self.peerId)?.former !== undefined
   const strandedMs = mayBeUnknown ? STRANDED_MS : STRANDED_UNMOVED_MS
-  const isStranded = replica.hasMoved || Math.min(runsMs, nowMs - sinceMs) >= strandedMs
-  if (runsMs < SEEK_MS || !(areElsewhere || (isStranded && pass.isServedWithout))) return
-  pass.log('warn', 'A replica cannot reach the other replicas, and is started again')
+  const isStranded = pass.isServedWithout && Math.min(runsMs, nowMs - sinceMs) >= strandedMs
+  if (runsMs < SEEK_MS || !(areElsewhere || isStranded)) return
+  pass.log('warn', 'A replica cannot reach the other replicas, and is started again', {
+    reason: areElsewhere
+      ? `it has old addresses of ${moved.length} of them`
+      : `they have served without it for ${strandedMs / 1_000} s, and may have an old address of it`,
+  })
   pass.become({ process: 'down', actAtMs: 0, hasMoved: true })
 }
 

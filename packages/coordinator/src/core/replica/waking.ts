@@ -1,5 +1,6 @@
 import type { NodeMessageOf } from '@dbcluster/protocol'
 import { hasEarlierFiles, wantComparison } from './due-comparisons.js'
+import { hasPlace } from './place-claim.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { keyOf, NEVER, NEW_RUN, runOf } from './replica.js'
 
@@ -18,6 +19,9 @@ export const bringUp = (pass: ReconcileContext): void => {
   pass.become({ hasSlept: replica.phase === 'asleep', wakeAgainAtMs: nowMs + WAKE_AGAIN_MS, drainUntilMs: 0 })
   if (wokeUnverified) pass.noteIntegrity({ wokeUnverified })
   if (replica.hasPlace) pass.report({ status: 'starting' })
+  // The report from before the node's restart would say that it has a place.
+  else if (pass.record !== undefined && hasPlace(pass.stateOf(pass.context.self.peerId), saved.run))
+    pass.report({ status: 'starting', waits: true })
 }
 
 /**
@@ -25,7 +29,7 @@ export const bringUp = (pass: ReconcileContext): void => {
  * @returns whether anything changed
  */
 export const wakeFor = (pass: ReconcileContext, run: number): boolean => {
-  const { phase, process, actAtMs, saved, hasPlace } = pass.replica
+  const { phase, process, actAtMs, saved } = pass.replica
   const isHere = phase === 'up' || phase === 'stopping' || phase === 'asleep'
   if (!isHere || run <= saved.run || saved.role === 'warm' || givesPlaceUp(pass)) return false
   pass.save({ run, asleep: false })
@@ -33,7 +37,7 @@ export const wakeFor = (pass: ReconcileContext, run: number): boolean => {
   else if (phase === 'up' || actAtMs !== NEVER) {
     if (phase === 'stopping') pass.become({ phase: 'up', actAtMs: process === 'down' ? pass.nowMs : NEVER })
     pass.become(NEW_RUN)
-    if (hasPlace) pass.report({ status: process === 'ready' ? 'active' : 'starting' })
+    if (pass.replica.hasPlace) pass.report({ status: process === 'ready' ? 'active' : 'starting' })
   }
   // In the remaining case, rqlited is already stopping. `onSlept` then starts it again.
   return true
@@ -46,6 +50,7 @@ const givesPlaceUp = ({ replica }: ReconcileContext): boolean =>
 /** Requests that the replica wakes in this run. A sleeping replica first waits for a place. */
 const wishFor = (pass: ReconcileContext, run: number): void => {
   const { phase, wish } = pass.replica
+  if (phase === 'up' && !pass.replica.hasPlace) pass.become({ wantedUntilMs: pass.nowMs + WISH_MS })
   if (phase !== 'asleep' && phase !== 'forming' && !givesPlaceUp(pass)) wakeFor(pass, run)
   else if (run > pass.saved.run)
     pass.become({ wish: { run: Math.max(run, wish?.run ?? 0), untilMs: pass.nowMs + WISH_MS } })
@@ -73,7 +78,11 @@ export const onQueryHeld = (pass: ReconcileContext): void => {
   if (closing?.drains === true) return
   if (phase === 'forming' || phase === 'asleep' || phase === 'stopping' || end !== undefined) return wake(pass)
   const isClosed = phase === 'up' && saved.role !== 'warm' && !isOpen && closing === undefined
-  if (!isClosed) reopen(pass)
+  if (!isClosed) return reopen(pass)
+  // Replicas that were awake when their nodes stopped wait for their turns. Those with a query go first.
+  for (const { peerId } of pass.others)
+    if (pass.stateOf(peerId)?.waits) pass.send(peerId, { type: 'DATABASE_WAKEUP_REQUEST', ...keyOf(pass.replica) })
+  wishFor(pass, saved.run)
 }
 
 /** Another node wakes the database. */
@@ -111,13 +120,20 @@ export const onReady = (pass: ReconcileContext, recovery?: number): void => {
   pass.emit({ type: 'openGate', name: saved.name, woke: true })
 }
 
-/** Wakes this replica if another replica is active or starting in a later run. */
+/**
+ * Wakes this replica if another replica is active or starting in a later run. Until a majority is, it waits for its turn asleep,
+ * so its file can still be read.
+ */
 export const followAwake = (pass: ReconcileContext): boolean => {
+  const { phase, wish } = pass.replica
   const awake = pass.states.filter(({ status }) => status === 'active' || status === 'starting')
-  if (!pass.isAhead || pass.replica.phase !== 'asleep') return wakeFor(pass, Math.max(0, ...awake.map(runOf)))
-  if (pass.replica.wish !== undefined) return false
-  wake(pass)
-  return true
+  const run = Math.max(0, ...awake.map(runOf))
+  if (phase !== 'asleep') return wakeFor(pass, run)
+  if (pass.isAhead) {
+    if (wish === undefined) wake(pass)
+  } else if (awake.filter((state) => runOf(state) === run).length >= pass.majority) return wakeFor(pass, run)
+  else if (run > (wish?.run ?? 0)) wishFor(pass, run)
+  return pass.replica.wish !== wish
 }
 
 /** Repeats the wake request to replicas that still sleep, in case it was lost. */

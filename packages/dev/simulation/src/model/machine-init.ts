@@ -1,6 +1,7 @@
 import type { Random } from '../random.js'
 import type { Schedule } from '../schedule.js'
 import type { Directory } from './directory.js'
+import type { Processors } from './processors.js'
 import type { Voter } from './raft/entry.js'
 import type { RaftFabric } from './raft/raft-fabric.js'
 import type { StartReplica } from './start-replica.js'
@@ -10,6 +11,8 @@ export interface Temper {
   startMs: { low: number; high: number }
   /** SIGTERM to exit. */
   stopMs: { low: number; high: number }
+  /** Starts and planned stops share these. @default each has a processor of its own */
+  processors?: Processors
   /** Share of starts that fail. */
   failure: number
   /** Share of planned stops without a snapshot. */

@@ -2,6 +2,7 @@ import { type StopRecord, successorName } from '@dbcluster/protocol'
 import { copyDirectory, copyDisk, createDirectory, type Directory, type DiskCopy } from './directory.js'
 import { GOOD_TEMPER, type MachineInit, type RaftSight, type Temper } from './machine-init.js'
 import { APPLY_MS, LOOK_MS, type PlannedStop } from './planned-stop.js'
+import { work } from './processors.js'
 import type { Write } from './raft/entry.js'
 import type { RaftServer } from './raft/raft-server.js'
 import { Rqlited } from './rqlited.js'
@@ -113,7 +114,7 @@ export class Machine {
     if (running === undefined) return void schedule.after(1, () => done(this.#directories.get(name)?.stopRecord))
     if (sight !== undefined && sight.commitIndex < lastIndex && waitedMs < APPLY_MS)
       return void schedule.after(LOOK_MS, () => this.sleep({ ...about, waitedMs: waitedMs + LOOK_MS }, done))
-    schedule.after(random.between(low, high), () => {
+    work(schedule, this.temper.processors, random.between(low, high), () => {
       if (this.#processes.get(name) !== running) return done(undefined)
       if (this.immortal.has(name)) return done(undefined)
       this.#end(name, { stepDown: true })

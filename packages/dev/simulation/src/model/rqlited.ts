@@ -2,6 +2,7 @@ import type { Random } from '../random.js'
 import type { Schedule } from '../schedule.js'
 import type { Directory } from './directory.js'
 import type { RaftSight, Temper } from './machine-init.js'
+import { work } from './processors.js'
 import type { Voter, Write } from './raft/entry.js'
 import { joinThrough } from './raft/join-through.js'
 import type { RaftFabric } from './raft/raft-fabric.js'
@@ -90,7 +91,7 @@ export class Rqlited {
     const { decree, start } = this.#request
     const loadMs =
       start.kind === 'bootstrap' && decree.seed !== undefined ? random.between(LOAD_MS.low, LOAD_MS.high) : 0
-    schedule.after(loadMs + random.between(temper.startMs.low, temper.startMs.high), () => {
+    work(schedule, temper.processors, loadMs + random.between(temper.startMs.low, temper.startMs.high), () => {
       if (this.#ended) return
       if (request.assignment.host !== this.#init.host()) return this.#fail('rqlited: cannot assign requested address')
       if (this.isBlocked) return this.#fail('rqlited: another program has its ports', 'portsTaken')

@@ -36,8 +36,6 @@ interface Installation {
 export interface SeedPreparation {
   /** Stops any process that still uses the replica's directory. */
   readonly stopStrays: () => Promise<void>
-  /** Called before the seed file is transferred. The transfer can last minutes, so the callback may let other replicas start meanwhile. */
-  readonly onWait: () => void
   /** Aborts the preparation. The next attempt starts from the beginning. */
   readonly signal: AbortSignal
 }
@@ -107,8 +105,7 @@ export class Seeds {
     const { seed, replicas } = decree
     const isFirst = start.kind === 'bootstrap' || start.kind === 'join'
     if (seed === undefined || !isFirst || !replicas.some((replica) => replica.raftId === raftId)) return start
-    const { stopStrays, onWait, signal } = how
-    onWait()
+    const { stopStrays, signal } = how
     await stopStrays()
     await rm(replicaFiles(directory).data, { recursive: true, force: true })
     const voters = replicas.map(({ raftId: id, host, raftPort }) => ({ id, address: hostAndPort(host, raftPort) }))
