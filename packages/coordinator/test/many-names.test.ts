@@ -2,7 +2,6 @@ import { createMemoryDisk, createMemoryStore, MetadataTable } from '@dbcluster/m
 import type { AcceptorEntry, DatabaseRecord, NodeMessageType } from '@dbcluster/protocol'
 import { describe, expect, test } from '@jest/globals'
 import { loadMemory } from '../src/shell/memory.js'
-import { ValuePool } from '../src/shell/value-pool.js'
 import { EMPTY_MEMORY, isA, type Letter, LocalCluster, memberOf, rosterOf } from './support/local-cluster.js'
 import { sleeper, startWith } from './support/sleepers.js'
 
@@ -239,7 +238,7 @@ describe('a node with many sleeping replicas', () => {
     const store = createMemoryStore(createMemoryDisk('0'.repeat(16)))
     await store.write(some.map((value) => ({ key: `record/database/${value.name}`, value })))
     await store.write(acceptors.map((value) => ({ key: `acceptor/${value.name}`, value })))
-    const loaded = await loadMemory({ store, replicas: {} }, new ValuePool())
+    const loaded = await loadMemory(store)
     expect([loaded.records, loaded.acceptors]).toEqual([some, acceptors])
     expect(loaded.acceptors[0]?.accepted?.decree).toBe((loaded.records[0] as DatabaseRecord).decree)
   })

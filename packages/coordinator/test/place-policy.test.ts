@@ -85,7 +85,11 @@ describe('of two turns, a free one goes to', () => {
   test.each<[string, Entry[], string | undefined, Partial<Standing['rotation']>?]>([
     ['nobody, if both are in use', [...both, waiter('b_1'), second], undefined],
     ['a wake that another node has begun', [...both, waiter('b_1', 0, { demand: 'needed' })], 'b_1'],
-    ['but not without limit', [...both, starting('a_3'), starting('a_4'), waiter('b_1', 0, { demand: 'needed' })], undefined],
+    [
+      'but not without limit',
+      [...both, starting('a_3'), starting('a_4'), waiter('b_1', 0, { demand: 'needed' })],
+      undefined,
+    ],
     ['a newcomer even then', [...both, waiter('b_1', 0, { isUrgent: true })], 'b_1'],
     [
       'the next one, when a start has passed its limit',

@@ -141,7 +141,7 @@ export const ReplicaStateSchema = Type.Object(
       /** Its directory is missing, emptied, or older than it should be: it counts as dead and is never started again. */
       Type.Literal('lost'),
     ]),
-    /** With `starting`, of a new database or after a restart of its node: it waits for a place there. */
+    /** With `starting`, of a new database or after a restart of its node: it waits for a place or a turn there. */
     waits: Type.Optional(Type.Literal(true)),
     /** The awake period that this is about; absent: the first. 0 (level 5): it has never been awake. */
     run: Type.Optional(Type.Integer({ minimum: 0 })),

@@ -89,8 +89,6 @@ export interface Memory {
   readonly acceptors: readonly AcceptorEntry[]
   readonly records: readonly MetadataRecord[]
   readonly replicas: readonly LocalReplica[]
-  /** Not from the store: the replicas whose rqlited may still run. @default all that were awake @internal */
-  readonly survivors?: ReadonlySet<string> | undefined
   /** @default none */
   readonly counts?: readonly NodeCount[]
   /** An operator is emptying this node. @default false */

@@ -55,7 +55,7 @@ export const createParts = (context: CoreContext, memory: Memory) => {
   const rosterChanges: RosterChanges = new RosterChanges(context, memory.rosterVote, (next) => membership.adopt(next))
   const membership = new Membership(context, { levels, sync, rosterChanges })
   const places: Places = new Places(context, (about, apply) => replicas.update(about, apply))
-  const replicas = new Replicas(context, memory, { places, health, sync, leases, creations })
+  const replicas = new Replicas(context, memory.replicas, { places, health, sync, leases, creations })
   const moves = new Moves(context, { replicas, health })
   const balancer = new Balancer(context, { replicas, health, sync, moves })
   const repairs = new RepairQueue(context, { replicas, health })

@@ -80,8 +80,6 @@ export interface ReplicaHost {
       replica: Pick<EffectOf<'verifyReplica'>, 'name' | 'stopped'> & { readonly takesSnapshot: boolean },
     ): PromiseLike<Verified | undefined>
   }
-  /** Those of the replicas whose rqlited may have outlived the node's last run. @default all @internal */
-  survivors?(names: readonly string[]): PromiseLike<ReadonlySet<string>>
   /** Ends the process of a replica, and keeps its directory. @default it runs until it is removed @internal */
   halt?(name: string): PromiseLike<void>
   /** Removes the replica, and frees its ports. */

@@ -73,8 +73,8 @@ export class Coordinator extends DeprecatedMethods {
 
   /** @throws DbClusterError `STORE_CORRUPT` if the stored state cannot be read; `VERSION_TOO_OLD` */
   async start({ founder }: { readonly founder: boolean }): Promise<void> {
-    const { messenger, ports, incarnation, describeSelf } = this.#components
-    const memory = await loadMemory(this.#components, this.#pool)
+    const { store, messenger, ports, incarnation, describeSelf } = this.#components
+    const memory = await loadMemory(store, this.#pool)
     const known = readVersion(withLevel(describeSelf()).version).level
     if (memory.level !== undefined && memory.level > known)
       throw versionTooOld('the metadata store', memory.level, known)

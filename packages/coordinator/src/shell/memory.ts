@@ -1,17 +1,10 @@
-import { compareCanonical } from '@dbcluster/metadata'
+import { compareCanonical, type KeyValueStore } from '@dbcluster/metadata'
 import type { AcceptorEntry, Decree, MetadataRecord, Roster } from '@dbcluster/protocol'
 import type { LocalReplica, Memory, NodeCount, RosterVote } from '../core/events.js'
-import type { CoordinatorComponents, ReplicaHost } from './components.js'
-import type { ValuePool } from './value-pool.js'
+import { ValuePool } from './value-pool.js'
 
 /** Reads a store. Equal parts of its values become one object, which more than halves the memory for each name. */
-export const loadMemory = async (
-  {
-    store,
-    replicas: host,
-  }: Pick<CoordinatorComponents, 'store'> & { readonly replicas: Pick<ReplicaHost, 'survivors'> },
-  pool: ValuePool,
-): Promise<Memory> => {
+export const loadMemory = async (store: Pick<KeyValueStore, 'entries'>, pool = new ValuePool()): Promise<Memory> => {
   const read = async <T>(prefix: string, compact: (value: T) => T = (value) => value): Promise<readonly T[]> => {
     const entries = await store.entries(
       prefix,
@@ -27,8 +20,7 @@ export const loadMemory = async (
   const acceptors = await read<AcceptorEntry>('acceptor/', (entry) => sharingVote(entry, decrees.get(entry.name)))
   const replicas = await read<LocalReplica>('replica/', (saved) => sharingReplica(saved, decrees.get(saved.name)))
   const others = await Promise.all(['roster', 'draining', 'level', 'count/'].map((prefix) => store.entries(prefix)))
-  const survivors = await host.survivors?.(replicas.flatMap(({ name, asleep }) => (asleep ? [] : name)))
-  return { ...readMemory(new Map(others.flat())), records, acceptors, replicas, survivors }
+  return { ...readMemory(new Map(others.flat())), records, acceptors, replicas }
 }
 
 const sharingVote = (entry: AcceptorEntry, decree: Decree | undefined): AcceptorEntry => {

@@ -127,7 +127,7 @@ export class SimNode implements Endpoint {
       config: this.#init.config,
       self,
       host: this.host,
-      memory: { ...readMemory(this.store), survivors: new Set(this.machine.running()) },
+      memory: readMemory(this.store),
     })
     const founder = this.#init.founder && this.core.roster === undefined && !this.store.has('wiped')
     this.dispatch({ type: 'started', founder, info: describeNode(this, this.#init) })

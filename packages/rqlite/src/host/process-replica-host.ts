@@ -5,7 +5,6 @@ import type { RaftView } from '../internals/raft-view.js'
 import { replicaFiles } from '../internals/replica-files.js'
 import { votersAtStart } from '../power/voters-at-start.js'
 import { createSystemClock } from '../process/clock.js'
-import { mayStillRun } from '../process/launch.js'
 import { stopStrays } from '../process/stop-strays.js'
 import { readProved, runningHere, tellFailure } from './host-errors.js'
 import { type Hosted, presentViewOf, replicaOf, routineViewOf, subjectOf } from './hosted.js'
@@ -116,13 +115,6 @@ export class ProcessReplicaHost implements ReplicaHost {
       if (record !== undefined) await this.#snapshots.freeLog(name, this.#directory(name))
       return record
     })
-  }
-
-  async survivors(names: readonly string[]): Promise<ReadonlySet<string>> {
-    const found = new Set<string>()
-    for (const name of names)
-      if (await mayStillRun(replicaFiles(this.#directory(name)), this.#components.processes)) found.add(name)
-    return found
   }
 
   halt(name: string): Promise<void> {

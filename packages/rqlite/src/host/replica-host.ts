@@ -189,8 +189,6 @@ export interface ReplicaHostWithLogs extends ReplicaHost {
   readonly newReplicas: NewReplicas
   /** @internal */
   readonly integrity: ReplicaIntegrity
-  /** Those of the replicas whose rqlited may have outlived the node's last run. @internal */
-  survivors(names: readonly string[]): Promise<ReadonlySet<string>>
 }
 
 /** Makes replicas by writing their files. */

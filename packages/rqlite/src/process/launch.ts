@@ -74,15 +74,6 @@ export const launch = async (context: LaunchContext): Promise<Launched> => {
   return { process, adopted: false }
 }
 
-/** Whether an rqlited of an earlier run of this node may still use a replica's directory. Only its recorded end rules that out. */
-export const mayStillRun = async (files: ReplicaFiles, host: ProcessHost): Promise<boolean> => {
-  const known = (await readProcessRecord(files).catch(() => undefined))?.process
-  if (!known) return true
-  const found = await host.find(known, files.data)
-  found?.release()
-  return found !== undefined
-}
-
 const adopt = async (
   { spec, files, host, clock, logger }: LaunchContext,
   record: ProcessRecord | undefined,

@@ -7,6 +7,7 @@ import { evict } from './evicting.js'
 import {
   type Entry,
   type Eviction,
+  isInQueue,
   limitsOf,
   nextGrant,
   type PlaceLimits,
@@ -50,8 +51,9 @@ export class Places extends Part implements AwakePlaces {
   readonly #asked = new Map<string, Eviction['reason']>()
   readonly #evictions = { idle: 0, busy: 0, stuck: 0 }
   readonly #turns = new Turns()
-  /** The replicas whose runs are ending. */
-  readonly #stopping = new Set<string>()
+  #stopping = 0
+  /** Replicas with a place, and replicas that wait for a turn. One that has kept its place over a restart can be both. */
+  #used = 0
   #waiting = 0
   #planAtMs = 0
   #published = { awake: 0, atMs: Number.NEGATIVE_INFINITY }
@@ -71,7 +73,7 @@ export class Places extends Part implements AwakePlaces {
   }
 
   get mayStop(): boolean {
-    return this.#stopping.size < this.#limits.turns
+    return this.#stopping < this.#limits.turns
   }
 
   get counts(): PlaceCounts {
@@ -83,10 +85,6 @@ export class Places extends Part implements AwakePlaces {
   /** The figures that this node publishes in its record. */
   get info(): Pick<NodeInfo, 'maxAwake' | 'awake'> {
     return { maxAwake: this.#limits.max, awake: this.#published.awake }
-  }
-
-  get #used(): number {
-    return this.#entries.size - this.#waiting
   }
 
   get #standing(): Standing {
@@ -118,12 +116,9 @@ export class Places extends Part implements AwakePlaces {
     if (entry === undefined) return
     const reason = this.#asked.get(name)
     if (reason !== undefined) this.#evictions[reason] += 1
-    if (entry.state === 'waiting') this.#waiting -= 1
     this.#asked.delete(name)
     this.#entries.delete(name)
-    this.#stopping.delete(name)
-    this.#turns.track(name, entry, undefined, this.context.nowMs)
-    this.#onChanged()
+    this.#onChanged(name, entry, undefined)
   }
 
   /** A node has refused to let a database sleep. @param idleMs the time since its last query there */
@@ -167,16 +162,18 @@ export class Places extends Part implements AwakePlaces {
   }
 
   #set(entry: Entry): void {
-    const { name, state, isStopping } = entry
-    const before = this.#entries.get(name)
-    this.#waiting += Number(state === 'waiting') - Number(before?.state === 'waiting')
-    this.#entries.set(name, entry)
-    this.#stopping[isStopping ? 'add' : 'delete'](name)
-    this.#turns.track(name, before, entry, this.context.nowMs)
-    this.#onChanged()
+    const before = this.#entries.get(entry.name)
+    this.#entries.set(entry.name, entry)
+    this.#onChanged(entry.name, before, entry)
   }
 
-  #onChanged(): void {
+  #onChanged(name: string, before: Entry | undefined, after: Entry | undefined): void {
+    const changeOf = (holds: (entry: Entry) => boolean): number =>
+      Number(after !== undefined && holds(after)) - Number(before !== undefined && holds(before))
+    this.#used += changeOf(({ state }) => state !== 'waiting')
+    this.#waiting += changeOf(isInQueue)
+    this.#stopping += changeOf(({ isStopping }) => isStopping)
+    this.#turns.track(name, before, after, this.context.nowMs)
     if (this.#waiting === 0) this.#turns.onQueueEmpty()
     this.#planAtMs = 0
     this.context.isDue(this.context.nowMs)

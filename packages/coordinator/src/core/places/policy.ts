@@ -96,15 +96,17 @@ export const nextGrant = (standing: Standing): Entry | undefined => {
     const turns = demand === 'new' || isSecond ? limits.turns : 2 * limits.turns
     return isUrgent || (starting.length < turns && (isInOrder || leavesOne(starting, turns)))
   }
-  const waiters = entries.filter((entry) => entry.state === 'waiting' && hasRoom(entry) && hasTurnFor(entry))
+  const waiters = entries.filter(
+    (entry) => isInQueue(entry) && (entry.state === 'queued' || hasRoom(entry)) && hasTurnFor(entry),
+  )
   return firstOf(waiters, holders, standing)
 }
 
 /** How many turns a replica will wait for, if a query wants it now. Each other app gets as many turns as its own. */
 export const turnsAhead = (entries: readonly Entry[], { name, app }: Pick<Entry, 'name' | 'app'>): number => {
   const own = entries.find((entry) => entry.name === name)
-  if (own !== undefined && (own.state !== 'waiting' || own.demand !== 'new')) return 0
-  const waiters = entries.filter((entry) => entry.state === 'waiting' && !entry.isSecond && entry !== own)
+  if (own !== undefined && (!isInQueue(own) || own.demand !== 'new')) return 0
+  const waiters = entries.filter((entry) => isInQueue(entry) && !entry.isSecond && entry !== own)
   const ofOwnApp = waiters.filter((entry) => entry.app === app && entry.sinceMs <= (own?.sinceMs ?? Infinity)).length
   const others = [...countByApp(waiters)].filter(([other]) => other !== app)
   return others.reduce((sum, [, count]) => sum + Math.min(count, ofOwnApp + 1), ofOwnApp)
@@ -137,6 +139,9 @@ export const planEvictions = (standing: Standing, nowMs: number): ReadonlyMap<st
   }
   return evictions
 }
+
+/** Whether a replica waits for its turn. */
+export const isInQueue = ({ state }: Claim): boolean => state === 'waiting' || state === 'queued'
 
 /** Whether the place will soon be free. A removal may hang, so it counts only for `STUCK_MS`. */
 const isLeaving = ({ state, sinceMs, askedUntilMs }: Entry, nowMs: number): boolean =>
@@ -234,7 +239,7 @@ const idlest = (
 }
 
 const evictableAtMs = ({ state, sinceMs, laggard, isPinned, askAgainAtMs }: Entry): number => {
-  if (isPinned || state === 'starting' || state === 'leaving') return Number.POSITIVE_INFINITY
+  if (isPinned || state === 'queued' || state === 'starting' || state === 'leaving') return Number.POSITIVE_INFINITY
   return Math.max(askAgainAtMs, sinceMs + (state === 'serving' ? SERVES_MS[laggard ?? 'all'] : STUCK_MS))
 }
 

@@ -1,23 +1,15 @@
 import type { CoreContext } from '../context.js'
-import type { Memory } from '../events.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
-import { foundReplica, NEVER, type Replica } from '../replica/replica.js'
+import { NEVER, type Replica } from '../replica/replica.js'
 import { UNKNOWN_END } from '../replica/sleeping.js'
 
 /**
- * At the node's start, gives a place to each replica whose rqlited may still be running. It needs no turn. If `max_awake` was lowered and these
+ * At the node's start, gives a place to each replica whose rqlited may still be running. If `max_awake` was lowered and these
  * replicas exceed it, all of them are marked to stop. So no new process starts before enough old ones have ended.
  */
-export const withSurvivors = (
-  { table, self, config }: CoreContext,
-  { replicas, survivors }: Pick<Memory, 'replicas' | 'survivors'>,
-): readonly Replica[] => {
-  const found = replicas.map(foundReplica)
+export const withSurvivors = ({ table, self, config }: CoreContext, found: readonly Replica[]): readonly Replica[] => {
   const mayRun = ({ phase, saved }: Replica): boolean =>
-    phase === 'found' &&
-    !saved.asleep &&
-    survivors?.has(saved.name) !== false &&
-    table.database(saved.name)?.replicas[self.peerId]?.value.status !== 'stopped'
+    phase === 'found' && !saved.asleep && table.database(saved.name)?.replicas[self.peerId]?.value.status !== 'stopped'
   const drainUntilMs = found.filter(mayRun).length > config.maxAwake ? NEVER : 0
   return found.map((replica) => (mayRun(replica) ? { ...replica, hasPlace: true, drainUntilMs } : replica))
 }

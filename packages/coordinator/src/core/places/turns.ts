@@ -1,4 +1,4 @@
-import type { Entry, Rotation } from './policy.js'
+import { type Entry, isInQueue, type Rotation } from './policy.js'
 
 /** What a turn is expected to take before any has ended. */
 const FIRST_GUESS_MS = 300
@@ -45,7 +45,7 @@ export class Turns implements Rotation {
     if (after?.hasTurn === true && sinceMs === undefined) {
       this.#count += 1
       this.#sinceMs.set(name, nowMs)
-      if (before?.state === 'waiting') this.#lastOfApp.set(after.app, this.#count)
+      if (before !== undefined && isInQueue(before)) this.#lastOfApp.set(after.app, this.#count)
       if (before?.isSecond === true) this.#lastOfSecond = this.#count
     } else if (after?.hasTurn !== true && sinceMs !== undefined) {
       this.#sinceMs.delete(name)

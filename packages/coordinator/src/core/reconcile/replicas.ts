@@ -1,11 +1,11 @@
 import { type DatabaseRecord, finalName, type Placement, successorName } from '@dbcluster/protocol'
 import { type CoreContext, Part } from '../context.js'
 import { Deadlines } from '../deadlines.js'
-import type { Memory } from '../events.js'
+import type { LocalReplica } from '../events.js'
 import { withSurvivors } from '../places/survivors.js'
 import { adopt } from '../replica/arriving.js'
 import { type Hosting, type LocalReplicas, ReconcileContext } from '../replica/reconcile-context.js'
-import type { Replica, ReplicaKey } from '../replica/replica.js'
+import { foundReplica, type Replica, type ReplicaKey } from '../replica/replica.js'
 import { report } from '../replica/report.js'
 import { reconcile } from './reconcile.js'
 
@@ -40,12 +40,12 @@ export class Replicas extends Part implements LocalReplicas {
 
   constructor(
     context: CoreContext,
-    memory: Pick<Memory, 'replicas' | 'survivors'>,
+    memory: readonly LocalReplica[],
     components: Omit<Hosting, 'context' | 'replicas'>,
   ) {
     super(context)
     this.#hosting = { context, replicas: this, ...components }
-    for (const replica of withSurvivors(context, memory)) this.#store(replica)
+    for (const replica of withSurvivors(context, memory.map(foundReplica))) this.#store(replica)
   }
 
   get size(): number {

@@ -53,7 +53,7 @@ const placedHere = (peerId: string, record: DatabaseRecord): ReplicaAssignment |
  */
 const succeed = (
   { context, replicas }: Pick<Hosting, 'context' | 'replicas'>,
-  { saved, hasPlace }: Replica,
+  { saved, hasPlace, turnSinceMs }: Replica,
   name: string,
 ): void => {
   const renamed = { ...saved, name, ...(saved.run === 0 && { takesName: true as const }) }
@@ -61,5 +61,5 @@ const succeed = (
   context.persist(`replica/${name}`, renamed)
   context.persist(`replica/${saved.name}`, undefined)
   context.emit({ type: 'openGate', name: saved.name, woke: true })
-  replicas.begin({ ...newReplica(renamed), phase: 'found', takesName: true, hasPlace })
+  replicas.begin({ ...newReplica(renamed), phase: 'found', takesName: true, hasPlace, turnSinceMs })
 }

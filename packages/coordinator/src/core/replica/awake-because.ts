@@ -5,7 +5,7 @@ import type { NetworkView } from '../database/placement/repair-facts.js'
 import type { Hosting } from './reconcile-context.js'
 import { staysAwakeFor } from './repair-wake.js'
 import type { Replica } from './replica.js'
-import { runOf } from './replica.js'
+import { isAdmitted, runOf } from './replica.js'
 
 /** What a node knows of its own replica of a database, beside its record. */
 export interface OwnReplica {
@@ -61,10 +61,8 @@ const awakeBecause = (view: NetworkView, replica: Replica | undefined): string |
 }
 
 /** A message that names the nodes on which a waking database waits for a place or a turn; undefined if it waits for none. */
-const placeWait = (
-  { context, places }: Pick<Hosting, 'context' | 'places'>,
-  { saved, wish, phase, hasPlace, failures }: Replica,
-): string | undefined => {
+const placeWait = ({ context, places }: Pick<Hosting, 'context' | 'places'>, replica: Replica): string | undefined => {
+  const { saved, wish, phase, hasPlace, failures } = replica
   const record = context.usable(saved.name)
   if (record === undefined || (phase !== 'up' && wish === undefined)) return undefined
   const isFull = (peerId: string): boolean => {
@@ -76,7 +74,7 @@ const placeWait = (
   }
   const full = nodesOf(record).filter(isFull)
   if (full.length > 0) return allPlacesTaken(context, full)
-  return hasPlace || failures > 0
+  return isAdmitted(replica) || failures > 0
     ? undefined
     : `too many databases are waking on ${context.labelOf(context.self.peerId)}`
 }

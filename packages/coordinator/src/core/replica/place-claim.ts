@@ -3,7 +3,7 @@ import type { ReplicaAssignment, ReplicaState } from '@dbcluster/protocol'
 import { needsRepair } from '../database/placement/repair-need.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { keepsPlaceFor } from './repair-wake.js'
-import { isRecovering, NEVER, runOf } from './replica.js'
+import { isAdmitted, isRecovering, NEVER, runOf } from './replica.js'
 
 /** The amount of data that adds 1 to a replica's `wakeCost`. Large databases wake slowly, because rqlite 8 rewrites the whole file at each start. */
 const WAKE_COST_BYTES = 25 * 1024 * 1024
@@ -23,13 +23,14 @@ export interface Claim {
   readonly app: string
   /**
    * - `waiting`: the replica waits for a place (the node's permission to run an rqlited)
+   * - `queued`: the replica has kept its place over a restart of the node, and waits for its turn
    * - `incomplete`: the replica has a place, but too few other replicas have one for the database to serve
    * - `stalled`: enough replicas have places, but the database counts as unavailable for lack of a leader
    * - `starting`: enough replicas have places, but fewer than a majority are ready so far
    * - `serving`: a majority of the replicas is ready
    * - `leaving`: the replica's process is stopping
    */
-  readonly state: 'waiting' | 'incomplete' | 'stalled' | 'starting' | 'serving' | 'leaving'
+  readonly state: 'waiting' | 'queued' | 'incomplete' | 'stalled' | 'starting' | 'serving' | 'leaving'
   /** Whether the replica starts ahead of other waiting replicas. True if it is joining an existing cluster, or if an operator is recovering it. */
   readonly isUrgent: boolean
   /** Whether no query waits for the replica, or its database has been serving without it for a while. Other starts go first then. */
@@ -80,7 +81,7 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
     app: appOf(saved.name),
     state,
     isUrgent,
-    isSecond: state === 'waiting' && isSecond(pass),
+    isSecond: !isAdmitted(replica) && isSecond(pass),
     hasTurn: hasTurn(pass, { mayServe: isUrgent || peers.length + 1 >= needed, isAhead: awaited.length > 0 }),
     isStopping: replica.phase === 'stopping' || replica.closing !== undefined,
     isForRepair: isUrgent || needsRepair(hosting, record),
@@ -147,6 +148,7 @@ const stateOf = (pass: ReconcileContext, isComplete: boolean): Claim['state'] =>
   const { phase, process, watch, hasPlace } = pass.replica
   if (!hasPlace) return 'waiting'
   if (phase === 'stopping' || phase === 'removing') return 'leaving'
+  if (!isAdmitted(pass.replica) && wantsPlace(pass)) return 'queued'
   if (!isComplete) return 'incomplete'
   if (watch.isUnavailable) return 'stalled'
   const serves = pass.record !== undefined && pass.activeOthers + (process === 'ready' ? 1 : 0) >= pass.majority

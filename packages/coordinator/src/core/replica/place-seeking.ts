@@ -1,12 +1,14 @@
 import { settingsOf } from '@dbcluster/metadata'
 import { wantsPlace } from './place-claim.js'
 import type { ReconcileContext } from './reconcile-context.js'
+import { isAdmitted } from './replica.js'
 import { wake, wakeFor } from './waking.js'
 
 /*
  * These rules obtain a place for a replica. A place is the node's permission to run an rqlited.
  * A replica normally waits for its place in the phase `asleep`, where its file stays readable and an unneeded wake can still be cancelled.
- * A replica waits in the phase `up` instead if it is new, if it was awake when its node stopped, or if a majority runs without it.
+ * A replica waits in the phase `up` instead if it is new, or if a majority runs without it.
+ * A replica that was awake when its node stopped has its place already, and waits only for its turn.
  */
 
 /** Drops an outdated wake request (`wish`). Otherwise gives a waiting replica a place, if plenty of places and turns are free. Returns whether anything changed. */
@@ -16,7 +18,7 @@ export const seekPlace = (pass: ReconcileContext): boolean => {
     pass.become({ wish: undefined })
     return true
   }
-  if (pass.replica.hasPlace || !wantsPlace(pass) || !pass.hosting.places.hasPlenty) return false
+  if (isAdmitted(pass.replica) || !wantsPlace(pass) || !pass.hosting.places.hasPlenty) return false
   occupy(pass)
   return true
 }

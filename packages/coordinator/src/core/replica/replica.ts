@@ -65,9 +65,9 @@ export interface Replica {
   readonly processSinceMs: number
   /** Whether the replica has one of this node's places for awake replicas. No rqlited starts without one. */
   readonly hasPlace: boolean
-  /** When it got its place, and with it a turn to start. Undefined if its rqlited has outlived a restart of the node. */
+  /** When it got its turn to start, which comes with its place. Only a replica that was awake when its node stopped has a place before that. */
   readonly turnSinceMs?: number | undefined
-  /** Until this time, a query counts as waiting for a replica that is `up` without a place. */
+  /** Until this time, a query counts as waiting for a replica that is `up`, and waits for its turn. */
   readonly wantedUntilMs?: number | undefined
   /** A pending request to wake in `run`, once the replica gets a place. It expires at `untilMs`, unless a node repeats it. */
   readonly wish?: { readonly run: number; readonly untilMs: number } | undefined
@@ -222,6 +222,9 @@ export const vacant = ({ name, decree }: DatabaseRecord, assignment: ReplicaAssi
   run: 1,
   asleep: false,
 })
+
+/** Whether the replica has a place, and has got its turn to start. */
+export const isAdmitted = ({ hasPlace, turnSinceMs }: Replica): boolean => hasPlace && turnSinceMs !== undefined
 
 /** Whether an operator is recovering the database from this replica, and the replica does not serve yet. */
 export const isRecovering = ({ recovering = 0, saved }: Replica): boolean => recovering > (saved.recovery ?? 0)

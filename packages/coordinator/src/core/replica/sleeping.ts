@@ -2,7 +2,7 @@ import type { NodeMessageOf } from '@dbcluster/protocol'
 import type { HostAnswer, RaftSeen } from '../host-questions.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { idleAfterRepair, staysAwakeFor } from './repair-wake.js'
-import { keyOf, NEVER, NEW_RUN, type RunEnd, runOf } from './replica.js'
+import { isAdmitted, keyOf, NEVER, NEW_RUN, type RunEnd, runOf } from './replica.js'
 import { bringUp, reopen, wake } from './waking.js'
 
 /** Interval between the idle reports of a replica. */
@@ -30,8 +30,8 @@ export const UNKNOWN_END: RunEnd = { lastIndex: 0, lastTerm: Number.MAX_SAFE_INT
 /** Polls the gate for idleness. */
 export const checkIdle = (pass: ReconcileContext): boolean => {
   const { replica, nowMs } = pass
-  // A replica that waits for a place or for ports does not keep the others awake.
-  const lacksRoom = !replica.hasPlace || replica.ports === 'released'
+  // A replica that waits for its turn or for ports does not keep the others awake.
+  const lacksRoom = !isAdmitted(replica) || replica.ports === 'released'
   const waits = replica.phase === 'up' && lacksRoom && replica.failures === 0 && pass.isServedWithout
   if (!mayClose(pass) && !waits) return false
   const { hibernationTimeoutMs } = pass

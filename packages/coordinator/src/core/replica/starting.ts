@@ -9,7 +9,7 @@ import { disownedBy } from './disowned.js'
 import { leniencyOf } from './leniency.js'
 import { awaitsAddresses, hasAddress, hasReported, takeAddress } from './ports.js'
 import type { ReconcileContext } from './reconcile-context.js'
-import { isRecovering, NEVER } from './replica.js'
+import { isAdmitted, isRecovering, NEVER } from './replica.js'
 
 /** The earliest time after its start at which a replica without a leader is restarted because addresses have changed. */
 const SEEK_MS = 1_000
@@ -26,7 +26,7 @@ const START_PAUSES_MS = { firstMs: 500, maxMs: 15_000 } as const
 export const start = (pass: ReconcileContext): boolean => {
   const { replica, saved, nowMs, known, context } = pass
   if (replica.phase !== 'up' || !context.mayStart || !pass.isDue(replica.actAtMs)) return false
-  if (!replica.hasPlace || (!saved.spawned && awaitsBootstrap(pass))) return false
+  if (!isAdmitted(replica) || (!saved.spawned && awaitsBootstrap(pass))) return false
   // A held replica does not know its voters. A recovery needs none of them.
   if (saved.copy !== undefined && !isRecovering(replica) && !pass.isAhead) return false
   // Do not retry a failed start during a creation. The proposer tries again with a new cluster.

@@ -2,7 +2,7 @@ import type { NodeMessageOf } from '@dbcluster/protocol'
 import { hasEarlierFiles, wantComparison } from './due-comparisons.js'
 import { hasPlace } from './place-claim.js'
 import type { ReconcileContext } from './reconcile-context.js'
-import { keyOf, NEVER, NEW_RUN, runOf } from './replica.js'
+import { isAdmitted, keyOf, NEVER, NEW_RUN, runOf } from './replica.js'
 
 /** A replica that still sleeps gets another request to wake after this time. */
 const WAKE_AGAIN_MS = 500
@@ -18,8 +18,8 @@ export const bringUp = (pass: ReconcileContext): void => {
   pass.become({ phase: 'up', process: 'down', actAtMs: 0, failures: 0, wakingSinceMs: nowMs, isOpen: false })
   pass.become({ hasSlept: replica.phase === 'asleep', wakeAgainAtMs: nowMs + WAKE_AGAIN_MS, drainUntilMs: 0 })
   if (wokeUnverified) pass.noteIntegrity({ wokeUnverified })
-  if (replica.hasPlace) pass.report({ status: 'starting' })
-  // The report from before the node's restart would say that it has a place.
+  if (isAdmitted(replica)) pass.report({ status: 'starting' })
+  // The report from before the node's restart would say that it has had its turn.
   else if (pass.record !== undefined && hasPlace(pass.stateOf(pass.context.self.peerId), saved.run))
     pass.report({ status: 'starting', waits: true })
 }
@@ -37,7 +37,7 @@ export const wakeFor = (pass: ReconcileContext, run: number): boolean => {
   else if (phase === 'up' || actAtMs !== NEVER) {
     if (phase === 'stopping') pass.become({ phase: 'up', actAtMs: process === 'down' ? pass.nowMs : NEVER })
     pass.become(NEW_RUN)
-    if (pass.replica.hasPlace) pass.report({ status: process === 'ready' ? 'active' : 'starting' })
+    if (isAdmitted(pass.replica)) pass.report({ status: process === 'ready' ? 'active' : 'starting' })
   }
   // In the remaining case, rqlited is already stopping. `onSlept` then starts it again.
   return true
@@ -50,7 +50,7 @@ const givesPlaceUp = ({ replica }: ReconcileContext): boolean =>
 /** Requests that the replica wakes in this run. A sleeping replica first waits for a place. */
 const wishFor = (pass: ReconcileContext, run: number): void => {
   const { phase, wish } = pass.replica
-  if (phase === 'up' && !pass.replica.hasPlace) pass.become({ wantedUntilMs: pass.nowMs + WISH_MS })
+  if (phase === 'up' && !isAdmitted(pass.replica)) pass.become({ wantedUntilMs: pass.nowMs + WISH_MS })
   if (phase !== 'asleep' && phase !== 'forming' && !givesPlaceUp(pass)) wakeFor(pass, run)
   else if (run > pass.saved.run)
     pass.become({ wish: { run: Math.max(run, wish?.run ?? 0), untilMs: pass.nowMs + WISH_MS } })
