@@ -16,6 +16,7 @@ export { SET_BACK_STEP, setBacksOf } from './history.js'
 export { HISTORY_FILL_PROTOCOL, type HistoryFill, HistoryFillSchema } from './history-fill.js'
 export {
   ANCESTORS_LEVEL,
+  CHANGED_REPORTS_LEVEL,
   CHECKSUM_LEVEL,
   OLDEST_LEVEL,
   QUARANTINE_QUESTION_LEVEL,

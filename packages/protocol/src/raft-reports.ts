@@ -48,6 +48,9 @@ export const RaftPacketSchema = Type.Object(
     leads: count,
     /** By the cluster id and recovery of their database. Absent if the receiver has this version. */
     reports: Type.Optional(Type.Record(Type.String(), RaftReportSchema, { maxProperties: 65_536 })),
+    /** Level 6. `reports` has only those that have changed since this version, and `ended` the keys of those that are gone. */
+    since: Type.Optional(id),
+    ended: Type.Optional(Type.Array(Type.String(), { maxItems: 65_536 })),
   },
   CLOSED,
 )

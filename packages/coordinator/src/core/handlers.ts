@@ -17,6 +17,7 @@ import { putErasure, putKey, putStamp } from './record-writes.js'
 import { forgetting, onDrain, recoveringNetwork, resizing } from './repair/operator-requests.js'
 import { onRecover, onSurveyed, recovering } from './repair/recovery.js'
 import { onDialled, onLeaderVerified, onLogShortened, onOffer } from './repair/replacing.js'
+import { onActive } from './repair/resting.js'
 import { onRaftSeen, onResize, onVoterRemoved } from './repair/watching.js'
 import { onClaim, onNoted } from './replica/address-claim.js'
 import { onHashed } from './replica/comparing.js'
@@ -180,6 +181,7 @@ const ANSWERS: { readonly [T in HostQuestion['type']]: AnswerHandler<T> } = {
   },
   hashContent: forReplica(onHashed),
   lookAtRaft: forReplica(onRaftSeen),
+  awaitActivity: forReplica(onActive),
   dialReplica: forReplica(onDialled),
   shortenLog: forReplica(onLogShortened),
   removeVoter: forReplica(onVoterRemoved),

@@ -157,6 +157,8 @@ export interface HostQuestions {
    * is the new replication factor, if an operator has requested one.
    */
   lookAtRaft(about: ReplicaRun & { readonly prove: boolean; readonly wanted?: number }): RaftSeen | undefined
+  /** Answers when a replica that rests is used again, or stops. Its view of its cluster stays the same until then. */
+  awaitActivity(about: ReplicaRun): void
   /** Whether this node can reach a new replica of the database at this address. */
   dialReplica(
     about: ReplicaRun & { readonly repairId: string; readonly host: string; readonly raftPort: number },

@@ -85,6 +85,8 @@ export interface ReplicaHost {
   /** Removes the replica, and frees its ports. */
   remove(name: string, why: Omit<EffectOf<'removeReplica'>, 'type' | 'name'>): PromiseLike<void>
   view(name: string, mayLag?: boolean): PromiseLike<RaftSeen | undefined>
+  /** Resolves when a replica no longer rests. @default at once @internal */
+  untilActive?(name: string): PromiseLike<void>
   /** Like `view`, but a read through Raft proves that the configuration is committed. */
   proveVoters(name: string): PromiseLike<RaftSeen | undefined>
   sleep(name: string, about: { readonly run: number; readonly lastIndex: number }): PromiseLike<StopRecord | undefined>

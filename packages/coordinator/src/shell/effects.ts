@@ -229,6 +229,7 @@ const answersOf = ({
     replicas.integrity?.verify({ name, stopped, takesSnapshot: scrub !== undefined }) ?? {},
   hashContent: ({ name, at, isAwake }) => (isAwake ? hashAt(name, at) : hashContent(name)),
   lookAtRaft: ({ name, prove }) => (prove ? replicas.proveVoters(name) : replicas.view(name, true)),
+  awaitActivity: ({ name }) => replicas.untilActive?.(name),
   dialReplica: ({ host, raftPort, name }) => replicas.dial(host, raftPort, name),
   shortenLog: ({ name }) => replicas.shortenLog(name),
   removeVoter: ({ name, raftId, whenQuiet }) => {

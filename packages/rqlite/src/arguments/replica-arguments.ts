@@ -29,7 +29,7 @@ export const replicaArguments = (binary: RqliteBinary, spec: ReplicaSpec, dataDi
     ...['-raft-election-timeout', `${timing.electionMs}ms`],
     ...['-raft-leader-lease-timeout', `${timing.leaderLeaseMs}ms`],
     ...(capabilities.hasAutoOptimize ? ['-auto-optimize-int', '0'] : []),
-    ...(capabilities.failedSnapshotLeavesHole ? ['-raft-snap', NEVER, '-raft-snap-wal-size', '0'] : []),
+    ...(capabilities.failedSnapshotLeavesHole ? NO_SNAPSHOTS : []),
     ...(capabilities.hasShutdownStepdown ? [`-raft-shutdown-stepdown=${spec.shutdownStepdown ?? true}`] : []),
     `-fk=${spec.foreignKeys}`,
     ...securityArguments(spec),
@@ -38,8 +38,8 @@ export const replicaArguments = (binary: RqliteBinary, spec: ReplicaSpec, dataDi
   ]
 }
 
-/** So many log entries that rqlited takes no snapshot by itself. */
-const NEVER = String(2 ** 53)
+/** rqlited takes no snapshot by itself, and does not wake up to check whether one is due. */
+const NO_SNAPSHOTS = ['-raft-snap', String(2 ** 53), '-raft-snap-wal-size', '0', '-raft-snap-int', '24h']
 
 /** Nothing listens there: what joins through it stays up, is a member of nothing, and does not bootstrap. */
 const NOBODY = '127.0.0.1:1'

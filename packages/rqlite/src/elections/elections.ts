@@ -42,6 +42,8 @@ export interface ElectionsComponents {
   hasJob?(name: string): boolean
   /** @internal Whether the replica here only waits for the others to stop. @default always false */
   fallsAsleep?(name: string): boolean
+  /** @internal Whether all nodes know packets that have only the changed reports. @default always false */
+  sendsChanges?(): boolean
   /** Holds new operations on a database during the work. Rejects if some stay in progress. */
   whenQuiet(name: string, work: () => Promise<void>): Promise<void>
 }
@@ -184,7 +186,8 @@ export class Elections {
       this.#report(entry)
       this.#start(entry, entry.actions.next(action))
     }
-    for (const [peerId, packet] of this.#peers.packets(this.#handovers.leaders().length, nowMs))
+    const asChanges = this.#components.sendsChanges?.() === true
+    for (const [peerId, packet] of this.#peers.packets(() => this.#handovers.leaders().length, asChanges, nowMs))
       if (connected.includes(peerId)) this.#components.send(peerId, encodeMessage(packet))
   }
 

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import type { RaftPacket, RaftReport } from '@dbcluster/protocol'
+import { numberIn, SentReports } from './sent-reports.js'
 import type { Contact, Other, Times } from './situation.js'
 
 const HEARTBEATS_PER_SILENCE = 4
@@ -11,16 +12,13 @@ interface Peer {
   stoodAtMs: number
   leads: number
   /** Its reports by database, and their version. */
-  theirs: ReadonlyMap<string, RaftReport>
+  readonly theirs: Map<string, RaftReport>
   theirVersion: string
-  /** This node's reports to it, their version, and the version that it has confirmed. */
-  readonly ours: Map<string, RaftReport>
-  ourVersion: string
-  confirmed: string
+  readonly ours: SentReports
   sentAtMs: number
 }
 
-/** The reports that this node exchanges with the others. A packet has all reports or none, so any packet may be lost. */
+/** The reports that this node exchanges with the others. A packet has all that its receiver has not confirmed, so any packet may be lost. */
 export class PeerReports {
   readonly #times: Times
   readonly #peers = new Map<string, Peer>()
@@ -51,28 +49,38 @@ export class PeerReports {
     for (const peerId of to) this.#peer(peerId)
     for (const [peerId, peer] of this.#peers) {
       const isNew = !peer.ours.has(key)
-      if (to.includes(peerId)) peer.ours.set(key, report)
-      else if (!peer.ours.delete(key)) continue
-      peer.ourVersion = this.#nextVersion()
+      if (isNew && !to.includes(peerId)) continue
+      peer.ours.set(key, to.includes(peerId) ? report : undefined)
       if (isUrgent || isNew) peer.sentAtMs = Number.NEGATIVE_INFINITY
     }
   }
 
   /** @returns the databases on which this node now knows something new */
-  receive(peerId: string, { version, has, leads, reports }: RaftPacket, nowMs: number): readonly string[] {
+  receive(peerId: string, packet: RaftPacket, nowMs: number): readonly string[] {
+    const { version, has, leads, reports, since, ended = [] } = packet
     const peer = this.#peer(peerId)
-    Object.assign(peer, { leads, confirmed: has })
-    if (reports !== undefined || version === peer.theirVersion) peer.heardAtMs = nowMs
+    const { theirs } = peer
+    peer.leads = leads
+    peer.ours.confirm(has)
+    if (version === peer.theirVersion) peer.heardAtMs = nowMs
     if (reports === undefined) return []
+    const own = numberIn(peer.theirVersion, version)
+    if (since !== undefined && !(numberIn(since, version) <= own && own <= numberIn(version, version))) {
+      // These changes do not fit what this node has. Its next packet says what it has.
+      peer.sentAtMs = Number.NEGATIVE_INFINITY
+      return []
+    }
     // The sender repeats its reports until it gets a confirmation, also if this node has nothing to report.
     if (peer.ours.size === 0 && version === peer.theirVersion) peer.sentAtMs = Number.NEGATIVE_INFINITY
-    const before = peer.theirs
-    Object.assign(peer, { theirs: new Map(Object.entries(reports)), theirVersion: version })
-    if (Object.values(reports).some(({ role }) => role === 'candidate')) peer.stoodAtMs = nowMs
-    const changed = [...peer.theirs]
-      .filter(([key, report]) => !isSameReport(report, before.get(key)))
-      .map(([key]) => key)
-    return [...changed, ...[...before.keys()].filter((key) => !peer.theirs.has(key))]
+    Object.assign(peer, { heardAtMs: nowMs, theirVersion: version })
+    const gone = since === undefined ? [...theirs.keys()].filter((key) => !Object.hasOwn(reports, key)) : ended
+    const changed = gone.filter((key) => theirs.delete(key))
+    for (const [key, report] of Object.entries(reports)) {
+      if (report.role === 'candidate') peer.stoodAtMs = nowMs
+      if (!isSameReport(report, theirs.get(key))) changed.push(key)
+      theirs.set(key, report)
+    }
+    return changed
   }
 
   /** Updates the contact to each node. @returns the databases of those where it has changed */
@@ -89,15 +97,18 @@ export class PeerReports {
     })
   }
 
-  /** The packets that are due. */
-  *packets(leads: number, nowMs: number): Iterable<readonly [peerId: string, RaftPacket]> {
+  /** The packets that are due. @param asChanges whether they may have only the changed reports */
+  *packets(
+    countLeads: () => number,
+    asChanges: boolean,
+    nowMs: number,
+  ): Iterable<readonly [peerId: string, RaftPacket]> {
     for (const [peerId, peer] of this.#peers) {
-      const { ours, ourVersion: version, theirVersion: has, sentAtMs } = peer
-      const isConfirmed = peer.confirmed === version
+      const { ours, theirVersion: has, sentAtMs } = peer
       if (nowMs - sentAtMs < this.#times.silenceMs / HEARTBEATS_PER_SILENCE) continue
-      if (ours.size === 0 && isConfirmed && Number.isFinite(sentAtMs)) continue
+      if (ours.size === 0 && ours.isConfirmed && Number.isFinite(sentAtMs)) continue
       peer.sentAtMs = nowMs
-      yield [peerId, { version, has, leads, ...(!isConfirmed && { reports: Object.fromEntries(ours) }) }]
+      yield [peerId, { version: ours.version, has, leads: countLeads(), ...ours.news(asChanges) }]
     }
   }
 
@@ -105,7 +116,7 @@ export class PeerReports {
     const never = Number.NEGATIVE_INFINITY
     const peer = this.#peers.get(peerId) ?? {
       ...{ contact: 'gone', heardAtMs: never, stoodAtMs: never, leads: 0, theirs: new Map(), theirVersion: '' },
-      ...{ ours: new Map(), ourVersion: this.#nextVersion(), confirmed: '', sentAtMs: never },
+      ...{ ours: new SentReports(() => this.#nextVersion()), sentAtMs: never },
     }
     this.#peers.set(peerId, peer)
     return peer

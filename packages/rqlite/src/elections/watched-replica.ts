@@ -34,6 +34,7 @@ export class WatchedReplica implements Leadership {
   rests = false
   readonly #node: WatchedComponents
   readonly #forwards = new Set<{ readonly peerId: string; readonly call: () => void }>()
+  readonly #restWaiters: (() => void)[] = []
   #onDecided: (() => void) | undefined
   #launch = { count: 0, upAtMs: 0 }
   #viewAtMs = NEVER
@@ -95,6 +96,11 @@ export class WatchedReplica implements Leadership {
   /** @internal */
   get mayBeDeposed(): boolean {
     return this.view?.isLeader === false || this.#polledAtMs < this.#doubtedAtMs
+  }
+
+  /** Resolves when the replica no longer rests. @internal */
+  untilActive(): Promise<void> {
+    return new Promise((resolve) => (this.rests ? this.#restWaiters.push(resolve) : resolve()))
   }
 
   resume(): void {
@@ -273,6 +279,7 @@ export class WatchedReplica implements Leadership {
 
   #rest({ rests = false, pauses = false }: Pick<Decision, 'rests' | 'pauses'>): void {
     this.rests = rests
+    if (!rests) for (const resolve of this.#restWaiters.splice(0)) resolve()
     if (pauses !== this.isPaused) this.init.signal(pauses ? 'SIGSTOP' : 'SIGCONT')
     this.isPaused = pauses
   }

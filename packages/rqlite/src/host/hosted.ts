@@ -56,6 +56,7 @@ export const subjectOf = ({ spec, process, watched, prove, verifyLog }: Hosted, 
   prove: () => prove(view),
   verifyLog,
   restsAt: () => watched?.restingView?.lastLogIndex,
+  untilActive: () => watched?.untilActive(),
 })
 
 /** What the query path may know of it. */

@@ -152,6 +152,10 @@ export class ProcessReplicaHost implements ReplicaHost {
     return view
   }
 
+  async untilActive(name: string): Promise<void> {
+    await this.#hosted.get(name)?.watched?.untilActive()
+  }
+
   async proveVoters(name: string): Promise<RaftView | undefined> {
     const client = this.#hosted.get(name)?.process.client
     return client && proveVoters(client, VIEW_LIMIT_MS, (view) => this.#components.beforeVotersChange(name, view))

@@ -189,6 +189,8 @@ export interface ReplicaHostWithLogs extends ReplicaHost {
   readonly newReplicas: NewReplicas
   /** @internal */
   readonly integrity: ReplicaIntegrity
+  /** Resolves when the status of a replica may have changed: at once, unless it rests. @internal */
+  untilActive(name: string): Promise<void>
 }
 
 /** Makes replicas by writing their files. */

@@ -28,10 +28,11 @@ export const watchRenewal = (
   const aheadMs = lifetimeMs * (last + (first - last) * Math.random())
   let ended = false
   let cancel = (): void => undefined
+  let endsAtMs = 0
 
   const look = async (): Promise<void> => {
-    // A missing or unreadable certificate counts as expired.
-    const endsAtMs = (await certificateEnd(spec.directory)) ?? 0
+    // Only a start writes a certificate, so it is read again only when it seems due. A missing or unreadable one counts as expired.
+    if (endsAtMs - aheadMs <= Date.now()) endsAtMs = (await certificateEnd(spec.directory)) ?? 0
     if (ended) return
     const waitMs = endsAtMs - aheadMs - Date.now()
     if (waitMs <= 0) renew()

@@ -17,6 +17,7 @@ import { onLeaderless } from '../replica/starting.js'
 import { onQueryHeld } from '../replica/waking.js'
 import { UNWATCHED } from '../replica/watch.js'
 import { abandonRepair, cancel, hasJoined, instruct, seekNewcomer } from './replacing.js'
+import { endRest, rest } from './resting.js'
 
 /*
  * The leader's node adds and removes the members of a database's cluster. It polls Raft's committed configuration, makes one change,
@@ -50,9 +51,10 @@ export const pollRaft = (pass: ReconcileContext): boolean => {
     pass.become({ watch: UNWATCHED })
     return true
   }
+  if (watch.restsWith !== undefined && watch.restsWith !== pass.record) endRest(pass)
   // Do not poll while the database falls asleep. A poll can add an entry to the Raft log, and replicas that have stopped would miss that entry.
   const fallsAsleep = phase === 'stopping' || closing !== undefined
-  if (process === 'down' || fallsAsleep || !pass.isDue(watch.pollAtMs)) return false
+  if (process === 'down' || fallsAsleep || !pass.isDue(pass.replica.watch.pollAtMs)) return false
   // While a new replica joins, the leader's node also reads through Raft at each poll, to confirm that the list of voters is committed.
   // Followers skip that read, because it fails without a leader. A follower's poll must still be able to report that the leader is gone.
   poll(pass, watch.repair?.phase === 'joining' && watch.leads === true)
@@ -70,9 +72,11 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
     context.config.repairLookMs,
     isComingUp || mayLeadSoon ? START_POLL_MS : Number.POSITIVE_INFINITY,
   )
-  // Round the time of the next poll, so that all idle replicas share one timer. A timer for each would cost more than the poll itself.
-  const nextMs = view?.rests === true ? (Math.round(nowMs / pauseMs) + 1) * pauseMs : nowMs + pauseMs
-  pass.watch({ pollAtMs: isBusy ? nowMs + BUSY_POLL_MS : nextMs, leads: view?.isLeader === true })
+  pass.watch({
+    pollAtMs: nowMs + (isBusy ? BUSY_POLL_MS : pauseMs),
+    leads: view?.isLeader === true,
+    restsWith: undefined,
+  })
   pass.watch({ isPolling: false, awaitsSlot: false, ...(view && { dataBytes: view.dataBytes }) })
   if (record === undefined || view === undefined) return
   // `takesName` marks a pending rename of the replica's directory. The rename precedes rqlited's start, so a response proves that it is done.
@@ -88,7 +92,10 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   if (isFleetingAbsence(pass, view)) return pass.watch({ pollAtMs: nowMs + BUSY_POLL_MS })
   const raftIds = view.voters.map(({ id }) => id)
   const voters = standingsOf(pass.hosting, record, raftIds)
-  if (!mayAct(pass, view, voters)) return abandonRepair(pass, 'another node leads now')
+  if (!mayAct(pass, view, voters)) {
+    abandonRepair(pass, 'another node leads now')
+    return rest(pass, view)
+  }
   const { phase, newcomer } = pass.replica.watch.repair ?? {}
   const newcomerReady = phase === 'joining' && !voters.some(({ raftId }) => raftId === newcomer?.raftId)
   const { wanted = wantedReplicas(record) } = question
@@ -97,7 +104,7 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const action = nextAction(pass, facts)
   const leftovers = leftoversOf(pass, voters)
   // Return early if there is nothing to do. This avoids the confirming poll below, which adds an entry to the Raft log.
-  if (action === undefined && placement === undefined && leftovers.length === 0) return
+  if (action === undefined && placement === undefined && leftovers.length === 0) return rest(pass, view)
   if (!question.prove) return poll(pass, true, question.wanted)
   pass.placement = placement
   if (hasJoined(pass, voters)) return

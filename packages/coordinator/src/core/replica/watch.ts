@@ -1,4 +1,4 @@
-import type { ReplicaAssignment } from '@dbcluster/protocol'
+import type { DatabaseRecord, ReplicaAssignment } from '@dbcluster/protocol'
 import type { Site } from '../database/placement/spread.js'
 import type { Tally } from '../network/consensus/proposal.js'
 
@@ -33,6 +33,10 @@ export interface Watch {
   /** The time at which this node next polls Raft. */
   readonly pollAtMs: number
   readonly isPolling?: boolean
+  /** The record at the last poll, if the replica rested then and its cluster needed nothing. Polls are rare until either changes. */
+  readonly restsWith?: DatabaseRecord | undefined
+  /** Whether the host will report the end of the rest. */
+  readonly awaitsActivity?: boolean
   /** The deadline for a pending removal of a voter. Until then, this node starts no other membership change. */
   readonly removingUntilMs: number
   /** The Raft id of the voter that this node removed most recently. Unlike other missing voters, it is not expected to rejoin. */

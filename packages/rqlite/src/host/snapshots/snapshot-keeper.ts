@@ -44,6 +44,8 @@ export interface SnapshotKeeperInit extends Required<SnapshotPolicy> {
   readonly directory: string
   /** Returns the last log index if the replica is known to be idle, and undefined otherwise. @default always undefined */
   readonly restsAt?: () => number | undefined
+  /** Resolves when the replica is no longer idle. Its leader runs every ten minutes at least. @default at once */
+  readonly untilActive?: () => Promise<void> | undefined
   /** Returns whether the replica's file contains every write. Starts a rebuild if a write is missing. Never rejects. @default no check */
   readonly prove?: () => Promise<boolean>
   /** Returns the index of the last Raft log entry that has been archived. Snapshots keep the later entries in the log. @default no entries are held */
@@ -65,16 +67,17 @@ export const keepSnapshots = async (init: SnapshotKeeperInit): Promise<void> => 
   let checked: string | undefined
   for (;;) {
     try {
-      // Busy replicas pause for a random time, so that they do not all take a snapshot at once. Idle replicas pause until a multiple of `lookMs`,
-      // so that their timers fire together and wake the node process only once.
-      const share = checked === undefined ? 0.8 + 0.4 * Math.random() : 1.5 - ((performance.now() / lookMs + 0.5) % 1)
-      await pause(lookMs * share, undefined, { signal, ref: false })
+      // The pause is random, so that the replicas do not all take a snapshot at once.
+      await pause(lookMs * (0.8 + 0.4 * Math.random()), undefined, { signal, ref: false })
     } catch {
       return
     }
     const restsAt = init.restsAt?.()
     const state = restsAt === undefined ? undefined : `${restsAt} ${init.heldAfter?.()}`
-    if (state !== undefined && state === checked) continue
+    if (state !== undefined && state === checked) {
+      await init.untilActive?.()
+      continue
+    }
     await init.syncReceived()
     if ((await init.prove?.()) === false) continue
     skip -= 1

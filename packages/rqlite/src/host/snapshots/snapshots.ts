@@ -53,6 +53,7 @@ export interface SnapshotSubject {
   readonly view?: RaftView | undefined
   /** Returns the index of the last Raft log entry if the replica is known to be idle. Otherwise returns undefined. */
   readonly restsAt?: () => number | undefined
+  readonly untilActive?: () => Promise<void> | undefined
   /** Checks that the file has every applied write. A snapshot of a faulty file would make the fault permanent. @default no check */
   readonly prove?: () => Promise<boolean>
   /** Checks the write-ahead log, whose damage a snapshot would bring into both twins. @default no check */
