@@ -1,5 +1,3 @@
-import { mkdirSync } from 'node:fs'
-import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { earlierRelease } from '@dbcluster/testkit'
 import { Network } from './customers/network.js'
@@ -8,7 +6,7 @@ import { progress } from './many/progress.js'
 import { App } from './traffic/app.js'
 import { EVENTS } from './traffic/events.js'
 import { Load, OTHER_EVERY_SECONDS } from './traffic/load.js'
-import { type TrafficConfig, type TrafficValues, trafficConfig } from './traffic/options.js'
+import { settingsOf, type TrafficValues, trafficConfig } from './traffic/options.js'
 
 /** The pause between the load and a last write to a sleeping database. */
 const REST_MS = 30_000
@@ -16,11 +14,13 @@ const RESTART = /A replica cannot reach the other replicas/g
 
 /** The load that dbcluster exists for: many customers of which few are busy, at a fixed rate. It begins with all asleep. */
 export const benchTraffic = async (runs: number, values: TrafficValues): Promise<string> => {
-  const config = trafficConfig(runs, values)
-  const { databases, rates, seconds, event } = config
+  const { databases, rates, seconds, event } = trafficConfig(runs, values)
   const directory = directoryOf(values)
   const program = event === 'upgrade' ? (await earlierRelease('bc3295a3')).node : undefined
-  await using network = await Network.open(directory, settingsOf(config, directory), { places: 'default', program })
+  await using network = await Network.open(directory, settingsOf(values.init === true, directory), {
+    places: 'default',
+    program,
+  })
   await network.start()
   const first = network.node(0)
   const app = new App(first.url, network.key, databases)
@@ -54,12 +54,4 @@ export const benchTraffic = async (runs: number, values: TrafficValues): Promise
     faults.length === 0 ? 'Each database has its acknowledged writes, and no refused one.' : faults.join('\n'),
     '',
   ].join('\n')
-}
-
-const settingsOf = ({ hasInitSettings }: TrafficConfig, directory: string): readonly string[] => {
-  if (!hasInitSettings) return ['rqlite.timing=lan']
-  const store = join(directory, 'store')
-  mkdirSync(store, { recursive: true })
-  const ofInit = ['database.hibernation_timeout=15m', 'database.create_on_majority=true']
-  return ['rqlite.timing=lan', ...ofInit, `backup.directory=${store}`]
 }

@@ -6,6 +6,7 @@ import { benchCustomers } from './bench-customers.js'
 import { benchFailover } from './bench-failover.js'
 import { benchFlood } from './bench-flood.js'
 import { benchHistory } from './bench-history.js'
+import { benchIdle } from './bench-idle.js'
 import { benchLarge, LARGE_OPTIONS, LARGE_USAGE } from './bench-large.js'
 import { benchLibsql } from './bench-libsql.js'
 import { benchLife } from './bench-life.js'
@@ -44,6 +45,7 @@ const BENCHMARKS = {
   life: { run: benchLife, runs: 5, what: 'a sign-up, a first write, a wake and a repair, with the targets' },
   mixed: { run: benchMixed, runs: 3, what: 'reads and writes over many databases beside the limit, with the targets' },
   traffic: { run: benchTraffic, runs: 1_000, what: 'requests at a fixed rate to so many sleeping customers' },
+  idle: { run: benchIdle, runs: 300, what: 'the processor time of so many idle awake databases beside one' },
   throughput: { run: benchThroughput, runs: 3, what: 'requests a second and processor time, with the goals for them' },
   many: { run: benchMany, runs: 3, what: 'many databases beside one, and beside bare clusters, with the targets' },
   size: { run: benchSize, runs: 3, what: 'the same statements in databases of 1, 20 and 200 MB, with the targets' },

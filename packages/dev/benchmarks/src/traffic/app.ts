@@ -80,6 +80,14 @@ export class App {
     return outcome
   }
 
+  /** Writes once to each customer. @throws Error if that fails */
+  wakeAll(): Promise<void> {
+    return this.#forEach(async (customer) => {
+      const { code } = await this.write(customer, 0)
+      if (code !== undefined) throw new Error(`a write to ${nameOf(customer)} failed with ${code}`)
+    })
+  }
+
   /** @returns a line for each database that lacks an acknowledged write, or has a refused one */
   async check(): Promise<readonly string[]> {
     const faults: string[] = []

@@ -1,3 +1,5 @@
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { chosen, positive, positiveInteger } from '../throughput/options.js'
 import { EVENTS, type EventName } from './events.js'
 
@@ -18,7 +20,9 @@ export const TRAFFIC_USAGE = `Of traffic, which exits with 1 when a database has
   --init            the settings of dbcluster init, and a backup store
   --during ${Object.keys(EVENTS).join('|')}
                     what happens after a third of the last rate's time
-  --directory DIR   keeps the nodes and their logs there`
+  --directory DIR   keeps the nodes and their logs there
+
+Of idle, which exits with 1 when its target is missed: --databases, --init, --directory, and --seconds (120)`
 
 /** The options as they were given. */
 export type TrafficValues = {
@@ -30,7 +34,6 @@ export interface TrafficConfig {
   readonly databases: number
   readonly rates: readonly number[]
   readonly seconds: number
-  readonly hasInitSettings: boolean
   readonly event: EventName | undefined
 }
 
@@ -39,6 +42,14 @@ export const trafficConfig = (runs: number, values: TrafficValues): TrafficConfi
   databases: positiveInteger('databases', values.databases ?? runs),
   rates: (values.rates ?? DEFAULTS.rates).split(',').map((rate) => positive('rates', rate)),
   seconds: positive('seconds', values.seconds ?? DEFAULTS.seconds),
-  hasInitSettings: values.init === true,
   event: values.during === undefined ? undefined : chosen('during', EVENTS, values.during)[0],
 })
+
+/** The settings of the nodes: the defaults for separate machines, or those of `dbcluster init` with a store in the directory. */
+export const settingsOf = (isInit: boolean, directory: string): readonly string[] => {
+  if (!isInit) return ['rqlite.timing=lan']
+  const store = join(directory, 'store')
+  mkdirSync(store, { recursive: true })
+  const ofInit = ['database.hibernation_timeout=15m', 'database.create_on_majority=true']
+  return ['rqlite.timing=lan', ...ofInit, `backup.directory=${store}`]
+}

@@ -22,6 +22,7 @@ import { recoveryOnDisk } from '../start/lineage.js'
 import { readStopRecord } from '../stop-record.js'
 import type { TaskQueues } from '../task-queues.js'
 import { type AppliedState, appliedStateOf } from './applied-state.js'
+import { IdleReads } from './idle-reads.js'
 import { LogHolds } from './log-holds.js'
 import { Replays, type ReplaysInit } from './replays.js'
 import { takeImage } from './take-image.js'
@@ -44,6 +45,7 @@ export class HostedLogs implements ReplicaLogs {
   readonly #init: ReplicaHostInit
   readonly #components: HostedLogsComponents
   readonly #applied = new WeakMap<Hosted, AppliedState>()
+  readonly #idleReads = new IdleReads()
   readonly #verified = new LruMap<VerifiedRun>(VERIFIED_RUNS_MAX)
 
   constructor(init: ReplicaHostInit, components: HostedLogsComponents) {
@@ -56,7 +58,8 @@ export class HostedLogs implements ReplicaLogs {
   async read(name: string, range: LogRange): Promise<ReplicaLogRead | undefined> {
     const hosted = this.#components.hosted.get(name)
     try {
-      return await (hosted === undefined ? this.#readAsleep(name, range) : this.#readAwake(hosted, range))
+      if (hosted === undefined) return await this.#readAsleep(name, range)
+      return await this.#idleReads.get(hosted, range, () => this.#readAwake(hosted, range))
     } catch (error) {
       if (error instanceof BoltBusyError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
       throw error
