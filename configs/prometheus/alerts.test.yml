@@ -90,6 +90,17 @@ tests:
           - { labels: '{alertname="DbclusterNodeNotAdmitted", instance="db4"}', value: 1 }
           - { labels: '{alertname="DbclusterRequestsFail"}', value: 1 }
 
+  - name: too many databases wake on one node
+    interval: 1m
+    input_series:
+      - { series: 'dbcluster_node_wake_wait_seconds{job="dbcluster", instance="db1"}', values: "12x10" }
+      - { series: 'dbcluster_node_wake_wait_seconds{job="dbcluster", instance="db2"}', values: "0 0 0 0 0 12 0x5" }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { labels: '{alertname="DbclusterWakesWait", instance="db1"}', value: 1 }
+
   - name: a write does not end
     interval: 1m
     input_series:

@@ -291,6 +291,17 @@ groups:
             Run `dbcluster scrub`, which works at full speed and names what it cannot verify.
           runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#scrub
 
+      - alert: DbclusterWakesWait
+        expr: dbcluster_node_wake_wait_seconds > 3
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Sleeping databases wait {{ $value | humanizeDuration }} to wake on {{ $labels.instance }}"
+          description: >-
+            More databases want to wake than the node manages. dbcluster_node_wakes_refused_total counts the refused requests.
+          runbook_url: https://github.com/dbcluster/dbcluster/blob/main/docs/operations.md#wakes-wait
+
       - alert: DbclusterRequestsFail
         expr: >-
           sum by (job) (rate(dbcluster_node_client_requests_total{code=~"DATABASE_UNAVAILABLE|DATABASE_WAKING|INTERNAL|NO_LEADER|OUTCOME_UNKNOWN|OVERLOADED|TIMEOUT"}[5m]))

@@ -79,6 +79,15 @@ describe('a client with several URLs', () => {
     expect([a.seen.length, a.probes, b.seen.length, b.probes]).toEqual([3, 1, 0, 0])
   })
 
+  test('neither suspects nor leaves a node at which too many databases are waking', async () => {
+    const { a, b, db } = await startTwo()
+    await db.execute('I')
+    a.behaviour = { code: 'DATABASE_WAKING' }
+    await expect(db.execute('I')).rejects.toMatchObject({ code: 'DATABASE_WAKING' })
+    a.behaviour = 'serves'
+    expect([await servedBy(db.execute('I')), a.probes, b.seen]).toEqual(['a', 1, []])
+  })
+
   test.each([
     ['Node.js', fetch],
     ['a browser', browserFetch],

@@ -56,6 +56,19 @@ describe('a dead node', () => {
     expect(reasons.filter(({ level }) => level === 'warn')).toHaveLength(1)
   })
 
+  test('that nobody can take the place of causes no reads through Raft, which hundreds of databases would make at once', () => {
+    const cluster = start(PEERS.slice(0, 3))
+    const proofs = (): number =>
+      cluster
+        .node('NodeA')
+        .all('lookAtRaft')
+        .filter(({ prove }) => prove).length
+    const before = proofs()
+    cluster.drop('NodeC')
+    cluster.pass(30_000)
+    expect(proofs()).toBe(before)
+  })
+
   test('stays a voter while the chosen newcomer does not come up', () => {
     const cluster = start()
     cluster.node('NodeD').rqlited = 'hangs'

@@ -83,6 +83,13 @@ export interface CapacityResult {
   readonly node_loss: { readonly peer_id: string; readonly fits: boolean; readonly summary: string }
   /** Whether all databases outlive the loss of any one zone. Present if the nodes are in several. */
   readonly zone_loss?: { readonly survives: boolean; readonly summary: string }
+  /** The wakes of the last minute on the node with the least reserve, and an estimate of what it manages. Absent: the nodes have just started. */
+  readonly wakes?: {
+    readonly per_second: number
+    readonly most_per_second: number
+    readonly fits: boolean
+    readonly summary: string
+  }
   /** To the bucket for backups in 30 days, at the rate of the last day. Absent: there is no bucket, or the nodes have just started. */
   readonly store_requests?: StoreRequests
   readonly basis: readonly CapacityBasis[]

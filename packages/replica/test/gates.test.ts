@@ -51,6 +51,34 @@ test('a replica leaves when nothing is under way; until then its database is ser
   expect({ isGone, isClosed: gates.isClosed(NAME) }).toEqual({ isGone: true, isClosed: false })
 })
 
+describe('while many databases wait to wake', () => {
+  let wanted: string[]
+  const queued = (turnWaitMs: number): void => {
+    gates = new QueryGates({ get: () => undefined }, undefined, () => turnWaitMs)
+    wanted = []
+    gates.onHeld((name) => wanted.push(name))
+    gates.close(NAME)
+  }
+
+  test('an operation with too little time is refused at once, and wakes nothing', async () => {
+    queued(16_000)
+    await expect(gates.pass(NAME, FOREVER, 30_000)).rejects.toMatchObject({
+      code: 'DATABASE_WAKING',
+      details: { queue_ms: 16_000, retry_after: 2 },
+    })
+    expect([wanted, gates.refusals]).toEqual([[], 1])
+  })
+
+  test('an operation with enough time waits longer than usual', async () => {
+    queued(40_000)
+    const seen = watch(gates.pass(NAME, FOREVER, 600_000))
+    await jest.advanceTimersByTimeAsync(79_000)
+    expect([seen.outcome, wanted[0]]).toEqual([undefined, NAME])
+    await jest.advanceTimersByTimeAsync(2_000)
+    expect(seen.outcome).toMatchObject({ code: 'DATABASE_WAKING' })
+  })
+})
+
 describe('a gate is held for sleep', () => {
   test('only while nothing is under way, and nothing was for so long', () => {
     const leave = enter()

@@ -43,7 +43,7 @@ export const CapacityPage = ({ query }: { readonly query: URLSearchParams }): JS
 }
 
 const Summary = ({ capacity }: { readonly capacity: CapacityResult }): JSX.Element => {
-  const { summary, network, node_loss, zone_loss, store_requests, silent_nodes } = capacity
+  const { summary, network, node_loss, zone_loss, wakes, store_requests, silent_nodes } = capacity
   const tone = network.fits > 0 ? 'good' : 'warning'
   return (
     <>
@@ -62,6 +62,7 @@ const Summary = ({ capacity }: { readonly capacity: CapacityResult }): JSX.Eleme
         <WithCode text={asSentence(node_loss.summary)} />
       </Notice>
       {zone_loss && <Notice tone={zone_loss.survives ? 'good' : 'warning'}>{zone_loss.summary}</Notice>}
+      {wakes && <Notice tone={wakes.fits ? 'good' : 'warning'}>{wakes.summary}</Notice>}
       <MonthlyRequests condition="At the rate of the last day" requests={store_requests} />
       <SilentNodes nodes={silent_nodes} />
     </>

@@ -14,6 +14,7 @@ import { PLANNED_SHARE, planFor } from './plan.js'
 import { type Member, membersOf, takesReplicas } from './pools.js'
 import { type CapacityFacts, countOf, type PlacedDatabase } from './report.js'
 import { measuredRequests, plannedRequests } from './store-requests.js'
+import { wakeRate } from './wake-rate.js'
 import { counted } from './words.js'
 import { zoneLoss } from './zone-loss.js'
 
@@ -49,6 +50,7 @@ export const calculateCapacity = (facts: CapacityFacts, wish?: CapacityWish): Ca
     disk_full_at: nodes.flatMap((node) => node.disk_full_at ?? []).sort()[0] ?? null,
   }
   const zones = zoneLoss(facts)
+  const wakes = wakeRate(members)
   const requests = measuredRequests(facts)
   const plan = wish && planFor(wish, { members, figures, settings })
   const ofPlan = plan && plannedRequests(plan, settings)
@@ -61,6 +63,7 @@ export const calculateCapacity = (facts: CapacityFacts, wish?: CapacityWish): Ca
     nodes,
     node_loss: nodeLoss(nodes, databases, settings.replacementsAtOnce),
     ...(zones && { zone_loss: zones }),
+    ...(wakes && { wakes }),
     ...(requests && { store_requests: requests }),
     basis: wish === undefined ? basis : [...basis, { ...planned, measured: false }],
     ...(plan && { plan: { ...plan, ...(ofPlan && { store_requests: ofPlan }) } }),

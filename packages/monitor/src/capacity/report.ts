@@ -15,6 +15,14 @@ export interface MemoryUse extends ProcessesUse {
   readonly belowPeak: number
 }
 
+/** How many replicas of a node start in a second. */
+export interface WakeRate {
+  /** In the last minute. */
+  readonly perSecond: number
+  /** What its turns allow, at the present time of a start. */
+  readonly byTurns: number
+}
+
 /** What a node has measured of itself. Nodes that report the same `pool` share that resource. */
 export interface CapacityReport {
   readonly name: string
@@ -32,6 +40,8 @@ export interface CapacityReport {
   readonly places: number
   /** `database.max_awake`. @default no limit */
   readonly maxAwake?: number
+  /** Absent: not measured yet. @internal */
+  readonly wakes?: WakeRate | undefined
   /** In pairs. Those of sleeping replicas are free. */
   readonly ports: { readonly total: number; readonly free: number }
   /** Null here and below: not measured. */

@@ -41,6 +41,7 @@ export interface HealthComponents {
       | 'acceptsAnyAudience'
       | 'stuckWrites'
       | 'scrub'
+      | 'wakes'
       | 'clockSkewMs'
       | 'restoreTests'
       | 'doubtedMembers'

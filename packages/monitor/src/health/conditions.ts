@@ -13,6 +13,7 @@ import { RESTORE_TEST_FAILED, RESTORE_TEST_LATE } from './restore-tests.js'
 import { NETWORK_ALMOST_FULL, NETWORK_FULL } from './room-conditions.js'
 import { countIn, type Member, namesIn, type Situation } from './situation.js'
 import { WRITES_STUCK } from './stuck-writes.js'
+import { WAKES_WAIT } from './wakes-wait.js'
 import { counted, listed, percent } from './words.js'
 
 const MINUTE_MS = 60_000
@@ -251,6 +252,7 @@ export const CONDITIONS: readonly Condition[] = [
   DISK_ALMOST_FULL,
   REPLICAS_MISSING,
   NODES_DISCONNECTED,
+  WAKES_WAIT,
   REQUESTS_FAIL,
   CLOCK_WRONG,
   BACKUP_STORE_WRONG,

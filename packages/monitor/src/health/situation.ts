@@ -41,6 +41,8 @@ export interface Vitals {
   readonly stuckWrites?: readonly string[]
   /** Absent: it runs a release before 0.6.0. @internal */
   readonly scrub?: ScrubVitals
+  /** The replicas that wait to wake, and how long one more would wait. Absent before 0.6.0. @internal */
+  readonly wakes?: { readonly waiting: number; readonly waitMs: number }
   readonly requests: RequestCounts
 }
 

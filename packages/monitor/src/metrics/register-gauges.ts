@@ -2,6 +2,7 @@ import type { NodeInfo, StoreRequests } from '@dbcluster/protocol'
 import { Counter, Gauge, type Registry } from 'prom-client'
 import type { RestoreTestsStatus } from '../health/situation.js'
 import { DATABASE_LABELS_MAX, type DatabaseLabels } from './database-labels.js'
+import { type PlacesStatus, registerPlaces } from './place-metrics.js'
 import type { ScrubGauges } from './scrub-metrics.js'
 
 /** How the databases of the whole network are, as one node sees it. */
@@ -37,22 +38,14 @@ export interface BackupsStatus {
   }
 }
 
-/** A node's places for awake replicas. */
-export interface PlacesStatus {
-  readonly max: number
-  readonly used: number
-  /** Replicas that wait for one. */
-  readonly waiting: number
-  /** Replicas that gave theirs up since the start of the node, by reason. */
-  readonly evictions: Readonly<Record<string, number>>
-}
-
 /** What a node's gauges are read from, at each scrape. */
 export interface NodeGauges {
   /** Replicas on this node by what they do: `active`, `stopped` (asleep), `starting`, … */
   replicas(): ReadonlyMap<string, number>
   /** Undefined while the node starts or stops. */
   places?(): PlacesStatus | undefined
+  /** Requests that were refused with `DATABASE_WAKING`. @internal */
+  wakesRefused?(): number
   /** Databases that this node knows of. */
   databases(): number
   health(): DatabasesHealth
@@ -144,20 +137,11 @@ export const registerGauges = (registry: Registry, gauges: NodeGauges, labels: D
     Number(gauges.admitted()),
   )
   gauge('dbcluster_node_network_level', 'The level in use. It rises when all members are upgraded', gauges.level)
-  const places = (field: 'max' | 'used' | 'waiting') => (): number => gauges.places?.()?.[field] ?? 0
-  gauge('dbcluster_node_max_awake', 'Places of this node for awake replicas', places('max'))
-  gauge('dbcluster_node_awake', 'Places of this node that replicas hold', places('used'))
-  gauge('dbcluster_node_wakes_waiting', 'Replicas that wait for a place on this node', places('waiting'))
-  new Counter({
-    name: 'dbcluster_node_evictions_total',
-    help: 'Replicas that this node put to sleep to free a place, by reason',
-    labelNames: ['reason'],
-    registers,
-    collect() {
-      this.reset()
-      for (const [reason, count] of Object.entries(gauges.places?.()?.evictions ?? {})) this.inc({ reason }, count)
-    },
-  })
+  registerPlaces(
+    registry,
+    () => gauges.places?.(),
+    () => gauges.wakesRefused?.() ?? 0,
+  )
   gauge('dbcluster_node_members', 'Members of the network, this node included', gauges.members)
   gauge('dbcluster_node_connected_nodes', 'Other members that this node is connected to', gauges.connectedNodes)
   gauge(

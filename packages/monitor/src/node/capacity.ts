@@ -5,6 +5,7 @@ import { recent } from '../capacity/recent.js'
 import type { CapacityReport, CapacitySettings } from '../capacity/report.js'
 import { RequestTrend } from '../capacity/store-requests.js'
 import { DailyPeak, DiskTrend, memoryUseOf, ProcessorTrend } from '../capacity/trends.js'
+import { WakeTrend } from '../capacity/wake-rate.js'
 import { type Census, namesOf } from '../census.js'
 import type { MonitorPart, Watched } from './part.js'
 
@@ -79,13 +80,17 @@ const bucketOf = ({ backup }: Watched['config']): CapacitySettings['bucket'] => 
   return isBucket && historyIntervalMs && mergeIntervalMs ? { historyIntervalMs, mergeIntervalMs } : undefined
 }
 
-const sampler = ({ config, replicas, backups, machine: system }: Watched, awakeNames: () => readonly string[]) => {
+const sampler = (
+  { config, coordinator, replicas, backups, machine: system }: Watched,
+  awakeNames: () => readonly string[],
+) => {
   const [processor, disk, awake, requests] = [
     new ProcessorTrend(),
     new DiskTrend(),
     new DailyPeak(),
     new RequestTrend(),
   ]
+  const wakes = new WakeTrend()
   return async () => {
     // A replica that an earlier run of this node started is not among its descendants.
     const ofReplicas = new Set(awakeNames().flatMap((name) => replicas.get(name)?.pid ?? []))
@@ -99,10 +104,12 @@ const sampler = ({ config, replicas, backups, machine: system }: Watched, awakeN
       ...use,
     }))
     const atMs = performance.now()
+    const turns = coordinator.places?.turns
     const counts = backups?.status().requests
     return {
       ...machine,
       ...(counts && { storeRequests: requests.add(atMs, counts) }),
+      ...(turns && { wakes: wakes.add(atMs, turns) }),
       awakePeak: awake.add(atMs, ofReplicas.size),
       memoryUse: memoryUseOf(processes),
       processorUse: processor.add(atMs, processes),

@@ -25,6 +25,7 @@ export const watchHealth = (watched: Watched, scrub: () => ScrubVitals): Health 
       acceptsAnyAudience: config.auth?.jwt.some(({ audience }) => audience === undefined) === true,
       stuckWrites: stuckWritesOf(watched, health.census),
       scrub: scrub(),
+      wakes: { waiting: coordinator.places?.waiting ?? 0, waitMs: coordinator.places?.turns?.waitMs ?? 0 },
       disk: await diskSpace(config.node.dataDir).then(
         ({ freeBytes, totalBytes }) => ({ free: freeBytes, size: totalBytes }),
         () => null,

@@ -62,6 +62,7 @@ export const createMonitor = (given: MonitorComponents, sources: UsageSources): 
         restoreTests: () => given.restoreTests?.status(),
         clockSkewMs: () => given.clock?.skewMs ?? 0,
         scrub: scrub.gauges,
+        wakesRefused: () => given.gates.refusals ?? 0,
         stuckWrites: () => stuckWritesOf(watched, health.census).length,
       })
     },

@@ -5,7 +5,8 @@ import type { HealthComponents } from '../health/components.js'
 import type { RestoreTestsStatus, Vitals } from '../health/situation.js'
 import type { LogTap } from '../metrics/log-tap.js'
 import type { NodeMetrics } from '../metrics/node-metrics.js'
-import type { BackupsStatus, PlacesStatus } from '../metrics/register-gauges.js'
+import type { PlacesStatus } from '../metrics/place-metrics.js'
+import type { BackupsStatus } from '../metrics/register-gauges.js'
 import type { Reports, ReportsComponents } from '../reports.js'
 import type { ScrubCoordinator } from '../scrub/components.js'
 
@@ -98,7 +99,11 @@ export interface MonitorComponents extends Pick<HealthComponents, 'admissionWait
   }
   /** Bytes of a replica's directory, and of its data alone. `sleep` is a text that differs for each sleep. */
   readonly sizes: Record<'of' | 'dataOf', (name: string, sleep?: string) => Promise<number>>
-  readonly gates: { of(name: string): { readonly inFlight: number; readonly lastQueryAt: Date | undefined } }
+  readonly gates: {
+    of(name: string): { readonly inFlight: number; readonly lastQueryAt: Date | undefined }
+    /** @internal */
+    readonly refusals?: number
+  }
   /** Undefined without a store for them. */
   readonly backups: { status(): BackupsStatus } | undefined
   /** Undefined on a node that tests no restores. @internal */

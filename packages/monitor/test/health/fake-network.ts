@@ -60,6 +60,7 @@ export class FakeNetwork {
   readonly backupLateMs = new Map<string, number>()
   readonly vitals = new Map<string, Pick<Vitals, 'doubtedMembers' | 'setBacks'>>()
   readonly restoreTests = new Map<string, RestoreTestsStatus>()
+  readonly wakes = new Map<string, { waiting: number; waitMs: number }>()
   readonly clockSkewMs = new Map<string, number>()
   readonly scrubs = new Map<string, ScrubVitals>()
   readonly stuckWrites = new Map<string, readonly string[]>()
@@ -153,6 +154,7 @@ export class FakeNetwork {
         acceptsAnyAudience: this.anyAudience.has(peerId),
         ...this.vitals.get(peerId),
         restoreTests: this.restoreTests.get(peerId),
+        wakes: this.wakes.get(peerId) ?? { waiting: 0, waitMs: 0 },
         clockSkewMs: this.clockSkewMs.get(peerId) ?? 0,
         stuckWrites: this.stuckWrites.get(peerId) ?? [],
         scrub: this.scrubs.get(peerId) ?? { ageMs: 0, intervalMs: 0, unverified: 0 },

@@ -195,10 +195,9 @@ export class Router implements Routing {
     )
   }
 
-  /** Waits at the gate of the replica here. @returns how long the wake took; 0 if the database was only kept awake */
+  /** Waits at the gate here. A read is never refused at once: it may get the sleeping file yet. @returns how long the wake took, or 0 */
   async #wake({ record: { name }, deadline, readOnly }: Route, signal = deadline.signal): Promise<number> {
     const sinceMs = performance.now()
-    // A read may still get the sleeping file while it waits, so it is never refused at once.
     const { woke } = await this.#components.gates.pass(name, signal, readOnly ? undefined : deadline.leftMs())
     this.#databases.running(name)?.forget()
     return woke ? performance.now() - sinceMs : 0

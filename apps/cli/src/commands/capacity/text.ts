@@ -64,6 +64,7 @@ const describeState = (result: CapacityResult): readonly string[] => {
     ]),
     wrap(result.node_loss.summary),
     ...(result.zone_loss === undefined ? [] : [wrap(result.zone_loss.summary)]),
+    ...(result.wakes === undefined ? [] : [wrap(result.wakes.summary)]),
     ...describeRequests('At the rate of the last day', result.store_requests),
     ...(fullAt === null || filling === undefined
       ? []

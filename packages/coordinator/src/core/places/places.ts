@@ -32,8 +32,8 @@ export interface PlaceCounts {
   readonly used: number
   /** Replicas that wait for a place or a turn. */
   readonly waiting: number
-  /** Replicas that may start at once, that do now, and that have since the node's start; the recent mean time of a start. @internal */
-  readonly turns?: { readonly max: number; readonly used: number; readonly total: number; readonly meanMs: number }
+  /** How many replicas may start at once, how many have since the node's start, the time of one, and the wait of the next. @internal */
+  readonly turns?: Readonly<Record<'max' | 'total' | 'meanMs' | 'waitMs', number>>
   /** Replicas that gave their places up at the request of this node, since its start. */
   readonly evictions: Readonly<Record<Eviction['reason'], number>>
 }
@@ -77,8 +77,10 @@ export class Places extends Part implements AwakePlaces {
   }
 
   get counts(): PlaceCounts {
-    const [{ max, turns: maxTurns }, { size, count, meanMs }] = [this.#limits, this.#turns]
-    const turns = { max: maxTurns, used: size, total: count, meanMs }
+    const [{ max, turns: maxTurns }, { count, meanMs }] = [this.#limits, this.#turns]
+    const wanted =
+      this.#waiting === 0 ? [] : [...this.#entries.values()].filter((one) => isInQueue(one) && !one.isSecond)
+    const turns = { max: maxTurns, total: count, meanMs, waitMs: (wanted.length * meanMs) / maxTurns }
     return { max, used: this.#used, waiting: this.#waiting, turns, evictions: { ...this.#evictions } }
   }
 
@@ -108,7 +110,9 @@ export class Places extends Part implements AwakePlaces {
     const times = { startedInMs, sinceMs: nowMs, usedAtMs: nowMs, askedUntilMs: 0, askAgainAtMs: 0 }
     if (claim.state === 'waiting' && before?.state !== 'waiting') this.forget(name)
     if (claim.state === 'serving' && before?.state !== 'serving') this.#asked.delete(name)
-    this.#set({ ...(before?.state === claim.state ? before : times), ...claim, name })
+    // A replica that a query has just begun to wait for queues from now on. So the busiest databases come back first.
+    const goesOn = before?.state === claim.state && !(before.isSecond && !claim.isSecond)
+    this.#set({ ...(goesOn ? before : times), ...claim, name })
   }
 
   forget(name: string): void {

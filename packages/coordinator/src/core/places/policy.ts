@@ -93,7 +93,7 @@ export const nextGrant = (standing: Standing): Entry | undefined => {
   const hasRoom = roomAmong(holders, limits)
   const starting = holders.filter(({ hasTurn }) => hasTurn)
   const hasTurnFor = ({ isUrgent, isInOrder, isSecond, demand }: Entry): boolean => {
-    const turns = demand === 'new' || isSecond ? limits.turns : 2 * limits.turns
+    const turns = demand === 'needed' || (demand === 'spare' && !isSecond) ? 2 * limits.turns : limits.turns
     return isUrgent || (starting.length < turns && (isInOrder || leavesOne(starting, turns)))
   }
   const waiters = entries.filter(
@@ -165,9 +165,9 @@ const firstOf = (
   const mayBeOutOfOrder = leavesOne(holders, limits.ordinary)
   const placesOf = placesByApp(holders.length + waiters.length > limits.ordinary ? holders : [])
   const rankOf = ({ demand, isSecond }: Entry): number => {
-    if (demand === 'needed') return 0
-    if (isSecond) return rotation.isSecondDue ? 2 : 4
-    return demand === 'spare' ? 1 : 3
+    if (demand === 'needed') return isSecond ? 1 : 0
+    if (isSecond) return rotation.isSecondDue ? 3 : 5
+    return demand === 'spare' ? 2 : 4
   }
   const compare = (a: Entry, b: Entry): number =>
     Number(b.isUrgent) - Number(a.isUrgent) ||

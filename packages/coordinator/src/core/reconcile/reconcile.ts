@@ -23,7 +23,7 @@ import { prove } from '../replica/sleep-proofs.js'
 import { checkIdle, closeAfterRepair, closeWhenIdle, drain, followStopped, stop } from '../replica/sleeping.js'
 import { start } from '../replica/starting.js'
 import { answerVerifiers, verify } from '../replica/verifying.js'
-import { bringUp, followAwake, openWithMajority, wakeSleepers } from '../replica/waking.js'
+import { bringUp, closeWithoutMajority, followAwake, openWithMajority, wakeSleepers } from '../replica/waking.js'
 
 /** Takes one action on a replica, if that action is due. @returns whether it acted */
 type Rule = (pass: ReconcileContext) => boolean
@@ -77,6 +77,7 @@ const RULES: readonly Rule[] = [
   reportWait,
   start,
   openWithMajority,
+  closeWithoutMajority,
   closeWhenIdle,
   wakeSleepers,
   checkIdle,

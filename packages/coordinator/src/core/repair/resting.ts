@@ -1,4 +1,4 @@
-import { needOf } from '../database/placement/repair-need.js'
+import { needsRepair } from '../database/placement/repair-need.js'
 import type { RaftSeen } from '../host-questions.js'
 import type { ReconcileContext } from '../replica/reconcile-context.js'
 import { keyOf } from '../replica/replica.js'
@@ -11,10 +11,10 @@ import { keyOf } from '../replica/replica.js'
 /** The interval of the polls that remain. */
 const RESTING_POLL_MS = 60_000
 
-/** Suspends the polls after one that has found nothing to do, if the database is idle and needs no repair. */
+/** Suspends the polls after one that has found nothing to do, if the database is idle, and no repair is possible or needed. */
 export const rest = (pass: ReconcileContext, view: RaftSeen): void => {
   const { record, nowMs, replica } = pass
-  if (view.rests !== true || record === undefined || needOf(pass.hosting, record) !== undefined) return
+  if (view.rests !== true || record === undefined || needsRepair(pass.hosting, record)) return
   if (replica.watch.repair !== undefined || nowMs < replica.watch.removingUntilMs) return
   // All idle replicas share one timer.
   const pollAtMs = (Math.round(nowMs / RESTING_POLL_MS) + 1) * RESTING_POLL_MS

@@ -1,6 +1,7 @@
 import { canonicalText, wantedReplicas } from '@dbcluster/metadata'
 import type { NodeMessageOf } from '@dbcluster/protocol'
 import { nodesUp, peerOfRaftId, standingsOf } from '../database/placement/repair-facts.js'
+import { needOf } from '../database/placement/repair-need.js'
 import {
   byId,
   planRepair,
@@ -103,8 +104,12 @@ export const onRaftSeen = (pass: ReconcileContext, { question, answer: view }: H
   const placement = newPlacement(pass, view, wanted)
   const action = nextAction(pass, facts)
   const leftovers = leftoversOf(pass, voters)
-  // Return early if there is nothing to do. This avoids the confirming poll below, which adds an entry to the Raft log.
-  if (action === undefined && placement === undefined && leftovers.length === 0) return rest(pass, view)
+  // Avoid the confirming poll below if nothing can change. It adds an entry to the Raft log, and ends all read leases.
+  const isFutile = planRepair(facts).kind === 'seek' && needOf(pass.hosting, record)?.obstacle !== undefined
+  if ((action === undefined || isFutile) && placement === undefined && leftovers.length === 0) {
+    action?.()
+    return rest(pass, view)
+  }
   if (!question.prove) return poll(pass, true, question.wanted)
   pass.placement = placement
   if (hasJoined(pass, voters)) return

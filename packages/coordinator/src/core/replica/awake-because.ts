@@ -2,6 +2,7 @@ import { settingsOf } from '@dbcluster/metadata'
 import type { StopRecord } from '@dbcluster/protocol'
 import { allPlacesTaken, nodesOf } from '../database/place-shortage.js'
 import type { NetworkView } from '../database/placement/repair-facts.js'
+import { tooLargeToSleep } from './large.js'
 import type { Hosting } from './reconcile-context.js'
 import { staysAwakeFor } from './repair-wake.js'
 import type { Replica } from './replica.js'
@@ -56,6 +57,8 @@ const awakeBecause = (view: NetworkView, replica: Replica | undefined): string |
   const repair = staysAwakeFor(view, replica)
   if (repair !== undefined) return repair
   if (hibernationTimeoutMs === 0) return 'hibernation_timeout is 0'
+  const size = tooLargeToSleep(view.context, replica)
+  if (size !== undefined) return size
   if (!replica.isIdle) return `it was used or woken less than ${hibernationTimeoutMs / 1_000} s ago`
   return replica.refusal === undefined ? undefined : `it could not fall asleep: ${replica.refusal}`
 }

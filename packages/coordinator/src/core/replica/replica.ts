@@ -86,8 +86,8 @@ export interface Replica {
   /** When the replica began to wake or restart. Undefined during its first start, and once it serves. */
   readonly wakingSinceMs?: number | undefined
   /**
-   * Whether the replica has slept and not been started since. Only then may its start wait for the other replicas. A replica that
-   * was awake may have an rqlited from before the node's restart, and only a start adopts that process.
+   * Whether the replica has slept and not been started since. Only then does its start wait for the addresses of the others. A replica
+   * that was awake may have an rqlited from before the node's restart, and only a start adopts that process.
    */
   readonly hasSlept: boolean
   /**

@@ -1,5 +1,6 @@
 import type { NodeMessageOf } from '@dbcluster/protocol'
 import type { HostAnswer, RaftSeen } from '../host-questions.js'
+import { tooLargeToSleep } from './large.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { idleAfterRepair, staysAwakeFor } from './repair-wake.js'
 import { isAdmitted, keyOf, NEVER, NEW_RUN, type RunEnd, runOf } from './replica.js'
@@ -50,7 +51,8 @@ export const onIdleChecked = (pass: ReconcileContext, { answer }: HostAnswer<'ch
     const leftMs = hibernationTimeoutMs - (inFlight > 0 ? 0 : idleMs)
     return pass.become({ isIdle: false, checkAtMs: nowMs + Math.max(CHECK_AT_LEAST_MS, leftMs) })
   }
-  if (staysAwakeFor(pass.hosting, replica) !== undefined) return pass.become({ isIdle: false })
+  if ((staysAwakeFor(pass.hosting, replica) ?? tooLargeToSleep(pass.context, replica)) !== undefined)
+    return pass.become({ isIdle: false })
   if (!replica.isIdle) pass.log('info', 'Database is idle', { idle_time: `${Math.round(idleMs / 1_000)}s` })
   pass.become({ isIdle: true })
   const message = { type: 'DATABASE_IDLE_NOTIFICATION', ...keyOf(replica), idleMs: Math.round(idleMs) } as const

@@ -163,3 +163,14 @@ export const openWithMajority = (pass: ReconcileContext): boolean => {
   pass.emit({ type: 'openGate', name: saved.name, woke: !isReady })
   return true
 }
+
+/** Closes the gate again if the majority stops while this replica waits for its turn. Only a query that waits there speeds the turn up. */
+export const closeWithoutMajority = (pass: ReconcileContext): boolean => {
+  const { replica, saved } = pass
+  const { phase, isOpen, failures, wakingSinceMs } = replica
+  const waits = phase === 'up' && !isAdmitted(replica) && failures === 0 && wakingSinceMs !== undefined
+  if (!waits || !isOpen || pass.record === undefined || pass.isServedWithout) return false
+  pass.become({ isOpen: false })
+  pass.emit({ type: 'closeGate', name: saved.name })
+  return true
+}
