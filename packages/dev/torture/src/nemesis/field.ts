@@ -19,6 +19,8 @@ export interface FieldInit {
   readonly databases: readonly string[]
   /** Databases that sleep most of the time. No fault aims at them. */
   readonly crowd: () => readonly string[]
+  /** Writes to the whole crowd at once, until the signal. */
+  readonly storm: (signal: AbortSignal) => Promise<void>
   /** The nodes' `discovery.health_check_interval`. */
   readonly healthCheckMs: number
   /** The current fault, for progress reports. */
@@ -52,6 +54,10 @@ export class Field {
 
   get crowd(): readonly string[] {
     return this.#init.crowd()
+  }
+
+  storm(signal: AbortSignal): Promise<void> {
+    return this.#init.storm(signal)
   }
 
   get gateways(): readonly TestGateway[] {

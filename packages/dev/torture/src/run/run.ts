@@ -153,6 +153,7 @@ const onCluster = async (init: RunInit, cluster: TortureCluster): Promise<RunRes
     load,
     databases: DATABASES,
     crowd: () => [...others, ...births.kept],
+    storm: (signal) => crowd.storm(signal),
     healthCheckMs,
     onFault,
   })

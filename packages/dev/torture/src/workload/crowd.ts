@@ -13,6 +13,7 @@ const CREATIONS_AT_ONCE = 2
 const PAUSE_MS = [8_000, 16_000] as const
 const READS_FOR_A_LEASE = 3
 const READ_PAUSE_MS = 500
+const STORM_PAUSE_MS = 1_000
 const TIMEOUT_MS = 10_000
 /** How often an operation is tried once nothing goes wrong any more. */
 const FINAL_ATTEMPTS = 6
@@ -64,6 +65,18 @@ export class Crowd {
       await Promise.all(some.map((name) => this.#append(name)))
       await pause(this.#random.integer(...PAUSE_MS), undefined, { signal }).catch(() => undefined)
     }
+  }
+
+  /** Writes to all databases at once, and reads each meanwhile, again and again. */
+  async storm(signal: AbortSignal): Promise<void> {
+    const use = async (name: string): Promise<void> => {
+      const read = { f: 'list.read', key: `${name}/list`, level: 'weak' } as const
+      while (!signal.aborted) {
+        const readSoon = pause(this.#random.integer(0, STORM_PAUSE_MS)).then(() => this.#perform(name, read))
+        await Promise.all([this.#append(name), readSoon, pause(2 * STORM_PAUSE_MS)])
+      }
+    }
+    await Promise.all(this.#init.databases.map(use))
   }
 
   /** Reads one database after the other at all nodes. An awake database then gets a write, and is read again. */

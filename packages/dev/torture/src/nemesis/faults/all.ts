@@ -11,7 +11,7 @@ import { recoverDatabase } from './recovery.js'
 import { replaceAsleep, replaceAwake } from './replace.js'
 import { rollBackMachine } from './rollback.js'
 import { shiftLoad } from './shift-load.js'
-import { lull, sleepUnderLoad } from './sleep.js'
+import { lull, sleepUnderLoad, wakeStorm } from './sleep.js'
 import { wrongClock } from './wrong-clock.js'
 
 /** The faults of a run that chooses none. One round has each once, in an order of its own. */
@@ -35,6 +35,7 @@ export const FAULTS: readonly Fault[] = [
   stealPort,
   sleepUnderLoad,
   lull,
+  wakeStorm,
   shiftLoad,
   replaceAwake,
   replaceAsleep,

@@ -36,3 +36,22 @@ export const lull: Fault = {
     await pause(1_000)
   },
 }
+
+/** More databases want to wake than there are turns and places. In every other storm, a node is killed in the middle. */
+export const wakeStorm: Fault = {
+  name: 'wake-storm',
+  refusal: noHibernation,
+  strike: async (field, begin) => {
+    const { random } = field
+    const victim = random.integer(0, 1) === 0 ? random.pick(field.members) : undefined
+    begin(victim === undefined ? 'the crowd' : `the crowd, and ${victim.name} is killed`)
+    const storm = field.storm(AbortSignal.timeout(random.integer(6_000, 10_000)))
+    if (victim !== undefined) {
+      await pause(random.integer(200, 3_000))
+      await victim.node.kill('SIGKILL')
+      await pause(random.integer(0, 2_000))
+      await field.start([victim])
+    }
+    await storm
+  },
+}
