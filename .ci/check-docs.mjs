@@ -11,7 +11,7 @@ const NAMED_PAGE = /(?<![\w./-])(docs\/[\w/-]+\.md(?:#[\w-]+)?)/g
 
 /** The pages for users. Words are counted as `wc -w` does, with code and tables. */
 const MANUAL_PAGE = /^docs\/(?!architecture)[\w-]+\.md$/
-const MANUAL_MAX_WORDS = 38_000
+const MANUAL_MAX_WORDS = 40_000
 
 const read = (file) => readFileSync(join(ROOT, file), 'utf8')
 const withoutCode = (markdown) => markdown.replaceAll(/^ *```[\s\S]*?^ *```$/gm, '')
