@@ -12,6 +12,8 @@ export interface ReplaceInit {
    * @default `<path>.new`, which is overwritten if a crash has left it
    */
   readonly draft?: string
+  /** Whether the file is on a local disk, as for {@link syncLocalPath}. @default false @internal */
+  readonly isLocal?: boolean
 }
 
 /** Syncs the content of a file, or the names in a directory. A new name is on disk only after its directory is synced. */
@@ -37,10 +39,10 @@ export const syncLocalPath = async (path: string): Promise<void> => {
 export const replaceDurably = async (
   path: string,
   content: string | Uint8Array,
-  { mode = 0o600, draft }: ReplaceInit = {},
+  { mode = 0o600, draft, isLocal = false }: ReplaceInit = {},
 ): Promise<void> => {
   const written = draft ?? `${path}.new`
   await writeFile(written, content, { flag: draft === undefined ? 'w' : 'wx', mode, flush: true })
   await rename(written, path)
-  await syncPath(dirname(path))
+  await (isLocal ? syncLocalPath : syncPath)(dirname(path))
 }

@@ -1,10 +1,12 @@
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, describe, expect, test } from '@jest/globals'
-import { takeSnapshot } from '../src/host/snapshots/take-snapshot.js'
+import { hasOpenSnapshot, takeSnapshot } from '../src/host/snapshots/take-snapshot.js'
 import type { SnapshotPolicy } from '../src/index.js'
 import { raftLogSize } from '../src/internals/raft-log.js'
 import { replicaFiles } from '../src/internals/replica-files.js'
+import { syncStopped } from '../src/power/go-back.js'
+import { isMarked, writeMark } from '../src/power/snapshot-records.js'
 import { eventually } from './support/eventually.js'
 import { addressOf, createHostBench, type HostBench, NAME, type TestHost } from './support/host-bench.js'
 import { ask, clientOf, directoryOf, isWholeAfterRestart, table, write } from './support/replica-rows.js'
@@ -38,7 +40,14 @@ describe('a snapshot that failed', () => {
     const fullNeeded = join(files.data, 'rsnapshots', 'FULL_NEEDED')
     const failing = { ...client, snapshot: async () => void (await stat(fullNeeded)) }
     await takeSnapshot({ directory: directoryOf(one), client: failing, capabilities })
-    await expect(stat(files.snapshotOpen)).rejects.toThrow('ENOENT')
+    expect(hasOpenSnapshot(directoryOf(one))).toBe(false)
+  })
+
+  test('stays known after it is synced, if it cannot be undone', async () => {
+    const directory = directoryOf(await alone(NO_LOOKS))
+    await writeMark(directory, undefined)
+    expect(await syncStopped(directory)).toBe(true)
+    expect([isMarked(directory), hasOpenSnapshot(directory)]).toEqual([false, true])
   })
 
   test('because a change of members was not yet behind it: nothing is missing after a restart', async () => {

@@ -26,7 +26,7 @@ interface Components extends Pick<AdminComponents, 'coordinator' | 'logger' | 'n
 
 /**
  * Keeps the stamp of each database's schema in its record. The leader's node checks it after a write that may have changed it. That node may
- * die first, so each replica checks again when it falls asleep, and a sweep checks the databases that stay awake or have no stamp.
+ * die first, so one replica checks again when the database falls asleep, and a sweep checks the databases that stay awake or have no stamp.
  */
 export class Stamper {
   readonly #components: Components
@@ -118,6 +118,7 @@ export class Stamper {
     const { coordinator, databases, network, nowMs } = this.#components
     const record = coordinator.database(name)
     if (record === undefined || !holdersOf(record).includes(network.peerId) || databases.running(name)?.follows) return
+    if (this.#leavesItToOther(record)) return
     const known = stampOf(record)
     // The first read costs no message. Only a fresh one may change the record.
     if (known !== undefined && known === (await this.#read(name, 'none'))) return
@@ -125,6 +126,16 @@ export class Stamper {
     if (stamp === known) return
     await coordinator.ask({ kind: 'putStamp', name, generation, stamp, atMs: known === undefined ? 0 : nowMs() })
     this.#schedule(name, AGAIN_MS)
+  }
+
+  /** Of the replicas that can be reached and sleep since the same run, only the first one checks. */
+  #leavesItToOther(record: DatabaseRecord): boolean {
+    const { peerId } = this.#components.network
+    const reached = [peerId, ...this.#components.network.connectedPeers()]
+    const sleeps = (one: string): boolean =>
+      toldCondition(record, one) === 'stopped' && record.replicas[one]?.value.run === record.replicas[peerId]?.value.run
+    const sleepers = holdersOf(record).filter((one) => reached.includes(one) && sleeps(one))
+    return stampOf(record) !== undefined && sleepers.indexOf(peerId) > 0
   }
 
   async #read(name: string, consistency: 'none' | 'weak'): Promise<string> {

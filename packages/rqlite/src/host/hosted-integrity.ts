@@ -13,7 +13,6 @@ import { DAMAGED_FRAME, type Damage, MENDED, TWINS_DIFFER, type Verified } from 
 import { hasUnreadableEntry } from '../internals/live-raft-log.js'
 import { bytesOf, replicaFiles, statOf } from '../internals/replica-files.js'
 import { snapshotMeta, storedSnapshot } from '../internals/snapshot-store.js'
-import { isMarked } from '../power/snapshot-records.js'
 import { type Hosted, subjectOf } from './hosted.js'
 import type { Snapshots } from './snapshots/snapshots.js'
 import { hasOpenSnapshot } from './snapshots/take-snapshot.js'
@@ -131,7 +130,7 @@ export class HostedIntegrity implements ReplicaIntegrity {
     if (before === undefined) return undefined
     if (!(await hosted.verifyLog())) return { mended: DAMAGED_FRAME }
     // A failed snapshot may have changed only one twin.
-    const snapshot = isMarked(directory) || hasOpenSnapshot(directory) ? undefined : await storedSnapshot(directory)
+    const snapshot = hasOpenSnapshot(directory) ? undefined : await storedSnapshot(directory)
     if (snapshot !== undefined) {
       const damage = await findDamage(directory, snapshot.id, signal).finally(() => reopenFile?.(hosted.file))
       if (damage !== undefined) {

@@ -26,7 +26,7 @@ export interface ReplicaFiles {
   readonly history: string
   /** A marker file that is created when a recovery is requested, and removed when the recovery is complete. */
   readonly recover: string
-  /** A marker file that is created before a snapshot, and removed once the snapshot is known to have succeeded. */
+  /** A marker file that an interrupted snapshot leaves. The next successful snapshot removes it. */
   readonly snapshotOpen: string
   /** A marker file that exists until a new snapshot is synced to disk. It names the state to roll back to if the power fails before then. */
   readonly snapshotUnsynced: string
@@ -79,7 +79,7 @@ export const makePrivateDirectory = async (path: string): Promise<void> => {
 
 /** Replaces a JSON file atomically and durably, so that a crash leaves either the old or the new content. */
 export const writeJsonFile = (path: string, value: unknown): Promise<void> =>
-  replaceDurably(path, `${JSON.stringify(value)}\n`)
+  replaceDurably(path, `${JSON.stringify(value)}\n`, { isLocal: true })
 
 /** Replaces a file atomically, but without a sync. The caller must be able to cope with the old text coming back after a power cut. */
 export const replaceFile = async (path: string, text: string): Promise<void> => {

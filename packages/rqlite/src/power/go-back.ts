@@ -11,6 +11,7 @@ import { syncSnapshots } from '../internals/sync-to-disk.js'
 import { copyPath, dropCopy } from './snapshot-copy.js'
 import {
   isOfThisBoot,
+  leaveOpen,
   markAsDamaged,
   readMark,
   readSynced,
@@ -54,7 +55,7 @@ export const syncStopped = async (directory: string): Promise<boolean> => {
     // The snapshot may lack a write. If it cannot be undone, the proof after the next start judges it.
     if ((await intactWayBack(directory)) !== undefined) return false
     await syncSnapshots(directory)
-    await removeMark(directory)
+    await leaveOpen(directory)
   }
   await dropCopy(directory)
   await syncReceived(directory)

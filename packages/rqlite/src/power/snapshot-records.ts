@@ -1,6 +1,8 @@
 /** What the host records on disk about the snapshots of a replica. */
 import { existsSync, readFileSync } from 'node:fs'
+import { rename } from 'node:fs/promises'
 import { uptime } from 'node:os'
+import { syncLocalPath } from '@dbcluster/base'
 import { absent } from '../internals/absent.js'
 import { readJsonFile, removeFile, replicaFiles, writeJsonFile } from '../internals/replica-files.js'
 import type { SnapshotPosition } from '../internals/snapshot-store.js'
@@ -48,6 +50,13 @@ export const markAsDamaged = (directory: string, wayBack: WayBack): Promise<void
 
 /** Removes the mark durably. */
 export const removeMark = (directory: string): Promise<void> => removeFile(replicaFiles(directory).snapshotUnsynced)
+
+/** Removes the mark of a snapshot that is synced but has not succeeded. Its new name makes the next snapshot a whole one. */
+export const leaveOpen = async (directory: string): Promise<void> => {
+  const { snapshotUnsynced, snapshotOpen } = replicaFiles(directory)
+  await rename(snapshotUnsynced, snapshotOpen)
+  await syncLocalPath(directory)
+}
 
 /** Undefined in a new directory, and in one of a release before 0.4.0. */
 export const readSynced = async (directory: string): Promise<SyncedRecord | undefined> =>

@@ -1,11 +1,11 @@
 import type { ReplicaSpec } from '../arguments/replica-spec.js'
 import { hostAndPort } from '../internals/raft-peer.js'
-import type { ReplicaFiles } from '../internals/replica-files.js'
+import { type ReplicaFiles, removeIfPresent } from '../internals/replica-files.js'
 import { NO_SECURITY, securityMark } from '../security/replica-security.js'
 import { readMarkedFile, replaceMarkedFile, writeMarkedFile } from './marked-files.js'
 import type { ProcessIdentity } from './process-host.js'
 
-/** `process.json`: which rqlited was started here and as what. Written before the start without a process, then with. */
+/** `process.json`: which rqlited was started here and as what. Until the process exists, the file is missing or names none. */
 export interface ProcessRecord {
   readonly process: ProcessIdentity | null
   readonly clusterId: string
@@ -39,8 +39,11 @@ export const processRecord = (
 })
 
 /** How the first start of a replica was tried has to outlive a loss of power. Of a member only the process counts, which does not. */
-export const writeProcessRecord = (files: ReplicaFiles, record: ProcessRecord): Promise<void> =>
-  OF_MEMBERS.has(record.startKind) ? replaceMarkedFile(files.process, record) : writeMarkedFile(files.process, record)
+export const writeProcessRecord = async (files: ReplicaFiles, record: ProcessRecord): Promise<void> => {
+  if (!OF_MEMBERS.has(record.startKind)) await writeMarkedFile(files.process, record)
+  else if (record.process === null) await removeIfPresent(files.process)
+  else await replaceMarkedFile(files.process, record)
+}
 
 /** Undefined when there is none, or what is there isn't one. */
 export const readProcessRecord = async (files: ReplicaFiles): Promise<ProcessRecord | undefined> => {

@@ -53,10 +53,10 @@ export const checkStart = async (spec: ReplicaSpec, triedKind: string | undefine
 }
 
 /** Records that this replica is a member; from then on it may only restart. */
-export const recordMembership = async ({ directory, clusterId, raftId }: ReplicaSpec): Promise<void> => {
+export const recordMembership = async ({ directory, clusterId, raftId, foreignKeys }: ReplicaSpec): Promise<void> => {
   const present = await readMember(directory)
   if (present?.clusterId === clusterId && present.raftId === raftId) return
-  await writeMarkedFile(replicaFiles(directory).member, { clusterId, raftId })
+  await writeMarkedFile(replicaFiles(directory).member, { clusterId, raftId, foreignKeys })
 }
 
 /** Which member a directory holds, as far as it was recorded. */

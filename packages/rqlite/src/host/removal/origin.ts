@@ -14,6 +14,6 @@ export const originOf = ({ foreignKeys, byFiles, seed }: Decree): Origin => ({
   beganEmpty: byFiles === true && seed === undefined,
 })
 
-/** Both fields are absent for a replica that has joined its cluster. */
+/** A replica that has joined its cluster lacks `beganEmpty`, and before 0.6.0 both fields. */
 export const readOrigin = async (directory: string): Promise<Origin> =>
   ((await readMarkedFile(replicaFiles(directory).member)) as Origin | undefined) ?? {}

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
 import { freeBytes } from '@dbcluster/base'
 import type { RqliteCapabilities } from '../../binary/capabilities.js'
 import type { RqliteClient } from '../../client/rqlite-client.js'
 import { bytesOf, removeIfPresent, replicaFiles } from '../../internals/replica-files.js'
 import { newestSnapshotName, requireWholeSnapshot } from '../../internals/snapshot-files.js'
 import { syncSnapshots } from '../../internals/sync-to-disk.js'
+import { isMarked } from '../../power/snapshot-records.js'
 import { withSync } from '../../power/unsynced-snapshot.js'
 import { prepareWayBack, trailingEntriesFor, WHOLE_LOG } from '../../power/way-back.js'
 import { TRAILING_ENTRIES } from './log-budget.js'
@@ -45,7 +45,7 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
     const timeoutMs = SNAPSHOT_LIMIT_MS + Math.floor((bytesOf(database) + bytesOf(wal)) / BYTES_PER_MS)
     await client.snapshot({ timeoutMs, trailingEntries })
   }
-  // rqlite 10 needs neither the fallback snapshot nor the marker file below. It has another snapshot format, and makes and syncs snapshots itself.
+  // rqlite 10 needs neither the fallback snapshot nor the mark below. It has another snapshot format, and makes and syncs snapshots itself.
   if (!capabilities.failedSnapshotLeavesHole)
     return request(wanted, of.isWhole === true)
       .then(() => syncSnapshots(directory))
@@ -53,9 +53,7 @@ export const takeSnapshot = async (of: SnapshotOf): Promise<void> => {
 
   const wayBack = await prepareWayBack(directory)
   // After a failed or interrupted snapshot, an incremental one could miss changes, so copy the whole database.
-  // Only a successful snapshot removes the marker file `snapshotOpen`, so a failure is noticed even after a restart.
   const isWhole = of.isWhole === true || hasOpenSnapshot(directory)
-  await writeFile(snapshotOpen, '', { mode: 0o600 })
   await withSync(directory, wayBack, async () => {
     if (wayBack === undefined) return request(wanted, isWhole)
     // Tell Raft how many log entries to keep. Recovery from a power cut needs all entries since the fallback snapshot (`wayBack`).
@@ -80,4 +78,5 @@ export const checkRoomForSnapshot = async (directory: string, floorBytes: number
 }
 
 /** Whether the last snapshot was started but never confirmed as successful. If so, an incremental snapshot could miss changes. */
-export const hasOpenSnapshot = (directory: string): boolean => existsSync(replicaFiles(directory).snapshotOpen)
+export const hasOpenSnapshot = (directory: string): boolean =>
+  isMarked(directory) || existsSync(replicaFiles(directory).snapshotOpen)
