@@ -30,6 +30,13 @@ export const afterDormancy = async (
   }
 }
 
+/** The databases whose replicas on a node may have a process. */
+export const awakeOn = (coordinator: Pick<Coordinator, 'databases'>, peerId: string): readonly string[] =>
+  coordinator
+    .databases('')
+    .filter(({ replicas }) => (replicas[peerId]?.value.status ?? 'stopped') !== 'stopped')
+    .map(({ name }) => name)
+
 /**
  * Stops the rqlited processes that have outlived a killed run of a dormant node. The node adopts none, and the other nodes could not
  * write while such a process leads.
@@ -39,10 +46,9 @@ export const stopOrphans = async (
   replicas: Pick<ReplicaHost, 'sleep'>,
   peerId: string,
 ): Promise<void> => {
-  for (const record of coordinator.databases('')) {
+  for (const name of awakeOn(coordinator, peerId)) {
     if (coordinator.level >= OLDEST_LEVEL) return
-    const status = record.replicas[peerId]?.value.status
     // For a replica that the host has not started, this only ends a stray process.
-    if (status !== undefined && status !== 'stopped') await replicas.sleep(record.name, { run: 0 })
+    await replicas.sleep(name, { run: 0 })
   }
 }

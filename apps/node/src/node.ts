@@ -41,7 +41,7 @@ import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
 import { coordinatorInitOf } from './coordinator-init.js'
 import { describeSelf } from './describe-self.js'
-import { afterDormancy, stopOrphans } from './dormancy.js'
+import { afterDormancy, awakeOn, stopOrphans } from './dormancy.js'
 import { fileFetcher, serveFiles } from './exchange-files.js'
 import { metadataOf } from './forget-metadata.js'
 import { limitHeapGrowth } from './limit-heap-growth.js'
@@ -264,7 +264,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   onStop(() => network.stop())
   onStop(() => query.drain())
   // Leadership passes to other nodes first, while this node still passes requests on.
-  onStop(() => replicas.stopAll((name, stop) => gates.leave(name, stop)))
+  onStop(() => replicas.stopAll((name, stop) => gates.leave(name, stop), awakeOn(coordinator, identity.peerId)))
   onStop(() => serving?.stop())
   onStop(() => elections.leave())
   onStop(() => coordinator.stopOffering())

@@ -12,7 +12,7 @@ const QUICK_CLUSTER = acceptance('steady')
 /** The long files that each `.ci/run` plays. */
 const CORE = [
   ...acceptance('long/features-model', 'long/random-moments', 'long/restarts', 'long/read-your-writes'),
-  ...acceptance('long/differential', 'long/transactions', 'long/unauthorized-access'),
+  ...acceptance('long/differential', 'long/transactions', 'long/unauthorized-access', 'long/many-wakes'),
   'packages/rqlite/test/long/proof.test.ts',
   'packages/dev/simulation/test/long/scenarios.test.ts',
   'packages/backup/test/long/backup-model.test.ts',

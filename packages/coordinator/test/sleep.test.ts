@@ -183,6 +183,18 @@ describe('a query during the shutdown', () => {
     expect(statuses()).toEqual(['active 2', 'active 2', 'active 2'])
   })
 
+  test('while its replica stops waits for the next turn asleep, with the stop record', () => {
+    for (const node of nodes) node.rqlited = 'hangs'
+    idle()
+    cluster.pass(7_000)
+    const node = cluster.node('NodeC')
+    node.dispatch({ type: 'queryHeld', name: NAME })
+    const question = { type: 'sleepReplica', name: NAME, clusterId: clusterId(), run: 1, lastIndex: 9 } as const
+    const answer = { clusterId: clusterId(), run: 1, lastIndex: 9, lastTerm: 2, voters: [] }
+    node.dispatch({ type: 'answered', question, answer })
+    expect(node.core.parts.replicas.get(NAME)?.saved.stopped).toEqual(answer)
+  })
+
   test('while its replica stops is answered after the next start', () => {
     for (const node of nodes) node.rqlited = 'hangs'
     idle()

@@ -97,7 +97,10 @@ test('a replica whose peer has begun alone waits asleep, also when the query is 
   expect(second.core.parts.places.counts.waiting).toBe(1)
 })
 
-test('nodes that restart start their replicas in turns, and first the one that a query waits for', () => {
+test.each([
+  ['a query waits for', { type: 'queryHeld', name: 'many_6' }],
+  ['a user wants asleep', { type: 'asked', askId: 'sleep', request: { kind: 'hibernate', name: 'many_6' } }],
+] as const)('nodes that restart start their replicas in turns, and first the one that %s', (_, event) => {
   const { cluster, want, serve } = asleep()
   for (const name of MANY) {
     want([name])
@@ -111,7 +114,8 @@ test('nodes that restart start their replicas in turns, and first the one that a
   const before = nodes.map(started)
   for (const names of before) expect(names.length).toBeLessThanOrEqual(4)
   expect(before.flat()).not.toContain('many_6')
-  want(['many_6'], nodes[2])
+  nodes[2]?.dispatch(event)
+  cluster.pass(100)
   for (const name of new Set(before.flat())) serve(name)
   for (const node of nodes) expect(started(node)).toContain('many_6')
 })

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, LIMITS, type OperationName } from '@dbcluster/protocol'
 import type { ReplicaHost } from '@dbcluster/rqlite'
-import { heldLimitMs, late, refusalOf } from './held-limits.js'
+import { late, limitWait, refusalOf } from './held-limits.js'
 
 /** Interval between wake requests to the coordinator. */
 const WAKE_REQUEST_INTERVAL_MS = 500
@@ -43,6 +43,8 @@ interface Gate {
   holds: number
   /** The time at which this database's eviction began. An eviction forces a database to sleep, so that another app's database can wake. */
   wantedSinceMs?: number | undefined
+  /** When the database was last seen waiting for its turn to wake. */
+  queuedAtMs?: number
   /** An array, because each sleeping replica has a gate, and an empty set is five times as large. */
   waiters: readonly Waiter[]
   timer: NodeJS.Timeout | undefined
@@ -119,10 +121,9 @@ export class QueryGates {
     const turnWaitMs = this.#turnWaitMs(name) ?? 0
     const refusal = refusalOf(name, { held: gate.waiters.length, turnWaitMs, leftMs })
     if (refusal !== undefined) return Promise.reject(this.#counted(refusal))
-    const limitMs = heldLimitMs(turnWaitMs)
     return new Promise((resolve, reject) => {
       const end = (): void => {
-        clearTimeout(timer)
+        cancelLimit()
         signal.removeEventListener('abort', onAbort)
         gate.waiters = gate.waiters.filter((other) => other !== waiter)
         if (gate.waiters.length === 0) this.#stopNotifying(gate)
@@ -139,7 +140,8 @@ export class QueryGates {
         fail,
       }
       const onAbort = (): void => fail(signal.reason)
-      const timer = setTimeout(() => fail(this.#counted(late(name, limitMs, this.#waitsBecause(name)))), limitMs)
+      const onLate = (limitMs: number): void => fail(this.#counted(late(name, limitMs, this.#waitsBecause(name))))
+      const cancelLimit = limitWait(gate, leftMs, onLate)
       gate.waiters = [...gate.waiters, waiter]
       if (signal.aborted) return onAbort()
       signal.addEventListener('abort', onAbort, { once: true })
@@ -252,6 +254,7 @@ export class QueryGates {
   #notify(name: string, gate: Gate): void {
     if (gate.timer !== undefined) return
     const notify = (): void => {
+      if (this.#turnWaitMs(name)) gate.queuedAtMs = performance.now()
       for (const listener of this.#listeners) listener(name)
     }
     gate.timer = setInterval(notify, WAKE_REQUEST_INTERVAL_MS)

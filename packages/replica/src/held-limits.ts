@@ -2,8 +2,10 @@ import { DbClusterError } from '@dbcluster/protocol'
 
 /** The maximum number of operations that may wait for one database. Further operations are refused. */
 const MAX_HELD = 1_000
-/** How long an operation may wait for its database to wake, unless it expects a long wait for its turn. A wake usually takes half a second. */
+/** How long an operation may wait for its database to wake, after the wait for its turn. A wake usually takes half a second. */
 const HELD_LIMIT_MS = 20_000
+/** An operation that waits for a turn gives up so long before its own limit. A write that began later might end with an unknown outcome. */
+const RESERVE_MS = 5_000
 /** The share of an operation's time that the expected wait for its turn may take. The wait may turn out longer, and the wake follows. */
 const QUEUE_SHARE = 0.5
 
@@ -39,8 +41,26 @@ export const refusalOf = (name: string, { held, turnWaitMs, leftMs }: Arrival): 
   })
 }
 
-/** How long an operation may wait at the gate. */
-export const heldLimitMs = (turnWaitMs: number): number => Math.max(HELD_LIMIT_MS, Math.round(turnWaitMs / QUEUE_SHARE))
+/**
+ * Limits the wait of an operation that has just arrived. The limit grows while its database waits for a turn, because the expected wait may be wrong.
+ * @param gate has the time at which the database was last seen in the queue
+ * @returns a function that cancels the limit
+ */
+export const limitWait = (
+  gate: { readonly queuedAtMs?: number },
+  leftMs: number,
+  onLate: (limitMs: number) => void,
+): (() => void) => {
+  const sinceMs = performance.now()
+  const check = (waitedMs: number): void => {
+    const queuedMs = (gate.queuedAtMs ?? sinceMs) - sinceMs
+    const limitMs = Math.round(Math.min(queuedMs + HELD_LIMIT_MS, leftMs - RESERVE_MS))
+    if (limitMs > waitedMs) timer = setTimeout(check, limitMs - waitedMs, limitMs)
+    else onLate(waitedMs)
+  }
+  let timer = setTimeout(check, HELD_LIMIT_MS, HELD_LIMIT_MS)
+  return () => clearTimeout(timer)
+}
 
 /** The error at that limit. @param shortage which nodes lack a place or a turn, if any do */
 export const late = (name: string, limitMs: number, shortage: string | undefined): DbClusterError =>

@@ -53,7 +53,9 @@ test('a replica leaves when nothing is under way; until then its database is ser
 
 describe('while many databases wait to wake', () => {
   let wanted: string[]
-  const queued = (turnWaitMs: number): void => {
+  let turnWaitMs: number
+  const queued = (waitMs: number): void => {
+    turnWaitMs = waitMs
     gates = new QueryGates({ get: () => undefined }, undefined, () => turnWaitMs)
     wanted = []
     gates.onHeld((name) => wanted.push(name))
@@ -69,10 +71,15 @@ describe('while many databases wait to wake', () => {
     expect([wanted, gates.refusals]).toEqual([[], 1])
   })
 
-  test('an operation with enough time waits longer than usual', async () => {
-    queued(40_000)
-    const seen = watch(gates.pass(NAME, FOREVER, 600_000))
-    await jest.advanceTimersByTimeAsync(79_000)
+  test.each([
+    ['until 20 s after its turn, however short the expected wait was', 600_000, 69_000],
+    ['until shortly before its own limit', 60_000, 54_000],
+  ])('an operation waits %s', async (_, leftMs, waitsMs) => {
+    queued(1_000)
+    const seen = watch(gates.pass(NAME, FOREVER, leftMs))
+    await jest.advanceTimersByTimeAsync(50_000)
+    turnWaitMs = 0
+    await jest.advanceTimersByTimeAsync(waitsMs - 50_000)
     expect([seen.outcome, wanted[0]]).toEqual([undefined, NAME])
     await jest.advanceTimersByTimeAsync(2_000)
     expect(seen.outcome).toMatchObject({ code: 'DATABASE_WAKING' })

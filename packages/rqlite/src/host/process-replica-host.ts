@@ -5,7 +5,7 @@ import type { RaftView } from '../internals/raft-view.js'
 import { replicaFiles } from '../internals/replica-files.js'
 import { votersAtStart } from '../power/voters-at-start.js'
 import { createSystemClock } from '../process/clock.js'
-import { stopStrays } from '../process/stop-strays.js'
+import { stopRecorded, stopStrays } from '../process/stop-strays.js'
 import { readProved, runningHere, tellFailure } from './host-errors.js'
 import { type Hosted, presentViewOf, replicaOf, routineViewOf, subjectOf } from './hosted.js'
 import { HostedIntegrity } from './hosted-integrity.js'
@@ -187,7 +187,7 @@ export class ProcessReplicaHost implements ReplicaHost {
     return replicaDirectories(this.#init.dataDir, except)
   }
 
-  async stopAll(whenQuiet: WhenQuiet = (_name, stop) => stop()): Promise<void> {
+  async stopAll(whenQuiet: WhenQuiet = (_name, stop) => stop(), unadopted: readonly string[] = []): Promise<void> {
     this.#isStopping = true
     this.#tasks.supersedeAll()
     this.#room.stop()
@@ -204,6 +204,10 @@ export class ProcessReplicaHost implements ReplicaHost {
     await Promise.all([stops, this.logs.replays.stop()])
     // Removals, and starts that were called off, may still be changing directories.
     await this.#tasks.ended()
+    const [{ processes }, clock] = [this.#components, createSystemClock()]
+    await Promise.allSettled(
+      unadopted.map((name) => stopRecorded(replicaFiles(this.#directory(name)), processes, clock)),
+    )
   }
 
   async #takeName(name: string, owner: Owner): Promise<void> {

@@ -261,6 +261,7 @@ export interface ReplicaHost {
   /**
    * Stops all by plan, each after a snapshot, and waits until they are gone. Ports stay theirs. None is started any more.
    * @param whenQuiet calls `stop` when the replica may go. @default at once
+   * @param unadopted replicas whose processes may have outlived an earlier run of this node. Those that it has not started are stopped too
    */
-  stopAll(whenQuiet?: WhenQuiet): Promise<void>
+  stopAll(whenQuiet?: WhenQuiet, unadopted?: readonly string[]): Promise<void>
 }

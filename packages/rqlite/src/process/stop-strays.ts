@@ -2,6 +2,7 @@ import type { Logger } from '@dbcluster/protocol'
 import type { ReplicaFiles } from '../internals/replica-files.js'
 import type { Clock } from './clock.js'
 import type { ProcessHost, RunningProcess } from './process-host.js'
+import { readProcessRecord } from './process-record.js'
 
 /** Time that a stray gets to end by SIGTERM before SIGKILL. */
 const STRAY_GRACE_MS = 3_000
@@ -18,6 +19,13 @@ export const stopStrays = async (
     })
     await stopStray(stray, clock)
   }
+}
+
+/** Ends the rqlited that `process.json` names, if it still runs. This needs no search of all processes. */
+export const stopRecorded = async (files: ReplicaFiles, host: ProcessHost, clock: Clock): Promise<void> => {
+  const known = (await readProcessRecord(files))?.process
+  const stray = known ? await host.find(known, files.data) : undefined
+  if (stray !== undefined) await stopStray(stray, clock)
 }
 
 const stopStray = async (stray: RunningProcess, clock: Clock): Promise<void> => {

@@ -4,6 +4,7 @@ import type { CallerRequest } from '../caller-requests.js'
 import { notFound, type Steps } from '../database/operating.js'
 import type { Hosting, ReconcileContext } from './reconcile-context.js'
 import { keyOf, runOf } from './replica.js'
+import { hurry } from './waking.js'
 
 /** How long falling asleep on request may take. */
 const LIMIT_MS = 10_000
@@ -43,6 +44,7 @@ const demandSleep = (pass: ReconcileContext, run: number, mayRefuse: boolean): o
   if (phase === 'asleep' && pass.haveOthersStopped) return {}
   if (saved.run > run) return notAsleep(name, 'a query woke it meanwhile')
   if (refusal !== undefined && mayRefuse) return notAsleep(name, refusal)
+  if (phase === 'up') hurry(pass)
   // After a wake, other replicas may still be starting: the request waits for them.
   if (phase === 'up' && replica.process === 'ready' && !isWakingElsewhere(pass))
     for (const { peerId } of pass.placed)

@@ -4,7 +4,7 @@ import { tooLargeToSleep } from './large.js'
 import type { ReconcileContext } from './reconcile-context.js'
 import { idleAfterRepair, staysAwakeFor } from './repair-wake.js'
 import { isAdmitted, keyOf, NEVER, NEW_RUN, type RunEnd, runOf } from './replica.js'
-import { bringUp, reopen, wake } from './waking.js'
+import { reopen, wake } from './waking.js'
 
 /** Interval between the idle reports of a replica. */
 const IDLE_AGAIN_MS = 5_000
@@ -170,8 +170,6 @@ export const onSlept = (
   if (pass.replica.phase !== 'stopping') return
   pass.log('info', 'Database hibernated successfully', { run, recorded: record?.run === run })
   pass.become({ phase: 'asleep', process: 'down', processSinceMs: pass.nowMs, hasPlace: false, ...NEW_RUN })
-  // The database woke meanwhile.
-  if (pass.saved.run > run) return bringUp(pass)
   const isRecorded = record?.run === run
   pass.become({ catchUpTries: isRecorded ? undefined : (pass.replica.catchUpTries ?? 0) })
   pass.save({ asleep: true, ...(isRecorded ? { stopped: record } : {}) })

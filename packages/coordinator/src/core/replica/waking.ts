@@ -29,23 +29,22 @@ export const bringUp = (pass: ReconcileContext): void => {
  * @returns whether anything changed
  */
 export const wakeFor = (pass: ReconcileContext, run: number): boolean => {
-  const { phase, process, actAtMs, saved } = pass.replica
+  const { phase, process, saved } = pass.replica
   const isHere = phase === 'up' || phase === 'stopping' || phase === 'asleep'
   if (!isHere || run <= saved.run || saved.role === 'warm' || givesPlaceUp(pass)) return false
   pass.save({ run, asleep: false })
   if (phase === 'asleep') bringUp(pass)
-  else if (phase === 'up' || actAtMs !== NEVER) {
+  else {
     if (phase === 'stopping') pass.become({ phase: 'up', actAtMs: process === 'down' ? pass.nowMs : NEVER })
     pass.become(NEW_RUN)
     if (isAdmitted(pass.replica)) pass.report({ status: process === 'ready' ? 'active' : 'starting' })
   }
-  // In the remaining case, rqlited is already stopping. `onSlept` then starts it again.
   return true
 }
 
-/** Whether the replica is stopping to free its place for another database. To wake again, it must queue for a place. */
+/** Whether nothing cancels the stop: rqlited is ending, or another database needs the place. The replica then waits for its next turn asleep. */
 const givesPlaceUp = ({ replica }: ReconcileContext): boolean =>
-  replica.phase === 'stopping' && replica.drainUntilMs === NEVER
+  replica.phase === 'stopping' && (replica.actAtMs === NEVER || replica.drainUntilMs === NEVER)
 
 /** Requests that the replica wakes in this run. A sleeping replica first waits for a place. */
 const wishFor = (pass: ReconcileContext, run: number): void => {
@@ -78,11 +77,15 @@ export const onQueryHeld = (pass: ReconcileContext): void => {
   if (closing?.drains === true) return
   if (phase === 'forming' || phase === 'asleep' || phase === 'stopping' || end !== undefined) return wake(pass)
   const isClosed = phase === 'up' && saved.role !== 'warm' && !isOpen && closing === undefined
-  if (!isClosed) return reopen(pass)
-  // Replicas that were awake when their nodes stopped wait for their turns. Those with a query go first.
+  if (isClosed) hurry(pass)
+  else reopen(pass)
+}
+
+/** Replicas that were awake when their nodes stopped wait for their turns. This moves those of one database ahead, for a while. */
+export const hurry = (pass: ReconcileContext): void => {
   for (const { peerId } of pass.others)
     if (pass.stateOf(peerId)?.waits) pass.send(peerId, { type: 'DATABASE_WAKEUP_REQUEST', ...keyOf(pass.replica) })
-  wishFor(pass, saved.run)
+  wishFor(pass, pass.saved.run)
 }
 
 /** Another node wakes the database. */

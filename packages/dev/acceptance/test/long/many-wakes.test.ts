@@ -1,5 +1,5 @@
 import type { DbClusterError } from '@dbcluster/protocol'
-import { startTestCluster } from '@dbcluster/testkit'
+import { eventually, startTestCluster, type TestNode } from '@dbcluster/testkit'
 import { expect, test } from '@jest/globals'
 
 const NAMES = Array.from({ length: 36 }, (_, at) => `customer-${at}`)
@@ -29,4 +29,18 @@ test('of more wakes than fit into their time, the last are refused with nothing 
   const again = refused.slice(0, 6)
   await Promise.all(again.map((database) => write(database, 30_000)))
   expect(await Promise.all(again.map(count))).toEqual(again.map(() => 1))
+}, 120_000)
+
+test('a node that stops also ends the processes that it has not taken over yet', async () => {
+  await using cluster = await startTestCluster({ nodes: 3, gateway: false, sets: ['database.wakes_at_once=2'] })
+  const names = NAMES.slice(0, 8)
+  for (const database of names)
+    await cluster.ask(0, { op: 'execute', database, statement: { sql: 'CREATE TABLE t (n)' } })
+  const [first, ...others] = cluster.nodes as [TestNode, ...TestNode[]]
+  await eventually('all replicas run', () => first.rqliteds().length === names.length)
+  for (const node of others) await node.kill('SIGTERM')
+  await first.kill('SIGKILL')
+  await first.start()
+  await first.kill('SIGTERM')
+  expect(first.rqliteds()).toEqual([])
 }, 120_000)
