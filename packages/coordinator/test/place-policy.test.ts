@@ -17,6 +17,7 @@ const holder = (name: string, idleMs: number, more: Partial<Entry> = {}): Entry 
   state: 'serving',
   isUrgent: false,
   isSecond: false,
+  isUnreadable: false,
   hasTurn: false,
   isStopping: false,
   isForRepair: false,

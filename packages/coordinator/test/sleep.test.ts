@@ -7,8 +7,8 @@ const TIMEOUT_MS = 1_000
 
 let cluster: LocalCluster
 let nodes: readonly LocalNode[]
-beforeEach(() => {
-  cluster = LocalCluster.of(NODES, { hibernationTimeoutMs: TIMEOUT_MS })
+const begin = (config: object = {}): void => {
+  cluster = LocalCluster.of(NODES, { hibernationTimeoutMs: TIMEOUT_MS, ...config })
   cluster.ensure('NodeA', NAME)
   nodes = NODES.map((peerId) => cluster.node(peerId))
   const ids = (nodes[0]?.core.table.database(NAME)?.decree.replicas ?? []).map((replica) => replica.raftId)
@@ -17,7 +17,8 @@ beforeEach(() => {
     node.dispatch({ type: 'replicaReady', name: NAME, clusterId: clusterId() })
   }
   cluster.run()
-})
+}
+beforeEach(() => begin())
 
 const clusterId = (): string => cluster.node('NodeA').core.table.database(NAME)?.decree.clusterId ?? ''
 const statuses = (): readonly string[] =>
@@ -193,6 +194,23 @@ describe('a query during the shutdown', () => {
     const answer = { clusterId: clusterId(), run: 1, lastIndex: 9, lastTerm: 2, voters: [] }
     node.dispatch({ type: 'answered', question, answer })
     expect(node.core.parts.replicas.get(NAME)?.saved.stopped).toEqual(answer)
+  })
+
+  test('while the leader waits for the others to stop begins a run that their late reports do not end', () => {
+    begin({ maxAwake: 1 })
+    const [leader, ...followers] = nodes as [LocalNode, ...LocalNode[]]
+    for (const node of followers) node.rqlited = 'hangs'
+    untilOver(() => false)
+    query('NodeA')
+    for (const node of followers) {
+      node.rqlited = 'works'
+      const question = { type: 'sleepReplica', name: NAME, clusterId: clusterId(), run: 1, lastIndex: 9 } as const
+      node.dispatch({ type: 'answered', question })
+      cluster.run()
+    }
+    cluster.pass(3_000)
+    expect(statuses()).toEqual(['active 2', 'active 2', 'active 2'])
+    expect(leader.all('sleepReplica')).toEqual([])
   })
 
   test('while its replica stops is answered after the next start', () => {

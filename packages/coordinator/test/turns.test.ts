@@ -62,6 +62,14 @@ describe('of many databases that want to wake', () => {
     expect(nodes.map((node) => readsFile(cluster, node, 'many_5'))).toEqual([true, true, true])
   })
 
+  test('one that cannot be read from its file is next', () => {
+    const { nodes, want, serve } = asleep()
+    for (const { core } of nodes) core.parts.replicas.update('many_7', (pass) => pass.save({ stopped: undefined }))
+    want(MANY)
+    serve('many_0')
+    expect(nodes.map((node) => started(node).sort())).toEqual(nodes.map(() => ['many_0', 'many_1', 'many_7']))
+  })
+
   test('one that nobody waits for any more stays asleep', () => {
     const { cluster, nodes, want, serve } = asleep()
     want(MANY)

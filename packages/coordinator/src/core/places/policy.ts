@@ -164,10 +164,10 @@ const firstOf = (
 ): Entry | undefined => {
   const mayBeOutOfOrder = leavesOne(holders, limits.ordinary)
   const placesOf = placesByApp(holders.length + waiters.length > limits.ordinary ? holders : [])
-  const rankOf = ({ demand, isSecond }: Entry): number => {
+  const rankOf = ({ demand, isSecond, isUnreadable }: Entry): number => {
     if (demand === 'needed') return isSecond ? 1 : 0
     if (isSecond) return rotation.isSecondDue ? 3 : 5
-    return demand === 'spare' ? 2 : 4
+    return demand === 'spare' || isUnreadable ? 2 : 4
   }
   const compare = (a: Entry, b: Entry): number =>
     Number(b.isUrgent) - Number(a.isUrgent) ||

@@ -35,6 +35,8 @@ export interface Claim {
   readonly isUrgent: boolean
   /** Whether no query waits for the replica, or its database has been serving without it for a while. Other starts go first then. */
   readonly isSecond: boolean
+  /** Whether it sleeps without a stop record, so that even its reads wait for the wake. */
+  readonly isUnreadable: boolean
   /** Whether the replica has just got its place, and its start still takes processor time. */
   readonly hasTurn: boolean
   /** Whether its run is ending. */
@@ -82,6 +84,7 @@ export const claimOf = (pass: ReconcileContext): Claim | undefined => {
     state,
     isUrgent,
     isSecond: !isAdmitted(replica) && isSecond(pass),
+    isUnreadable: replica.phase === 'asleep' && saved.stopped?.run !== saved.run,
     hasTurn: hasTurn(pass, { mayServe: isUrgent || peers.length + 1 >= needed, isAhead: awaited.length > 0 }),
     isStopping: replica.phase === 'stopping' || replica.closing !== undefined,
     isForRepair: isUrgent || needsRepair(hosting, record),

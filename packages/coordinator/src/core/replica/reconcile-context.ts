@@ -237,7 +237,10 @@ export class ReconcileContext {
     const { stopped, run } = this.saved
     const value = reported.status === 'stopped' && stopped?.run === run ? stopped.checksum : undefined
     const checksum = value === undefined ? undefined : { lastIndex: stopped?.lastIndex ?? 0, value }
-    this.reported = withoutUndefined({ move, checksum, ...lastingFindings(this.own, reported.status), ...reported })
+    // The next run may begin later in this pass. Other nodes would end it, if they took it for the one that has stopped.
+    const ended = reported.status === 'stopped' ? { run } : {}
+    const lasting = lastingFindings(this.own, reported.status)
+    this.reported = withoutUndefined({ move, checksum, ...ended, ...lasting, ...reported })
   }
 
   /** Changes findings in the replica's report. Does nothing before the first report of its run. */

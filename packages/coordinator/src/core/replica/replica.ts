@@ -16,8 +16,8 @@ export type Removal = Pick<
   'reason' | 'ended' | 'settings' | 'replaced'
 >
 
-/** What this node reports about a replica to the other nodes, besides its run and its address. */
-export type Report = Omit<ReplicaState, 'clusterId' | 'run' | 'address' | 'former' | 'claim' | 'recovery'>
+/** What this node reports about a replica to the other nodes, besides its address. The run is the present one by default. */
+export type Report = Omit<ReplicaState, 'clusterId' | 'address' | 'former' | 'claim' | 'recovery'>
 
 /** A caller who wants to read the file of a replica that sleeps. */
 interface Reader {

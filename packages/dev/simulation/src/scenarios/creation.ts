@@ -6,7 +6,7 @@ export const plain: Scenario = {
   name: 'plain',
   fewestPlaces: 4,
   about: 'creations on a healthy cluster take one round and no retry',
-  world: (pick) => ({ nodes: pick(1, 5), config: { replicationFactor: 1 } }),
+  world: (pick) => ({ nodes: pick(1, 5), config: { replicationFactor: 1, wakesAtOnce: 4 } }),
   play: ({ world, clients }) => {
     world.boot(world.nodes.length)
     const requests = ['app_one', 'app_two', 'app_three'].map((name) => clients.ensure(name))
