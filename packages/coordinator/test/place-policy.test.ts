@@ -128,6 +128,11 @@ test.each([
   expect(turnsAhead(entries, { name, app: name.slice(0, 1) })).toBe(turns)
 })
 
+test('a replica that no query has wanted expects to wait behind all that are wanted', () => {
+  const entries = [waiter('a_old', 9_000, { isSecond: true }), waiter('a_1', 5), waiter('a_2', 1)]
+  expect(turnsAhead(entries, { name: 'a_old', app: 'a' })).toBe(2)
+})
+
 test('a long queue evicts only for the replicas whose turns are near', () => {
   const idle = Array.from({ length: 20 }, (_, at) => holder(`a_idle${at}`, 9_000))
   const queue = Array.from({ length: 20 }, (_, at) => waiter(`a_${at}`))

@@ -123,6 +123,7 @@ test.each([
   for (const names of before) expect(names.length).toBeLessThanOrEqual(4)
   expect(before.flat()).not.toContain('many_6')
   nodes[2]?.dispatch(event)
+  expect(nodes[2]?.core.ownReplica('many_7').isUp).toBe(true)
   cluster.pass(100)
   for (const name of new Set(before.flat())) serve(name)
   for (const node of nodes) expect(started(node)).toContain('many_6')

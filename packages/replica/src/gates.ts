@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { DbClusterError, LIMITS, type OperationName } from '@dbcluster/protocol'
 import type { ReplicaHost } from '@dbcluster/rqlite'
-import { late, limitWait, refusalOf } from './held-limits.js'
+import { late, limitWait, type Patience, refusalOf } from './held-limits.js'
 
 /** Interval between wake requests to the coordinator. */
 const WAKE_REQUEST_INTERVAL_MS = 500
@@ -112,13 +112,12 @@ export class QueryGates {
 
   /**
    * Holds an operation until the database `name` is awake and its gate is open. Rejects with the signal's reason if `signal` aborts.
-   * @param leftMs the time that the operation has. It is refused at once if too many databases wait to wake for that
    * @throws DbClusterError `DATABASE_WAKING` if too many operations are waiting, or if the wait takes too long
    */
-  pass(name: string, signal: AbortSignal, leftMs = Number.POSITIVE_INFINITY): Promise<Passed> {
+  pass(name: string, signal: AbortSignal, { leftMs, mayReadFile }: Patience = { leftMs: Infinity }): Promise<Passed> {
     const gate = this.#gate(name)
     if (!this.isClosed(name)) return Promise.resolve({ woke: false })
-    const turnWaitMs = this.#turnWaitMs(name) ?? 0
+    const turnWaitMs = mayReadFile ? 0 : (this.#turnWaitMs(name) ?? 0)
     const refusal = refusalOf(name, { held: gate.waiters.length, turnWaitMs, leftMs })
     if (refusal !== undefined) return Promise.reject(this.#counted(refusal))
     return new Promise((resolve, reject) => {

@@ -11,6 +11,13 @@ const QUEUE_SHARE = 0.5
 
 const SEND_AGAIN = 'nothing was applied: send it again in a moment'
 
+/** How long an operation can wait. It is refused at once if too many databases wait to wake for that. */
+export interface Patience {
+  readonly leftMs: number
+  /** A read that may get the sleeping file does not depend on the queue. @default false */
+  readonly mayReadFile?: boolean
+}
+
 /** An operation that arrives at a closed gate. */
 export interface Arrival {
   /** Operations that wait there already. */

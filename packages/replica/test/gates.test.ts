@@ -64,11 +64,17 @@ describe('while many databases wait to wake', () => {
 
   test('an operation with too little time is refused at once, and wakes nothing', async () => {
     queued(16_000)
-    await expect(gates.pass(NAME, FOREVER, 30_000)).rejects.toMatchObject({
+    await expect(gates.pass(NAME, FOREVER, { leftMs: 30_000 })).rejects.toMatchObject({
       code: 'DATABASE_WAKING',
       details: { queue_ms: 16_000, retry_after: 2 },
     })
     expect([wanted, gates.refusals]).toEqual([[], 1])
+  })
+
+  test('a read that may get the file is not refused', () => {
+    queued(16_000)
+    watch(gates.pass(NAME, FOREVER, { leftMs: 30_000, mayReadFile: true }))
+    expect([wanted, gates.refusals]).toEqual([[NAME], 0])
   })
 
   test.each([
@@ -76,7 +82,7 @@ describe('while many databases wait to wake', () => {
     ['until shortly before its own limit', 60_000, 54_000],
   ])('an operation waits %s', async (_, leftMs, waitsMs) => {
     queued(1_000)
-    const seen = watch(gates.pass(NAME, FOREVER, leftMs))
+    const seen = watch(gates.pass(NAME, FOREVER, { leftMs }))
     await jest.advanceTimersByTimeAsync(50_000)
     turnWaitMs = 0
     await jest.advanceTimersByTimeAsync(waitsMs - 50_000)

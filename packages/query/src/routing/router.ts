@@ -30,7 +30,7 @@ import {
   throwNoLeader,
   unavailable,
 } from './retry-policy.js'
-import { Stay, wakeOrRead } from './waking.js'
+import { passGate, Stay, wakeOrRead } from './waking.js'
 
 const REMEMBERED_LEADERS_MAX = 10_000
 /** Reads that leave nothing behind on a node, so that another node may take over. */
@@ -195,11 +195,11 @@ export class Router implements Routing {
     )
   }
 
-  /** Waits at the gate here. A read is never refused at once: it may get the sleeping file yet. @returns how long the wake took, or 0 */
-  async #wake({ record: { name }, deadline, readOnly }: Route, signal = deadline.signal): Promise<number> {
+  /** @returns how long the wake took, or 0 */
+  async #wake(route: Route, signal = route.deadline.signal): Promise<number> {
     const sinceMs = performance.now()
-    const { woke } = await this.#components.gates.pass(name, signal, readOnly ? undefined : deadline.leftMs())
-    this.#databases.running(name)?.forget()
+    const { woke } = await passGate(this.#components, route, signal)
+    this.#databases.running(route.record.name)?.forget()
     return woke ? performance.now() - sinceMs : 0
   }
 

@@ -8,6 +8,16 @@ const STAY_MAX_MS = 5_000
 
 type Gates = DatabaseComponents['gates']
 
+/** Waits at the gate here. A read that may get the sleeping file yet is never refused at once. */
+export const passGate = (
+  { gates, coordinator }: Pick<DatabaseComponents, 'gates' | 'coordinator'>,
+  { record: { name }, deadline, readOnly }: Route,
+  signal: AbortSignal,
+): ReturnType<Gates['pass']> => {
+  const mayReadFile = readOnly && coordinator.ownReplica(name).isUp !== true
+  return gates.pass(name, signal, { leftMs: deadline.leftMs(), mayReadFile })
+}
+
 /**
  * Waits for a wake, and meanwhile repeats a read of the sleeping file. That file is not readable while the database falls asleep, and
  * the wake may have to wait long for a place.

@@ -107,7 +107,8 @@ export const turnsAhead = (entries: readonly Entry[], { name, app }: Pick<Entry,
   const own = entries.find((entry) => entry.name === name)
   if (own !== undefined && (!isInQueue(own) || own.demand !== 'new')) return 0
   const waiters = entries.filter((entry) => isInQueue(entry) && !entry.isSecond && entry !== own)
-  const ofOwnApp = waiters.filter((entry) => entry.app === app && entry.sinceMs <= (own?.sinceMs ?? Infinity)).length
+  const sinceMs = own === undefined || own.isSecond ? Number.POSITIVE_INFINITY : own.sinceMs
+  const ofOwnApp = waiters.filter((entry) => entry.app === app && entry.sinceMs <= sinceMs).length
   const others = [...countByApp(waiters)].filter(([other]) => other !== app)
   return others.reduce((sum, [, count]) => sum + Math.min(count, ofOwnApp + 1), ofOwnApp)
 }

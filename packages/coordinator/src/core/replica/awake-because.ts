@@ -22,6 +22,8 @@ export interface OwnReplica {
   readonly leads?: boolean
   /** Whether its run is over, and its rqlited is about to stop. @internal */
   readonly isStopping?: boolean
+  /** Whether it runs or waits to run, so that its file is not read. @internal */
+  readonly isUp?: boolean
   /** The stop record of a sleeping replica. Set only if the file has all writes that the replica knew when it stopped. */
   readonly stopped?: StopRecord | undefined
 }
@@ -42,6 +44,7 @@ export const ownReplica = (
     },
     leaderless: replica?.watch.isUnavailable === true,
     leads: replica?.watch.leads === true,
+    isUp: replica?.phase === 'up',
     isStopping: replica?.phase === 'stopping',
     stopped: replica?.phase === 'asleep' && stopped?.run === run ? stopped : undefined,
   }

@@ -88,6 +88,7 @@ export const start = (pass: ReconcileContext): boolean => {
 export const onLeaderless = (pass: ReconcileContext, voters: readonly RaftPeer[], sinceMs: number): void => {
   const { replica, saved, nowMs, record } = pass
   if (replica.phase !== 'up' || saved.role !== undefined || record === undefined || isRecovering(replica)) return
+  if (pass.context.info?.stopping === true) return
   const runsMs = nowMs - replica.processSinceMs
   const known = votersOf(record, saved.assignment)
   const moved = voters.filter(({ id, address }) => known.some((own) => own.id === id && own.address !== address))
