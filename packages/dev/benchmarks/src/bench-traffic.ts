@@ -32,7 +32,9 @@ export const benchTraffic = async (runs: number, values: TrafficValues): Promise
   const restartsBefore = countRestarts()
   const load = new Load(app, other, () => network.gauge(first, 'awake'))
   const ending = new AbortController()
-  const happening = pause(1_000 * seconds * (rates.length - 2 / 3)).then(
+  // The earlier release collapses under this load by itself, and then takes minutes to stop.
+  const shareBefore = event === 'upgrade' ? 0 : 1 / 3
+  const happening = pause(1_000 * seconds * (rates.length - 1 + shareBefore)).then(
     () => event && EVENTS[event]({ network, directory, ended: ending.signal }),
   )
   for (const rate of rates) await load.run(rate, seconds)

@@ -1,6 +1,10 @@
+import { setTimeout as pause } from 'node:timers/promises'
 import { appProgram } from '@dbcluster/testkit'
 import type { Network } from '../customers/network.js'
 import { runMigrate, writeMigration } from '../migrate-command.js'
+
+/** The load meets each mix of releases for at least this long. */
+const UPGRADE_PAUSE_MS = 20_000
 
 /** What an event works with. */
 export interface Scene {
@@ -30,6 +34,7 @@ export const EVENTS = {
   upgrade: async ({ network }) => {
     const sinceMs = performance.now()
     for (const node of network.running.toReversed()) {
+      await pause(UPGRADE_PAUSE_MS)
       await node.kill('SIGTERM')
       await node.start(appProgram('node'))
       await network.start()
