@@ -7,6 +7,8 @@ import { progress } from '../many/progress.js'
 const ROWS = 100
 const LIST_ROWS = 20
 const LANES = 24
+/** One a second. After a restart of all nodes, the last database may wait minutes for its turn. */
+const READ_TRIES = 300
 const PROGRESS_EVERY = 1_000
 /** Longer than any limit of the nodes, so that each request ends with their answer. */
 const REQUEST_LIMIT_MS = 90_000
@@ -104,7 +106,7 @@ export class App {
     for (let attempt = 1; ; attempt += 1) {
       const { code, items } = await this.#send('query', customer, 'SELECT sum(edits) AS edits FROM items', [])
       if (code === undefined) return Number(items?.[0]?.edits)
-      if (attempt === 5) throw new Error(`${nameOf(customer)} cannot be read: ${code}`)
+      if (attempt === READ_TRIES) throw new Error(`${nameOf(customer)} cannot be read: ${code}`)
       await pause(1_000)
     }
   }

@@ -33,7 +33,7 @@ export const EVENTS = {
   },
   upgrade: async ({ network }) => {
     const sinceMs = performance.now()
-    for (const node of network.running.toReversed()) {
+    for (const node of network.running) {
       await pause(UPGRADE_PAUSE_MS)
       await node.kill('SIGTERM')
       await node.start(appProgram('node'))
