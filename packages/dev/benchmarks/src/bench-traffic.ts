@@ -33,7 +33,7 @@ export const benchTraffic = async (runs: number, values: TrafficValues): Promise
   const load = new Load(app, other, () => network.gauge(first, 'awake'))
   const ending = new AbortController()
   // The earlier release collapses under this load by itself, and then takes minutes to stop.
-  const shareBefore = event === 'upgrade' ? 0 : 1 / 3
+  const shareBefore = event === 'upgrade' ? 1 / 10 : 1 / 3
   const happening = pause(1_000 * seconds * (rates.length - 1 + shareBefore)).then(
     () => event && EVENTS[event]({ network, directory, ended: ending.signal }),
   )

@@ -3,8 +3,7 @@ import { appProgram } from '@dbcluster/testkit'
 import type { Network } from '../customers/network.js'
 import { runMigrate, writeMigration } from '../migrate-command.js'
 
-/** The load meets each mix of releases for at least this long. */
-const UPGRADE_PAUSE_MS = 20_000
+const UPGRADE_POLL_MS = 2_000
 
 /** What an event works with. */
 export interface Scene {
@@ -34,10 +33,12 @@ export const EVENTS = {
   upgrade: async ({ network }) => {
     const sinceMs = performance.now()
     for (const node of network.running) {
-      await pause(UPGRADE_PAUSE_MS)
       await node.kill('SIGTERM')
       await node.start(appProgram('node'))
       await network.start()
+      // As docs/upgrading.md says: the next node stops when the replicas of this one are back.
+      do await pause(UPGRADE_POLL_MS)
+      while ((await network.gauge(node, 'wakes_waiting')) > 0)
     }
     return `The nodes were upgraded one at a time, in ${((performance.now() - sinceMs) / 1_000).toFixed(0)} s.`
   },

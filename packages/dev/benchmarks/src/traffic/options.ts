@@ -19,7 +19,7 @@ export const TRAFFIC_USAGE = `Of traffic, which exits with 1 when a database has
   --seconds N       the time of each rate (${DEFAULTS.seconds})
   --init            the settings of dbcluster init, and a backup store
   --during ${Object.keys(EVENTS).join('|')}
-                    what happens after a third of the last rate's time; the upgrade begins with that rate
+                    what happens after a third of the last rate's time; the upgrade after a tenth
   --directory DIR   keeps the nodes and their logs there
 
 Of idle, which exits with 1 when its target is missed: --databases, --init, --directory, and --seconds (120)`
