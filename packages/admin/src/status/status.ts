@@ -124,7 +124,7 @@ export const sleepOrWake = async (
   const change = async (): Promise<void> => {
     if (wanted === 'hibernate') return void (await context.deadline.wait(coordinator.ask({ kind: wanted, name })))
     // Wake the database as a query would. `gates.pass` asks the coordinator to wake it, and waits until it is awake.
-    await gates.pass(name, context.deadline.signal, context.deadline.leftMs())
+    await gates.pass(name, context.deadline.signal, { leftMs: context.deadline.leftMs() })
     databases.get(name).requireRunning()
   }
   await atOneHolder(network, context, record, change).catch((thrown: unknown) => {
