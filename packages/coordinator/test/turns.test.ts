@@ -64,7 +64,8 @@ describe('of many databases that want to wake', () => {
 
   test('one that cannot be read from its file is next', () => {
     const { nodes, want, serve } = asleep()
-    for (const { core } of nodes) core.parts.replicas.update('many_7', (pass) => pass.save({ stopped: undefined }))
+    for (const { core } of nodes)
+      core.parts.replicas.update('many_7', (pass) => pass.save({ stopped: undefined } as never))
     want(MANY)
     serve('many_0')
     expect(nodes.map((node) => started(node).sort())).toEqual(nodes.map(() => ['many_0', 'many_1', 'many_7']))
