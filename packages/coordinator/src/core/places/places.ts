@@ -52,7 +52,7 @@ export class Places extends Part implements AwakePlaces {
   readonly #evictions = { idle: 0, busy: 0, stuck: 0 }
   readonly #turns = new Turns()
   #stopping = 0
-  /** Replicas with a place, and replicas that wait for a turn. One that has kept its place over a restart can be both. */
+  /** Replicas with a place, and replicas that wait for a turn. After a restart of the node, a replica can count in both. */
   #used = 0
   #waiting = 0
   #planAtMs = 0

@@ -11,7 +11,7 @@ import { keyOf } from '../replica/replica.js'
 /** The interval of the polls that remain. */
 const RESTING_POLL_MS = 60_000
 
-/** Suspends the polls after one that has found nothing to do, if the database is idle, and no repair is possible or needed. */
+/** Suspends the polls if the last poll found the database idle, and no repair is needed or in progress. */
 export const rest = (pass: ReconcileContext, view: RaftSeen): void => {
   const { record, nowMs, replica } = pass
   if (view.rests !== true || record === undefined || needsRepair(pass.hosting, record)) return

@@ -2,7 +2,7 @@ import { settingsOf } from '@dbcluster/metadata'
 import type { CoreContext } from '../context.js'
 import type { Replica } from './replica.js'
 
-/** A wake verifies the file, and rqlite 8 writes it anew. From this size on, that could take more than 8 s. */
+/** A wake verifies the file, and rqlite 8 rewrites it. From this size on, that could take more than 8 s. */
 const STAYS_AWAKE_MIB = 256
 
 /**

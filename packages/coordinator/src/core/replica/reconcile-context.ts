@@ -237,7 +237,7 @@ export class ReconcileContext {
     const { stopped, run } = this.saved
     const value = reported.status === 'stopped' && stopped?.run === run ? stopped.checksum : undefined
     const checksum = value === undefined ? undefined : { lastIndex: stopped?.lastIndex ?? 0, value }
-    // The next run may begin later in this pass. Other nodes would end it, if they took it for the one that has stopped.
+    // The next run may begin later in this pass. The report must name the run that has stopped, or other nodes would end the new run.
     const ended = reported.status === 'stopped' ? { run } : {}
     const lasting = lastingFindings(this.own, reported.status)
     this.reported = withoutUndefined({ move, checksum, ...ended, ...lasting, ...reported })
