@@ -5,6 +5,7 @@ import { directoryOf } from './customers/run.js'
 import { progress } from './many/progress.js'
 import { App } from './traffic/app.js'
 import { EVENTS } from './traffic/events.js'
+import { SEARCH_MAX_MINUTES } from './traffic/highest.js'
 import { Load, OTHER_EVERY_SECONDS } from './traffic/load.js'
 import { settingsOf, type TrafficValues, trafficConfig } from './traffic/options.js'
 
@@ -14,7 +15,7 @@ const RESTART = /A replica cannot reach the other replicas/g
 
 /** The load that dbcluster exists for: many customers of which few are busy, at a fixed rate. It begins with all asleep. */
 export const benchTraffic = async (runs: number, values: TrafficValues): Promise<string> => {
-  const { databases, rates, seconds, event } = trafficConfig(runs, values)
+  const { databases, rates, seconds, highest, event } = trafficConfig(runs, values)
   const directory = directoryOf(values)
   const program = event === 'upgrade' ? (await earlierRelease('bc3295a3')).node : undefined
   await using network = await Network.open(directory, settingsOf(values.init === true, directory), {
@@ -24,7 +25,8 @@ export const benchTraffic = async (runs: number, values: TrafficValues): Promise
   await network.start()
   const first = network.node(0)
   const app = new App(first.url, network.key, databases)
-  const other = new App(first.url, network.otherKey, Math.ceil((rates.length * seconds) / OTHER_EVERY_SECONDS) + 2)
+  const mostSeconds = rates.length * seconds + (highest === undefined ? 0 : 60 * SEARCH_MAX_MINUTES)
+  const other = new App(first.url, network.otherKey, Math.ceil(mostSeconds / OTHER_EVERY_SECONDS) + 2)
   progress('signing the customers up')
   for (const one of [app, other]) await one.prepare()
 
@@ -38,6 +40,7 @@ export const benchTraffic = async (runs: number, values: TrafficValues): Promise
     () => event && EVENTS[event]({ network, directory, ended: ending.signal }),
   )
   for (const rate of rates) await load.run(rate, seconds)
+  const found = highest === undefined ? undefined : ((await load.findHighest(highest)) ?? 'none')
   ending.abort()
   const [happened] = await Promise.all([happening, load.ended(), pause(REST_MS)])
   const last = await other.write(other.customers - 1, 0)
@@ -51,6 +54,7 @@ export const benchTraffic = async (runs: number, values: TrafficValues): Promise
     load.tally.report(),
     '',
     ...(happened === undefined ? [] : [happened]),
+    ...(found === undefined ? [] : [`The highest rate without a failure in ten minutes: ${found}.`]),
     `Replicas that were restarted to find the others: ${countRestarts() - restartsBefore}.`,
     `A write to a sleeping database after the load: ${last.code ?? 'acknowledged'} in ${last.ms.toFixed(0)} ms.`,
     faults.length === 0 ? 'Each database has its acknowledged writes, and no refused one.' : faults.join('\n'),

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { progress } from '../many/progress.js'
 import type { App, Outcome } from './app.js'
+import { nextRate, SEARCH_MAX_MINUTES } from './highest.js'
 import { type Kind, Minute, Tally } from './tally.js'
 
 const WRITE_SHARE = 0.1
@@ -35,6 +36,22 @@ export class Load {
       }
       this.#keep(this.#close(minute))
     }
+  }
+
+  /** @returns the highest rate at which no request failed for ten minutes, or undefined if the search found none */
+  async findHighest(firstRate: number): Promise<number | undefined> {
+    const { minutes } = this.tally
+    const before = minutes.length
+    let rate = firstRate
+    while (minutes.length - before < SEARCH_MAX_MINUTES) {
+      await this.run(rate, 60)
+      // Requests of the last minute may still fail.
+      if (nextRate(minutes.slice(before), before) === undefined) await this.ended()
+      const next = nextRate(minutes.slice(before), before)
+      if (next === undefined) return rate
+      rate = next
+    }
+    return undefined
   }
 
   /** Resolves when all requests are answered. */

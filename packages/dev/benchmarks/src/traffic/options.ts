@@ -8,6 +8,7 @@ const DEFAULTS = { rates: '30,100', seconds: '300' }
 /** Options of the command line that no other benchmark has, as `parseArgs` takes them. */
 export const TRAFFIC_OPTIONS = {
   rates: { type: 'string' },
+  highest: { type: 'string' },
   init: { type: 'boolean' },
   during: { type: 'string' },
 } as const
@@ -17,6 +18,7 @@ export const TRAFFIC_USAGE = `Of traffic, which exits with 1 when a database has
   --databases N     the same as --runs
   --rates A,B       requests a second, one rate after the other (${DEFAULTS.rates})
   --seconds N       the time of each rate (${DEFAULTS.seconds})
+  --highest N       then searches for the highest rate at which no request fails for ten minutes, beginning at N
   --init            the settings of dbcluster init, and a backup store
   --during ${Object.keys(EVENTS).join('|')}
                     what happens after a third of the last rate's time; the upgrade after a tenth
@@ -26,7 +28,7 @@ Of idle, which exits with 1 when its target is missed: --databases, --init, --di
 
 /** The options as they were given. */
 export type TrafficValues = {
-  readonly [K in 'databases' | 'rates' | 'seconds' | 'during' | 'directory']?: string | undefined
+  readonly [K in 'databases' | 'rates' | 'seconds' | 'highest' | 'during' | 'directory']?: string | undefined
 } & { readonly init?: boolean | undefined }
 
 /** What to measure. */
@@ -34,6 +36,8 @@ export interface TrafficConfig {
   readonly databases: number
   readonly rates: readonly number[]
   readonly seconds: number
+  /** The first rate of the search for the highest one. */
+  readonly highest: number | undefined
   readonly event: EventName | undefined
 }
 
@@ -42,6 +46,7 @@ export const trafficConfig = (runs: number, values: TrafficValues): TrafficConfi
   databases: positiveInteger('databases', values.databases ?? runs),
   rates: (values.rates ?? DEFAULTS.rates).split(',').map((rate) => positive('rates', rate)),
   seconds: positive('seconds', values.seconds ?? DEFAULTS.seconds),
+  highest: values.highest === undefined ? undefined : positiveInteger('highest', values.highest),
   event: values.during === undefined ? undefined : chosen('during', EVENTS, values.during)[0],
 })
 

@@ -29,6 +29,10 @@ export class Minute {
     this.seconds = seconds
   }
 
+  get failed(): number {
+    return Object.values(this.counts).reduce((sum, { failed }) => sum + failed, 0)
+  }
+
   get cells(): readonly (string | number)[] {
     const times = [0.5, 0.99].map((share) => (this.reads.count > 0 ? this.reads.percentile(share).toFixed(0) : ''))
     const failures = Object.values(this.counts).map(({ sent, failed }) => `${failed} of ${sent}`)
@@ -42,6 +46,10 @@ export class Tally {
   readonly #errors = new Map<string, Samples>()
   /** When each customer's last write was acknowledged. */
   readonly #writtenMs = new Map<number, number>()
+
+  get minutes(): readonly Minute[] {
+    return this.#minutes
+  }
 
   begin(minute: Minute): void {
     this.#minutes.push(minute)
