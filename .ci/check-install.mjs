@@ -97,7 +97,9 @@ const publish = (home, url) => {
   for (const key of ['registry', '@dbcluster:registry'])
     for (const effective of [pnpm(['config', 'get', key], { env }), run('npm', ['config', 'get', key], { env })])
       if (effective.trim() !== url) throw new Error(`${key} is ${effective.trim()}, not ${url}; nothing was published`)
-  pnpm(['run', 'release:publish', '--no-git-tag'], { env, timeoutMs: 1_200_000 })
+  // The steps of `release:publish`, which does nothing between releases.
+  run(process.execPath, ['configs/tooling/build-package.mjs', '--all'], { env, timeoutMs: 1_200_000 })
+  pnpm(['exec', 'changeset', 'publish', '--no-git-tag'], { env, timeoutMs: 1_200_000 })
   return packages.map(({ manifest }) => manifest.name)
 }
 
