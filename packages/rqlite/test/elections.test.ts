@@ -182,6 +182,25 @@ test('of the paused leaders on a silent node, those with a waiting request are r
   expect(network.leader(3).node.peerId).not.toBe(leader.node.peerId)
 })
 
+test.each([3, 9])('a node that is silent for %d periods makes few idle leaders run at a time', async (periods) => {
+  const { network, leader } = await settled(3, 150)
+  await pass(25, 50)
+  // No leader moves for the balance.
+  for (const node of network.nodes) node.hasJob = true
+  const running = ({ members }: Member['node']) =>
+    members.filter(({ raft }) => raft.role === 'leader' && !raft.isPaused)
+  let most = 0
+  for (let step = 0; step < 450; step += 1) {
+    leader.node.isSilent = step < 10 * periods
+    await pass(0.1, 50)
+    most = Math.max(most, ...network.nodes.map((node) => running(node).length))
+  }
+  // Eight have a turn. The others have just been elected, or end a task.
+  expect(most).toBeLessThan(35)
+  expect(network.nodes.flatMap(running)).toHaveLength(0)
+  expect(network.databases.flat().filter(({ watched }) => !watched.rests)).toHaveLength(0)
+})
+
 test('a seeker leaves an election to the one ahead, while that one waits for its turn', async () => {
   const { network, leader, followers } = await settled(3, 27)
   for (const { raft } of network.databases.flat()) raft.standMs = 700

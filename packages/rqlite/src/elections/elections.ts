@@ -7,9 +7,10 @@ import {
   type RaftReport,
 } from '@dbcluster/protocol'
 import { Handovers, type Member } from './handovers.js'
+import { IdleTurns } from './idle-turns.js'
 import { isSameReport, PeerReports } from './peer-reports.js'
 import { ReplicaActions, type Task } from './replica-actions.js'
-import { timesOf } from './situation.js'
+import { type Decision, timesOf } from './situation.js'
 import type { WatchedComponents, WatchedInit } from './watched-parts.js'
 import { WatchedReplica } from './watched-replica.js'
 
@@ -76,6 +77,7 @@ export class Elections {
   readonly #node: WatchedComponents & { readonly logger: Logger }
   readonly #peers: PeerReports
   readonly #handovers: Handovers
+  readonly #turns: IdleTurns
   readonly #packets = createChecker(RaftPacketSchema)
   /** By cluster id and recovery. */
   readonly #entries = new Map<string, Entry>()
@@ -94,6 +96,7 @@ export class Elections {
     this.#isEnabled = () => components.isEnabled?.() ?? true
     this.#node = { peerId, times, quiet, logger, nodeOf, hasOperations, nowMs, onChanged }
     this.#peers = new PeerReports(times)
+    this.#turns = new IdleTurns(periodMs)
     this.#handovers = new Handovers(followLoadAfterMs, {
       ...this.#node,
       members: () => this.#entries.values(),
@@ -128,6 +131,7 @@ export class Elections {
     this.#ticker ??= setInterval(() => this.#tick(), this.#node.times.silenceMs / TICKS_PER_SILENCE).unref()
     signal.addEventListener('abort', () => {
       replica.resume()
+      this.#turns.leave(entry)
       if (this.#entries.get(init.key) !== entry) return
       this.#entries.delete(init.key)
       // No other replica waits for the end of a follower that falls asleep.
@@ -182,13 +186,21 @@ export class Elections {
     // Databases with waiting requests come first.
     for (const entry of entries.sort((a, b) => b.replica.wantedAtMs - a.replica.wantedAtMs || 0)) {
       entry.decidedAtMs = nowMs
-      const action = entry.replica.decide(this.#peers.on(entry.replica.init.key), this.#isLeaving)
+      const others = this.#peers.on(entry.replica.init.key)
+      const action = entry.replica.decide(others, this.#isLeaving, (decision) => this.#inTurn(entry, decision))
       this.#report(entry)
       this.#start(entry, entry.actions.next(action))
     }
     const asChanges = this.#components.sendsChanges?.() === true
     for (const [peerId, packet] of this.#peers.packets(() => this.#handovers.leaders().length, asChanges, nowMs))
       if (connected.includes(peerId)) this.#components.send(peerId, encodeMessage(packet))
+  }
+
+  /** A leader that waits for its turn is paused, and begins no task. A probe would find it frozen, so one in progress ends first. */
+  #inTurn(entry: Entry, decision: Decision): Decision {
+    if (decision.canWait !== true) this.#turns.leave(entry)
+    if (decision.canWait !== true || this.#turns.take(entry, entry.decidedAtMs)) return decision
+    return { report: decision.report, pauses: entry.actions.running.size === 0 }
   }
 
   #report(entry: Entry): void {

@@ -47,6 +47,19 @@ export class Leading {
   }
 
   decide(at: Situation): Decision {
+    const decision = this.#decide(at)
+    return decision.pauses !== true && this.#canWait(at) ? { ...decision, canWait: true } : decision
+  }
+
+  #canWait(at: Situation): boolean {
+    const mayPause = at.isQuiet && at.isReady && at.voters.length > 1 && this.heir === undefined
+    const others = heardOf(at).map(({ report }) => report)
+    // Such a follower has requests of its own, or short timeouts. It also reports that while it hears a seeker.
+    const isWanted = others.some((one) => one.isBusy && one.mayLead) && !others.some(({ role }) => role === 'seeker')
+    return mayPause && !isWanted && at.nowMs - at.usedAtMs >= pauseAfterMs(at.times)
+  }
+
+  #decide(at: Situation): Decision {
     const { nowMs, view } = at
     const report = { role: 'leader', term: view.term } as const
     const index = view.lastLogIndex

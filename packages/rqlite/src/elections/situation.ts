@@ -70,6 +70,8 @@ export interface Decision {
   readonly rests?: boolean
   /** The leader's process may be paused. */
   readonly pauses?: boolean
+  /** The leader should run, but no request waits for that. So it takes turns with others of its kind. */
+  readonly canWait?: boolean
 }
 
 /** Polls if the last status is at least this old. */

@@ -147,10 +147,10 @@ export class WatchedReplica implements Leadership {
     this.#node.onChanged(this)
   }
 
-  /** Updates {@link report}. @returns what the node should do next */
-  decide(others: readonly Other[], isNodeLeaving: boolean): Action | undefined {
+  /** Updates {@link report}. @param inTurn may hold a leader back. @returns what the node should do next */
+  decide(others: readonly Other[], isNodeLeaving: boolean, inTurn = (given: Decision) => given): Action | undefined {
     this.others = others
-    const decision = this.#decision(isNodeLeaving)
+    const decision = inTurn(this.#decision(isNodeLeaving))
     const { report, action, pauses } = decision
     this.report = this.isCandidate && report.role !== 'leader' ? { role: 'candidate', term: report.term } : report
     this.#rest(pauses && !this.isPaused && !this.#mayPause() ? {} : decision)

@@ -4,6 +4,9 @@ import type { Network } from '../customers/network.js'
 import { runMigrate, writeMigration } from '../migrate-command.js'
 
 const UPGRADE_POLL_MS = 2_000
+/** After the first, the others take the node for silent. After the second, they replace its leaders. */
+const STALL_SECONDS = [3, 8] as const
+const AFTER_STALL_MS = 40_000
 
 /** What an event works with. */
 export interface Scene {
@@ -21,6 +24,16 @@ export const EVENTS = {
     await node.kill('SIGKILL')
     for (const { pid } of processes) killIfAlive(pid)
     return `The third node was killed with its ${processes.length} replicas.`
+  },
+  stall: async ({ network }) => {
+    const { pid } = network.node(2)
+    for (const seconds of STALL_SECONDS) {
+      process.kill(pid, 'SIGSTOP')
+      await pause(1_000 * seconds)
+      process.kill(pid, 'SIGCONT')
+      await pause(AFTER_STALL_MS)
+    }
+    return `The process of the third node stalled for ${STALL_SECONDS.join(' s, and then for ')} s.`
   },
   restart: async ({ network }) => {
     const sinceMs = performance.now()
