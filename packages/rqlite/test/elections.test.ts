@@ -201,6 +201,17 @@ test.each([3, 9])('a node that is silent for %d periods makes few idle leaders r
   expect(network.databases.flat().filter(({ watched }) => !watched.rests)).toHaveLength(0)
 })
 
+test('the replicas of a node do their routine work three at a time', async () => {
+  const { leader } = await settled(3, 12)
+  const ends: ((value: unknown) => void)[] = []
+  for (const { watched } of leader.node.members) void watched.routine(() => new Promise((end) => ends.push(end)))
+  await pass(1)
+  expect(ends).toHaveLength(3)
+  ends[0]?.(undefined)
+  await pass(1)
+  expect(ends).toHaveLength(4)
+})
+
 test('a seeker leaves an election to the one ahead, while that one waits for its turn', async () => {
   const { network, leader, followers } = await settled(3, 27)
   for (const { raft } of network.databases.flat()) raft.standMs = 700

@@ -6,6 +6,7 @@ import {
   RaftPacketSchema,
   type RaftReport,
 } from '@dbcluster/protocol'
+import PQueue from 'p-queue'
 import { Handovers, type Member } from './handovers.js'
 import { IdleTurns } from './idle-turns.js'
 import { isSameReport, PeerReports } from './peer-reports.js'
@@ -61,14 +62,16 @@ const RESTING_TICK_MS = 30_000
 const GATHER_MS = 2
 /** Tasks of one kind on a node. More would only make each slower. */
 const AT_ONCE: Readonly<Record<Task, number>> = {
-  poll: 16,
-  refresh: 16,
+  poll: 8,
+  refresh: 4,
   probe: 16,
   stand: 4,
   stepDown: 8,
   reelect: 4,
   settle: 8,
 }
+/** After the stall of a node, no replica rests, and each is polled every few seconds. Without a bound, that takes all processors. */
+const ROUTINE_AT_ONCE = 3
 
 /** Starts the elections of all replicas on a node, and pauses idle leaders. SPEC.md has the rules. */
 export class Elections {
@@ -94,9 +97,11 @@ export class Elections {
     const onChanged: WatchedComponents['onChanged'] = ({ init }) => this.#decideSoon([init.key])
     this.#components = components
     this.#isEnabled = () => components.isEnabled?.() ?? true
-    this.#node = { peerId, times, quiet, logger, nodeOf, hasOperations, nowMs, onChanged }
+    const queue = new PQueue({ concurrency: ROUTINE_AT_ONCE })
+    const routine: WatchedComponents['routine'] = (work) => queue.add(work)
+    this.#node = { peerId, times, quiet, logger, nodeOf, hasOperations, nowMs, onChanged, routine }
     this.#peers = new PeerReports(times)
-    this.#turns = new IdleTurns(periodMs)
+    this.#turns = new IdleTurns(times.silenceMs)
     this.#handovers = new Handovers(followLoadAfterMs, {
       ...this.#node,
       members: () => this.#entries.values(),
@@ -163,8 +168,9 @@ export class Elections {
 
   #tick(): void {
     const nowMs = this.#node.nowMs()
-    for (const [key, { replica, decidedAtMs }] of this.#entries)
-      if (!replica.rests || nowMs - decidedAtMs >= RESTING_TICK_MS) this.#changed.add(key)
+    for (const [key, entry] of this.#entries)
+      if (!entry.replica.rests || this.#turns.isWaiting(entry) || nowMs - entry.decidedAtMs >= RESTING_TICK_MS)
+        this.#changed.add(key)
     this.#decideAll()
     if (!this.#isLeaving) this.#handovers.tick()
   }
@@ -189,18 +195,21 @@ export class Elections {
       const others = this.#peers.on(entry.replica.init.key)
       const action = entry.replica.decide(others, this.#isLeaving, (decision) => this.#inTurn(entry, decision))
       this.#report(entry)
-      this.#start(entry, entry.actions.next(action))
+      if (!entry.replica.isPaused || !this.#turns.isWaiting(entry)) this.#start(entry, entry.actions.next(action))
     }
     const asChanges = this.#components.sendsChanges?.() === true
     for (const [peerId, packet] of this.#peers.packets(() => this.#handovers.leaders().length, asChanges, nowMs))
       if (connected.includes(peerId)) this.#components.send(peerId, encodeMessage(packet))
   }
 
-  /** A leader that waits for its turn is paused, and begins no task. A probe would find it frozen, so one in progress ends first. */
+  /**
+   * A leader that waits for its turn is paused, and begins no task. A probe would find it frozen, so one in progress ends first.
+   * If it rests, it goes on resting. Otherwise the node's routine work would poll it, and so resume it.
+   */
   #inTurn(entry: Entry, decision: Decision): Decision {
     if (decision.canWait !== true) this.#turns.leave(entry)
     if (decision.canWait !== true || this.#turns.take(entry, entry.decidedAtMs)) return decision
-    return { report: decision.report, pauses: entry.actions.running.size === 0 }
+    return { report: decision.report, pauses: entry.actions.running.size === 0, rests: entry.replica.rests }
   }
 
   #report(entry: Entry): void {

@@ -34,6 +34,10 @@ export class IdleTurns {
     return false
   }
 
+  isWaiting(leader: object): boolean {
+    return this.#waiting.has(leader)
+  }
+
   /** The leader needs no turn any more. */
   leave(leader: object): void {
     this.#running.delete(leader)

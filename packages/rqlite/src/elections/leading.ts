@@ -64,8 +64,10 @@ export class Leading {
     const report = { role: 'leader', term: view.term } as const
     const index = view.lastLogIndex
     const trouble = this.#checkHealth(at) ?? this.#checkTerm(at)
+    // The leader of an earlier term learns of this one from the followers.
     const isNeeded = heardOf(at).some(
-      ({ report: { role, isBusy } }) => isBusy || (role !== 'follower' && role !== 'down'),
+      ({ report: { role, term, isBusy } }) =>
+        isBusy || (role === 'leader' ? term >= view.term : role !== 'follower' && role !== 'down'),
     )
     const mayRest = at.isQuiet && at.isReady && at.voters.length > 1 && nowMs - this.#neededAtMs < PAUSE_MAX_MS
     this.#neededAtMs = trouble !== undefined || isNeeded || !mayRest ? nowMs : Math.max(this.#neededAtMs, at.usedAtMs)

@@ -29,6 +29,8 @@ export interface WatchedComponents {
   nowMs(): number
   nodeOf(raftId: string): string
   hasOperations(name: string): boolean
+  /** Runs routine work when few other replicas do theirs. @internal */
+  readonly routine: <T>(work: () => Promise<T>) => Promise<T>
   /** The node calls `decide` soon. */
   onChanged(replica: { readonly init: WatchedInit }): void
 }

@@ -20,6 +20,8 @@ export class WatchedReplica implements Leadership {
   readonly guard: RequestGuard
   /** @internal */
   readonly load: LoadHistory
+  /** @internal */
+  readonly routine: WatchedComponents['routine']
   /** The client for everybody else. It resumes a paused process. */
   readonly client: RqliteClient
   report: RaftReport = { role: 'down', term: 0 }
@@ -47,6 +49,7 @@ export class WatchedReplica implements Leadership {
   constructor(init: WatchedInit, node: WatchedComponents) {
     this.init = init
     this.#node = node
+    this.routine = node.routine
     this.load = new LoadHistory(node.peerId)
     const onDoubt = (): void => {
       this.#isDoubted = this.role instanceof Leading

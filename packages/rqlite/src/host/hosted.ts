@@ -89,7 +89,7 @@ export const replicaOf = ({
 
 /** Its status for routine work, which seldom needs a request; undefined when it does not answer. */
 export const routineViewOf = ({ watched, process }: Hosted): Promise<RaftView | undefined> =>
-  watched?.refresh({ timeoutMs: VIEW_LIMIT_MS }).catch(() => undefined) ?? viewOf(process.client)
+  watched?.routine(() => watched.refresh({ timeoutMs: VIEW_LIMIT_MS })).catch(() => undefined) ?? viewOf(process.client)
 
 /**
  * Its present status; undefined when it does not answer. Raft refuses a snapshot while a change of voters is the last entry. So a
