@@ -1,6 +1,15 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { QUIET_TIMEOUT_MS } from '../src/elections/situation.js'
-import { crash, type Member, ModelNetwork, PERIOD_MS, pass, restart, write } from './support/model-nodes.js'
+import {
+  crash,
+  type Member,
+  ModelNetwork,
+  type ModelNode,
+  PERIOD_MS,
+  pass,
+  restart,
+  write,
+} from './support/model-nodes.js'
 
 beforeEach(() => void jest.useFakeTimers())
 afterEach(() => {
@@ -199,6 +208,27 @@ test.each([3, 9])('a node that is silent for %d periods makes few idle leaders r
   expect(most).toBeLessThan(35)
   expect(network.nodes.flatMap(running)).toHaveLength(0)
   expect(network.databases.flat().filter(({ watched }) => !watched.rests)).toHaveLength(0)
+})
+
+test('followers that restart together cause no elections while their leaders wait for turns', async () => {
+  const { network, leader } = await settled(3, 150)
+  await pass(25, 50)
+  const elections = network.total('elections')
+  leader.node.members.filter(({ raft }) => raft.role !== 'leader').map(restart)
+  await pass(20, 50)
+  expect(network.total('elections')).toBe(elections)
+})
+
+test('leaders need no turn for followers with short timeouts, also while their node stops', async () => {
+  const network = new ModelNetwork(3, 60)
+  const [node, other] = network.nodes as [ModelNode, ModelNode]
+  for (const { raft } of node.members) raft.heartbeatMs = PERIOD_MS
+  await pass(20, 50)
+  node.hasOperations = true
+  void node.elections.leave()
+  await pass(2, 50)
+  const leaders = other.members.filter(({ raft }) => raft.role === 'leader')
+  expect(leaders.map(({ raft }) => raft.isPaused)).toEqual(Array(20).fill(false))
 })
 
 test('the replicas of a node do their routine work three at a time', async () => {

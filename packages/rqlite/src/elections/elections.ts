@@ -53,6 +53,8 @@ export interface ElectionsComponents {
 interface Entry extends Member {
   sent?: { readonly report: RaftReport; readonly to: readonly string[] }
   decidedAtMs: number
+  /** The nodes whose replicas have done without a running leader. One with short timeouts, or one that joins, never has. */
+  readonly patient: Set<string>
 }
 
 const TICKS_PER_SILENCE = 8
@@ -131,7 +133,12 @@ export class Elections {
   /** The host calls this for each replica that it starts. The signal ends the watch. */
   watch(init: WatchedInit, signal: AbortSignal): WatchedReplica {
     const replica = new WatchedReplica(init, this.#node)
-    const entry = { replica, actions: new ReplicaActions(replica, this.#node), decidedAtMs: 0 }
+    const entry = {
+      replica,
+      actions: new ReplicaActions(replica, this.#node),
+      decidedAtMs: 0,
+      patient: new Set<string>(),
+    }
     this.#entries.set(init.key, entry)
     this.#ticker ??= setInterval(() => this.#tick(), this.#node.times.silenceMs / TICKS_PER_SILENCE).unref()
     signal.addEventListener('abort', () => {
@@ -195,7 +202,9 @@ export class Elections {
       const others = this.#peers.on(entry.replica.init.key)
       const action = entry.replica.decide(others, this.#isLeaving, (decision) => this.#inTurn(entry, decision))
       this.#report(entry)
-      if (!entry.replica.isPaused || !this.#turns.isWaiting(entry)) this.#start(entry, entry.actions.next(action))
+      const task = entry.replica.isPaused && this.#turns.isWaiting(entry) ? undefined : entry.actions.next(action)
+      // A follower may be lost only because its leader has waited for a turn.
+      if (task !== 'reelect' || this.#turns.ageMs(entry, nowMs) >= this.#node.times.periodMs) this.#start(entry, task)
     }
     const asChanges = this.#components.sendsChanges?.() === true
     for (const [peerId, packet] of this.#peers.packets(() => this.#handovers.leaders().length, asChanges, nowMs))
@@ -207,9 +216,13 @@ export class Elections {
    * If it rests, it goes on resting. Otherwise the node's routine work would poll it, and so resume it.
    */
   #inTurn(entry: Entry, decision: Decision): Decision {
-    if (decision.canWait !== true) this.#turns.leave(entry)
-    if (decision.canWait !== true || this.#turns.take(entry, entry.decidedAtMs)) return decision
-    return { report: decision.report, pauses: entry.actions.running.size === 0, rests: entry.replica.rests }
+    const { patient, replica } = entry
+    for (const { peerId, report } of replica.others) if (isCalm(report)) patient.add(peerId)
+    const arePatient = replica.others.every(({ peerId, contact }) => contact !== 'heard' || patient.has(peerId))
+    const canWait = decision.canWait === true && arePatient
+    if (!canWait) this.#turns.leave(entry)
+    if (!canWait || this.#turns.take(entry, entry.decidedAtMs)) return decision
+    return { report: decision.report, pauses: entry.actions.running.size === 0, rests: replica.rests }
   }
 
   #report(entry: Entry): void {
@@ -241,6 +254,9 @@ export class Elections {
     })
   }
 }
+
+const isCalm = ({ role, isBusy, index }: RaftReport): boolean =>
+  role === 'leader' ? index !== undefined : role === 'follower' && !isBusy
 
 /** A clock that leaves out most of a stall of this process. The packets of that time are still unread, so no node has been silent. */
 const clockWithoutStalls = (stepMaxMs: number): (() => number) => {

@@ -34,6 +34,11 @@ export class IdleTurns {
     return false
   }
 
+  /** For how long a leader has had its turn; infinite if it has none. */
+  ageMs(leader: object, nowMs: number): number {
+    return nowMs - (this.#running.get(leader) ?? Number.NEGATIVE_INFINITY)
+  }
+
   isWaiting(leader: object): boolean {
     return this.#waiting.has(leader)
   }

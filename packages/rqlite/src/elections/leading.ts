@@ -47,8 +47,9 @@ export class Leading {
   }
 
   decide(at: Situation): Decision {
+    const isOverdue = at.nowMs - this.#neededAtMs >= PAUSE_MAX_MS
     const decision = this.#decide(at)
-    return decision.pauses !== true && this.#canWait(at) ? { ...decision, canWait: true } : decision
+    return decision.pauses !== true && !isOverdue && this.#canWait(at) ? { ...decision, canWait: true } : decision
   }
 
   #canWait(at: Situation): boolean {
