@@ -53,7 +53,7 @@ export interface ElectionsComponents {
 interface Entry extends Member {
   sent?: { readonly report: RaftReport; readonly to: readonly string[] }
   decidedAtMs: number
-  /** The nodes whose replicas have done without a running leader. One with short timeouts, or one that joins, never has. */
+  /** The nodes whose replicas can wait for a paused leader. A replica cannot wait if it has short timeouts, or is still joining. */
   readonly patient: Set<string>
 }
 

@@ -1,4 +1,4 @@
-/** A leader that runs takes 2 % of a core, together with its followers. */
+/** A running leader and its followers take about 2 % of a core, as an idle bare cluster does. */
 const AT_ONCE = 8
 
 /**
