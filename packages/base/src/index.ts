@@ -16,5 +16,15 @@ export { Child, type ChildExit, type ChildInit } from './process/child.js'
 export { type IpcEnd, ipcPort, streamPort } from './process/ports.js'
 export { endWithParent, MEMORY_SIGNAL, startWatchdog, type Watched } from './process/watchdog.js'
 export { type Holder, hasShare, holderOf, Shares, usedUp } from './shares.js'
+export {
+  DATABASE_HEADER,
+  FRAME_HEADER,
+  frameOffset,
+  isUtf8Database,
+  JOURNAL_MODE,
+  pageBytesOf,
+  saltsOfFrame,
+} from './sqlite/file-format.js'
+export { addFrames, readWalIndex, type WalIndex } from './sqlite/wal-index.js'
 export { type SuggestOptions, suggest } from './suggest.js'
 export { replaceDurably, syncLocalPath, syncPath } from './sync-files.js'

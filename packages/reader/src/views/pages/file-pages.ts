@@ -1,13 +1,21 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync, readvSync } from 'node:fs'
+import {
+  addFrames,
+  DATABASE_HEADER,
+  FRAME_HEADER,
+  frameOffset,
+  isUtf8Database,
+  pageBytesOf,
+  readWalIndex,
+  saltsOfFrame,
+  type WalIndex,
+} from '@dbcluster/base'
 import { ViewFailure } from '../view-failure.js'
-import { EMPTY_LOG, type LogState, readFrames, readLogState } from './wal-index.js'
 
-/** https://sqlite.org/fileformat2.html */
-const HEADER_BYTES = 100
-const HEADER = { pageSize: 16, encoding: 56, applicationId: 68 } as const
-const UTF8 = 1
-const LOG_HEADER_BYTES = 32
-const FRAME_HEADER_BYTES = 24
+/** The committed part of a write-ahead log. `frames` is 0 if the main file has them all. */
+type LogState = Pick<WalIndex, 'commits' | 'frames' | 'pages' | 'salts'>
+
+const EMPTY_LOG: LogState = { commits: 0, frames: 0, pages: 0, salts: '' }
 
 /** One committed state of a database. Any process can open its pages, until a checkpoint overwrites them. */
 export interface Mark {
@@ -29,7 +37,7 @@ export class FilePages {
   readonly #main: number
   readonly #wal: { readonly log: number; readonly index: number } | undefined
   readonly #descriptors: number[] = []
-  readonly #frameHeader = Buffer.alloc(FRAME_HEADER_BYTES)
+  readonly #frameHeader = Buffer.alloc(FRAME_HEADER.bytes)
   #mark: Mark = { stamp: '', log: EMPTY_LOG, content: '' }
   #frames: ReadonlyMap<number, number> = new Map()
 
@@ -43,9 +51,8 @@ export class FilePages {
       this.#wal = existsSync(`${path}-wal`)
         ? { log: this.#open(`${path}-wal`), index: this.#open(`${path}-shm`) }
         : undefined
-      const size = this.#mainHeader().readUInt16BE(HEADER.pageSize)
-      if (size === 0) throw moved()
-      this.pageBytes = size === 1 ? 65_536 : size
+      this.pageBytes = pageBytesOf(this.#mainHeader())
+      if (this.pageBytes === 0) throw moved()
       if (mark === undefined) this.#moveToPresent()
       else if (this.#holds(mark)) this.#moveTo(mark)
       else this.#findAgain(mark)
@@ -64,8 +71,8 @@ export class FilePages {
     const [{ frames, pages }, header] = [this.#mark.log, this.#header()]
     return {
       bytes: frames === 0 ? fstatSync(this.#main).size : pages * this.pageBytes,
-      applicationId: header.readInt32BE(HEADER.applicationId),
-      isUtf8: header.readUInt32BE(HEADER.encoding) <= UTF8,
+      applicationId: header.readInt32BE(DATABASE_HEADER.applicationIdAt),
+      isUtf8: isUtf8Database(header),
     }
   }
 
@@ -77,9 +84,9 @@ export class FilePages {
       return
     }
     const header = this.#frameHeader
-    const at = LOG_HEADER_BYTES + frame * (FRAME_HEADER_BYTES + this.pageBytes)
-    const isWhole = readvSync(this.#wal.log, [header, target], at) === FRAME_HEADER_BYTES + target.length
-    if (!isWhole || header.readUInt32BE(0) !== page || header.toString('hex', 8, 16) !== this.#mark.log.salts)
+    const at = frameOffset(frame, this.pageBytes)
+    const isWhole = readvSync(this.#wal.log, [header, target], at) === FRAME_HEADER.bytes + target.length
+    if (!isWhole || header.readUInt32BE(FRAME_HEADER.pageAt) !== page || saltsOfFrame(header) !== this.#mark.log.salts)
       throw moved()
   }
 
@@ -116,7 +123,10 @@ export class FilePages {
 
   #moveTo(mark: Mark): void {
     this.#mark = mark
-    if (this.#wal !== undefined) this.#frames = readFrames(this.#wal.index, mark.log.frames)
+    const frames = new Map<number, number>()
+    if (this.#wal !== undefined && !addFrames(this.#wal.index, { from: 0, to: mark.log.frames }, frames))
+      throw rebuilding()
+    this.#frames = frames
   }
 
   /** File times are coarse. But a checkpoint writes page 1 first, and each request of a node changes the header on it. */
@@ -127,18 +137,22 @@ export class FilePages {
   }
 
   #logState(): LogState {
-    return this.#wal === undefined ? EMPTY_LOG : readLogState(this.#wal.index)
+    if (this.#wal === undefined) return EMPTY_LOG
+    const index = readWalIndex(this.#wal.index)
+    if (index === undefined) throw rebuilding()
+    const { commits, frames, pages, salts, copied } = index
+    return { commits, frames: copied === frames ? 0 : frames, pages, salts }
   }
 
   #header(): Buffer {
-    const header = Buffer.allocUnsafe(HEADER_BYTES)
+    const header = Buffer.allocUnsafe(DATABASE_HEADER.bytes)
     this.read(1, header)
     return header
   }
 
   #mainHeader(): Buffer {
-    const header = Buffer.allocUnsafe(HEADER_BYTES)
-    return header.fill(0, readSync(this.#main, header, 0, HEADER_BYTES, 0))
+    const header = Buffer.allocUnsafe(DATABASE_HEADER.bytes)
+    return header.fill(0, readSync(this.#main, header, 0, header.length, 0))
   }
 
   #open(path: string): number {
@@ -151,5 +165,7 @@ export class FilePages {
     }
   }
 }
+
+const rebuilding = (): ViewFailure => new ViewFailure('moved', 'SQLite is rebuilding the index of its write-ahead log')
 
 const moved = (): ViewFailure => new ViewFailure('moved', 'rqlited is changing its file')
