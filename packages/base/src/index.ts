@@ -4,7 +4,6 @@ export { Deadline } from './deadline.js'
 export { decodeUtf8, isUtf16 } from './decode-utf8.js'
 export { descriptorsMax } from './descriptors-max.js'
 export { type DiskSpace, diskSpace, freeBytes } from './disk-space.js'
-export { emptyDatabase } from './empty-database.js'
 export { LruMap, type LruMapInit } from './lru-map.js'
 export { MachineLoad } from './machine-load.js'
 export { monotonicMs } from './monotonic-ms.js'
@@ -16,14 +15,21 @@ export { Child, type ChildExit, type ChildInit } from './process/child.js'
 export { type IpcEnd, ipcPort, streamPort } from './process/ports.js'
 export { endWithParent, MEMORY_SIGNAL, startWatchdog, type Watched } from './process/watchdog.js'
 export { type Holder, hasShare, holderOf, Shares, usedUp } from './shares.js'
+export { emptyDatabase } from './sqlite/empty-database.js'
 export {
   DATABASE_HEADER,
+  DATABASE_MAGIC,
   FRAME_HEADER,
   frameOffset,
+  isCommitFrame,
+  isDatabaseHeader,
   isUtf8Database,
   JOURNAL_MODE,
+  journalModeBytes,
   pageBytesOf,
   saltsOfFrame,
+  saltsOfWal,
+  WAL_HEADER,
 } from './sqlite/file-format.js'
 export { addFrames, readWalIndex, type WalIndex } from './sqlite/wal-index.js'
 export { type SuggestOptions, suggest } from './suggest.js'

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { open } from 'node:fs/promises'
-import { freeBytes as freeBytesOf } from '@dbcluster/base'
+import { DATABASE_HEADER, freeBytes as freeBytesOf, pageBytesOf } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 
 /** Disk space that must stay free, because a node stops its replicas when its disk is full. */
@@ -30,13 +30,12 @@ export const checkImportSize = (bytes: number, maxBytes: number): void => {
   )
 }
 
-/** Returns a SQLite file's size minus its free pages. The file must have no WAL. See https://sqlite.org/fileformat2.html#the_database_header */
+/** Returns a SQLite file's size minus its free pages. The file must have no WAL. */
 export const usedBytesOf = async (file: string): Promise<number> => {
   const handle = await open(file)
   try {
-    const { buffer: header } = await handle.read(Buffer.alloc(100), 0, 100, 0)
-    const pageBytes = header.readUInt16BE(16) === 1 ? 65_536 : header.readUInt16BE(16)
-    return (await handle.stat()).size - header.readUInt32BE(36) * pageBytes
+    const { buffer: header } = await handle.read(Buffer.alloc(DATABASE_HEADER.bytes), 0, DATABASE_HEADER.bytes, 0)
+    return (await handle.stat()).size - header.readUInt32BE(DATABASE_HEADER.freePagesAt) * pageBytesOf(header)
   } finally {
     await handle.close()
   }

@@ -3,11 +3,9 @@
  * If that SQL changes, keep the old patterns here too, because stored entries still contain the old SQL.
  */
 import { open } from 'node:fs/promises'
+import { DATABASE_HEADER } from '@dbcluster/base'
 import type { HistoryRecord } from '@dbcluster/protocol'
 import { decodeCommand, type ReplayEntry } from '@dbcluster/rqlite'
-
-/** The offset of the data version in a SQLite file. The version is stored in the header field `application_id`. */
-const VERSION_AT = 68
 
 const SETS = /^PRAGMA application_id=(\d+)/
 /** Matches the end of a transaction that runs with foreign keys off. Such a transaction is sent as a single SQL text. */
@@ -24,11 +22,11 @@ interface VersionChange {
   from(): number | undefined
 }
 
-/** Reads the data version of a SQLite file that has no write-ahead log. */
+/** Reads the data version of a SQLite file that has no write-ahead log. The header field `application_id` stores it. */
 export const dataVersionOf = async (image: string): Promise<number> => {
   const file = await open(image)
   try {
-    return (await file.read(Buffer.alloc(4), 0, 4, VERSION_AT)).buffer.readInt32BE()
+    return (await file.read(Buffer.alloc(4), 0, 4, DATABASE_HEADER.applicationIdAt)).buffer.readInt32BE()
   } finally {
     await file.close()
   }
@@ -55,11 +53,11 @@ export const recoverVersion = async (
 ): Promise<readonly string[]> => {
   const file = await open(image, 'r+')
   try {
-    const { buffer } = await file.read(Buffer.alloc(4), 0, 4, VERSION_AT)
+    const { buffer } = await file.read(Buffer.alloc(4), 0, 4, DATABASE_HEADER.applicationIdAt)
     const found = buffer.readInt32BE() === 0 ? await firstCheck(records) : undefined
     if (found === undefined || found.version === 0) return []
     buffer.writeInt32BE(found.version)
-    await file.write(buffer, 0, 4, VERSION_AT)
+    await file.write(buffer, 0, 4, DATABASE_HEADER.applicationIdAt)
     const { outcome, index } = found.record
     return outcome
       ? []

@@ -1,10 +1,6 @@
 import { type FileHandle, open } from 'node:fs/promises'
+import { DATABASE_HEADER, FRAME_HEADER, frameOffset, WAL_HEADER } from '@dbcluster/base'
 
-/** Offsets and sizes in a SQLite file and its write-ahead log (https://sqlite.org/fileformat2.html). */
-const SCHEMA_COOKIE_AT = 40
-const LOG_HEADER_BYTES = 32
-const LOG_PAGE_SIZE_AT = 8
-const FRAME_HEADER_BYTES = 24
 /** A log with more frames is not searched to its end. It counts as one with a table. */
 const FRAMES_MAX = 10_000
 
@@ -12,7 +8,7 @@ const FRAMES_MAX = 10_000
 export const schemaVersionOf = async (file: string): Promise<number> => {
   const handle = await open(file)
   try {
-    return await numberAt(handle, SCHEMA_COOKIE_AT)
+    return await numberAt(handle, DATABASE_HEADER.schemaVersionAt)
   } finally {
     await handle.close()
   }
@@ -26,10 +22,10 @@ export const hasHadTable = async (file: string): Promise<boolean> => {
   })
   if (log === undefined) return false
   try {
-    const frameBytes = FRAME_HEADER_BYTES + (await numberAt(log, LOG_PAGE_SIZE_AT))
+    const pageBytes = await numberAt(log, WAL_HEADER.pageSizeAt)
     for (let frame = 0; frame < FRAMES_MAX; frame += 1) {
       // A database without tables has only page 1. Beyond the end of the log the number is 0.
-      const page = await numberAt(log, LOG_HEADER_BYTES + frame * frameBytes)
+      const page = await numberAt(log, frameOffset(frame, pageBytes) + FRAME_HEADER.pageAt)
       if (page !== 1) return page > 1
     }
     return true

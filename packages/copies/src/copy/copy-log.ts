@@ -1,12 +1,8 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { WAL_HEADER } from '@dbcluster/base'
 import { writeAll } from '../write-all.js'
 
 const BLOCK_BYTES = 1024 * 1024
-/**
- * The header has a checksum, and salts that change when SQLite restarts the log
- * (https://sqlite.org/fileformat2.html#walformat).
- */
-const HEADER_BYTES = 32
 
 /**
  * Copies a write-ahead log up to its current length, or `lengthOf` bytes of it. SQLite ignores a last transaction
@@ -31,7 +27,8 @@ export const copyLog = (from: string, to: string, lengthOf?: (log: number) => nu
   return isSame
 }
 
+/** The header has a checksum, and salts that change when SQLite restarts the log. */
 const headerOf = (log: number): Buffer => {
-  const header = Buffer.alloc(HEADER_BYTES)
-  return header.subarray(0, readSync(log, header, 0, HEADER_BYTES, 0))
+  const header = Buffer.alloc(WAL_HEADER.bytes)
+  return header.subarray(0, readSync(log, header, 0, WAL_HEADER.bytes, 0))
 }

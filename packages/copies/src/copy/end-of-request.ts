@@ -1,9 +1,6 @@
 import { fstatSync, readSync } from 'node:fs'
+import { DATABASE_HEADER, FRAME_HEADER, isCommitFrame, saltsOfFrame, saltsOfWal, WAL_HEADER } from '@dbcluster/base'
 
-/** Offsets and sizes in a SQLite file and its write-ahead log (https://sqlite.org/fileformat2.html#walformat). */
-const LOG_HEADER_BYTES = 32
-const FRAME_HEADER_BYTES = 24
-const APPLICATION_ID_AT = 68
 /** The copy keeps rqlited from taking a snapshot while it waits, and a snapshot fails after 5 s. */
 const WAIT_MAX_MS = 3_000
 const POLL_MS = 5
@@ -26,8 +23,8 @@ interface Commit {
  */
 export const endOfRequest = (log: number, file: number): number => {
   const start = {
-    end: LOG_HEADER_BYTES,
-    version: bytesAt(file, APPLICATION_ID_AT, 4).readUInt32BE(),
+    end: WAL_HEADER.bytes,
+    version: bytesAt(file, DATABASE_HEADER.applicationIdAt, 4).readUInt32BE(),
     endsRequest: true,
   }
   let last: Commit = start
@@ -45,17 +42,17 @@ export const endOfRequest = (log: number, file: number): number => {
 }
 
 function* commitsAfter(log: number, from: Commit): Generator<Commit> {
-  const header = bytesAt(log, 0, LOG_HEADER_BYTES)
-  const frameBytes = FRAME_HEADER_BYTES + header.readUInt32BE(8)
+  const header = bytesAt(log, 0, WAL_HEADER.bytes)
+  const frameBytes = FRAME_HEADER.bytes + header.readUInt32BE(WAL_HEADER.pageSizeAt)
+  const versionAt = FRAME_HEADER.bytes + DATABASE_HEADER.applicationIdAt
   const { size } = fstatSync(log)
   let [committed, version] = [from.version, from.version]
   for (let at = from.end; at + frameBytes <= size; at += frameBytes) {
-    const frame = bytesAt(log, at, FRAME_HEADER_BYTES + APPLICATION_ID_AT + 4)
+    const frame = bytesAt(log, at, versionAt + 4)
     // A frame with another salt is left from before the log was restarted.
-    if (!frame.subarray(8, 16).equals(header.subarray(16, 24))) return
-    if (frame.readUInt32BE(0) === 1) version = frame.readUInt32BE(FRAME_HEADER_BYTES + APPLICATION_ID_AT)
-    const isCommit = frame.readUInt32BE(4) !== 0
-    if (!isCommit) continue
+    if (saltsOfFrame(frame) !== saltsOfWal(header)) return
+    if (frame.readUInt32BE(FRAME_HEADER.pageAt) === 1) version = frame.readUInt32BE(versionAt)
+    if (!isCommitFrame(frame)) continue
     yield { end: at + frameBytes, version, endsRequest: version !== committed }
     committed = version
   }

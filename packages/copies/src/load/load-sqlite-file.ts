@@ -1,4 +1,5 @@
 import { chmodSync, closeSync, copyFileSync, openSync, readSync, rmSync, statSync } from 'node:fs'
+import { DATABASE_MAGIC, isDatabaseHeader } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
 import { messageOf } from '../failure-of.js'
 import type { JobContext } from '../jobs.js'
@@ -8,15 +9,12 @@ import { dropRandomRowids } from '../schema/random-rowid.js'
 import { schemaObjects } from '../schema/schema-objects.js'
 import type { OnNote } from '../text/line-error.js'
 
-/** How each SQLite file begins (https://sqlite.org/fileformat2.html#magic_header_string). */
-const BEGINNING = 'SQLite format 3\0'
-
 export const isSqliteFile = (path: string): boolean => {
   const file = openSync(path, 'r')
-  const first = Buffer.alloc(BEGINNING.length)
+  const first = Buffer.alloc(DATABASE_MAGIC.length)
   readSync(file, first)
   closeSync(file)
-  return first.toString('latin1') === BEGINNING
+  return isDatabaseHeader(first)
 }
 
 /** Rewrites the content of an uploaded SQLite file into a new file. */

@@ -1,3 +1,4 @@
+import { DATABASE_HEADER, isDatabaseHeader, JOURNAL_MODE } from '@dbcluster/base'
 import { type Engine, OWNERS_APPLICATION_ID, originalDefinition, storeApplicationId } from '@dbcluster/sql'
 import { type Database, firstValue } from '../open-database.js'
 import type { OnNote } from '../text/line-error.js'
@@ -36,16 +37,17 @@ export const importedApplicationId = (database: Database, origin: Origin): numbe
   return 0
 }
 
-/** Nothing marks such a file, so this goes by its traces (https://sqlite.org/fileformat2.html#the_database_header). */
+/** Nothing marks such a file, so this goes by the traces in its header. */
 const hasDataVersion = (database: Database, { from, engine, mayBeBackup }: Origin): boolean => {
   const head = headOf({ path: from, encoding: 'utf-8', start: 0 })
-  if (head.toString('latin1', 0, 16) !== 'SQLite format 3\0') return false
+  if (!isDatabaseHeader(head)) return false
   if (schemaObjects(database).some(({ sql }) => originalDefinition(sql) !== sql)) return true
+  const { applicationIdAt: idAt, writerVersionAt, journalModeAt } = DATABASE_HEADER
   // People choose small numbers, or letters such as GPKG. Only data versions of release 0.2.0 and earlier can look like that, one in 70.
-  if (head[68] === 0 || /^\w{4}$/.test(head.toString('latin1', 68, 72))) return false
-  const number = head.readUInt32BE(96)
+  if (head[idAt] === 0 || /^\w{4}$/.test(head.toString('latin1', idAt, idAt + 4))) return false
+  const number = head.readUInt32BE(writerVersionAt)
   const writer = [1e6, 1e3, 1].map((unit) => Math.floor(number / unit) % 1e3).join('.')
-  const usesLog = head[18] === 2
+  const usesLog = head[journalModeAt] === JOURNAL_MODE.wal
   return usesLog ? [WRITER_OF_REPLICAS, engine.version].includes(writer) : mayBeBackup && WRITER_OF_BACKUPS.test(writer)
 }
 

@@ -1,7 +1,7 @@
 import { lstatSync } from 'node:fs'
 import { lstat, open, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { LruMap } from '@dbcluster/base'
+import { FRAME_HEADER, frameOffset, LruMap, saltsOfFrame, saltsOfWal, WAL_HEADER } from '@dbcluster/base'
 import { type ReplicaFiles, replicaFiles } from '../internals/replica-files.js'
 
 /** How long the size of a directory is good for: what asks for many of them, asks again soon. */
@@ -100,26 +100,23 @@ const sizeOf = (path: string): number => {
   }
 }
 
-const [WAL_HEADER_BYTES, FRAME_HEADER_BYTES] = [32, 24]
-
 /**
- * The size of the database that the last frame of a write-ahead log states (https://sqlite.org/fileformat.html#the_write_ahead_log);
+ * The size of the database that the last frame of a write-ahead log states;
  * 0 if that frame is no commit. SQLite holds no lock on this file, so closing it releases none of this process.
  */
 const bytesAfterLastCommit = async (path: string): Promise<number> => {
   const size = sizeOf(path)
-  if (size <= WAL_HEADER_BYTES) return 0
+  if (size <= WAL_HEADER.bytes) return 0
   const file = await open(path)
   try {
-    const { buffer: header } = await file.read(Buffer.alloc(WAL_HEADER_BYTES), 0, WAL_HEADER_BYTES, 0)
-    const pageBytes = header.readUInt32BE(8)
-    const frameBytes = FRAME_HEADER_BYTES + pageBytes
-    const frames = Math.floor((size - WAL_HEADER_BYTES) / frameBytes)
+    const { buffer: header } = await file.read(Buffer.alloc(WAL_HEADER.bytes), 0, WAL_HEADER.bytes, 0)
+    const pageBytes = header.readUInt32BE(WAL_HEADER.pageSizeAt)
+    const frames = Math.floor((size - WAL_HEADER.bytes) / (FRAME_HEADER.bytes + pageBytes))
     if (frames === 0) return 0
-    const at = WAL_HEADER_BYTES + (frames - 1) * frameBytes
-    const { buffer: frame } = await file.read(Buffer.alloc(FRAME_HEADER_BYTES), 0, FRAME_HEADER_BYTES, at)
+    const at = frameOffset(frames - 1, pageBytes)
+    const { buffer: frame } = await file.read(Buffer.alloc(FRAME_HEADER.bytes), 0, FRAME_HEADER.bytes, at)
     // A frame with another salt is left from before the last checkpoint.
-    return frame.subarray(8, 16).equals(header.subarray(16, 24)) ? frame.readUInt32BE(4) * pageBytes : 0
+    return saltsOfFrame(frame) === saltsOfWal(header) ? frame.readUInt32BE(FRAME_HEADER.pagesAt) * pageBytes : 0
   } finally {
     await file.close()
   }

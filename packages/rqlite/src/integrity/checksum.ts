@@ -1,5 +1,6 @@
 import { createReadStream, readFileSync, statSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
+import { DATABASE_HEADER, journalModeBytes } from '@dbcluster/base'
 
 /** A smaller file is read at once, because a turn of the thread pool costs more than the read. */
 const SMALL_BYTES = 256 * 1024
@@ -7,9 +8,6 @@ const PIECE_BYTES = 1024 * 1024
 
 /** These errors are a fault of the file. All others are a fault of this process, such as a lack of descriptors. */
 const UNREADABLE: ReadonlySet<string | undefined> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EIO', 'EBADMSG'])
-
-/** The header of a SQLite file (https://sqlite.org/fileformat2.html#the_database_header). */
-const HEADER = { bytes: 100, journalModeAt: 18, changeCounterAt: 24, validForAt: 92 } as const
 
 interface How {
   /** Leave out the fields of the header in which sound replicas differ. @default false */
@@ -46,9 +44,11 @@ export const checksumNow = (path: string, isSqlite: boolean): number | undefined
 
 /** Each rqlited counts the changes of its own file, and notes its version of SQLite. A start sets an imported file to WAL mode. */
 const withCommonHeader = (start: Buffer): Buffer => {
-  if (start.length < HEADER.bytes) return start
-  if (start.readUInt16BE(HEADER.journalModeAt) === 0x0101) start.writeUInt16BE(0x0202, HEADER.journalModeAt)
-  return start.fill(0, HEADER.changeCounterAt, HEADER.changeCounterAt + 4).fill(0, HEADER.validForAt, HEADER.bytes)
+  const { bytes, journalModeAt, changeCounterAt, validForAt } = DATABASE_HEADER
+  if (start.length < bytes) return start
+  const mode = start.subarray(journalModeAt, journalModeAt + 2)
+  if (mode.equals(journalModeBytes('rollback'))) mode.set(journalModeBytes('wal'))
+  return start.fill(0, changeCounterAt, changeCounterAt + 4).fill(0, validForAt, bytes)
 }
 
 const unreadable = (error: unknown): undefined => {

@@ -2,14 +2,9 @@
 import { closeSync, existsSync, openSync, readSync, writeSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { syncPath } from '@dbcluster/base'
+import { DATABASE_HEADER, journalModeBytes, syncPath } from '@dbcluster/base'
 import { FULL_NEEDED, type RqliteFiles, rqliteFiles } from './data-directory.js'
 import { namesIn, removeIfPresent, replicaFiles } from './replica-files.js'
-
-/** The write and read versions in a SQLite file's header (https://sqlite.org/fileformat2.html#file_format_version_numbers). */
-const VERSIONS_AT = 18
-const ROLLBACK_JOURNAL = Buffer.from([1, 1])
-const WAL = Buffer.from([2, 2])
 
 const filesOf = (directory: string): RqliteFiles => rqliteFiles(replicaFiles(directory).data)
 
@@ -61,12 +56,12 @@ export const requireStartFromSnapshot = async (directory: string): Promise<void>
  */
 const setToWalMode = async (folder: string): Promise<void> => {
   for (const name of namesIn(folder).filter((one) => one.endsWith('.db'))) {
-    const [path, versions] = [join(folder, name), Buffer.alloc(WAL.length)]
+    const [path, mode] = [join(folder, name), Buffer.alloc(2)]
     const file = openSync(path, 'r+')
     try {
-      readSync(file, versions, 0, WAL.length, VERSIONS_AT)
-      if (!versions.equals(ROLLBACK_JOURNAL)) continue
-      writeSync(file, WAL, 0, WAL.length, VERSIONS_AT)
+      readSync(file, mode, 0, mode.length, DATABASE_HEADER.journalModeAt)
+      if (!mode.equals(journalModeBytes('rollback'))) continue
+      writeSync(file, journalModeBytes('wal'), 0, mode.length, DATABASE_HEADER.journalModeAt)
     } finally {
       closeSync(file)
     }

@@ -1,10 +1,9 @@
 /** Checks the write-ahead log of a SQLite file (https://sqlite.org/fileformat2.html#the_write_ahead_log). */
 import { type FileHandle, open } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
+import { FRAME_HEADER, isCommitFrame, saltsOfFrame, saltsOfWal, WAL_HEADER } from '@dbcluster/base'
 import { bytesOf } from './replica-files.js'
 
-const LOG = { headerBytes: 32, pageSizeAt: 8, saltsAt: 16, sumAt: 24 } as const
-const FRAME = { headerBytes: 24, pagesAt: 4, saltsAt: 8, sumAt: 16 } as const
 const FRAMES_PER_READ = 256
 const MEMORY_PAGE_BYTES = 4_096
 
@@ -25,7 +24,7 @@ export const hasDamagedFrame = async (path: string): Promise<boolean> => {
 }
 
 const findDamage = async (path: string): Promise<number | undefined> => {
-  if (bytesOf(path) <= LOG.headerBytes) return undefined
+  if (bytesOf(path) <= WAL_HEADER.bytes) return undefined
   const file = await open(path, 'r')
   return findIn(file).finally(() => file.close())
 }
@@ -33,27 +32,28 @@ const findDamage = async (path: string): Promise<number | undefined> => {
 /** @returns the offset of the first damaged part */
 const findIn = async (file: FileHandle): Promise<number | undefined> => {
   const { size } = await file.stat()
-  const { buffer: header } = await file.read(Buffer.alloc(LOG.headerBytes), 0, LOG.headerBytes, 0)
+  const { buffer: header } = await file.read(Buffer.alloc(WAL_HEADER.bytes), 0, WAL_HEADER.bytes, 0)
   const isLittleEndian = (header.readUInt32BE() & 1) === 0
   const add = (sum: Sum, bytes: Buffer): Sum => extend(sum, bytes, isLittleEndian)
-  const frameBytes = FRAME.headerBytes + header.readUInt32BE(LOG.pageSizeAt)
-  let previous = sumAt(header, LOG.sumAt)
-  if (frameBytes === FRAME.headerBytes || !isSame(add([0, 0], header.subarray(0, LOG.sumAt)), previous)) return 0
-  const salts = header.subarray(LOG.saltsAt, LOG.sumAt)
+  const frameBytes = FRAME_HEADER.bytes + header.readUInt32BE(WAL_HEADER.pageSizeAt)
+  let previous = sumAt(header, WAL_HEADER.sumAt)
+  if (frameBytes === FRAME_HEADER.bytes || !isSame(add([0, 0], header.subarray(0, WAL_HEADER.sumAt)), previous))
+    return 0
+  const salts = saltsOfWal(header)
   const piece = Buffer.allocUnsafe(Math.min(size, FRAMES_PER_READ * frameBytes))
   let firstWrong: number | undefined
-  for (let start: number = LOG.headerBytes; start < size; start += piece.length) {
+  for (let start: number = WAL_HEADER.bytes; start < size; start += piece.length) {
     const { bytesRead } = await file.read(piece, 0, Math.min(piece.length, size - start), start)
     for (let at = 0; at < bytesRead; at += frameBytes) {
       const frame = piece.subarray(at, at + frameBytes)
       if (at + frameBytes > bytesRead) return isBetweenWrites(size, bytesRead - at) ? undefined : start + at
-      if (frame.readUInt32BE() === 0) return start + at
-      const computed = add(add(previous, frame.subarray(0, FRAME.saltsAt)), frame.subarray(FRAME.headerBytes))
-      const isOfThisLog = salts.equals(frame.subarray(FRAME.saltsAt, FRAME.sumAt))
-      previous = sumAt(frame, FRAME.sumAt)
+      if (frame.readUInt32BE(FRAME_HEADER.pageAt) === 0) return start + at
+      const computed = add(add(previous, frame.subarray(0, FRAME_HEADER.saltsAt)), frame.subarray(FRAME_HEADER.bytes))
+      const isOfThisLog = saltsOfFrame(frame) === salts
+      previous = sumAt(frame, FRAME_HEADER.sumAt)
       if (!isOfThisLog || !isSame(computed, previous)) firstWrong ??= start + at
       // After the last commit, a transaction that was rolled back may have left wrong frames.
-      if (firstWrong !== undefined && isOfThisLog && frame.readUInt32BE(FRAME.pagesAt) > 0) return firstWrong
+      if (firstWrong !== undefined && isOfThisLog && isCommitFrame(frame)) return firstWrong
     }
   }
   return undefined
@@ -61,7 +61,7 @@ const findIn = async (file: FileHandle): Promise<number | undefined> => {
 
 /** A log ends within a frame after SQLite has written its header, or the kernel has written one page of memory. */
 const isBetweenWrites = (size: number, lastFrameBytes: number): boolean =>
-  lastFrameBytes === FRAME.headerBytes || size % MEMORY_PAGE_BYTES === 0
+  lastFrameBytes === FRAME_HEADER.bytes || size % MEMORY_PAGE_BYTES === 0
 
 const extend = ([first, second]: Sum, bytes: Buffer, isLittleEndian: boolean): Sum => {
   const words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)

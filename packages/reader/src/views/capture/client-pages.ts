@@ -1,20 +1,7 @@
+import { DATABASE_HEADER, journalModeBytes } from '@dbcluster/base'
 import { SYNC_PAGE_BYTES as PAGE_BYTES } from '@dbcluster/protocol/internal'
 import type { PrivateFile } from '../pages/private-file.js'
 
-/** https://sqlite.org/fileformat2.html */
-const HEADER = {
-  format: 18,
-  reserved: 20,
-  changes: 24,
-  pages: 28,
-  firstTrunk: 32,
-  cookie: 40,
-  largestRoot: 52,
-  applicationId: 68,
-  validFor: 92,
-  end: 100,
-} as const
-const WAL_FORMAT = 2
 /** The length of a b-tree page's header, by its first byte. In a file below 128 GiB, an overflow page begins with 0 or 1. */
 const TREE_HEADER_BYTES: Readonly<Record<number, number>> = { 2: 12, 5: 12, 10: 8, 13: 8 }
 const LEAVES_MAX = PAGE_BYTES / 4 - 2
@@ -45,9 +32,9 @@ export class ClientPages {
     this.#isFree = new Uint8Array(this.count + 1)
     const page = Buffer.alloc(PAGE_BYTES)
     file.read(page, 0)
-    const usableBytes = PAGE_BYTES - page.readUInt8(HEADER.reserved)
-    this.#mapDistance = page.readUInt32BE(HEADER.largestRoot) === 0 ? 0 : Math.floor(usableBytes / 5) + 1
-    for (let trunk = page.readUInt32BE(HEADER.firstTrunk); trunk > 0 && !this.#trunks.has(trunk); ) {
+    const usableBytes = PAGE_BYTES - page.readUInt8(DATABASE_HEADER.reservedAt)
+    this.#mapDistance = page.readUInt32BE(DATABASE_HEADER.largestRootAt) === 0 ? 0 : Math.floor(usableBytes / 5) + 1
+    for (let trunk = page.readUInt32BE(DATABASE_HEADER.firstTrunkAt); trunk > 0 && !this.#trunks.has(trunk); ) {
       file.read(page, (trunk - 1) * PAGE_BYTES)
       const length = Math.min(page.readUInt32BE(4), LEAVES_MAX)
       const leaves = Array.from({ length }, (_, at) => page.readUInt32BE(8 + 4 * at))
@@ -71,7 +58,7 @@ export class ClientPages {
     this.#file.read(page, (number - 1) * PAGE_BYTES)
     const leaves = this.#trunks.get(number)
     if (leaves !== undefined) page.fill(0, 8 + 4 * leaves.length)
-    else if (!this.#isPointerMap(number)) clearGaps(page, number === 1 ? HEADER.end : 0)
+    else if (!this.#isPointerMap(number)) clearGaps(page, number === 1 ? DATABASE_HEADER.bytes : 0)
     if (number === 1) this.#writeHeader(page)
     return true
   }
@@ -84,12 +71,12 @@ export class ClientPages {
 
   /** Nothing in it changes with each write, so the first page is seldom sent. */
   #writeHeader(page: Buffer): void {
-    page.fill(WAL_FORMAT, HEADER.format, HEADER.reserved)
-    page.writeUInt32BE(1, HEADER.changes)
-    page.writeUInt32BE(1, HEADER.validFor)
-    page.writeUInt32BE(this.count, HEADER.pages)
-    page.writeInt32BE(this.#header.schemaCookie, HEADER.cookie)
-    page.writeInt32BE(this.#header.applicationId, HEADER.applicationId)
+    page.set(journalModeBytes('wal'), DATABASE_HEADER.journalModeAt)
+    page.writeUInt32BE(1, DATABASE_HEADER.changeCounterAt)
+    page.writeUInt32BE(1, DATABASE_HEADER.validForAt)
+    page.writeUInt32BE(this.count, DATABASE_HEADER.pagesAt)
+    page.writeInt32BE(this.#header.schemaCookie, DATABASE_HEADER.schemaVersionAt)
+    page.writeInt32BE(this.#header.applicationId, DATABASE_HEADER.applicationIdAt)
   }
 }
 

@@ -1,9 +1,8 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
-import { SYNC_FRAME_BYTES } from '@dbcluster/protocol/internal'
+import { FRAME_HEADER, frameOffset, isCommitFrame, saltsOfFrame, saltsOfWal, WAL_HEADER } from '@dbcluster/base'
+import { SYNC_PAGE_BYTES } from '@dbcluster/protocol/internal'
 import type { Mark } from '../pages/file-pages.js'
 
-/** https://sqlite.org/fileformat2.html#wal_file_format */
-const LOG_HEADER_BYTES = 32
 /** Beyond so many frames or pages, a trail ends. Comparing the whole file costs little more then. */
 const LENGTH_MAX = 20_000
 
@@ -54,17 +53,17 @@ export const followWal = (
 }
 
 const follow = (log: number, trail: WalTrail, framesMax: number): WalTrail | undefined => {
-  const header = Buffer.alloc(LOG_HEADER_BYTES)
+  const header = Buffer.alloc(WAL_HEADER.bytes)
   const read = (at: number): boolean => readSync(log, header, 0, header.length, at) === header.length
   if (!read(0)) return trail
-  const salts = header.toString('hex', 16, 24)
+  const salts = saltsOfWal(header)
   const readFrame = (frame: number): boolean =>
-    read(LOG_HEADER_BYTES + frame * SYNC_FRAME_BYTES) && header.toString('hex', 8, 16) === salts
+    read(frameOffset(frame, SYNC_PAGE_BYTES)) && saltsOfFrame(header) === salts
   const first = salts === trail.salts ? trail.frames : 0
   let frames = first
   for (let frame = first; frame < framesMax && readFrame(frame); frame += 1) {
     if (trail.pages.length + frame - first > LENGTH_MAX) return undefined
-    if (header.readUInt32BE(4) > 0) frames = frame + 1
+    if (isCommitFrame(header)) frames = frame + 1
   }
   if (frames === first) return trail
   // Only frames before a commit are final. The first pass may have seen those of a transaction that was rolled back.
@@ -72,8 +71,8 @@ const follow = (log: number, trail: WalTrail, framesMax: number): WalTrail | und
   let { commits } = trail
   for (let frame = first; frame < frames; frame += 1) {
     if (!readFrame(frame)) return trail
-    pages.add(header.readUInt32BE(0))
-    if (header.readUInt32BE(4) > 0) commits += 1
+    pages.add(header.readUInt32BE(FRAME_HEADER.pageAt))
+    if (isCommitFrame(header)) commits += 1
   }
   return { ...trail, salts, frames, commits, pages: [...pages] }
 }

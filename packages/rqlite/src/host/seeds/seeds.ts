@@ -1,7 +1,7 @@
 import { closeSync, openSync, readFileSync, statSync, writeFileSync, writeSync } from 'node:fs'
 import { rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { emptyDatabase } from '@dbcluster/base'
+import { DATABASE_HEADER, emptyDatabase, journalModeBytes } from '@dbcluster/base'
 import { DbClusterError, type Decree, type ReplicaAssignment } from '@dbcluster/protocol'
 import { FETCHED_SEED_MAX_BYTES, type FileRequest } from '@dbcluster/protocol/internal'
 import type { ReplicaSpec, ReplicaStart } from '../../arguments/replica-spec.js'
@@ -132,13 +132,13 @@ export class Seeds {
   }
 
   /**
-   * Marks a seed as a database in WAL mode, which rqlited needs (https://sqlite.org/fileformat2.html#file_format_version_numbers).
+   * Marks a seed as a database in WAL mode, which rqlited needs.
    * @returns its path
    */
   #inWalMode(seed: string): string {
     const file = openSync(this.#file(seed), 'r+')
     try {
-      writeSync(file, Uint8Array.of(2, 2), 0, 2, 18)
+      writeSync(file, journalModeBytes('wal'), 0, 2, DATABASE_HEADER.journalModeAt)
     } finally {
       closeSync(file)
     }
