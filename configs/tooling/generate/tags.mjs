@@ -9,7 +9,14 @@ const KEYWORDS =
 const TEXT_TAGS = ['default', 'level', 'http', 'form', 'option', 'guess', 'listed', 'unlisted', 'irregular']
 
 /** An expression may use the exports of these modules. None of them may import a generated file. */
-const MODULES = ['limits', 'ballot', 'jobs', 'key-record', 'settings', 'settings-schema']
+const MODULES = [
+  'limits',
+  'records/ballot',
+  'operations/results/jobs',
+  'records/key-record',
+  'settings/settings',
+  'settings/settings-schema',
+]
 
 /** The constants of the protocol, by name. */
 export const loadConstants = async (resolveDir) => {

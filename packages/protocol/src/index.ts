@@ -1,42 +1,3 @@
-export type { AuditAction, AuditEntry, AuditLog } from './audit.js'
-export {
-  type BackupFailure,
-  type BackupInfo,
-  type BackupSummary,
-  type CopyPosition,
-  chooseBackup,
-  type DamagedBackup,
-} from './backup-info.js'
-export { type Ballot, BallotSchema, compareBallots, compareText, PeerIdSchema, ZERO_BALLOT } from './ballot.js'
-export { fromBase64, toBase64 } from './base64.js'
-export { Cancellation, type CancelSignal } from './cancellation.js'
-export {
-  type CapacityBasis,
-  type CapacityPlan,
-  type CapacityResult,
-  type Headroom,
-  type NodeCapacity,
-  nearlyFullBelow,
-  RESOURCES,
-  type Resource,
-  type ResourceUse,
-  type StoreRequests,
-} from './capacity.js'
-export type { RateState } from './client-protocol.js'
-export { CLIENT_PROTOCOL, type ClientRequest, type ClientResponse, type ResultMeta } from './client-protocol.js'
-export { ClientRequestSchema, JoinRoleSchema } from './client-protocol-schema.js'
-export type { VectorClock } from './clock-schema.js'
-export { type Checker, createChecker, decodeMessage, encodeMessage } from './codec.js'
-export { CONSISTENCIES, type Consistency } from './consistency.js'
-export { AWAITED_LIFE, type FindDatabase, lifeOf, stateOfKeyLife } from './database-life.js'
-export type {
-  DatabaseOverview,
-  DatabaseStatus,
-  DatabaseStatusResult,
-  InventoryResult,
-  ReplicaActivity,
-  ReplicaStatus,
-} from './database-status.js'
 export {
   ALTER_COLUMN_LEVEL,
   BINDING_LEVEL,
@@ -75,7 +36,12 @@ export {
   VIEW_CLOCK_LEVEL,
   WATCH_LEVEL,
 } from './deprecated.js'
-export type { ErasureReport } from './erasure.js'
+export { fromBase64, toBase64 } from './encoding/base64.js'
+export { type Checker, createChecker, decodeMessage, encodeMessage } from './encoding/codec.js'
+export type { RowsResult } from './encoding/json-rows.js'
+export { type JsonRows, valuesOf } from './encoding/json-rows.js'
+export { parseJsonExactly, tagLongIntegers } from './encoding/parse-json.js'
+export { isFormula, needsApostrophe } from './encoding/spreadsheet.js'
 export { ERROR_CODES, type ErrorCode, type ErrorTraits, errorTraits } from './error-codes.js'
 export {
   DbClusterError,
@@ -86,53 +52,7 @@ export {
   toDbClusterError,
   toErrorBody,
 } from './errors.js'
-export { type ForwardRequest, ForwardRequestSchema, type Principal, PrincipalSchema } from './forward.js'
-export {
-  compareHistoryPositions,
-  type EntryOutcome,
-  formatPosition,
-  type HistoryEntry,
-  type HistoryGap,
-  type HistoryPage,
-  type HistoryPosition,
-  type HistoryRecord,
-  type HistoryWrite,
-  type LogEntry,
-  type LogRead,
-  parsePosition,
-  WRITE_OUTCOMES,
-} from './history.js'
-export {
-  HISTORY_REPORT_PROTOCOL,
-  HISTORY_REPORTS_MAX,
-  type HistoryGrowth,
-  type HistoryReport,
-  HistoryReportsSchema,
-  type StoredImage,
-} from './history-reports.js'
-export { importSettingsOf, settingsOfFileName } from './import-settings.js'
-export {
-  decisiveJob,
-  isJobActive,
-  isJobFailure,
-  JOB_ID_PATTERN,
-  JOB_KINDS,
-  JOB_STATES,
-  type JobInfo,
-  type JobKind,
-  type JobList,
-} from './jobs.js'
 export { RawJson, type WriteJsonOptions, writeJson } from './json.js'
-export type { RowsResult } from './json-rows.js'
-export { type JsonRows, valuesOf } from './json-rows.js'
-export { databasesOfKey, hasKeyEnded, idOfKey, recordOfKey } from './key-life.js'
-export { type KeyGrant, KeyNameSchema, type KeyRecord, KeyRecordSchema } from './key-record.js'
-export {
-  LEASE_PACKET_MESSAGES,
-  type LeasePacket,
-  LeasePacketSchema,
-  STANDING_LEASE_PROTOCOL,
-} from './leases.js'
 export {
   announceVersion,
   FIRST_LEVEL,
@@ -141,19 +61,7 @@ export {
   versionTooOld,
 } from './levels.js'
 export { LIMITS } from './limits.js'
-export {
-  eachPage,
-  isPattern,
-  LISTED_STATUSES,
-  type ListFilters,
-  type ListRequest,
-  type Paged,
-  parseLabelFilters,
-  RESTORED_LABEL,
-  selectionOf,
-} from './lists.js'
 export type { LogFields, Logger } from './logger.js'
-export { MEMBERS_PROTOCOL, type MemberList, MemberListSchema } from './member-list.js'
 export type { Accepted, DeclineReason } from './messages/creation.js'
 export {
   createNodeMessageChecker,
@@ -179,9 +87,6 @@ export {
   splitInternalName,
   successorName,
 } from './names.js'
-export type { NetworkStatus, NodeStatus } from './network-status.js'
-export { nodeLabel } from './node-label.js'
-export { commitInSteps } from './open-transactions.js'
 export type {
   BackupListRequest,
   Reservations,
@@ -189,6 +94,7 @@ export type {
   RestoredNetwork,
   RestorePreview,
 } from './operations/backups.js'
+export { CONSISTENCIES, type Consistency } from './operations/consistency.js'
 export type { CreateResult, DeleteResult, MoveRequest, RecoveryResult, SignUp } from './operations/databases.js'
 export type {
   CreateOperation,
@@ -212,6 +118,110 @@ export type { JobFilter } from './operations/jobs.js'
 export type { KeyInfo, Scope, TokenInfo, WhoamiResult } from './operations/keys.js'
 export type { CapacityWish, DatabasePageRequest } from './operations/monitor.js'
 export type { InviteResult, JoinRole } from './operations/network.js'
+export {
+  type BackupFailure,
+  type BackupInfo,
+  type BackupSummary,
+  type CopyPosition,
+  chooseBackup,
+  type DamagedBackup,
+} from './operations/results/backup-info.js'
+export {
+  type CapacityBasis,
+  type CapacityPlan,
+  type CapacityResult,
+  type Headroom,
+  type NodeCapacity,
+  nearlyFullBelow,
+  RESOURCES,
+  type Resource,
+  type ResourceUse,
+  type StoreRequests,
+} from './operations/results/capacity.js'
+export type {
+  DatabaseOverview,
+  DatabaseStatus,
+  DatabaseStatusResult,
+  InventoryResult,
+  ReplicaActivity,
+  ReplicaStatus,
+} from './operations/results/database-status.js'
+export type { ErasureReport } from './operations/results/erasure.js'
+export {
+  compareHistoryPositions,
+  type EntryOutcome,
+  formatPosition,
+  type HistoryEntry,
+  type HistoryGap,
+  type HistoryPage,
+  type HistoryPosition,
+  type HistoryRecord,
+  type HistoryWrite,
+  type LogEntry,
+  type LogRead,
+  parsePosition,
+  WRITE_OUTCOMES,
+} from './operations/results/history.js'
+export {
+  decisiveJob,
+  isJobActive,
+  isJobFailure,
+  JOB_ID_PATTERN,
+  JOB_KINDS,
+  JOB_STATES,
+  type JobInfo,
+  type JobKind,
+  type JobList,
+} from './operations/results/jobs.js'
+export {
+  eachPage,
+  isPattern,
+  LISTED_STATUSES,
+  type ListFilters,
+  type ListRequest,
+  type Paged,
+  parseLabelFilters,
+  RESTORED_LABEL,
+  selectionOf,
+} from './operations/results/lists.js'
+export type { NetworkStatus, NodeStatus } from './operations/results/network-status.js'
+export { nodeLabel } from './operations/results/node-label.js'
+export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './operations/results/overview.js'
+export type { MoveStatus, RepairProgress } from './operations/results/placement-status.js'
+export type {
+  DamagedDatabase,
+  DamageRepair,
+  NodeScrub,
+  RequestedScrub,
+  ScrubStatus,
+} from './operations/results/scrub.js'
+export type { Reached } from './operations/results/transfer.js'
+export {
+  type ImportReport,
+  jobOfTransfer,
+  nodeOfTransfer,
+  type OrphanRows,
+  TRANSFER_PHASES,
+  type TransferStatus,
+  transferId,
+} from './operations/results/transfer.js'
+export {
+  type ActivityPeriod,
+  type ActivityPoint,
+  type ActivityResult,
+  DATABASE_FILTERS,
+  DATABASE_SORTS,
+  type DatabaseFilter,
+  type DatabasePage,
+  type DatabaseSort,
+  type DatabaseSummary,
+  STATEMENT_SORTS,
+  type StatementSort,
+  type StatementUsage,
+  type UsageCounts,
+  type UsageResult,
+} from './operations/results/usage.js'
+export { DATA_VERSION_PROTOCOL, WATCH_PROTOCOL, type WatchChange } from './operations/results/watch.js'
 export type { BehindResult, SchemaChange, SchemaDiff, SchemaGroup, TableSchema } from './operations/schemas.js'
 export type {
   InteractResult,
@@ -234,11 +244,29 @@ export {
   selects,
   timeLimitMs,
 } from './operations/traits.js'
-export type { NetworkEvent, NodeReplicas, OverviewResult, Problem, ReplicaMap } from './overview.js'
-export { parseJsonExactly, tagLongIntegers } from './parse-json.js'
-export type { ReplicaMove } from './placement-records.js'
-export type { MoveStatus, RepairProgress } from './placement-status.js'
-export { RAFT_REPORT_PROTOCOL, type RaftPacket, RaftPacketSchema, type RaftReport } from './raft-reports.js'
+export {
+  HISTORY_REPORT_PROTOCOL,
+  HISTORY_REPORTS_MAX,
+  type HistoryGrowth,
+  type HistoryReport,
+  HistoryReportsSchema,
+  type StoredImage,
+} from './peers/history-reports.js'
+export {
+  LEASE_PACKET_MESSAGES,
+  type LeasePacket,
+  LeasePacketSchema,
+  STANDING_LEASE_PROTOCOL,
+} from './peers/leases.js'
+export { MEMBERS_PROTOCOL, type MemberList, MemberListSchema } from './peers/member-list.js'
+export { RAFT_REPORT_PROTOCOL, type RaftPacket, RaftPacketSchema, type RaftReport } from './peers/raft-reports.js'
+export { DataVersionRequestSchema } from './peers/watch-schema.js'
+export { type Ballot, BallotSchema, compareBallots, compareText, PeerIdSchema, ZERO_BALLOT } from './records/ballot.js'
+export type { VectorClock } from './records/clock-schema.js'
+export { AWAITED_LIFE, type FindDatabase, lifeOf, stateOfKeyLife } from './records/database-life.js'
+export { databasesOfKey, hasKeyEnded, idOfKey, recordOfKey } from './records/key-life.js'
+export { type KeyGrant, KeyNameSchema, type KeyRecord, KeyRecordSchema } from './records/key-record.js'
+export type { ReplicaMove } from './records/placement-records.js'
 export {
   type DatabaseRecord,
   DatabaseRecordSchema,
@@ -253,30 +281,31 @@ export {
   type ReplicaState,
   recordKey,
   type Stamped,
-} from './records.js'
-export type { ContentHash } from './replica-findings.js'
-export { type Roster, type RosterMember, RosterSchema } from './roster-record.js'
-export type { DamagedDatabase, DamageRepair, NodeScrub, RequestedScrub, ScrubStatus } from './scrub.js'
-export { SETTING_NAMES } from './settings.js'
-export type { DatabaseSettings, Settings, SettingsChange, SettingsResult } from './settings-forms.js'
-export { formatMaxSize } from './settings-forms.js'
-export type { SettingEntry, SettingsRecord, SettingValue, SettingValues } from './settings-record.js'
-export { SettingValuesSchema } from './settings-record.js'
-export { SETTINGS_CHANGE_FIELDS } from './settings-schema.js'
-export { isFormula, needsApostrophe } from './spreadsheet.js'
-export { checkArgumentCount, checkStatementCount } from './statement-count.js'
-export { isStatementRefusal } from './statement-refusal.js'
-export { streamStopped, tooManyStreams } from './stream-errors.js'
-export type { Reached } from './transfer.js'
+} from './records/records.js'
+export type { ContentHash } from './records/replica-findings.js'
+export { type Roster, type RosterMember, RosterSchema } from './records/roster-record.js'
+export type { SettingEntry, SettingsRecord, SettingValue, SettingValues } from './records/settings-record.js'
+export { SettingValuesSchema } from './records/settings-record.js'
+export type { AuditAction, AuditEntry, AuditLog } from './requests/audit.js'
+export { Cancellation, type CancelSignal } from './requests/cancellation.js'
+export type { RateState } from './requests/client-protocol.js'
 export {
-  type ImportReport,
-  jobOfTransfer,
-  nodeOfTransfer,
-  type OrphanRows,
-  TRANSFER_PHASES,
-  type TransferStatus,
-  transferId,
-} from './transfer.js'
+  CLIENT_PROTOCOL,
+  type ClientRequest,
+  type ClientResponse,
+  type ResultMeta,
+} from './requests/client-protocol.js'
+export { ClientRequestSchema, JoinRoleSchema } from './requests/client-protocol-schema.js'
+export { type ForwardRequest, ForwardRequestSchema, type Principal, PrincipalSchema } from './requests/forward.js'
+export { importSettingsOf, settingsOfFileName } from './requests/import-settings.js'
+export { commitInSteps } from './requests/open-transactions.js'
+export { checkArgumentCount, checkStatementCount } from './requests/statement-count.js'
+export { isStatementRefusal } from './requests/statement-refusal.js'
+export { streamStopped, tooManyStreams } from './requests/stream-errors.js'
+export { SETTING_NAMES } from './settings/settings.js'
+export type { DatabaseSettings, Settings, SettingsChange, SettingsResult } from './settings/settings-forms.js'
+export { formatMaxSize } from './settings/settings-forms.js'
+export { SETTINGS_CHANGE_FIELDS } from './settings/settings-schema.js'
 export {
   BYTES_PATTERN,
   DURATION_MAX_MS,
@@ -285,23 +314,7 @@ export {
   formatSize,
   parseBytes,
   parseDuration,
-} from './units.js'
-export {
-  type ActivityPeriod,
-  type ActivityPoint,
-  type ActivityResult,
-  DATABASE_FILTERS,
-  DATABASE_SORTS,
-  type DatabaseFilter,
-  type DatabasePage,
-  type DatabaseSort,
-  type DatabaseSummary,
-  STATEMENT_SORTS,
-  type StatementSort,
-  type StatementUsage,
-  type UsageCounts,
-  type UsageResult,
-} from './usage.js'
+} from './settings/units.js'
 export {
   asReal,
   checkSqlValue,
@@ -321,5 +334,3 @@ export {
   toJsonValue,
   type WholeReal,
 } from './values.js'
-export { DATA_VERSION_PROTOCOL, WATCH_PROTOCOL, type WatchChange } from './watch.js'
-export { DataVersionRequestSchema } from './watch-schema.js'

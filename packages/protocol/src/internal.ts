@@ -1,19 +1,6 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
-export { lifeIdOf } from './database-life.js'
-export {
-  COPY_PIECE_BYTES,
-  type CopyPiece,
-  CopyPieceSchema,
-  FETCHED_SEED_MAX_BYTES,
-  FILE_PROTOCOL,
-  type FileRequest,
-  FileRequestSchema,
-  type PieceRequest,
-} from './file-requests.js'
-export type { NarrowRights } from './forward.js'
-export { SET_BACK_STEP, setBacksOf } from './history.js'
-export { HISTORY_FILL_PROTOCOL, type HistoryFill, HistoryFillSchema } from './history-fill.js'
+export { endOfString } from './encoding/parse-json.js'
 export {
   ANCESTORS_LEVEL,
   CHANGED_REPORTS_LEVEL,
@@ -25,13 +12,27 @@ export {
 } from './levels.js'
 export type { CopyPlan } from './messages/copy.js'
 export { type FieldForm, type FieldTable, levelFor, OPERATION_FIELDS } from './operations/field-traits.js'
-export { endOfString } from './parse-json.js'
+export { SET_BACK_STEP, setBacksOf } from './operations/results/history.js'
+export {
+  COPY_PIECE_BYTES,
+  type CopyPiece,
+  CopyPieceSchema,
+  FETCHED_SEED_MAX_BYTES,
+  FILE_PROTOCOL,
+  type FileRequest,
+  FileRequestSchema,
+  type PieceRequest,
+} from './peers/file-requests.js'
+export { HISTORY_FILL_PROTOCOL, type HistoryFill, HistoryFillSchema } from './peers/history-fill.js'
 export {
   QUARANTINE_PROTOCOL,
   QUARANTINE_QUESTION_MAX,
   type QuarantinedReplicas,
   QuarantinedReplicasSchema,
-} from './quarantine-question.js'
+} from './peers/quarantine-question.js'
+export { lifeIdOf } from './records/database-life.js'
+export { EMPTY_HASH, lacksMigration, readStamp, type StampRecord } from './records/schema-stamp.js'
+export { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES, type SyncClaim } from './records/sync.js'
 export {
   REMOTE_READ_MAX_BYTES,
   REMOTE_READ_PROTOCOL,
@@ -40,8 +41,7 @@ export {
   type RemoteRead,
   RemoteReadsSchema,
 } from './remote-reads.js'
-export { EMPTY_HASH, lacksMigration, readStamp, type StampRecord } from './schema-stamp.js'
-export { type Heir, type NamedSetting, SETTING_ROWS, SETTINGS, type Setting } from './settings.js'
-export { effectOf, SETTING_KINDS, writtenSetting } from './settings-forms.js'
-export { SETTINGS_FIELDS } from './settings-schema.js'
-export { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES, type SyncClaim } from './sync.js'
+export type { NarrowRights } from './requests/forward.js'
+export { type Heir, type NamedSetting, SETTING_ROWS, SETTINGS, type Setting } from './settings/settings.js'
+export { effectOf, SETTING_KINDS, writtenSetting } from './settings/settings-forms.js'
+export { SETTINGS_FIELDS } from './settings/settings-schema.js'

@@ -1,4 +1,4 @@
-import { toBase64 } from './base64.js'
+import { toBase64 } from './encoding/base64.js'
 
 /** How {@link writeJson} writes numbers that not all readers of JSON can take. */
 export interface WriteJsonOptions {

@@ -1,5 +1,5 @@
 import { Type } from '@sinclair/typebox'
-import type { JsonRows } from './json-rows.js'
+import type { JsonRows } from './encoding/json-rows.js'
 import type { SqlValue } from './values.js'
 
 /** The libp2p protocol of remote reads. A request is a list of {@link RemoteRead}, and its response has a {@link RemoteOutcome} for each. */

@@ -1,4 +1,4 @@
-import { fromBase64, toBase64 } from './base64.js'
+import { fromBase64, toBase64 } from './encoding/base64.js'
 import { DbClusterError } from './errors.js'
 
 /**

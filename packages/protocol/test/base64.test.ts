@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals'
-import { fromBase64, toBase64 } from '../src/base64.js'
+import { fromBase64, toBase64 } from '../src/encoding/base64.js'
 
 const { Buffer } = globalThis
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { Type } from '@sinclair/typebox'
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js'
-import { compileSchema } from '../src/compile-schema.js'
+import { compileSchema } from '../src/encoding/compile-schema.js'
 
 const closed = { additionalProperties: false }
 const Point = Type.Object({ x: Type.Integer({ minimum: 0 }), name: Type.Optional(Type.String()) }, closed)

@@ -17,7 +17,7 @@ import {
   splitInternalName,
   toJsonValue,
 } from '../src/index.js'
-import { InternalNameSchema } from '../src/internal-name-schema.js'
+import { InternalNameSchema } from '../src/records/internal-name-schema.js'
 
 describe('values', () => {
   const values: SqlValue[] = [

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from '@jest/globals'
 import { levelFor } from '../src/client.js'
 import { LEVEL } from '../src/levels.js'
-import { SETTING_ROWS } from '../src/settings.js'
-import { effectOf, SETTING_KINDS } from '../src/settings-forms.js'
+import { SETTING_ROWS } from '../src/settings/settings.js'
+import { effectOf, SETTING_KINDS } from '../src/settings/settings-forms.js'
 
 test('the table in docs/settings.md is that of the code', () => {
   const page = readFileSync(new URL('../../../docs/settings.md', import.meta.url), 'utf8')

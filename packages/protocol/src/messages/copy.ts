@@ -1,8 +1,8 @@
 import { type Static, Type } from '@sinclair/typebox'
-import { BallotSchema, PeerIdSchema } from '../ballot.js'
-import { InternalNameSchema } from '../internal-name-schema.js'
 import { LIMITS } from '../limits.js'
-import { DatabaseRecordSchema, PlacementSchema } from '../records.js'
+import { BallotSchema, PeerIdSchema } from '../records/ballot.js'
+import { InternalNameSchema } from '../records/internal-name-schema.js'
+import { DatabaseRecordSchema, PlacementSchema } from '../records/records.js'
 import { StopRecordSchema } from './life.js'
 
 // Level 5. These messages replace one voter of a sleeping database with a copy. `packages/coordinator/SPEC.md` has their rules.

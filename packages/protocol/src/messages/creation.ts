@@ -1,9 +1,9 @@
 import { type Static, Type } from '@sinclair/typebox'
-import { BallotSchema } from '../ballot.js'
-import { InternalNameSchema } from '../internal-name-schema.js'
 import { LIMITS } from '../limits.js'
-import { DatabaseRecordSchema, DecreeSchema, ReplicaAssignmentSchema } from '../records.js'
-import { RosterSchema } from '../roster-record.js'
+import { BallotSchema } from '../records/ballot.js'
+import { InternalNameSchema } from '../records/internal-name-schema.js'
+import { DatabaseRecordSchema, DecreeSchema, ReplicaAssignmentSchema } from '../records/records.js'
+import { RosterSchema } from '../records/roster-record.js'
 
 const closed = { additionalProperties: false } as const
 const name = { name: InternalNameSchema }

@@ -1,5 +1,5 @@
 import { type Static, Type } from '@sinclair/typebox'
-import { type Checker, createChecker } from '../codec.js'
+import { type Checker, createChecker } from '../encoding/codec.js'
 import { DbClusterError } from '../errors.js'
 import * as copy from './copy.js'
 import * as creation from './creation.js'

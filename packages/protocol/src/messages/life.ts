@@ -1,7 +1,7 @@
 import { type Static, Type } from '@sinclair/typebox'
-import { InternalNameSchema } from '../internal-name-schema.js'
 import { LIMITS } from '../limits.js'
-import { DatabaseRecordSchema } from '../records.js'
+import { InternalNameSchema } from '../records/internal-name-schema.js'
+import { DatabaseRecordSchema } from '../records/records.js'
 
 const closed = { additionalProperties: false } as const
 const Index = Type.Integer({ minimum: 0 })

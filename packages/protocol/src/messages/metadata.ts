@@ -1,5 +1,5 @@
 import { Type } from '@sinclair/typebox'
-import { RecordSchema } from '../records.js'
+import { RecordSchema } from '../records/records.js'
 
 const closed = { additionalProperties: false } as const
 const Key = Type.String({ maxLength: 160 })

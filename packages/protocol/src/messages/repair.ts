@@ -1,8 +1,8 @@
 import { Type } from '@sinclair/typebox'
-import { PeerIdSchema } from '../ballot.js'
-import { InternalNameSchema } from '../internal-name-schema.js'
 import { LIMITS } from '../limits.js'
-import { DatabaseRecordSchema, ReplicaAssignmentSchema } from '../records.js'
+import { PeerIdSchema } from '../records/ballot.js'
+import { InternalNameSchema } from '../records/internal-name-schema.js'
+import { DatabaseRecordSchema, ReplicaAssignmentSchema } from '../records/records.js'
 import { DeclineReasonSchema } from './creation.js'
 
 const closed = { additionalProperties: false } as const

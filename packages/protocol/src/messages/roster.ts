@@ -1,8 +1,8 @@
 import { type Static, Type } from '@sinclair/typebox'
-import { BallotSchema } from '../ballot.js'
-import { InternalNameSchema } from '../internal-name-schema.js'
-import { DatabaseRecordSchema } from '../records.js'
-import { RosterMemberSchema, RosterSchema } from '../roster-record.js'
+import { BallotSchema } from '../records/ballot.js'
+import { InternalNameSchema } from '../records/internal-name-schema.js'
+import { DatabaseRecordSchema } from '../records/records.js'
+import { RosterMemberSchema, RosterSchema } from '../records/roster-record.js'
 import { AcceptedSchema, EndStateSchema } from './creation.js'
 
 const closed = { additionalProperties: false } as const

@@ -1,5 +1,5 @@
 import { Type } from '@sinclair/typebox'
-import { DatabaseRecordSchema } from '../records.js'
+import { DatabaseRecordSchema } from '../records/records.js'
 
 const closed = { additionalProperties: false } as const
 const exchange = { exchangeId: Type.String({ pattern: '^[0-9a-f]{32}$' }), record: DatabaseRecordSchema }

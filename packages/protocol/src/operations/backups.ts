@@ -1,9 +1,9 @@
-import type { BackupInfo, BackupSummary } from '../backup-info.js'
-import type { ListRequest, Paged } from '../lists.js'
-import type { TransferStatus } from '../transfer.js'
 import type { AppName, Count, DatabaseName, OnDatabase, RandomId, ShortText, Wake } from './fields.js'
 import type { Moment } from './history.js'
 import type { JobInput } from './jobs.js'
+import type { BackupInfo, BackupSummary } from './results/backup-info.js'
+import type { ListRequest, Paged } from './results/lists.js'
+import type { TransferStatus } from './results/transfer.js'
 
 /** The operations on backups. */
 export interface BackupOperations {

@@ -1,12 +1,12 @@
-import type { DatabaseStatusResult } from '../database-status.js'
-import type { ErasurePreview } from '../erasure.js'
-import type { ListRequest, Paged } from '../lists.js'
-import type { MoveStatus } from '../placement-status.js'
-import type { SettingsChange, SettingsResult } from '../settings-forms.js'
-import type { TransferStatus } from '../transfer.js'
+import type { SettingsChange, SettingsResult } from '../settings/settings-forms.js'
 import type { DatabaseName, ExpiryMs, FirstLabels, Flag, OnDatabase, RandomId, ShortText, Wake } from './fields.js'
 import type { JobInput } from './jobs.js'
 import type { KeyHash, KeyInfo, KeyName, Scope } from './keys.js'
+import type { DatabaseStatusResult } from './results/database-status.js'
+import type { ErasurePreview } from './results/erasure.js'
+import type { ListRequest, Paged } from './results/lists.js'
+import type { MoveStatus } from './results/placement-status.js'
+import type { TransferStatus } from './results/transfer.js'
 
 /** The operations on a database as a whole. */
 export interface DatabaseOperations {

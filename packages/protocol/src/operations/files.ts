@@ -1,6 +1,6 @@
-import type { TransferStatus } from '../transfer.js'
 import type { Count, Flag, OnDatabase, TableName, Wake } from './fields.js'
 import type { JobInput, OnJob } from './jobs.js'
+import type { TransferStatus } from './results/transfer.js'
 
 /** The operations on a database as a file. The file travels in parts, so each request is short and can be retried. */
 export interface FileOperations {

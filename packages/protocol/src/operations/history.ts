@@ -1,5 +1,3 @@
-import type { HistoryPage, HistoryPosition } from '../history.js'
-import type { TransferStatus } from '../transfer.js'
 import type {
   Count,
   DatabaseName,
@@ -13,6 +11,8 @@ import type {
   Wake,
 } from './fields.js'
 import type { JobInput } from './jobs.js'
+import type { HistoryPage, HistoryPosition } from './results/history.js'
+import type { TransferStatus } from './results/transfer.js'
 
 /** The operations on the history of a database, and on branches. */
 export interface HistoryOperations {

@@ -1,6 +1,6 @@
-import type { JOB_STATES, JobList } from '../jobs.js'
-import type { TransferStatus } from '../transfer.js'
 import type { AppName, OnDatabase, RandomId } from './fields.js'
+import type { JOB_STATES, JobList } from './results/jobs.js'
+import type { TransferStatus } from './results/transfer.js'
 
 /** The operations that follow and end jobs. */
 export interface JobOperations {

@@ -1,7 +1,8 @@
-import type { CapacityResult } from '../capacity.js'
-import type { ListRequest, PageSize } from '../lists.js'
-import type { OverviewResult, ReplicaMap } from '../overview.js'
-import type { RequestedScrub, ScrubStatus } from '../scrub.js'
+import type { Count, NoInput, OfApp, OnDatabase, Real, ShortText } from './fields.js'
+import type { CapacityResult } from './results/capacity.js'
+import type { ListRequest, PageSize } from './results/lists.js'
+import type { OverviewResult, ReplicaMap } from './results/overview.js'
+import type { RequestedScrub, ScrubStatus } from './results/scrub.js'
 import type {
   ActivityPeriod,
   ActivityResult,
@@ -10,8 +11,7 @@ import type {
   DatabaseSort,
   StatementSort,
   UsageResult,
-} from '../usage.js'
-import type { Count, NoInput, OfApp, OnDatabase, Real, ShortText } from './fields.js'
+} from './results/usage.js'
 
 /** The operations that report usage, health and capacity, and those of the scrub. None of them wakes a database or keeps one awake. */
 export interface MonitorOperations {

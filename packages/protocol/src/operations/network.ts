@@ -1,8 +1,8 @@
-import type { InventoryResult } from '../database-status.js'
-import type { ListRequest } from '../lists.js'
-import type { NetworkStatus } from '../network-status.js'
 import type { NoInput, OfApp, ShortText } from './fields.js'
 import type { KeyHash } from './keys.js'
+import type { InventoryResult } from './results/database-status.js'
+import type { ListRequest } from './results/lists.js'
+import type { NetworkStatus } from './results/network-status.js'
 
 /** The operations on the network and its nodes. */
 export interface NetworkOperations {

@@ -1,5 +1,5 @@
-import type { ListFilters, PageSize } from '../lists.js'
 import type { DatabaseName, Flag, OnDatabase, Peek, TableName } from './fields.js'
+import type { ListFilters, PageSize } from './results/lists.js'
 import type { WriteResult } from './sql.js'
 
 /** The operations on the schema of a database. */

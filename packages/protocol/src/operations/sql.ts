@@ -1,9 +1,9 @@
-import type { Consistency } from '../consistency.js'
+import type { RowsResult } from '../encoding/json-rows.js'
 import type { ErrorBody } from '../errors.js'
-import type { RowsResult } from '../json-rows.js'
 import type { SqlArgs } from '../values.js'
-import type { WatchResult } from '../watch.js'
+import type { Consistency } from './consistency.js'
 import type { Count, Flag, OnDatabase, Peek } from './fields.js'
+import type { WatchResult } from './results/watch.js'
 
 /** The operations that run statements. */
 export interface SqlOperations {

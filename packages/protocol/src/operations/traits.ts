@@ -1,7 +1,7 @@
 import { TRAITS } from '../../generated/operations.js'
 import { LIMITS } from '../limits.js'
-import { SELECTOR_FIELDS, selectionOf } from '../lists.js'
 import type { AuditedOperation, DataOperation, Operation, OperationName, OperationTraits } from './declaration.js'
+import { SELECTOR_FIELDS, selectionOf } from './results/lists.js'
 
 /** The traits of every operation, by its name. Authorization, audit, time limits, retries and routing go by them. */
 export const OPERATIONS: Readonly<Record<OperationName, OperationTraits & { readonly audit?: AuditedOperation }>> =

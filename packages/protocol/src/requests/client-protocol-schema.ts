@@ -1,0 +1,27 @@
+import { type TSchema, type TUnsafe, Type } from '@sinclair/typebox'
+import { SCHEMAS } from '../../generated/schemas.js'
+import type { Operation } from '../operations/declaration.js'
+import type { JoinRole } from '../operations/network.js'
+import type { ClientRequest } from './client-protocol.js'
+
+/** Checks an {@link Operation} by the one schema that its `op` names: to try them all takes ten times as long. */
+const AnyOperationSchema = Type.Unsafe<Operation>({
+  type: 'object',
+  discriminator: { propertyName: 'op' },
+  required: ['op'],
+  oneOf: Object.values(SCHEMAS),
+})
+
+/** Checks a {@link ClientRequest} where it arrives. */
+export const ClientRequestSchema = Type.Object(
+  {
+    credential: Type.Optional(Type.String({ maxLength: 8_192 })),
+    requestId: Type.String({ minLength: 1, maxLength: 128 }),
+    timeoutMs: Type.Integer({ minimum: 1, maximum: 600_000 }),
+    operation: AnyOperationSchema,
+  },
+  { additionalProperties: false },
+) satisfies TSchema & { readonly static: ClientRequest }
+
+/** Accepts a `JoinRole`. */
+export const JoinRoleSchema: TUnsafe<JoinRole> = SCHEMAS.invite.properties.role
