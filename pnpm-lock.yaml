@@ -615,6 +615,9 @@ importers:
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@dbcluster/query':
+        specifier: workspace:>=0.1.0 || 0.6.0-dev
+        version: link:../query
       '@dbcluster/replica':
         specifier: workspace:*
         version: link:../replica
@@ -1315,6 +1318,9 @@ importers:
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@dbcluster/query':
+        specifier: workspace:>=0.1.0 || 0.6.0-dev
+        version: link:../query
       '@dbcluster/replica':
         specifier: workspace:*
         version: link:../replica
@@ -1811,6 +1817,9 @@ importers:
       '@dbcluster/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@dbcluster/query':
+        specifier: workspace:>=0.1.0 || 0.6.0-dev
+        version: link:../query
       '@dbcluster/reader':
         specifier: workspace:*
         version: link:../reader
@@ -1821,6 +1830,9 @@ importers:
         specifier: workspace:*
         version: link:../sql
     devDependencies:
+      '@dbcluster/ports':
+        specifier: workspace:*
+        version: link:../ports
       '@jest/globals':
         specifier: 'catalog:'
         version: 30.5.2

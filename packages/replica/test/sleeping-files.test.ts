@@ -1,0 +1,183 @@
+import { existsSync } from 'node:fs'
+import { monotonicMs } from '@dbcluster/base'
+import type { Operation, StopRecord, TransferStatus } from '@dbcluster/protocol'
+import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
+import { CREDENTIAL, createWorld, HERE, recordOf, type World } from '@dbcluster/query/test-world'
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
+
+const NAME = 'app_users'
+const STOPPED: StopRecord = { clusterId: 'c'.repeat(32), run: 3, lastIndex: 7, lastTerm: 2, voters: [] }
+
+let sleeper: TestReplica
+beforeAll(async () => {
+  sleeper = await startReplica()
+  await sleeper.replica.client.execute([{ sql: 'CREATE TABLE t (a)' }, { sql: 'INSERT INTO t VALUES (1), (2)' }])
+  await sleeper.sleep()
+})
+afterAll(() => sleeper?.stop())
+
+/** What the others say, what the core has, and what lies on the disk. */
+let proof: () => Promise<StopRecord | undefined>
+let known: StopRecord | undefined
+let onDisk: StopRecord | undefined
+let world: World
+beforeEach(() => {
+  proof = async () => known
+  known = STOPPED
+  onDisk = STOPPED
+  world = createWorld({ records: [recordOf(NAME, ['nodeA', HERE, 'nodeB'])] })
+  const { coordinator, replicas, gates } = world.components
+  Object.assign(coordinator, {
+    ask: async () => ({ proof: await proof() }),
+    ownReplica: () => ({ awakeBecause: undefined, leaderless: false, ...(known && { stopped: known }) }),
+  })
+  Object.assign(replicas, { file: () => sleeper.replica.file, stopRecord: async () => onDisk })
+  gates.close(NAME)
+})
+
+/** The answer, or `woken` where the database has to wake for it: the request waits at the gate. */
+const ask = async (operation: Operation): Promise<unknown> => {
+  const end = new AbortController()
+  const woken = new Promise((resolve) => world.components.gates.onHeld(() => resolve('woken')))
+  const answer = world.ask(operation, { signal: end.signal }).then((response) => {
+    return response.ok ? response.result : response.error.code
+  })
+  return Promise.race([woken, answer]).finally(() => end.abort())
+}
+const about = { database: 'users', statement: { sql: 'SELECT a FROM t' } } as const
+const ROWS = { columns: ['a'], rows: [[1], [2]] }
+
+describe('a database that sleeps', () => {
+  test('wakes for a read if its stop record cannot be read', async () => {
+    Object.assign(world.components.replicas, { stopRecord: () => Promise.reject(new Error('EIO')) })
+    expect(await ask({ op: 'query', ...about })).toBe('woken')
+  })
+
+  test('is read from the file of the stopped replica, whatever only reads', async () => {
+    for (const consistency of ['none', 'weak', 'linearizable', 'strong'] as const)
+      expect(await ask({ op: 'query', ...about, consistency })).toEqual(ROWS)
+    expect(await ask({ op: 'execute', ...about })).toMatchObject(ROWS)
+    const batch = await ask({
+      op: 'batch',
+      database: 'users',
+      statements: [about.statement, { sql: 'SELECT b FROM t' }],
+    })
+    expect(batch).toMatchObject({ results: [ROWS, { error: { code: 'SQL_ERROR', statement_index: 1 } }] })
+    expect(await ask({ op: 'schema', database: 'users' })).toMatchObject({ tables: [{ name: 't', columns: ['a'] }] })
+    expect(await ask({ op: 'query', database: 'users', statement: { sql: 'SELECT b FROM t' } })).toBe('SQL_ERROR')
+  })
+
+  test('is read as soon as its replica here has stopped, at the level `none` too', async () => {
+    known = undefined
+    proof = async () => {
+      known = STOPPED
+      return STOPPED
+    }
+    expect(await ask({ op: 'query', ...about, consistency: 'none' })).toEqual(ROWS)
+  })
+
+  test('tells when it was last read', async () => {
+    await ask({ op: 'query', ...about })
+    const { lastOperation, inFlight } = world.components.gates.of(NAME)
+    expect({ lastOperation, inFlight }).toEqual({ lastOperation: 'query', inFlight: 0 })
+  })
+
+  test('is exported from that file, and can be copied by the node itself', async () => {
+    const { transfer } = (await ask({ op: 'export', database: 'users', format: 'sqlite' })) as TransferStatus
+    let status: TransferStatus
+    do status = await world.result<TransferStatus>({ op: 'transfer', transfer })
+    while (status.bytes === null)
+    const { bytes } = await world.result<{ readonly bytes: Uint8Array }>({ op: 'readPart', transfer, at: 0 })
+    expect(Buffer.from(bytes).toString('latin1')).toMatch(/^SQLite format 3\0/)
+    await world.result({ op: 'endTransfer', transfer })
+    expect(world.components.gates.isClosed(NAME)).toBe(true)
+    const how = { to: `${sleeper.replica.file}.copy`, signal: new AbortController().signal }
+    expect(await world.service.copyWhole(NAME, how)).toEqual({
+      asleepSinceRun: expect.any(Number),
+      position: { index: expect.any(Number), recovery: 0 },
+    })
+    expect(existsSync(how.to)).toBe(true)
+    expect(world.components.gates.isClosed(NAME)).toBe(true)
+  })
+
+  test('wakes for a write, but not for a transaction that only reads', async () => {
+    expect(await ask({ op: 'execute', database: 'users', statement: { sql: 'DELETE FROM t' } })).toBe('woken')
+    const statements = [{ sql: 'SELECT ? AS text', args: ['\0'] }]
+    expect(await ask({ op: 'transaction', database: 'users', statements })).toMatchObject({
+      results: [{ rows: [['\0']] }],
+    })
+  })
+})
+
+describe('a read wakes the database', () => {
+  const wakes = (): Promise<void> => expect(ask({ op: 'query', ...about })).resolves.toBe('woken')
+
+  test('when no majority says that it sleeps; one of the level `none` asks nobody', async () => {
+    proof = async () => undefined
+    expect(await ask({ op: 'query', ...about, consistency: 'none' })).toEqual(ROWS)
+    await wakes()
+  })
+
+  test('when the replica here had not applied everything', async () => {
+    known = undefined
+    await wakes()
+  })
+
+  test.each([
+    ['was emptied', undefined],
+    ['is an older copy', { ...STOPPED, run: 2, lastIndex: 5 }],
+  ])('when the directory of the replica %s', async (_, found) => {
+    onDisk = found
+    await wakes()
+  })
+
+  test('that begins to wake while it is read', async () => {
+    proof = async () => {
+      const before = known
+      known = undefined
+      return before
+    }
+    await wakes()
+  })
+})
+
+describe('another process of the node', () => {
+  const grant = () => world.service.grant({ credential: CREDENTIAL, database: 'users', requests: 0, proven: false })
+
+  test('may read the file for a moment, while the database sleeps on', async () => {
+    const granted = await grant()
+    expect(granted).toMatchObject({ file: { path: sleeper.replica.file, run: 'asleep in 3' }, term: 2 })
+    expect((granted?.untilMs ?? Number.POSITIVE_INFINITY) - monotonicMs()).toBeLessThanOrEqual(100)
+    expect(world.components.gates.isClosed(NAME)).toBe(true)
+  })
+
+  test('may not when the database wakes meanwhile, or when no majority says that it sleeps', async () => {
+    proof = async () => {
+      known = undefined
+      return STOPPED
+    }
+    expect(await grant()).toBeUndefined()
+    known = STOPPED
+    proof = async () => undefined
+    expect(await grant()).toBeUndefined()
+  })
+
+  test('may not when its directory is an older copy', async () => {
+    onDisk = { ...STOPPED, run: 2, lastIndex: 5 }
+    expect(await grant()).toBeUndefined()
+  })
+})
+
+test('a file that is about to be replaced is let go, and what was read of it is void', async () => {
+  let told: (() => void) | undefined
+  proof = () =>
+    new Promise((resolve) => {
+      told = () => resolve(known)
+    })
+  const answer = ask({ op: 'query', ...about })
+  while (told === undefined) await new Promise(setImmediate)
+  const released = world.service.releaseFile(sleeper.replica.file)
+  told()
+  await released
+  expect(await answer).toBe('woken')
+})
