@@ -14,6 +14,7 @@ const OF_NODE = [
   'prebuilds',
   'sqlite',
   'sqlite3.wasm',
+  'sqlite3-reads.wasm',
   'dashboard',
 ]
 

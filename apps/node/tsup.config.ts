@@ -6,6 +6,7 @@ import { addDashboard, cachedApplication, WITH_BINDINGS, writeMain } from '../..
 
 const SQLITE = '../../packages/reader/node_modules/@photostructure/sqlite'
 const WASM = '../../packages/reader/node_modules/@sqlite.org/sqlite-wasm/sqlite-wasm/jswasm/sqlite3.wasm'
+const WASM_OF_READS = '../../packages/reader/node_modules/sqlite-wasm-reads/dist/sqlite3.wasm'
 
 /** The node and the processes that it starts, each program in one file. */
 const PROGRAMS = {
@@ -32,6 +33,7 @@ const onSuccess = async (): Promise<void> => {
   await cp('node_modules/classic-level/prebuilds', 'dist/prebuilds', options)
   await cp(`${SQLITE}/prebuilds`, 'dist/sqlite/prebuilds', options)
   await cp(WASM, 'dist/sqlite3.wasm')
+  await cp(WASM_OF_READS, 'dist/sqlite3-reads.wasm')
   await copyVectorLibrary()
   addDashboard()
   writeMain('node')

@@ -109,7 +109,8 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
   })
   const processesPerTenant = Math.max(2, availableParallelism())
   // One database gets a quarter of all processes, and so one for each processor.
-  const readers = { program: programs.reader, processesPerTenant, processesMax: 4 * processesPerTenant }
+  const processesMax = 4 * processesPerTenant
+  const readers = { program: programs.reader, processesPerTenant, processesMax, budgetMs: config.sql.readBudgetMs }
   const reader = new FileReader(readers)
   onStop(() => reader.close())
   const sqliteOptions = await sqliteOptionsOf(binary.path, config.node.dataDir)
@@ -135,7 +136,6 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     onRequest: metrics.rqlitedRequest,
     readRows: (file, sql) => reader.hiddenRows(file, sql),
     releaseFile: (path) => Promise.all([reader.release(path), serving?.release(path), query.releaseFile(path)]),
-    reopenFile: (path) => reader.reopen(path),
     betweenViews: (path, isRequired, take) =>
       reader.views.checkpoint(path, isRequired, () => query.pageLogs.duringCheckpoint(path, take)),
     beforeVotersChange: (name, committed) => query.leases.beforeVotersChange(name, committed),

@@ -111,6 +111,8 @@ export interface NodeConfig {
     readonly statementsMax: number
     readonly resultRowsMax: number
     readonly resultBytesMax: number
+    /** @internal */
+    readonly readBudgetMs?: number
   }
   readonly auth: {
     readonly apiKeys: readonly ApiKeyConfig[]
@@ -228,6 +230,7 @@ const toNodeConfig = (file: NodeFile, sources: NodeConfigSources): NodeConfig =>
       statementsMax: sql.max_statements,
       resultRowsMax: sql.max_result_rows,
       resultBytesMax: toBytes(sql.max_result_size),
+      readBudgetMs: toMilliseconds(sql.read_budget),
     },
     auth: {
       apiKeys: auth.api_keys.map(({ may_create, ...key }) => ({

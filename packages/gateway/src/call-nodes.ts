@@ -50,13 +50,11 @@ export const callNodes = <O extends OperationName>(
   })
 }
 
-const callOnce = async <O extends OperationName>(
+const callOnce = <O extends OperationName>(
   { transport, config }: CallComponents,
   operation: OperationOf<O> & { readonly op: O },
   caller: Caller,
 ): Promise<TransportAnswer<O>> => {
-  const immediate = await transport.answerNow?.<O>(operation, caller)
-  if (immediate !== undefined) return immediate
   const { credential, requestId, onDisconnect, timeoutMs = timeLimitOf(operation.op, config) } = caller
   const signal = new Cancellation()
   return new Promise((resolve, reject) => {

@@ -7,7 +7,14 @@ import { cursorEntries } from './cursor.js'
 import { isAboutRequest, writeError } from './errors.js'
 import type { SqlStream } from './stream.js'
 import { writeMessage } from './values.js'
-import { CursorSchema, PipelineSchema, V1_SCHEMAS, type WireBatch, type WireRequest } from './wire.js'
+import {
+  CursorSchema,
+  PipelineSchema,
+  V1_SCHEMAS,
+  type WireBatch,
+  type WirePipeline,
+  type WireRequest,
+} from './wire.js'
 
 const pipelines = createChecker(PipelineSchema)
 const cursors = createChecker(CursorSchema)
@@ -18,7 +25,7 @@ const batches = createChecker(V1_SCHEMAS.batch)
  * Checks the body of a pipeline.
  * @throws DbClusterError `INVALID_REQUEST`, also for requests in a wrong order
  */
-export const readPipeline = (body: unknown): Static<typeof PipelineSchema> => {
+export const readPipeline = (body: unknown): WirePipeline => {
   const pipeline = checked(pipelines, body)
   for (const [at, request] of pipeline.requests.entries()) {
     if (request.type === 'close' && at < pipeline.requests.length - 1) {

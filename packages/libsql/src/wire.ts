@@ -85,6 +85,7 @@ export const SocketMessageSchema = Type.Union([
 ])
 
 export type SocketRequest = Static<typeof SocketRequestSchema>
+export type WirePipeline = Static<typeof PipelineSchema>
 export type WireValue = Static<typeof ValueSchema>
 export type WireStatement = Static<typeof StatementSchema>
 export type WireCondition = Static<typeof ConditionSchema>

@@ -1,5 +1,6 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
+export type { ValueFormat } from './encoding/json-rows.js'
 export { endOfString } from './encoding/parse-json.js'
 export {
   ANCESTORS_LEVEL,

@@ -22,7 +22,7 @@ export interface RemoteRead {
 
 /**
  * The rows of a remote read, or why the sender must forward the whole request instead.
- * - `unfit`: the statement fails, returns too much, or may take longer than microseconds.
+ * - `unfit`: the statement fails, returns too much, or needs a reader process.
  * - `unavailable`: the node cannot read this database at once, for example because it does not lead it.
  */
 export type RemoteOutcome =

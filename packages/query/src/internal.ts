@@ -1,3 +1,4 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
 export { RestoreTests } from '@dbcluster/jobs'
+export { type LongWayReason, type ReadNowComponents, readNow } from './server/read-now.js'

@@ -3,7 +3,6 @@ import { pathToFileURL } from 'node:url'
 import { LruMap } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
 import { DatabaseSync, type DatabaseSyncInstance, type StatementSyncInstance } from '@photostructure/sqlite'
-import { cheapnessOf, isSmall } from './cheap-reads.js'
 import { type ExactStatement, ExactStatements, keyOf } from './exact-statements.js'
 import { ReadFailure } from './read-failure.js'
 import type { DatabaseFile, ReadStatement, ResultLimits } from './types.js'
@@ -15,8 +14,6 @@ const PREPARED_MAX = 200
 const KEPT_SQL_MAX_CHARS = 8_192
 /** How often a statement is tried while the schema keeps changing. */
 const TRIES_MAX = 3
-/** How long a small table is assumed to stay small. It cannot grow much in this time. */
-const SMALL_FOR_MS = 1_000
 /** How long SQLite waits for a lock: rqlited holds one for moments, when it opens or closes the file. */
 const BUSY_TIMEOUT_MS = 2_000
 
@@ -35,8 +32,6 @@ export class Connection {
   readonly #end: StatementSyncInstance
   readonly #statements: ExactStatements
   readonly #prepared = new LruMap<Prepared>(PREPARED_MAX)
-  /** Whether tables were small a moment ago. */
-  readonly #small = new Map<string, { readonly isSmall: boolean; readonly untilMs: number }>()
   #applicationId: StatementSyncInstance | undefined
   #schemaVersion: unknown
   /** Whether the transaction of {@link begin} has found that version. It cannot see another one. */
@@ -117,12 +112,9 @@ export class Connection {
     if (this.#database.isTransaction) this.#end.run()
   }
 
-  /** Whether a statement certainly takes microseconds only. */
-  isCheap(statement: ReadStatement, limits: ResultLimits): boolean {
-    const prepared = this.#prepare(statement, limits)
-    prepared.cheapness ??= cheapnessOf(statement.sql, this.#rows) ?? false
-    const { cheapness } = prepared
-    return cheapness !== false && (cheapness.kind === 'lookup' || this.#isSmall(cheapness.table))
+  /** @deprecated Always false, because this connection cannot end a statement. Use `FileReader.readCheap`. */
+  isCheap(_statement: ReadStatement, _limits: ResultLimits): boolean {
+    return false
   }
 
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved` */
@@ -162,7 +154,7 @@ export class Connection {
     const key = keyOf(statement)
     const known = this.#prepared.get(key)
     if (known?.rowsMax === rowsMax) return known
-    const prepared: Prepared = { ...this.#statements.prepare(statement, rowsMax), rowsMax, cheapness: undefined }
+    const prepared: Prepared = { ...this.#statements.prepare(statement, rowsMax), rowsMax }
     if (statement.sql.length <= KEPT_SQL_MAX_CHARS) this.#prepared.set(key, prepared)
     return prepared
   }
@@ -182,22 +174,34 @@ export class Connection {
     return (this.#version.get() as unknown as readonly unknown[] | undefined)?.[0]
   }
 
-  #isSmall(table: string): boolean {
-    const nowMs = performance.now()
-    const known = this.#small.get(table)
-    if (known !== undefined && known.untilMs > nowMs) return known.isSmall
-    const found = isSmall(table, this.#rows)
-    if (this.#small.size >= PREPARED_MAX) this.#small.clear()
-    this.#small.set(table, { isSmall: found, untilMs: nowMs + SMALL_FOR_MS })
-    return found
-  }
-
   #row(sql: string): readonly unknown[] {
-    return this.#rows(sql)[0] ?? []
+    return (this.#database.prepare(sql).get() as unknown as readonly unknown[] | undefined) ?? []
   }
+}
 
-  readonly #rows = (sql: string): readonly (readonly unknown[])[] =>
-    this.#database.prepare(sql).all() as unknown as readonly (readonly unknown[])[]
+/** Opens a file for one read, in this process. @throws ReadFailure */
+export const readOnce = (file: DatabaseFile, statement: ReadStatement, limits: ResultLimits): JsonRows => {
+  const connection = new Connection(file, limits.bytesMax)
+  try {
+    return connection.read(statement, limits)
+  } finally {
+    connection.close()
+  }
+}
+
+/**
+ * Lets SQLite rebuild the index of a file's write-ahead log, unless a process has the file open. After a crash of the machine, the
+ * index may lack commits. @throws ReadFailure
+ */
+export const checkWalIndex = (path: string): void => {
+  const database = open({ path, run: '' }, 1_024)
+  try {
+    database.exec('PRAGMA schema_version')
+  } catch (error) {
+    throw readFailure(error)
+  } finally {
+    database.close()
+  }
 }
 
 const open = ({ path, isImmutable }: DatabaseFile, valueMaxBytes: number): DatabaseSyncInstance => {

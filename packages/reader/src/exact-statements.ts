@@ -1,6 +1,5 @@
 import { isWhole, type JsonRows } from '@dbcluster/protocol'
 import type { DatabaseSyncInstance, StatementSyncInstance } from '@photostructure/sqlite'
-import type { Cheapness } from './cheap-reads.js'
 import { ExactJson } from './exact-json.js'
 import { addFastDistances, mayCallFastDistance } from './functions/fast-distances.js'
 import { addLibsqlFunctions } from './functions/libsql-functions.js'
@@ -18,8 +17,6 @@ export interface ExactStatement {
   readonly columns: readonly string[]
   /** Declared types of the columns, if they are wanted. */
   readonly types: readonly (string | null)[] | undefined
-  /** Why the statement is cheap, or false. Undefined until that is checked. */
-  cheapness?: Cheapness | false | undefined
 }
 
 /** The number of rows, and their arrays and objects as JSON, without the outer brackets. */
@@ -130,7 +127,7 @@ const NAMES_MAX_CHARS = 48 * 1024 * 1024
 
 /** Reads rows one at a time, up to the first one beyond the limit. It adds the positions of whole reals to `reals`. */
 const collect = (
-  { plain, columns, withObjects, cheapness }: ExactStatement,
+  { plain, columns, withObjects }: ExactStatement,
   bound: readonly unknown[],
   { json, rowsMax, reals }: { readonly json: ExactJson; readonly rowsMax: number; readonly reals: number[] },
 ): Collected => {
@@ -138,10 +135,7 @@ const collect = (
   const nameChars = fields.reduce((sum, [name]) => sum + name.length, 0)
   const arrays: string[] = []
   const objects: string[] = []
-  // An iterator of the binding costs more than the one row of a lookup.
-  const rows =
-    cheapness && cheapness.kind === 'lookup' ? [plain.get(...bound)].filter(Boolean) : plain.iterate(...bound)
-  for (const row of rows as Iterable<readonly unknown[]>) {
+  for (const row of plain.iterate(...bound) as Iterable<readonly unknown[]>) {
     if (arrays.length === rowsMax) return [rowsMax + 1, null]
     const values = row.map((value, at) => {
       // The binding gives integers as bigints.

@@ -1,7 +1,12 @@
+import { DATABASE_HEADER } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
-import { simpleTableOf } from './cheap-reads.js'
+import type { ValueFormat } from '@dbcluster/protocol/internal'
+import { readOnce } from './connection.js'
 import { openTrial, type Trial } from './deprecated-copy.js'
-import { Lookups } from './lookups.js'
+import { schemaVersionOf } from './inline/inline-connection.js'
+import { type InlineJob, InlineReads, mayRunInline } from './inline/inline-reads.js'
+import type { MoveReason } from './inline/moves.js'
+import { Turns } from './inline/turns.js'
 import { PageChecks } from './page-checks.js'
 import { ReaderPool, type ReaderPoolInit } from './process/reader-pool.js'
 import { ReadFailure } from './read-failure.js'
@@ -9,80 +14,88 @@ import type { Times } from './times.js'
 import type { Caller, DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from './types.js'
 import { PrivateViews } from './views/private-views.js'
 
-/** More cheap statements than this would block the calling process for too long. */
-const INLINE_STATEMENTS_MAX = 32
+const DEFAULT_BUDGET_MS = 2
+/** Of a table of the node that is read in this process. */
+const HIDDEN_LIMITS = { rowsMax: 1_000, bytesMax: 256 * 1024 } as const
 
-/** A read that waits for the end of this turn of the event loop. */
-interface Waiting {
-  readonly path: string
-  readonly run: () => void
-  readonly reject: (error: unknown) => void
-}
-
-/**
- * Reads files that rqlited writes. Cheap reads run in this process. All others run in a reader process, which is
- * killed when the read times out.
- */
+/** Reads files that rqlited writes. A read begins in this process, and moves to a reader process if it takes long. */
 export class FileReader {
   /** Runs statements on these files without changing them. */
   readonly views: PrivateViews
-  readonly #lookups = new Lookups()
-  readonly #pages = new PageChecks(this.#lookups)
+  readonly #budgetMs: number
+  readonly #inline = new InlineReads()
+  readonly #turns = new Turns()
+  readonly #pages = new PageChecks()
   readonly #pool: ReaderPool
-  /** Cheap reads that run at the end of this turn of the event loop. */
-  #waiting: Waiting[] = []
 
   constructor(init: ReaderPoolInit) {
+    this.#budgetMs = init.budgetMs ?? DEFAULT_BUDGET_MS
     this.#pool = new ReaderPool(init)
     this.views = new PrivateViews(init)
   }
 
   /** False if the text alone shows that {@link readCheap} will not run a statement. @internal */
   static mayBeCheap(sql: string): boolean {
-    return simpleTableOf(sql) !== undefined
+    return mayRunInline(sql)
+  }
+
+  /**
+   * Reads at once, in this process.
+   * @returns the rows, or why {@link read} has to get them. `busy`: reads have used up this turn of the event loop
+   * @internal
+   */
+  readNow(job: ReadJob, times?: Times, format?: ValueFormat): JsonRows | MoveReason | 'busy' {
+    return this.#turns.hasTime ? this.#readOne(job, times, format) : 'busy'
   }
 
   /** @throws ReadFailure `sqlite`, `rows`, `bytes`, `unsupported`, `moved`; the reason of the caller's signal when it is aborted */
-  async read(job: ReadJob, caller: Caller, times?: Times): Promise<JsonRows> {
-    if (job.schema !== undefined) return this.#pool.read(job, caller.signal, times)
-    return (await this.readCheap(job, times)) ?? this.#pool.read(job, caller.signal, times)
+  read(job: ReadJob, caller: Caller, times?: Times): Promise<JsonRows> {
+    return this.#turns.run(job.file.path, async () => {
+      const rows = this.#readOne(job, times)
+      return typeof rows === 'string' ? this.#pool.read(job, caller.signal, times) : rows
+    })
   }
 
   /**
-   * Runs several reads in one read transaction: in this process if there are at most 32 and all are cheap, otherwise in a
-   * reader process.
+   * Runs several reads in one read transaction. Up to 32 begin in this process, and share one budget.
    * @throws ReadFailure as {@link FileReader.read} does, except `sqlite`: that is the outcome of its statement
    */
-  async readTogether(job: ReadsJob, caller: Caller, times?: Times): Promise<readonly ReadOutcome[]> {
-    const isShort = job.statements.length <= INLINE_STATEMENTS_MAX && job.schema === undefined
-    const outcomes = isShort
-      ? await this.#atEndOfTurn(job.file, () => this.#lookups.readTogether(job, times))
-      : undefined
-    return outcomes ?? this.#pool.read(job, caller.signal, times)
+  readTogether(job: ReadsJob, caller: Caller, times?: Times): Promise<readonly ReadOutcome[]> {
+    return this.#turns.run(job.file.path, async () => {
+      const results = this.#readHere({ budgetMs: this.#budgetMs, times, ...job })
+      return typeof results === 'string' ? this.#pool.read(job, caller.signal, times) : results
+    })
   }
 
-  /**
-   * The rows of a cheap read, or undefined for any other read. All cheap reads of one turn of the event loop run at
-   * its end under one lock, because locking the file costs several times as much as such a read.
-   * @throws ReadFailure as {@link FileReader.read} does
-   */
+  /** The rows of a read that ends in this process; undefined for any other read. @throws ReadFailure `moved` */
   readCheap(job: ReadJob, times?: Times): Promise<JsonRows | undefined> {
-    return this.#atEndOfTurn(job.file, () => this.#lookups.read(job.file, job.statement, job.limits, times))
+    return this.#turns.run(job.file.path, async () => {
+      const rows = this.#readOne(job, times)
+      return typeof rows === 'string' ? undefined : rows
+    })
   }
 
   /** Changes with each change of the schema. @throws ReadFailure `moved` */
   schemaVersion(file: DatabaseFile): unknown {
-    return this.#lookups.schemaVersion(file)
+    return schemaVersionOf(this.#inline.files.get(file).pages)
   }
 
   /** The number that `PRAGMA application_id` stores in the file's header. @throws ReadFailure `moved` */
   applicationId(file: DatabaseFile): number {
-    return this.#lookups.applicationId(file)
+    return this.#inline.files.get(file).pages.header.readInt32BE(DATABASE_HEADER.applicationIdAt)
   }
 
   /** The rows of a query on a small table of the node, which holds only numbers; none if the table is missing. @throws ReadFailure */
   hiddenRows(file: DatabaseFile, sql: string): readonly (readonly number[])[] {
-    return this.#lookups.hiddenRows(file, sql)
+    const statement = { sql, params: [] }
+    const results = this.#inline.read({ file, statements: [statement], limits: HIDDEN_LIMITS, budgetMs: Infinity })
+    try {
+      const { rows } = typeof results === 'string' ? readOnce(file, statement, HIDDEN_LIMITS) : (results[0] as JsonRows)
+      return JSON.parse(rows) as number[][]
+    } catch (error) {
+      if (error instanceof ReadFailure && error.message.startsWith('no such table')) return []
+      throw error
+    }
   }
 
   /** Whether a small file has a malformed page. @internal */
@@ -90,17 +103,10 @@ export class FileReader {
     return this.#pages.isDamaged(file)
   }
 
-  /** Call this after this process has opened and closed the file by other means. That drops SQLite's lock on it. @internal */
-  reopen(path: string): void {
-    this.#lookups.release(path)
-  }
-
   /** Closes the file, as rqlited requires before it stops. Reads in progress fail with `moved`. */
   release(path: string): Promise<void> {
-    const moved = this.#waiting.filter((read) => read.path === path)
-    this.#waiting = this.#waiting.filter((read) => read.path !== path)
-    for (const { reject } of moved) reject(new ReadFailure('moved', `rqlited is about to close ${path}`))
-    this.#lookups.release(path)
+    this.#turns.release(path)
+    this.#inline.files.release(path)
     this.views.release(path)
     return this.#pool.release(path)
   }
@@ -115,25 +121,21 @@ export class FileReader {
 
   /** Closes all files and ends all processes. */
   async close(): Promise<void> {
-    this.#lookups.close()
+    this.#turns.release()
+    this.#inline.files.closeAll()
     await Promise.all([this.views.close(), this.#pool.close()])
   }
 
-  #atEndOfTurn<T>({ path }: DatabaseFile, read: () => T): Promise<T> {
-    if (this.#waiting.length === 0) setImmediate(() => this.#readAll())
-    return new Promise((resolve, reject) => this.#waiting.push({ path, run: () => resolve(read()), reject }))
+  #readOne({ file, statement, limits, schema }: ReadJob, times?: Times, format?: ValueFormat): JsonRows | MoveReason {
+    const job = { file, statements: [statement], limits, schema, budgetMs: this.#budgetMs, times, format }
+    const results = this.#readHere(job)
+    return typeof results === 'string' ? results : (results[0] as JsonRows)
   }
 
-  #readAll(): void {
-    const all = this.#waiting
-    this.#waiting = []
-    const read = ({ run, reject }: Waiting): void => {
-      try {
-        run()
-      } catch (error) {
-        reject(error)
-      }
-    }
-    this.#lookups.together(() => all.forEach(read))
+  #readHere(job: InlineJob): readonly JsonRows[] | MoveReason {
+    const startedMs = performance.now()
+    const results = this.#inline.read(job)
+    this.#turns.use(performance.now() - startedMs)
+    return results
   }
 }

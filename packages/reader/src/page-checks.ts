@@ -1,25 +1,21 @@
 import { statSync } from 'node:fs'
 import { LruMap } from '@dbcluster/base'
-import type { Lookups } from './lookups.js'
+import { readOnce } from './connection.js'
 import { ReadFailure } from './read-failure.js'
 import type { DatabaseFile } from './types.js'
 
 /** The check of a larger file would block this process for too long. */
 const CHECKED_MAX_BYTES = 16 * 1024 * 1024
 const FILES_REMEMBERED = 100
+const LIMITS = { rowsMax: 1, bytesMax: 256 * 1024 } as const
 
 /** Unlike `quick_check`, this evaluates no expression of the schema. With the argument, no table or view of that name can take its place. */
 const DAMAGED_PAGES = "SELECT count(*) FROM dbstat('main') WHERE pagetype = 'corrupted'"
 
 /** Checks the pages of small files that are copied as bytes, once after each change. A template is copied very often. */
 export class PageChecks {
-  readonly #lookups: Lookups
   /** The version of each file that has passed. */
   readonly #sound = new LruMap<string>(FILES_REMEMBERED)
-
-  constructor(lookups: Lookups) {
-    this.#lookups = lookups
-  }
 
   /** Whether a table or an index has a malformed page. False if the file is large, or cannot be read at the moment. */
   isDamaged(file: DatabaseFile): boolean {
@@ -27,9 +23,7 @@ export class PageChecks {
       const { ino, mtimeMs, size } = statSync(file.path)
       const version = `${ino} ${mtimeMs}`
       if (size > CHECKED_MAX_BYTES || this.#sound.get(file.path) === version) return false
-      // An open connection has pages in its cache.
-      this.#lookups.release(file.path)
-      if (this.#lookups.hiddenRows(file, DAMAGED_PAGES)[0]?.[0]) return true
+      if (readOnce(file, { sql: DAMAGED_PAGES, params: [] }, LIMITS).rows !== '[[0]]') return true
       this.#sound.set(file.path, version)
       return false
     } catch (error) {

@@ -32,7 +32,7 @@ export const readSchemaCopy = (job: ReadJob | ReadsJob): JsonRows | readonly Rea
     }
     if ('statement' in job) return read(job.statement, job.limits)
     // No other connection writes here, so the statements need no transaction.
-    return readTogether({ read, isInTransaction: () => true, begin: () => undefined, end: () => undefined }, job)
+    return readTogether({ read, begin: () => undefined, end: () => undefined }, job)
   } finally {
     database.close()
   }

@@ -5,18 +5,17 @@ import { type Times, timed } from './times.js'
 import type { ReadOutcome, ReadsJob } from './types.js'
 
 /**
- * Runs statements in one read transaction, within the limits of one result. A transaction that is open is used, and stays open.
+ * Runs statements in one read transaction, within the limits of one result.
  * @throws ReadFailure any but `sqlite`, which is the outcome of its statement
  */
 export const readTogether = (
-  connection: Pick<Connection, 'read' | 'isInTransaction' | 'end'> & { begin(): unknown },
+  connection: Pick<Connection, 'read' | 'end'> & { begin(): unknown },
   { statements, limits, stopsAtFailure }: ReadsJob,
   times?: Times,
 ): readonly ReadOutcome[] => {
   const budget = new ResultBudget(limits)
   const outcomes: ReadOutcome[] = []
-  const isShared = connection.isInTransaction()
-  if (!isShared) connection.begin()
+  connection.begin()
   try {
     for (const statement of statements) {
       try {
@@ -29,6 +28,6 @@ export const readTogether = (
     }
     return outcomes
   } finally {
-    if (!isShared) connection.end()
+    connection.end()
   }
 }

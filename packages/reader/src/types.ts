@@ -8,7 +8,7 @@ export interface DatabaseFile {
   readonly run: string
   /** Whose database it is. Each tenant has a share of the reader processes. @default the same for all */
   readonly tenant?: string
-  /** No read with this very object needs newer data than the first one. Cheap reads then share a transaction for a moment. @default false */
+  /** No read with this very object needs newer data than the first one. Reads in the calling process then skip the check for new commits. @default false */
   readonly isFixed?: boolean
   /** No process has ever written the file. SQLite then needs no locks, and leaves no `-shm` file of 32 KiB beside it. @internal */
   readonly isImmutable?: boolean

@@ -104,17 +104,16 @@ describe('a connection to the file of a running rqlited', () => {
     'gives a cheap read the names and types of a new table (in a transaction: %s)',
     (begins) => {
       const statement = { sql: 'SELECT name FROM t WHERE id = 1', params: [], withTypes: true }
-      const readCheap = (): unknown => {
+      const readTyped = (): unknown => {
         if (begins) connection.begin()
-        expect(connection.isCheap(statement, LIMITS)).toBe(true)
         const result = connection.read(statement, LIMITS)
         connection.end()
         return result
       }
       written.write('CREATE TABLE t (id INTEGER PRIMARY KEY, name TEXT)')
-      expect(readCheap()).toMatchObject({ columns: ['name'], types: ['TEXT'] })
+      expect(readTyped()).toMatchObject({ columns: ['name'], types: ['TEXT'] })
       written.write('DROP TABLE t; CREATE TABLE t (id INTEGER PRIMARY KEY, Name DATE)')
-      expect(readCheap()).toMatchObject({ columns: ['Name'], types: ['DATE'] })
+      expect(readTyped()).toMatchObject({ columns: ['Name'], types: ['DATE'] })
     },
   )
 
@@ -310,61 +309,4 @@ describe('the rows of a read', () => {
   it('have tiny reals as they were given', () => {
     expect(read('SELECT ?, ?', 1e-20, 5e-324).rows).toEqual([[1e-20, 5e-324]])
   })
-})
-
-describe('a cheap read', () => {
-  const isCheap = (sql: string): boolean => connection.isCheap({ sql, params: [] }, LIMITS)
-
-  beforeEach(() => {
-    written.write(`
-      CREATE TABLE users (id INTEGER PRIMARY KEY, name TEXT, email TEXT UNIQUE, "order" INT, UNIQUE (name, "order"));
-      CREATE INDEX by_order ON users ("order");
-      CREATE VIEW v AS SELECT id, hex(randomblob(1000000)) AS big FROM users;
-      CREATE TABLE computed (id INTEGER PRIMARY KEY, big AS (hex(zeroblob(1000000))));
-    `)
-  })
-
-  /** As many rows as no small table has. */
-  const fill = (): void =>
-    written.write(`WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 2001)
-      INSERT INTO users SELECT i, 'name ' || i, i, i FROM n`)
-
-  it.each([
-    'SELECT * FROM users WHERE id = ?',
-    'select "id", "users"."name" from "users" where "users"."id" = ?',
-    'SELECT u.name AS n, u.* FROM users AS u WHERE u.email = :email',
-    `SELECT name FROM users WHERE name = ? AND "order" = 5 LIMIT 1`,
-  ])('is a lookup in a table of any size: %s', (sql) => {
-    fill()
-    expect(isCheap(sql)).toBe(true)
-  })
-
-  it.each([
-    'SELECT * FROM users',
-    'SELECT count(*) AS n FROM users WHERE name = ?',
-    'SELECT name FROM users WHERE "order" >= ? AND id <> 5 ORDER BY name DESC, id LIMIT ? OFFSET 10',
-  ])('is a pass over a small table: %s', (sql) => {
-    expect(isCheap(sql)).toBe(true)
-    connection.close()
-    fill()
-    connection = new Connection(written.file, 100_000)
-    expect(isCheap(sql)).toBe(false)
-  })
-
-  it('is no pass over a table in a large file', () => {
-    written.write('CREATE TABLE large (b); INSERT INTO large VALUES (zeroblob(9000000))')
-    expect(isCheap('SELECT name FROM users')).toBe(false)
-    expect(isCheap('SELECT name FROM users WHERE id = ?')).toBe(true)
-  })
-
-  it.each([
-    'SELECT hex(zeroblob(1000000)) FROM users WHERE id = ?',
-    'SELECT * FROM users WHERE id = ? AND name LIKE ?',
-    'SELECT * FROM users, users AS other WHERE users.id = ?',
-    'SELECT * FROM users WHERE id IN (SELECT id FROM users)',
-    'SELECT * FROM users UNION SELECT * FROM users',
-    'SELECT * FROM v WHERE id = ?',
-    'SELECT * FROM computed WHERE id = ?',
-    'PRAGMA table_info(users)',
-  ])('is not %s', (sql) => expect(isCheap(sql)).toBe(false))
 })

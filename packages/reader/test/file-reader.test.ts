@@ -5,7 +5,6 @@ import type { RowsResult } from '@dbcluster/protocol'
 import { valuesOf } from '@dbcluster/protocol'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
 import { FileReader, type ReadsJob } from '../src/index.js'
-import { Lookups } from '../src/lookups.js'
 import { ReaderPool } from '../src/process/reader-pool.js'
 import { readerProgram } from './support/reader-program.js'
 import { WrittenFile } from './support/written-file.js'
@@ -26,7 +25,7 @@ beforeEach(() => {
   written = new WrittenFile()
   written.write('CREATE TABLE t (id INTEGER PRIMARY KEY, name TEXT)')
   written.write(`INSERT INTO t VALUES (1, 'one'), (2, 'two')`)
-  reader = new FileReader({ program, processesMax: 2 })
+  reader = new FileReader({ program, processesMax: 2, budgetMs: 50 })
 })
 
 afterEach(async () => {
@@ -48,8 +47,8 @@ const oneEnds = async (pids: readonly number[]): Promise<void> => {
   while (pids.every((pid) => readerPids().includes(pid))) await new Promise((resolve) => setTimeout(resolve, 5))
 }
 
-/** Takes long enough for a process of its own. */
-const COUNT = 'SELECT abs(count(*)) FROM t'
+/** Its function needs a reader process. */
+const COUNT = "SELECT count(*) FROM t WHERE instr('a', 'a')"
 
 /** Reads leave then. */
 const turnEnds = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
@@ -71,41 +70,6 @@ describe('a file reader', () => {
     await turnEnds().then(turnEnds)
     stop.abort()
     expect(await endless).toEqual([1])
-  })
-
-  it('keeps its transaction on a fixed file for a moment, and never for another object', async () => {
-    const [lookups, fixed] = [new Lookups(), { ...written.file, isFixed: true }]
-    const statement = { sql: 'SELECT name FROM t WHERE id = 1', params: [] }
-    const nameIn = (file: typeof fixed) => lookups.read(file, statement, LIMITS)?.rows
-    const next = { ...fixed }
-    nameIn(fixed)
-    written.write(`UPDATE t SET name = 'new'`)
-    expect([nameIn(fixed), nameIn(next)]).toEqual(['[["one"]]', '[["new"]]'])
-    written.write(`UPDATE t SET name = 'last'`)
-    while (nameIn(next) !== '[["last"]]') await new Promise((resolve) => setTimeout(resolve, 50))
-    lookups.close()
-  })
-
-  it('leaves a read to a process as soon as its index is gone', () => {
-    const lookups = new Lookups()
-    const statement = { sql: 'SELECT id FROM t WHERE name = ?', params: ['one'] }
-    written.write('CREATE UNIQUE INDEX by_name ON t (name)')
-    written.write(
-      'INSERT INTO t WITH RECURSIVE n(i) AS (SELECT 3 UNION ALL SELECT i + 1 FROM n LIMIT 20000) SELECT i, i FROM n',
-    )
-    expect(lookups.read(written.file, statement, LIMITS)?.rows).toBe('[[1]]')
-    written.write('DROP INDEX by_name')
-    expect(lookups.read(written.file, statement, LIMITS)).toBeUndefined()
-    lookups.close()
-  })
-
-  it('reads by key at once, and everything else in a process', async () => {
-    const statement = { sql: 'SELECT name FROM t WHERE id = ?', params: [2] }
-    const lookups = new Lookups()
-    expect(lookups.read(written.file, statement, LIMITS)).toEqual({ columns: ['name'], count: 1, rows: '[["two"]]' })
-    expect(lookups.read(written.file, { sql: 'SELECT upper(name) FROM t', params: [] }, LIMITS)).toBeUndefined()
-    lookups.close()
-    expect((await read('SELECT name FROM t ORDER BY id')).rows).toEqual([['one'], ['two']])
   })
 
   it('answers many at once, each with its own result or error', async () => {
@@ -241,7 +205,7 @@ describe('reads of many files', () => {
     for (const one of files) one.remove()
   })
 
-  const NUMBER = 'SELECT abs(made) FROM about'
+  const NUMBER = "SELECT made FROM about WHERE instr('a', 'a')"
   const fileAt = (at: number) => (files[at] as WrittenFile).file
   /** The reader processes that have a file open. */
   /** Undefined if the process has closed the file since it was listed. */
@@ -326,13 +290,13 @@ describe('several reads together', () => {
   const LARGE = 'SELECT * FROM large WHERE id = 1'
 
   it.each<[string, 'here' | 'in a process', readonly string[], Partial<ReadsJob>]>([
-    ['cheap reads', 'here', [BY_KEY, ALL], {}],
-    ['32 cheap reads', 'here', Array(32).fill(BY_KEY), {}],
-    ['reads with too many rows together', 'here', [ALL, ALL], { limits: { ...LIMITS, rowsMax: 3 } }],
-    ['a failure in the middle', 'here', [BY_KEY, `${ALL} LIMIT 'x'`, ALL], {}],
-    ['reads that stop at a failure', 'here', [BY_KEY, `${ALL} LIMIT 'x'`, ALL], { stopsAtFailure: true }],
-    ['33 cheap reads', 'in a process', Array(33).fill(BY_KEY), {}],
-    ['a cheap and a costly read', 'in a process', [BY_KEY, COUNT], {}],
+    ['quick reads', 'here', [BY_KEY, ALL], {}],
+    ['32 quick reads', 'here', Array(32).fill(BY_KEY), {}],
+    ['reads with too many rows together', 'in a process', [ALL, ALL], { limits: { ...LIMITS, rowsMax: 3 } }],
+    ['a failure in the middle', 'in a process', [BY_KEY, `${ALL} LIMIT 'x'`, ALL], {}],
+    ['reads that stop at a failure', 'in a process', [BY_KEY, `${ALL} LIMIT 'x'`, ALL], { stopsAtFailure: true }],
+    ['33 quick reads', 'in a process', Array(33).fill(BY_KEY), {}],
+    ['a quick and a costly read', 'in a process', [BY_KEY, COUNT], {}],
     ['a read of a missing column', 'in a process', [BY_KEY, 'SELECT missing FROM t'], {}],
     ['rows that are large only together', 'in a process', [LARGE, LARGE], {}],
     ['reads with too many bytes together', 'in a process', [ALL, ALL], { limits: { ...LIMITS, bytesMax: 50 } }],
@@ -342,8 +306,7 @@ describe('several reads together', () => {
     )
     const failure = (error: { readonly reason: string }): string => error.reason
     const before = readerPids()
-    // The second read makes both share one transaction.
-    const [outcomes] = await Promise.all([together(sqls, more).catch(failure), read(BY_KEY)])
+    const outcomes = await together(sqls, more).catch(failure)
     expect(readerPids().some((pid) => !before.includes(pid))).toBe(where === 'in a process')
     expect(written.checkpoint()).toEqual({ busy: 0 })
     const pool = new ReaderPool({ program, processesMax: 1 })
@@ -412,7 +375,7 @@ describe('no read takes what others need', () => {
       const slow = Array.from({ length: 5 }, () => read(ENDLESS, end.signal, { ...written.file, tenant: 'a' }))
       while (readerPids().length < 2) await turnEnds()
       for (let round = 0; round < 20; round += 1) {
-        expect((await read('SELECT abs(1)', undefined, { ...other.file, tenant })).rows).toEqual([[1]])
+        expect((await read("SELECT instr('a', 'a')", undefined, { ...other.file, tenant })).rows).toEqual([[1]])
       }
       end.abort(new Error('over'))
       await Promise.allSettled(slow)

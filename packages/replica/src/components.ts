@@ -63,8 +63,6 @@ export interface DatabaseComponents {
   > & {
     /** Whether a small file has a malformed page. */
     isDamaged(file: DatabaseFile): boolean
-    /** Restores SQLite's lock at the next read, after this process has copied the file. */
-    reopen(path: string): void
     /** Runs several reads in one call. Returns undefined if the reader cannot run them. The caller must then ask rqlited. */
     readTogether(job: ReadsJob, caller: Caller, times?: number[]): Promise<readonly ReadOutcome[] | undefined>
     /** Provides private views of databases. If undefined, writes get no trial run, and open transactions run in rqlited. */

@@ -26,7 +26,7 @@ interface Entry {
 export class LocalDatabases {
   readonly leases: StandingLeases
   /** For callers that copy the bytes of a leased file. */
-  readonly files: Pick<DatabaseComponents['reader'], 'isDamaged' | 'reopen'>
+  readonly files: Pick<DatabaseComponents['reader'], 'isDamaged'>
   readonly #components: DatabaseComponents
   readonly #entries = new Map<string, Entry>()
   readonly #byPath = new Map<string, LocalDatabase>()

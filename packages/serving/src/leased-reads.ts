@@ -1,5 +1,5 @@
 import { Deadline } from '@dbcluster/base'
-import type { OperationOf, TransportAnswer, TransportCallOptions } from '@dbcluster/client'
+import type { OperationOf, Transport, TransportAnswer, TransportCallOptions } from '@dbcluster/client'
 import type { Consistency, Operation, OperationName } from '@dbcluster/protocol'
 import {
   FairScheduler,
@@ -9,12 +9,16 @@ import {
   leasedLevel,
   leasedRead,
 } from '@dbcluster/query'
+import { type ReadNowComponents, readNow } from '@dbcluster/query/internal'
 import { createSqlPlanner, refusingSqliteFaults, type SqlPlanner } from '@dbcluster/sql'
 import { type LeaseSource, type Leases, LeaseTable } from './leases.js'
+import { createLongReads } from './metrics.js'
 import { RemoteFiles, type RequestRemote } from './remote-files.js'
 
 /** What a serving process answers reads with. */
-export type LeasedReadsComponents = LeasedReadComponents & LeaseSource & { readonly requestRemote: RequestRemote }
+export type LeasedReadsComponents = LeasedReadComponents &
+  ReadNowComponents &
+  LeaseSource & { readonly requestRemote: RequestRemote }
 
 /** Only the node knows the versions of SQLite in the network. It gets the statements that this planner refuses. */
 export const plannerOfLeasedReads = (limits: Parameters<typeof createSqlPlanner>[0]): SqlPlanner =>
@@ -27,6 +31,8 @@ type Answer<O extends OperationName> = TransportAnswer<O> | undefined
  * that. Under a remote lease, it only checks and binds cheap reads, and a node runs them. All other requests go to the node whole.
  */
 export class LeasedReads {
+  /** A metric for the registry of this process. */
+  readonly longReads = createLongReads()
   readonly #components: LeasedReadsComponents
   readonly #table: LeaseTable
   readonly #remote: RemoteFiles
@@ -39,18 +45,13 @@ export class LeasedReads {
     this.#remote = new RemoteFiles(components.requestRemote)
   }
 
-  /** The rows of a query that takes microseconds, if this process holds a lease. It needs no timer and no signal. */
-  answerNow<O extends OperationName>(
-    given: OperationOf<O>,
-    { credential }: Pick<TransportCallOptions, 'credential'>,
-  ): Promise<Answer<O>> | undefined {
-    const operation = given as Operation
-    const level = operation.op === 'query' ? leasedLevel(operation) : undefined
-    if (operation.op !== 'query' || level === undefined || needsBarrier(level)) return undefined
+  /** The short way. @returns undefined if the read has to go through {@link answer} */
+  readonly readNow: NonNullable<Transport['readNow']> = (operation, credential, format) => {
     const leases = this.#table.of(credential, operation.database)
-    const lease = leases.current()
-    if (lease === undefined || lease.remote !== undefined) return undefined
-    return this.#read(leases, { operation, lease, startedMs: performance.now() })
+    const answer = readNow(this.#components, { operation, leases }, format)
+    if (typeof answer !== 'string') return answer
+    this.longReads.inc({ reason: answer })
+    return undefined
   }
 
   /**

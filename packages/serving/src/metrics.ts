@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises'
 import { addProcessMetrics } from '@dbcluster/gateway'
-import { AggregatorRegistry, Registry } from 'prom-client'
+import { AggregatorRegistry, Counter, Registry } from 'prom-client'
 
 /** The metrics of a process, in the form that prom-client can aggregate. */
 export type Figures = ReturnType<Registry['getMetricsAsArray']>
@@ -11,6 +11,15 @@ const PREFIX = 'dbcluster_http_'
 const COLLECT_EVERY_MS = 1_000
 /** If a process takes longer, its last known metrics are used. */
 const COLLECT_LIMIT_MS = 1_000
+
+/** Counts the single reads that leave the short way. */
+export const createLongReads = (): Counter<'reason'> =>
+  new Counter({
+    name: `${PREFIX}long_reads_total`,
+    help: 'Single reads that were not answered at once from the file, by the reason',
+    labelNames: ['reason'],
+    registers: [],
+  })
 
 /** The metrics of one serving process. `metrics()` returns the sums of all processes, because any process may get `GET /metrics`. */
 export class ServingRegistry extends Registry {

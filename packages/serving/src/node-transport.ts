@@ -21,12 +21,14 @@ export type RequestAnswer = (
 
 /** Connects the HTTP API to this process's node. A read is answered in this process when that holds a lease. */
 export class NodeTransport implements Transport {
+  readonly readNow: LeasedReads['readNow']
   readonly #requestAnswer: RequestAnswer
   readonly #reads: LeasedReads
 
   constructor(requestAnswer: RequestAnswer, reads: LeasedReads) {
     this.#requestAnswer = requestAnswer
     this.#reads = reads
+    this.readNow = reads.readNow
   }
 
   async connect(): Promise<void> {}
@@ -36,10 +38,6 @@ export class NodeTransport implements Transport {
   /** This process ends with its node. */
   status(): TransportStatus {
     return { ready: true }
-  }
-
-  answerNow<O extends OperationName>(operation: OperationOf<O>, options: Pick<TransportCallOptions, 'credential'>) {
-    return this.#reads.answerNow(operation, options)
   }
 
   async call<O extends OperationName>(

@@ -42,6 +42,7 @@ export const serve = (stream: Duplex, end: () => void): void => {
       requestRemote: (request) => node.request('readRemote', request).catch(() => undefined),
       requestRenewal: (report) => node.request('renew', report).catch(() => undefined),
     })
+    registry.registerMetric(reads.longReads)
     const transport = new NodeTransport((request, signal) => node.request('answer', request, signal), reads)
     serving = serveApi({ ...init.api, tls: init.certificate }, { transport, logger, registry, whyCutOff, peerId })
     return (await serving).url

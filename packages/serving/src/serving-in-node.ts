@@ -1,7 +1,7 @@
 import { type ApiServer, startApi } from '@dbcluster/gateway'
 import type { ClientRequest, ClientResponse } from '@dbcluster/protocol'
-import type { LeasedReadComponents, LeaseHolder, QueryService } from '@dbcluster/query'
-import { LeasedReads, plannerOfLeasedReads } from './leased-reads.js'
+import type { LeaseHolder, QueryService } from '@dbcluster/query'
+import { LeasedReads, type LeasedReadsComponents, plannerOfLeasedReads } from './leased-reads.js'
 import type { ServingInit } from './messages.js'
 import { ServingRegistry, SummedMetrics } from './metrics.js'
 import { NodeTransport, type RequestAnswer } from './node-transport.js'
@@ -11,7 +11,7 @@ import type { ServingProcessesComponents } from './serving-processes.js'
 /** Collaborators of {@link ServingInNode}. The reader and the usage counter are the node's own. */
 interface ServingInNodeComponents
   extends Required<Pick<ServingProcessesComponents, 'remote' | 'whyCutOff' | 'peerId' | 'logger'>>,
-    Pick<LeasedReadComponents, 'reader' | 'usage'> {
+    Pick<LeasedReadsComponents, 'reader' | 'usage'> {
   readonly query: Pick<QueryService, 'answer' | 'grant' | 'leases'>
 }
 
@@ -47,6 +47,7 @@ export class ServingInNode {
   async start(): Promise<string> {
     const { logger, peerId, whyCutOff } = this.#components
     const registry = new ServingRegistry(() => this.metrics())
+    registry.registerMetric(this.#reads.longReads)
     this.#metrics.add(() => registry.getMetricsAsJSON())
     const transport = new NodeTransport((request, signal) => this.#answer(request, signal), this.#reads)
     this.#server = await startApi(this.#api, {

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { OperationOf } from '@dbcluster/client'
 import type { CountedRequest } from '@dbcluster/monitor/usage'
+import { valuesOf } from '@dbcluster/protocol'
 import { type GrantedLease, type LeaseRequest, monotonicMs } from '@dbcluster/query'
 import { FileReader } from '@dbcluster/reader'
 import { readerProgram } from '@dbcluster/reader/test-program'
@@ -48,7 +49,7 @@ beforeEach(() => {
   asked = []
   counted = []
   grant = () => grantFor(60_000)
-  reader = new FileReader({ program, processesMax: 1 })
+  reader = new FileReader({ program, processesMax: 1, budgetMs: 1_000 })
   reads = new LeasedReads({
     reader,
     busyReads: 0,
@@ -80,8 +81,12 @@ const query = (sql = BY_KEY, over = {}): OperationOf<'query'> => ({
 })
 
 /** The rows that are there at once. */
-const rowsNow = async (sql = BY_KEY, credential = 'key', over = {}) =>
-  (await reads.answerNow(query(sql, over), { credential }))?.result.rows
+const rowsNow = async (sql = BY_KEY, credential = 'key', over = {}) => {
+  // The start of the engine uses up a turn of the event loop.
+  await new Promise(setImmediate)
+  const answer = reads.readNow(query(sql, over), credential)
+  return answer && valuesOf(answer.result).rows
+}
 
 const rows = async (sql = BY_KEY, credential = 'key', over = {}) =>
   (await reads.answer(query(sql, over), { credential, requestId: 'r', timeoutMs: 5_000 }))?.result.rows
@@ -124,7 +129,8 @@ describe('reads at once', () => {
 
   it('are JSON for a caller that sends them on as such', async () => {
     await rows()
-    const answer = await reads.answerNow({ ...query(), json: 'arraysAndObjects' }, { credential: 'key' })
+    await new Promise(setImmediate)
+    const answer = reads.readNow({ ...query(), json: 'arraysAndObjects' }, 'key')
     expect(answer?.result).toEqual({
       columns: ['name'],
       count: 1,
@@ -139,11 +145,9 @@ describe('reads at once', () => {
     expect(await rowsNow(BY_KEY, 'key', { database: 'orders' })).toBeUndefined()
   })
 
-  it('run when the turn ends, and see what was written until then', async () => {
+  it('see what was written before them', async () => {
     await rows()
-    const both = [rowsNow(), rowsNow('SELECT name FROM users WHERE id = ?', 'key')]
-    writer.exec(`UPDATE users SET name = 'Bob'`)
-    expect(await Promise.all(both)).toEqual([[['Bob']], [['Bob']]])
+    expect(await rowsNow()).toEqual(ALICE)
     writer.exec(`UPDATE users SET name = 'Carol'`)
     expect(await rowsNow()).toEqual([['Carol']])
   })
@@ -156,7 +160,7 @@ describe('reads at once', () => {
 
   it('are none of those that may take long, fail, or must be proven', async () => {
     await rows()
-    expect(await rowsNow('SELECT upper(name) FROM users WHERE id = ?')).toBeUndefined()
+    expect(await rowsNow("SELECT instr(name, 'a') FROM users WHERE id = ?")).toBeUndefined()
     expect(await rowsNow('SELECT missing FROM users WHERE id = ?')).toBeUndefined()
     expect(await rowsNow(BY_KEY, 'key', { consistency: 'strong' })).toBeUndefined()
   })
@@ -306,9 +310,9 @@ describe('reads under a remote lease', () => {
     expect(counted.map(({ statements }) => statements[0]?.ownMs)).toEqual([3, 3])
   })
 
-  it('go to the node if they are large, may be slow, or may be old', async () => {
+  it('go to the node if they are large, are no query, or may be old', async () => {
     expect(await rows(BY_KEY, 'key', { statement: { sql: BY_KEY, args: ['x'.repeat(40_000)] } })).toBeUndefined()
-    expect(await rows('SELECT * FROM users a, users b WHERE a.id = ?')).toBeUndefined()
+    expect(await rows('EXPLAIN SELECT * FROM users WHERE id = ?')).toBeUndefined()
     expect(await rows(BY_KEY, 'key', { consistency: 'none' })).toBeUndefined()
     expect(requestRemote).not.toHaveBeenCalled()
   })

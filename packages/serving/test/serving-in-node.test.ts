@@ -13,10 +13,10 @@ afterEach(() => serving.stop())
 /** Starts the API on a node with these methods. @returns a function that says whether the `node` or the `file` answers a read */
 const start = async (query: object) => {
   const init = { api: { listen: { host: '127.0.0.1', port: 0 } }, sql: { sqlMaxBytes: 1_000, parametersMax: 10 } }
-  const read = async () => ({ columns: ['a'], count: 1, rows: '[["file"]]', objects: '[{"a":"file"}]' })
+  const read = () => ({ columns: ['a'], count: 1, rows: '[["file"]]', objects: '[{"a":"file"}]' })
   const components = {
     query: { answer: () => ({ response: FROM_NODE, cancel: log }), grant: async () => undefined, ...query },
-    reader: { read, readCheap: read },
+    reader: { read: async () => read(), readNow: read },
     logger: { error: log, warn: log, info: log, debug: log },
     peerId: 'node',
   }

@@ -236,6 +236,15 @@ const SqlSection = section('Limits for one request of an application. Use the sa
     default: '16MiB',
     description: 'Maximum size of one response.',
   }),
+  read_budget: duration(
+    0,
+    {
+      default: '2ms',
+      description:
+        'How long a read may run in the process that serves it, before it moves to a reader process. 0 moves all reads.',
+    },
+    10,
+  ),
 })
 
 const MetricsSection = section('Prometheus metrics of this node.', {

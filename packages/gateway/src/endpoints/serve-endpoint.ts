@@ -26,7 +26,8 @@ export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & 
     const input = await readInput(endpoint, request, admission, components)
     const operation = withIdempotencyKey(endpoint.operation(input, format), headers)
     const caller = { credential: admission.credential, requestId, timeoutMs, onDisconnect }
-    const { result, meta } = await callNodes<OperationName>(components, operation, caller)
+    const read = operation.op === 'query' ? components.transport.readNow?.(operation, caller.credential) : undefined
+    const { result, meta } = read ?? (await callNodes<OperationName>(components, operation, caller))
     const response = toResponse(endpoint.respond(result, format), meta, format)
     return operation.op === 'interact' ? { isRepeatable: !mayChange(operation), ...response } : response
   },

@@ -10,6 +10,7 @@ import {
   writeError,
   writeMessage,
 } from '@dbcluster/libsql'
+import { LIBSQL_VALUES, singleReadOf, writeSingleRead } from '@dbcluster/libsql/internal'
 import { DbClusterError, type ErrorBody, fromErrorBody } from '@dbcluster/protocol'
 import { createSqlPlanner } from '@dbcluster/sql'
 import type { CallComponents } from '../call-nodes.js'
@@ -19,7 +20,7 @@ import { refusingKeyedWrites } from '../request/idempotency-key.js'
 import { parseJson } from '../request/json.js'
 import type { GuardedRoute, PublicRoute, Route } from '../request/route.js'
 import { databaseOfHost } from './database-of-host.js'
-import { NodeExecutor } from './executor.js'
+import { type DatabaseCaller, NodeExecutor } from './executor.js'
 import { createSyncRoutes } from './sync-routes.js'
 
 /** The prefix that selects a database, for a credential that allows several. */
@@ -28,17 +29,27 @@ const DATABASE_PREFIX = '/db/:database'
 /** Where requests arrive if the URL of a database lacks its last slash. */
 const WITHOUT_SLASH = ['/db/v1/execute', '/db/v1/batch', '/db/v2/pipeline', '/db/v3/pipeline']
 
-/** Runs the body of a request on the stream of its baton, and returns the body of the response. */
-type Perform = (open: (baton: string | null | undefined) => SqlStream, body: unknown) => Promise<string>
+/** What a request works on. */
+interface Target extends Pick<DatabaseCaller, 'credential' | 'database'> {
+  readonly transport: CallComponents['transport']
+  /** Opens the stream of a baton. */
+  open(baton: string | null | undefined, takesLongWay?: boolean): SqlStream
+}
 
-/** Runs a list of requests. */
-const pipeline: Perform = async (open, body) => {
-  const { baton, requests } = readPipeline(body)
-  return writeMessage(await answerPipeline(open(baton), requests))
+/** Runs the body of a request, and returns the body of the response. */
+type Perform = (target: Target, body: unknown) => string | Promise<string>
+
+/** Runs a list of requests. A single read needs no stream if this process can answer it. */
+const pipeline: Perform = ({ transport, credential, database, open }, body) => {
+  const given = readPipeline(body)
+  const statement = transport.readNow && singleReadOf(given)
+  const read = statement && transport.readNow?.({ op: 'query', database, statement }, credential, LIBSQL_VALUES)
+  if (read !== undefined) return writeSingleRead(read.result, read.meta.durationMs)
+  return answerPipeline(open(given.baton, statement !== undefined), given.requests).then(writeMessage)
 }
 
 /** Runs a batch, and returns its rows as lines of JSON. */
-const cursor: Perform = async (open, body) => {
+const cursor: Perform = async ({ open }, body) => {
   const { baton, batch } = readCursor(body)
   return answerCursor(open(baton), batch)
 }
@@ -46,12 +57,12 @@ const cursor: Perform = async (open, body) => {
 /** Runs one statement or one batch on a new stream. */
 const single =
   (type: 'execute' | 'batch'): Perform =>
-  async (open, body) =>
+  async ({ open }, body) =>
     writeMessage(await answerV1(open(null), readV1(type, body)))
 
 /** Creates the routes for libSQL clients: https://github.com/tursodatabase/turso/blob/main/serverless/PROTOCOL.md */
 export const createLibsqlRoutes = (components: GuardComponents & CallComponents): readonly Route[] => {
-  const { config } = components
+  const { config, transport } = components
   const planner = createSqlPlanner()
   const onStream = (perform: Perform): Pick<GuardedRoute, 'method' | 'guard' | 'handle'> => ({
     method: 'POST',
@@ -60,9 +71,12 @@ export const createLibsqlRoutes = (components: GuardComponents & CallComponents)
       const { headers, pathValues, requestId, onDisconnect } = request
       const text = await readJsonText(components, request, admission)
       const database = pathValues.database ?? databaseOfHost(headers.get('host'), config)
-      const caller = { credential: admission.credential, requestId, onDisconnect, database }
-      const stream = { executor: new NodeExecutor(components, caller), planner: refusingKeyedWrites(planner, headers) }
-      const body = await perform((baton) => new SqlStream(stream, readBaton(baton)), readJson(text))
+      const { credential } = admission
+      const open: Target['open'] = (baton, takesLongWay = false) => {
+        const executor = new NodeExecutor(components, { credential, requestId, onDisconnect, database, takesLongWay })
+        return new SqlStream({ executor, planner: refusingKeyedWrites(planner, headers) }, readBaton(baton))
+      }
+      const body = await perform({ transport, credential, database, open }, readJson(text))
       return { status: 200, headers: { 'content-type': 'application/json' }, body }
     },
   })

@@ -28,6 +28,15 @@ export interface JsonRows {
   readonly objects?: string
 }
 
+/** Writes each value of a row, for rows that go straight from SQLite into a response. */
+export interface ValueFormat {
+  readonly null: string
+  integer(value: number | bigint): string
+  real(value: number): string
+  text(value: string): string
+  blob(value: Uint8Array): string
+}
+
 /** The values of a result, in whichever form it came. */
 export const valuesOf = (result: JsonRows | RowsResult): RowsResult => {
   if (!('count' in result)) return result

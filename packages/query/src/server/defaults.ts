@@ -26,7 +26,7 @@ interface GivenCoordinator
 
 interface GivenReader
   extends WithOptional<
-    Omit<NodeComponents['reader'], 'readCheap' | 'isDamaged' | 'reopen'>,
+    Omit<NodeComponents['reader'], 'readCheap' | 'isDamaged'>,
     'readTogether' | 'applicationId' | 'hiddenRows' | 'views'
   > {}
 
@@ -82,7 +82,6 @@ export const withDefaults = (given: QueryComponents): NodeComponents => ({
     readCheap: async () => undefined,
     readTogether: async () => undefined,
     isDamaged: () => false,
-    reopen: () => undefined,
     applicationId: refuse('cannot read the version of the data'),
     hiddenRows: () => [],
   }),

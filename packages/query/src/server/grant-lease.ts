@@ -29,7 +29,7 @@ export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs
   readonly narrow?: NarrowRights | undefined
   /** What the credential has left of its rate. */
   readonly rate?: RateState
-  /** The concurrency limits for reads that take longer than microseconds. Each process counts only its own reads. @default none */
+  /** The concurrency limits for reads that leave the short way. Each process counts only its own reads. @default none */
   readonly concurrency?: readonly ConcurrencyLimit[]
   /** The lease ends when a {@link LeaseRenewal} lists this subject in `revoked`. @default the subject of the account */
   readonly revokedAs?: string

@@ -40,7 +40,7 @@ export interface LeasedRead extends Pick<HeldLease, 'released'> {
   readonly lease: GrantedLease
   /** When the request arrived, by `performance.now`. */
   readonly startedMs: number
-  /** The request's time limit. If absent, the process answers only a single read that takes microseconds. */
+  /** The request's time limit. If absent, the process answers only a single read that needs no reader process. */
   readonly time?: { readonly deadline: Deadline; readonly timeoutMs: number }
   /** Reads through the node, and then names the node that has answered. A remote lease needs it, and `time`. @internal */
   readonly remote?: (ReadContext['reader'] & { readonly servedBy?: string | undefined }) | undefined

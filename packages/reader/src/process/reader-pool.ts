@@ -26,6 +26,8 @@ export interface ReaderPoolInit {
    * @default tenants have no shares
    */
   readonly processesPerTenant?: number
+  /** How long a read may run in the calling process, in milliseconds. With 0, reader processes run all. @default 2 @internal */
+  readonly budgetMs?: number | undefined
 }
 
 /** The reads that each idle process is about to get. */

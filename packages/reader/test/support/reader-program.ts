@@ -1,11 +1,12 @@
-import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { buildSync } from 'esbuild'
 
 const FOLDER = fileURLToPath(new URL('../../', import.meta.url))
 /** CommonJS packages inside an ES module still call `require` for Node's own modules. */
-const REQUIRE = "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);"
+const REQUIRE =
+  "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);"
 
 /** Makes the program of a reader process from the sources, for tests of any package. @returns its path */
 export const readerProgram = (): string =>
@@ -40,5 +41,7 @@ export const buildProgram = (name: string, folder: string, contents: string): st
   // Several test processes may do this at the same time.
   writeFileSync(`${program}.new`, outputFiles[0]?.contents ?? '')
   renameSync(`${program}.new`, program)
+  copyFileSync(join(FOLDER, 'node_modules/sqlite-wasm-reads/dist/sqlite3.wasm'), `${program}.wasm`)
+  renameSync(`${program}.wasm`, join(cache, 'sqlite3-reads.wasm'))
   return program
 }

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -25,6 +26,16 @@ export class WrittenFile {
     this.close()
     for (const end of ['', '-wal', '-shm']) rmSync(`${this.file.path}${end}`, { force: true })
     this.#writer = this.#open()
+  }
+
+  /** Another file with the same content. Another process copies it, because closing the file here would drop the writer's locks. */
+  copy(): WrittenFile {
+    const copy = new WrittenFile()
+    copy.close()
+    this.checkpoint()
+    execFileSync('cp', [this.file.path, copy.file.path])
+    copy.#writer = new DatabaseSync(copy.file.path)
+    return copy
   }
 
   /** What rqlited does when it stops. */

@@ -15,7 +15,7 @@ export const readStatement = (...read: Parameters<typeof boundRead>): ReadStatem
  * Arranges the arguments of a read for SQLite: named parameters by name, all others by position.
  * @throws DbClusterError `INVALID_VALUE` if the arguments do not fit the statement
  */
-const boundRead = (
+export const boundRead = (
   plan: StatementPlan,
   args: SqlArgs | undefined,
   { types: withTypes = false }: Pick<Statement, 'types'> = {},

@@ -37,7 +37,6 @@ interface Components {
   readonly snapshots: Snapshots
   readonly logs: Pick<ReplicaLogs, 'replay'>
   readonly releaseFile: (path: string) => Promise<unknown>
-  readonly reopenFile?: (path: string) => void
 }
 
 /** Verifies the replicas of one host, each in its turn. */
@@ -124,7 +123,7 @@ export class HostedIntegrity implements ReplicaIntegrity {
   }
 
   async #verifyRunning(hosted: Hosted, takesSnapshot: boolean, signal?: AbortSignal): Promise<Verified | undefined> {
-    const { snapshots, reopenFile } = this.#components
+    const { snapshots } = this.#components
     const { directory } = hosted.spec
     const before = await versionOf(hosted)
     if (before === undefined) return undefined
@@ -132,7 +131,7 @@ export class HostedIntegrity implements ReplicaIntegrity {
     // A failed snapshot may have changed only one twin.
     const snapshot = hasOpenSnapshot(directory) ? undefined : await storedSnapshot(directory)
     if (snapshot !== undefined) {
-      const damage = await findDamage(directory, snapshot.id, signal).finally(() => reopenFile?.(hosted.file))
+      const damage = await findDamage(directory, snapshot.id, signal)
       if (damage !== undefined) {
         // A snapshot from the leader is on disk before rqlited loads it.
         const { snapshotIndex = 0 } = (await viewOf(hosted.process.client)) ?? {}

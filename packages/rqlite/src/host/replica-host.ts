@@ -54,8 +54,6 @@ export interface ReplicaPorts {
 export interface ReplicaHostComponents {
   /** Resolves when nobody reads a replica's SQLite file: until then its rqlited is neither stopped nor started. @default nobody does */
   readonly releaseFile?: (path: string) => Promise<unknown>
-  /** Called after the host has read the SQLite file of a running replica. That drops this process's locks on it. @internal */
-  readonly reopenFile?: (path: string) => void
   /** Fits snapshots between the private views of a file. @default there are none */
   readonly betweenViews?: BetweenViews
   /** Each change of voters follows a `proveVoters`. That waits for this function, and fails with it. @default nothing to wait for */
@@ -82,7 +80,7 @@ export interface ReplicaHostComponents {
 
 /** The components with their defaults. */
 export type HostComponents = ReplicaHostComponents &
-  Required<Omit<ReplicaHostComponents, 'betweenViews' | 'elections' | 'onRequest' | 'readRows' | 'reopenFile'>>
+  Required<Omit<ReplicaHostComponents, 'betweenViews' | 'elections' | 'onRequest' | 'readRows'>>
 
 /** A replica that the host should start. */
 export interface HostedReplicaRequest {

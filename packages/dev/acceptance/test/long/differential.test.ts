@@ -11,6 +11,8 @@ import { isRefusal, readSqlPage } from '../support/sql/sql-page.js'
 const STATEMENTS = Number(process.env.DBCLUSTER_TEST_STATEMENTS ?? (PLAYS_ALL ? 600 * REPEAT : 400))
 /** `DBCLUSTER_TEST_SEED=17 DBCLUSTER_TEST_STATEMENTS=1` repeats one scenario. */
 const FIRST_SEED = Number(process.env.DBCLUSTER_TEST_SEED ?? 1)
+/** `DBCLUSTER_TEST_READ_BUDGET=0` runs all reads in reader processes. */
+const READ_BUDGET = [process.env.DBCLUSTER_TEST_READ_BUDGET ?? []].flat().map((time) => `sql.read_budget=${time}`)
 /** After this many scenarios, the replicas are compared. */
 const SEEDS_PER_ROUND = 200
 const SHRINK_LIMIT_MS = 120_000
@@ -24,7 +26,7 @@ let lanes: readonly Lane[]
 beforeAll(async () => {
   cluster = await startTestCluster({
     gateway: false,
-    sets: ['http.listen=127.0.0.1:0', 'http.processes=1', 'log.level=warn'],
+    sets: ['http.listen=127.0.0.1:0', 'http.processes=1', 'log.level=warn', ...READ_BUDGET],
   })
   // No scenario stores NULL in a column with such a default. This refusal would mean that the node has missed a default.
   const refusals = readSqlPage().refusals.filter(({ says }) => !says.includes('uses a default'))

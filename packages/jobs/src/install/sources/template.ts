@@ -25,6 +25,5 @@ export const copyTemplate = async (node: Components, name: string, to: string): 
   if (lease === undefined) return false
   // A start of rqlited may remove the file. The usual way reports any lasting error.
   const isCopied = await copySmallFile(lease.file.path, { to, asImage: true }).catch(() => false)
-  if (lease.role !== 'asleep') node.databases.files.reopen(lease.file.path)
   return isCopied && !lease.released.aborted
 }

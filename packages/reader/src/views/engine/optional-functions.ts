@@ -1,7 +1,8 @@
 import { DatabaseSync } from '@photostructure/sqlite'
 import { LIBSQL_FUNCTIONS, type Value } from '../../functions/libsql-functions.js'
+import type { Pointer } from '../../wasm/sqlite-memory.js'
 import { Percentile } from './percentile.js'
-import type { Pointer, WasmSqlite } from './wasm-sqlite.js'
+import type { WasmSqlite } from './wasm-sqlite.js'
 
 /** The optional functions that reads have and this build lacks. Type `s` is a scalar one. */
 const OPTIONAL = `SELECT name, narg, type = 's' FROM pragma_function_list

@@ -1,4 +1,5 @@
-import type { Pointer, WasmSqlite } from './wasm-sqlite.js'
+import type { Pointer } from '../../wasm/sqlite-memory.js'
+import type { WasmSqlite } from './wasm-sqlite.js'
 
 /** The modules that rqlited has and this build lacks, with the columns that they add to those of a table's arguments. */
 const MODULES: Readonly<Record<string, (table: string, given: readonly string[]) => readonly string[]>> = {

@@ -1,4 +1,5 @@
 import { type Times, timed } from '../../times.js'
+import type { Pointer } from '../../wasm/sqlite-memory.js'
 import { capturePages } from '../capture/capture-pages.js'
 import type { FilePages } from '../pages/file-pages.js'
 import { PrivateFile } from '../pages/private-file.js'
@@ -6,7 +7,6 @@ import type { ViewJob, ViewOutcome, ViewResult, ViewSource, ViewStep } from '../
 import { ViewFailure } from '../view-failure.js'
 import type { ViewCallbacks, ViewEngine } from './view-engine.js'
 import { type Budget, SqliteError, ViewStatements } from './view-statements.js'
-import type { Pointer } from './wasm-sqlite.js'
 
 const SETTINGS =
   'PRAGMA locking_mode=EXCLUSIVE; PRAGMA synchronous=OFF; PRAGMA temp_store=FILE; PRAGMA cache_size=-2000'

@@ -1,7 +1,8 @@
+import type { Pointer } from '../../wasm/sqlite-memory.js'
 import { createOptionalFunctions } from './optional-functions.js'
 import { createStandIn, STAND_IN_FUNCTIONS, STAND_IN_MODULES } from './stand-in-tables.js'
 import { installViewVfs, type ViewFiles } from './view-vfs.js'
-import type { Pointer, WasmSqlite } from './wasm-sqlite.js'
+import type { WasmSqlite } from './wasm-sqlite.js'
 
 /** What SQLite calls while it works for a view. */
 export interface ViewCallbacks extends ViewFiles {

@@ -1,8 +1,10 @@
 import { LruMap } from '@dbcluster/base'
-import { isWhole, isWholeReal, type SqlArgument, type SqlValue } from '@dbcluster/protocol'
+import { isWhole, type SqlValue } from '@dbcluster/protocol'
+import { BLOB, DONE, INTEGER, type Pointer, REAL, ROW, TEXT } from '../../wasm/sqlite-memory.js'
+import { bindArguments, type Compiled, compile, execute } from '../../wasm/statements.js'
 import type { ViewRows, ViewStep } from '../types.js'
 import { ViewFailure } from '../view-failure.js'
-import type { Pointer, WasmSqlite } from './wasm-sqlite.js'
+import type { WasmSqlite } from './wasm-sqlite.js'
 
 /** Prepared statements that a view keeps, and the characters of each. */
 const KEPT_MAX = 32
@@ -11,8 +13,6 @@ const KEPT_MAX_CHARS = 4_096
 const REUSABLE = /^(?:SELECT|INSERT|UPDATE|DELETE|REPLACE|WITH|VALUES)\b/i
 /** A build without UTF-16 ignores this PRAGMA. */
 const ENCODING = /^PRAGMA\W+(?:main\W+)?encoding\W*$/i
-/** https://sqlite.org/c3ref/constlist.html */
-const [INTEGER, REAL, TEXT, BLOB, ROW, DONE, TRANSIENT] = [1, 2, 3, 4, 100, 101, -1]
 
 /** The failure of a statement, with SQLite's extended result code. */
 export class SqliteError extends Error {
@@ -30,13 +30,11 @@ export interface Budget {
   bytes: number
 }
 
-type Prepared = Pick<ViewRows, 'columns' | 'types'> & { readonly statement: Pointer }
-
 /** Runs statements on one connection, with values as SQLite holds them. */
 export class ViewStatements {
   readonly #sqlite: WasmSqlite
   readonly #database: Pointer
-  readonly #kept = new LruMap<Prepared>(KEPT_MAX, { onEvict: (prepared) => this.#finalize(prepared) })
+  readonly #kept = new LruMap<Compiled>(KEPT_MAX, { onEvict: (prepared) => this.#finalize(prepared) })
 
   constructor(sqlite: WasmSqlite, database: Pointer) {
     this.#sqlite = sqlite
@@ -45,7 +43,7 @@ export class ViewStatements {
 
   /** Runs a text without parameters, and drops its rows. @throws SqliteError */
   exec(sql: string): void {
-    this.#check(this.#sqlite.withCopy(sql, (text) => this.#sqlite.c.sqlite3_exec(this.#database, text, 0, 0, 0)))
+    this.#check(execute(this.#sqlite, this.#database, sql))
   }
 
   /** Runs the statement of a step. @throws SqliteError; ViewFailure `rows`, `bytes` */
@@ -60,7 +58,7 @@ export class ViewStatements {
     const earlierId = c.sqlite3_last_insert_rowid(database)
     if (step.reportsOwnId === true) c.sqlite3_set_last_insert_rowid(database, NO_ID)
     try {
-      this.#bind(statement, step)
+      this.#check(bindArguments(this.#sqlite, statement, step))
       const { rows, reals } = this.#collect(prepared, budget)
       const id = c.sqlite3_last_insert_rowid(database)
       const lastInsertId = step.reportsOwnId === true && id === NO_ID ? 0 : narrowed(id)
@@ -79,7 +77,7 @@ export class ViewStatements {
     this.#kept.clear()
   }
 
-  #prepare({ sql, writtenSql = sql }: ViewStep): Prepared {
+  #prepare({ sql, writtenSql = sql }: ViewStep): Compiled {
     if (ENCODING.test(sql)) return this.#compile("SELECT 'UTF-8' AS encoding")
     const own = this.#compile(sql)
     if (writtenSql === sql) return own
@@ -93,43 +91,13 @@ export class ViewStatements {
     }
   }
 
-  #compile(sql: string): Prepared {
-    const sqlite = this.#sqlite
-    const { c } = sqlite
-    this.#check(
-      sqlite.withCopy(sql, (text, bytes) => c.sqlite3_prepare_v2(this.#database, text, bytes + 1, sqlite.out, 0)),
-    )
-    const statement = sqlite.pointerAt(sqlite.out)
-    const length = c.sqlite3_column_count(statement)
-    const columns = Array.from({ length }, (_, at) => sqlite.textAt(c.sqlite3_column_name(statement, at)))
-    const declared = columns.map((_, at) => c.sqlite3_column_decltype(statement, at))
-    return { statement, columns, types: declared.map((type) => (type === 0 ? null : sqlite.textAt(type))) }
+  #compile(sql: string): Compiled {
+    const compiled = compile(this.#sqlite, this.#database, sql)
+    if (compiled === undefined) throw this.#error()
+    return compiled
   }
 
-  #bind(statement: Pointer, { params = [], named }: ViewStep): void {
-    const { c } = this.#sqlite
-    const count = c.sqlite3_bind_parameter_count(statement)
-    for (let number = 1, next = 0; number <= count; number += 1) {
-      const name = named === undefined ? 0 : c.sqlite3_bind_parameter_name(statement, number)
-      const byName = name === 0 ? undefined : named?.[this.#sqlite.textAt(name)]
-      this.#check(this.#bindValue(statement, number, byName === undefined ? (params[next++] ?? null) : byName))
-    }
-  }
-
-  #bindValue(statement: Pointer, number: number, value: SqlArgument): number {
-    const { c } = this.#sqlite
-    if (value === null) return c.sqlite3_bind_null(statement, number)
-    if (typeof value === 'bigint') return c.sqlite3_bind_int64(statement, number, value)
-    if (typeof value === 'number')
-      return isWhole(value)
-        ? c.sqlite3_bind_int64(statement, number, BigInt(value))
-        : c.sqlite3_bind_double(statement, number, value)
-    if (isWholeReal(value)) return c.sqlite3_bind_double(statement, number, value.$real)
-    const bind = typeof value === 'string' ? c.sqlite3_bind_text : c.sqlite3_bind_blob
-    return this.#sqlite.withCopy(value, (address, bytes) => bind(statement, number, address, bytes, TRANSIENT))
-  }
-
-  #collect({ statement, columns }: Prepared, budget: Budget): Pick<ViewRows, 'rows' | 'reals'> {
+  #collect({ statement, columns }: Compiled, budget: Budget): Pick<ViewRows, 'rows' | 'reals'> {
     const { c } = this.#sqlite
     const rows: SqlValue[][] = []
     const reals: number[] = []
@@ -160,14 +128,17 @@ export class ViewStatements {
     return { rows, reals }
   }
 
-  #finalize({ statement }: Prepared): void {
+  #finalize({ statement }: Compiled): void {
     this.#sqlite.c.sqlite3_finalize(statement)
   }
 
   #check(code: number): void {
-    if (code === 0) return
+    if (code !== 0) throw this.#error()
+  }
+
+  #error(): SqliteError {
     const { c } = this.#sqlite
-    throw new SqliteError(
+    return new SqliteError(
       this.#sqlite.textAt(c.sqlite3_errmsg(this.#database)),
       c.sqlite3_extended_errcode(this.#database),
     )

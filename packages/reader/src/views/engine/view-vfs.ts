@@ -1,5 +1,6 @@
+import type { Pointer } from '../../wasm/sqlite-memory.js'
 import type { PrivateFile } from '../pages/private-file.js'
-import type { Pointer, WasmSqlite } from './wasm-sqlite.js'
+import type { WasmSqlite } from './wasm-sqlite.js'
 
 /** What the file system needs of the view whose statement is running. */
 export interface ViewFiles {

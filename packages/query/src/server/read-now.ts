@@ -1,0 +1,94 @@
+import type { JsonRows, Operation, ResultMeta, Statement } from '@dbcluster/protocol'
+import type { ValueFormat } from '@dbcluster/protocol/internal'
+import type { FileReader, ReadStatement } from '@dbcluster/reader'
+import type { MoveReason } from '@dbcluster/reader/internal'
+import { boundRead, withIntegerArguments } from '@dbcluster/replica'
+import { readsCatalog, type StatementPlan } from '@dbcluster/sql'
+import { plannerWithin } from '@dbcluster/sql/internal'
+import type { GrantedLease } from './grant-lease.js'
+import type { LeasedReadComponents } from './leased-read.js'
+
+type Query = Extract<Operation, { readonly op: 'query' }>
+
+/**
+ * Why a read leaves the short way, beside the reasons of the reader.
+ * - `consistency`: it is a peek, or needs a read through Raft.
+ * - `lease`: this process has no valid lease on the file.
+ * - `refused`: the checks refuse its text or its arguments. The long way reports the error.
+ * - `busy`: reads have used up this turn of the event loop.
+ */
+export type LongWayReason = MoveReason | 'consistency' | 'lease' | 'refused' | 'busy'
+
+/** What the short way works with. */
+export interface ReadNowComponents extends Pick<LeasedReadComponents, 'planner' | 'usage'> {
+  readonly reader: Pick<FileReader, 'readNow'>
+}
+
+/** Where the short way finds the leases of one credential on one database. */
+export interface CurrentLeases {
+  current(): GrantedLease | undefined
+  /** Counts a read for the rate limits. */
+  served(): void
+}
+
+/**
+ * The short way of a read: all its stages, without a wait, a timer or a promise. The node has checked the credential for the lease.
+ * @param format @default JSON
+ * @returns the answer, or why the read has to take the long way. Nothing has been counted then
+ */
+export const readNow = (
+  { planner, reader, usage }: ReadNowComponents,
+  { operation, leases }: { readonly operation: Query; readonly leases: CurrentLeases },
+  format?: ValueFormat,
+): { readonly result: JsonRows; readonly meta: ResultMeta } | LongWayReason => {
+  const startedMs = performance.now()
+  const { consistency = 'weak' } = operation
+  if (operation.peek === true || (consistency !== 'weak' && consistency !== 'none')) return 'consistency'
+
+  const lease = leases.current()
+  if (lease === undefined || lease.remote !== undefined) return 'lease'
+  const { file, account, servedBy, rate } = lease
+
+  const { statement: given } = lease.integerArguments ? withIntegerArguments(operation) : operation
+  let plan: StatementPlan
+  let statement: ReadStatement
+  try {
+    plan = plannerWithin(planner, lease.narrow).plan(given.sql)
+    if (!isOrdinaryRead(plan)) return 'statement'
+    statement = boundRead(plan, (given as Statement).args, given)
+  } catch {
+    return 'refused'
+  }
+  if (operation.json === 'arraysAndObjects') statement = { withObjects: true, ...statement }
+
+  const times: number[] = []
+  const limits = { rowsMax: lease.limits.resultRowsMax, bytesMax: lease.limits.resultBytesMax }
+  const result = reader.readNow({ file, statement, limits }, times, format)
+  if (typeof result === 'string') return result
+
+  leases.served()
+  const durationMs = performance.now() - startedMs
+  const counted = {
+    source: plan,
+    ownMs: times[0] ?? 0,
+    isRead: true,
+    rowsReturned: result.count,
+    rowsChanged: 0,
+    code: undefined,
+  }
+  if (account !== undefined) usage?.count(account, { statements: [counted], durationMs, code: undefined })
+  return { result, meta: { servedBy, durationMs, attempts: 1, consistency, ...(rate && { rate }) } }
+}
+
+/** The planner caches plans by their text, and bounds their number. */
+const ORDINARY = new WeakMap<StatementPlan, boolean>()
+
+/** Reads of the catalog are rewritten. The other rewritten reads use functions or virtual tables, for which the reader moves them. */
+const isOrdinaryRead = (plan: StatementPlan): boolean => {
+  let isOrdinary = ORDINARY.get(plan)
+  if (isOrdinary === undefined) {
+    isOrdinary = plan.kind === 'read' && !readsCatalog(plan)
+    ORDINARY.set(plan, isOrdinary)
+  }
+  return isOrdinary
+}

@@ -1,0 +1,168 @@
+import { createHash } from 'node:crypto'
+import { DATABASE_HEADER, LruMap } from '@dbcluster/base'
+import type { JsonRows, SqlArgument } from '@dbcluster/protocol'
+import type { ReadStatement } from '../types.js'
+import { type Pointer, ROW } from '../wasm/sqlite-memory.js'
+import { bindArguments, type Compiled, compile, execute } from '../wasm/statements.js'
+import type { InlineEngine } from './engine.js'
+import type { FormSource, Forms } from './forms.js'
+import type { LiveFile } from './live-file.js'
+import { type MoveReason, Moves } from './moves.js'
+import { type Wanted, writeRows } from './write-rows.js'
+
+/** Prepared statements that are kept. The least recently used one is evicted first. */
+const PREPARED_MAX = 200
+/** https://sqlite.org/c3ref/c_limit_attached.html */
+const LIMIT = { value: 0, sql: 1, columns: 2, depth: 3, instructions: 5 } as const
+/** A schema or a statement beyond one of these is read by reader processes. */
+const MAX = { schemaBytes: 1024 * 1024, sqlBytes: 16 * 1024, columns: 500, depth: 200, instructions: 3_000 } as const
+/** Instructions between two checks of the budget. Each definition of a schema takes about five. */
+const CHECK_EVERY = { loading: 5, reading: 24 } as const
+const TOO_BIG = 18
+
+const SCHEMA = "SELECT json_group_array(sql), max(type = 'view') FROM sqlite_schema"
+
+/** A text on one connection. */
+export interface Prepared {
+  readonly moves: Moves
+  ready?: Compiled & { readonly valueMaxBytes: number }
+}
+
+/** A connection of the engine to one file, under one schema. Its statements and its cached pages outlive each read. */
+export class InlineConnection implements FormSource {
+  readonly database: Pointer
+  readonly path: string
+  schemaHash = ''
+  hasViews = false
+  readonly #engine: InlineEngine
+  readonly #file: LiveFile
+  readonly #schemaVersion: number
+  readonly #prepared = new LruMap<Prepared>(PREPARED_MAX, { onEvict: (prepared) => this.#finalize(prepared) })
+  /** The version of the file that the open transaction reads. */
+  #version = 0
+
+  /** The engine must work on the file during each call, also of this constructor. */
+  constructor(engine: InlineEngine, file: LiveFile, path: string) {
+    this.#engine = engine
+    this.#file = file
+    this.#schemaVersion = schemaVersionOf(file)
+    this.path = path
+    this.database = engine.connect()
+    this.#limit(LIMIT.sql, MAX.sqlBytes)
+    this.#limit(LIMIT.columns, MAX.columns)
+    this.#limit(LIMIT.depth, MAX.depth)
+    this.#limit(LIMIT.instructions, MAX.instructions)
+  }
+
+  get sqlite(): FormSource['sqlite'] {
+    return this.#engine.sqlite
+  }
+
+  get budget(): FormSource['budget'] {
+    return this.#engine.budget
+  }
+
+  /** Whether the file has another schema by now. */
+  get isOutdated(): boolean {
+    return schemaVersionOf(this.#file) !== this.#schemaVersion
+  }
+
+  /** Parses the schema. Call it once, before any read. */
+  load(cacheKiB: number): MoveReason | undefined {
+    const { sqlite, database } = this
+    const { c } = sqlite
+    this.#limit(LIMIT.value, MAX.schemaBytes)
+    this.#engine.checkEvery(database, CHECK_EVERY.loading)
+    const isBegun = this.begin() && execute(sqlite, database, `PRAGMA cache_size = ${-cacheKiB}`) === 0
+    const statement = isBegun ? compile(sqlite, database, SCHEMA)?.statement : undefined
+    if (statement === undefined) return this.#reasonOfError()
+    const failure = c.sqlite3_step(statement) === ROW ? undefined : this.#reasonOfError()
+    const start = c.sqlite3_column_blob(statement, 0)
+    const definitions = sqlite.heap.subarray(start, start + c.sqlite3_column_bytes(statement, 0))
+    this.schemaHash = createHash('sha256').update(definitions).digest('base64')
+    this.hasViews = c.sqlite3_column_double(statement, 1) === 1
+    c.sqlite3_finalize(statement)
+    this.#engine.checkEvery(database, CHECK_EVERY.reading)
+    return failure
+  }
+
+  /**
+   * Keeps one transaction open for each version of the file, because beginning one costs more than a read by key. It locks nothing.
+   * SQLite drops its cached pages when it begins the next one.
+   */
+  begin(): boolean {
+    if (this.#version === this.#file.version) return true
+    const isOpen = this.sqlite.c.sqlite3_get_autocommit(this.database) === 0
+    if (execute(this.sqlite, this.database, isOpen ? 'ROLLBACK; BEGIN' : 'BEGIN') !== 0) return false
+    this.#version = this.#file.version
+    return true
+  }
+
+  /** What the connection knows of a text. */
+  prepared(sql: string): Prepared {
+    const known = this.#prepared.get(sql)
+    if (known !== undefined) return known
+    const prepared = { moves: new Moves() }
+    this.#prepared.set(sql, prepared)
+    return prepared
+  }
+
+  /** Makes a text ready to run. @throws Error as {@link Forms.of} does */
+  compile(prepared: Prepared, sql: string, forms: Forms): MoveReason | undefined {
+    this.#limit(LIMIT.value, MAX.sqlBytes * 2)
+    const form = forms.of(this, sql)
+    if (typeof form === 'string') return form === 'error' ? this.#reasonOfError() : form
+    const compiled = compile(this.sqlite, this.database, sql)
+    if (compiled === undefined) return this.#reasonOfError()
+    prepared.ready = { valueMaxBytes: form.valueMaxBytes, ...compiled }
+    return undefined
+  }
+
+  run(ready: NonNullable<Prepared['ready']>, read: ReadStatement, wanted: Wanted): JsonRows | MoveReason {
+    const { sqlite } = this.#engine
+    const { statement, columns, types, valueMaxBytes } = ready
+    if (read.describesOnly === true) return { count: 0, rows: '[]', columns, types }
+    const values = read.named === undefined ? read.params : [...read.params, ...Object.values(read.named)]
+    if (values.length !== sqlite.c.sqlite3_bind_parameter_count(statement)) return 'error'
+    const refusal = refusalOf(values, valueMaxBytes)
+    if (refusal !== undefined) return refusal
+    this.#limit(LIMIT.value, valueMaxBytes)
+    sqlite.lacks.hasCalledSystem = false
+    const result = bindArguments(sqlite, statement, read) || writeRows(sqlite, ready, wanted)
+    const outcome = typeof result === 'number' ? this.#reasonOfError() : result
+    sqlite.c.sqlite3_reset(statement)
+    sqlite.c.sqlite3_clear_bindings(statement)
+    // The modifier `localtime` needs the time zone.
+    return sqlite.lacks.hasCalledSystem ? 'function' : outcome
+  }
+
+  close(): void {
+    for (const prepared of this.#prepared.values()) this.#finalize(prepared)
+    this.sqlite.c.sqlite3_close_v2(this.database)
+  }
+
+  #reasonOfError(): MoveReason {
+    if (this.#engine.budget.isSpent) return 'budget'
+    return this.sqlite.c.sqlite3_extended_errcode(this.database) === TOO_BIG ? 'size' : 'error'
+  }
+
+  #limit(kind: number, value: number): void {
+    this.sqlite.c.sqlite3_limit(this.database, kind, value)
+  }
+
+  #finalize({ ready }: Prepared): void {
+    if (ready !== undefined) this.sqlite.c.sqlite3_finalize(ready.statement)
+  }
+}
+
+export const schemaVersionOf = ({ header }: LiveFile): number => header.readInt32BE(DATABASE_HEADER.schemaVersionAt)
+
+const refusalOf = (values: readonly SqlArgument[], valueMaxBytes: number): MoveReason | undefined => {
+  let bytes = 0
+  for (const value of values) {
+    // A reader process refuses such a text.
+    if (typeof value === 'string' && value.includes('\0')) return 'error'
+    if (typeof value === 'string' || value instanceof Uint8Array) bytes += value.length
+  }
+  return bytes > valueMaxBytes ? 'size' : undefined
+}

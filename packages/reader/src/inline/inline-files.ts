@@ -1,0 +1,67 @@
+import { LruMap } from '@dbcluster/base'
+import { FirstOpens } from '../first-opens.js'
+import { openFilesMax } from '../open-files-max.js'
+import type { DatabaseFile } from '../types.js'
+import type { InlineConnection } from './inline-connection.js'
+import { LiveFile } from './live-file.js'
+import { Moves } from './moves.js'
+
+/** A file that the calling process has open. */
+export interface InlineFile {
+  readonly pages: LiveFile
+  /** Of reads that could not load the schema. */
+  readonly moves: Moves
+  /** The file of the last read. If the next read passes the same object, the path is not checked again. */
+  file: DatabaseFile
+  connection: InlineConnection | undefined
+}
+
+/** The open files of the calling process. The least recently used one is closed first. */
+export class InlineFiles {
+  readonly #files = new LruMap<InlineFile>(openFilesMax(), { onEvict: close })
+  readonly #firstOpens = new FirstOpens((path) => this.release(path))
+
+  get count(): number {
+    return this.#files.size
+  }
+
+  /** A file at its last commit. @throws ReadFailure as the constructor of {@link LiveFile} does */
+  get(file: DatabaseFile): InlineFile {
+    const known = this.#files.get(file.path)
+    if (known !== undefined && isFresh(known, file)) {
+      known.file = file
+      return known
+    }
+    this.release(file.path)
+    const opened = { pages: new LiveFile(file), moves: new Moves(), file, connection: undefined }
+    this.#files.set(file.path, opened)
+    this.#firstOpens.onOpened(file.path)
+    return opened
+  }
+
+  release(path: string): void {
+    const opened = this.#files.peek(path)
+    this.#files.delete(path)
+    if (opened !== undefined) close(opened)
+  }
+
+  /** Forgets all connections without a call of their engine, which is broken. */
+  forgetConnections(): void {
+    for (const opened of this.#files.values()) opened.connection = undefined
+  }
+
+  closeAll(): void {
+    for (const opened of this.#files.values()) close(opened)
+    this.#files.clear()
+  }
+}
+
+const isFresh = ({ file, pages }: InlineFile, wanted: DatabaseFile): boolean =>
+  file === wanted
+    ? wanted.isFixed === true || pages.refresh()
+    : file.run === wanted.run && pages.isCurrent() && pages.refresh()
+
+const close = ({ pages, connection }: InlineFile): void => {
+  pages.close()
+  connection?.close()
+}

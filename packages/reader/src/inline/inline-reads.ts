@@ -1,0 +1,145 @@
+import { isUtf8Database } from '@dbcluster/base'
+import type { JsonRows } from '@dbcluster/protocol'
+import type { ValueFormat } from '@dbcluster/protocol/internal'
+import type { Times } from '../times.js'
+import type { ReadStatement, ReadsJob } from '../types.js'
+import { InlineEngine } from './engine.js'
+import { Forms } from './forms.js'
+import { InlineConnection } from './inline-connection.js'
+import { type InlineFile, InlineFiles } from './inline-files.js'
+import { loadModule } from './instance.js'
+import type { MoveReason } from './moves.js'
+import { JSON_VALUES } from './write-rows.js'
+
+/** Loading a schema and compiling are paid once, so they get more time than a run. */
+const PREPARE_MS = 12
+/** Larger jobs go to a reader process at once. */
+const MAX = { statements: 32, sqlChars: 8_192, resultBytes: 256 * 1024 } as const
+/** So many files get SQLite's page cache of 2 MB. Further files get a small one, which limits the memory of all together. */
+const CACHE = { largeFiles: 100, largeKiB: 2_000, smallKiB: 128 } as const
+/** What a column's name and type count for the limit of several results, beside their characters. */
+const COLUMN_BYTES = 8
+
+const QUERY = /^(?:select|with|values)\b/i
+
+/** Statements that see one file at one moment. */
+export interface InlineJob extends Pick<ReadsJob, 'file' | 'statements' | 'limits'> {
+  readonly schema?: ReadsJob['schema'] | undefined
+  /** How long the statements may run together, in milliseconds. With `Infinity`, their schema may take any time too. */
+  readonly budgetMs: number
+  /** @default JSON, as {@link JsonRows} describes it */
+  readonly format?: ValueFormat | undefined
+  readonly times?: Times | undefined
+}
+
+/** False if the text alone shows that a statement has to run in a reader process. */
+export const mayRunInline = (sql: string): boolean => sql.length <= MAX.sqlChars && QUERY.test(sql)
+
+/** Runs reads in the calling process, under a budget. Every call is synchronous. */
+export class InlineReads {
+  readonly files = new InlineFiles()
+  readonly #forms = new Forms()
+  #module: WebAssembly.Module | undefined
+  #engine: InlineEngine | undefined
+
+  /** The results of all statements, or why a reader process has to run them. */
+  read(job: InlineJob): readonly JsonRows[] | MoveReason {
+    const refusal = refusalOf(job)
+    if (refusal !== undefined) return refusal
+    const opened = this.#open(job)
+    if (opened === undefined) return 'file'
+    this.#module ??= loadModule()
+    this.#engine ??= new InlineEngine(this.#module)
+    const engine = this.#engine
+    try {
+      engine.workOn(opened.pages)
+      engine.budget.start(Math.max(job.budgetMs, PREPARE_MS))
+      const outcome = this.#connect(engine, opened, job) ?? this.#runAll(engine, opened, job)
+      if (engine.isBroken) return this.#discard('size')
+      if (!engine.hasReadPages || opened.pages.isIntact()) return outcome
+      this.files.release(job.file.path)
+      return 'file'
+    } catch {
+      // V8 has ended a compilation, or the stack or the memory was too small.
+      return this.#discard('budget')
+    }
+  }
+
+  #open({ file }: InlineJob): InlineFile | undefined {
+    try {
+      const opened = this.files.get(file)
+      return isUtf8Database(opened.pages.header) ? opened : undefined
+    } catch {
+      this.files.release(file.path)
+      return undefined
+    }
+  }
+
+  /** Gives the file a connection that has its present schema. */
+  #connect(engine: InlineEngine, opened: InlineFile, { file, budgetMs }: InlineJob): MoveReason | undefined {
+    if (opened.connection?.isOutdated === false) return undefined
+    opened.connection?.close()
+    opened.connection = undefined
+    const skipped = Number.isFinite(budgetMs) ? opened.moves.skip() : undefined
+    if (skipped !== undefined) return skipped
+    const connection = new InlineConnection(engine, opened.pages, file.path)
+    const failure = connection.load(this.files.count > CACHE.largeFiles ? CACHE.smallKiB : CACHE.largeKiB)
+    if (failure !== undefined) {
+      connection.close()
+      return opened.moves.onMoved(failure)
+    }
+    opened.moves.onAnswered()
+    opened.connection = connection
+    return undefined
+  }
+
+  #runAll({ budget }: InlineEngine, opened: InlineFile, job: InlineJob): readonly JsonRows[] | MoveReason {
+    const { statements, budgetMs, times, format = JSON_VALUES } = job
+    const connection = opened.connection as InlineConnection
+    const texts = statements.map(({ sql }) => connection.prepared(sql))
+    if (!connection.begin()) return 'error'
+    for (const [at, prepared] of texts.entries()) {
+      const skipped = prepared.moves.skip()
+      if (skipped !== undefined) return skipped
+      if (prepared.ready !== undefined) continue
+      if (budget.check()) return 'budget'
+      const failure = connection.compile(prepared, (statements[at] as ReadStatement).sql, this.#forms)
+      if (failure !== undefined) return prepared.moves.onMoved(failure)
+    }
+    budget.start(budgetMs)
+    const limits = { rowsMax: job.limits.rowsMax, bytesMax: Math.min(job.limits.bytesMax, MAX.resultBytes) }
+    const results: JsonRows[] = []
+    for (const [at, { ready, moves }] of texts.entries()) {
+      const read = statements[at] as ReadStatement
+      const wanted = { format, limits, withObjects: read.withObjects === true, withTypes: read.withTypes === true }
+      const startedMs = performance.now()
+      const result =
+        at > 0 && budget.check() ? 'budget' : connection.run(ready as NonNullable<typeof ready>, read, wanted)
+      if (typeof result === 'string') return moves.onMoved(result)
+      if (times !== undefined) times[at] = performance.now() - startedMs
+      moves.onAnswered()
+      results.push(result)
+      limits.rowsMax -= result.count
+      limits.bytesMax -= result.rows.length
+      for (const name of result.columns) limits.bytesMax -= name.length + COLUMN_BYTES
+    }
+    return results
+  }
+
+  #discard(reason: MoveReason): MoveReason {
+    this.#engine = undefined
+    this.files.forgetConnections()
+    return reason
+  }
+}
+
+const refusalOf = ({ statements, schema, budgetMs }: InlineJob): MoveReason | undefined => {
+  if (budgetMs === 0) return 'budget'
+  if (schema !== undefined) return 'statement'
+  if (statements.length > MAX.statements) return 'size'
+  for (const { sql, writtenSql = sql } of statements) {
+    if (sql.length > MAX.sqlChars) return 'size'
+    if (writtenSql !== sql || !QUERY.test(sql)) return 'statement'
+  }
+  return undefined
+}

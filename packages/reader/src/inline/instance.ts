@@ -1,0 +1,93 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { type Exports, type Pointer, SqliteMemory } from '../wasm/sqlite-memory.js'
+
+const PAGE_BYTES = 64 * 1024
+/** The most is enough for the caches of all open files. */
+const MEMORY = { firstBytes: 8 * 1024 ** 2, stepBytes: 4 * 1024 ** 2, mostBytes: 1024 ** 3 } as const
+const NOT_IMPLEMENTED = 52
+
+/** The types of a function's parameters: `i` has 32 bits, and `j` has 64. The result has 32. */
+type Signature = `i${string}`
+
+/** Compiles the build that has the same version of SQLite as reader processes. A build of this package has a copy beside it. */
+export const loadModule = (): WebAssembly.Module => {
+  const beside = new URL('sqlite3-reads.wasm', import.meta.url)
+  const path = existsSync(beside) ? beside : createRequire(import.meta.url).resolve('sqlite-wasm-reads/sqlite3.wasm')
+  return new WebAssembly.Module(readFileSync(path))
+}
+
+interface InstanceExports extends Exports {
+  readonly __indirect_function_table: WebAssembly.Table
+  __wasm_call_ctors(): void
+}
+
+/**
+ * One instance of SQLite's build, without its library for JavaScript. That library starts asynchronously and takes 50 ms. An instance
+ * alone takes a millisecond, so a read can replace a broken one. It has a clock, and no other access to the system.
+ */
+export class SqliteInstance extends SqliteMemory {
+  /** What SQLite has needed and not got. `hasCalledSystem` is for the caller to reset. */
+  readonly lacks: { hasCalledSystem: boolean; isOutOfMemory: boolean }
+  readonly #table: WebAssembly.Table
+
+  constructor(module: WebAssembly.Module) {
+    const lacks = { hasCalledSystem: false, isOutOfMemory: false }
+    const memory = new WebAssembly.Memory({
+      initial: MEMORY.firstBytes / PAGE_BYTES,
+      maximum: MEMORY.mostBytes / PAGE_BYTES,
+    })
+    const exports = new WebAssembly.Instance(module, importsOf(module, memory, lacks))
+      .exports as unknown as InstanceExports
+    exports.__wasm_call_ctors()
+    super(exports, () => memory.buffer)
+    this.lacks = lacks
+    this.#table = exports.__indirect_function_table
+  }
+
+  /** Gives a function an address that SQLite can call. */
+  addressOf(signature: Signature, f: (...values: never[]) => number): Pointer {
+    const { exports } = new WebAssembly.Instance(new WebAssembly.Module(reexporter(signature)), { e: { f } })
+    return this.#table.grow(1, exports.f)
+  }
+}
+
+const importsOf = (
+  module: WebAssembly.Module,
+  memory: WebAssembly.Memory,
+  lacks: SqliteInstance['lacks'],
+): WebAssembly.Imports => {
+  const given: WebAssembly.ModuleImports = {
+    memory,
+    emscripten_date_now: Date.now,
+    emscripten_resize_heap: (wantedBytes: number) => {
+      try {
+        memory.grow(Math.ceil((wantedBytes + MEMORY.stepBytes - memory.buffer.byteLength) / PAGE_BYTES))
+        return 1
+      } catch {
+        lacks.isOutOfMemory = true
+        return 0
+      }
+    },
+  }
+  // The C library takes a negative number from a system call for an error, and a positive one from WASI.
+  const refuse = (code: number) => (): number => {
+    lacks.hasCalledSystem = true
+    return code
+  }
+  const imports: WebAssembly.Imports = {}
+  for (const { module: from, name } of WebAssembly.Module.imports(module)) {
+    imports[from] ??= {}
+    imports[from][name] = given[name] ?? refuse(from === 'env' ? -NOT_IMPLEMENTED : NOT_IMPLEMENTED)
+  }
+  return imports
+}
+
+/** A module that imports `e.f` and exports it as `f` (https://webassembly.github.io/spec/core/binary/modules.html). */
+const reexporter = (signature: Signature): Uint8Array<ArrayBuffer> => {
+  const [I32, I64, FUNCTION, E, F] = [0x7f, 0x7e, 0x60, 0x65, 0x66]
+  const type = [1, FUNCTION, signature.length, ...[...signature].map((kind) => (kind === 'j' ? I64 : I32)), 1, I32]
+  const section = (id: number, content: readonly number[]): number[] => [id, content.length, ...content]
+  const [types, imports, exports] = [section(1, type), section(2, [1, 1, E, 1, F, 0, 0]), section(7, [1, 1, F, 0, 0])]
+  return Uint8Array.of(...Buffer.from('\0asm\x01\0\0\0'), ...types, ...imports, ...exports)
+}

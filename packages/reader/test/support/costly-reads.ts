@@ -1,0 +1,122 @@
+import { readFileSync } from 'node:fs'
+import { FileReader } from '../../src/index.js'
+import { WrittenFile } from './written-file.js'
+
+const range = <T>(count: number, of: (at: number) => T): T[] => Array.from({ length: count }, (_, at) => of(at))
+const nested = (count: number, wrap: (inner: string, at: number) => string, core: string): string =>
+  range(count, (at) => at).reduce(wrap, core)
+const numbers = (count: number): string =>
+  `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT ${count})`
+
+const TABLES = `CREATE TABLE many (id INTEGER PRIMARY KEY, text); INSERT INTO many ${numbers(100_000)} SELECT i, hex(i * 7919 % 100003) FROM n;
+  CREATE TABLE long (text, part, json, deep);
+  INSERT INTO long ${numbers(40)} SELECT printf('%.*c', 25000, 'a'), printf('%.*c', 12000, 'a') || 'b',
+    '[' || replace(printf('%.*c', 12000, 'a'), 'a', '1,') || '1]', printf('%.*c%.*c', 999, '[', 999, ']') FROM n;
+  CREATE TABLE huge (blob, after); INSERT INTO huge VALUES (zeroblob(30000000), 77);
+  CREATE TABLE wide (${range(450, (at) => `c${at}`)})`
+
+/** Reads that would hold a thread for long. Each has a query, and perhaps definitions of its own. */
+export const COSTLY_READS: Readonly<Record<string, readonly [sql: string, schema?: string]>> = {
+  'an endless loop': ['WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n'],
+  'a cross join': ['SELECT count(*) FROM many, many AS other'],
+  'a sort': ['SELECT id FROM many ORDER BY text LIMIT 1 OFFSET 90000'],
+  'a window': ['SELECT sum(id) OVER (ORDER BY text) FROM many'],
+  'a large value': ['SELECT length(blob || after) FROM huge'],
+  'a value behind a large one': ['SELECT sum(after) FROM huge, (SELECT 1 FROM many LIMIT 50)'],
+  'a value that doubles': [
+    "WITH RECURSIVE s(t) AS (SELECT 'a' UNION ALL SELECT t || t FROM s) SELECT max(length(t)) FROM s",
+  ],
+  'a large result': ['SELECT text FROM long'],
+  instr: ['SELECT instr(text, part) FROM long'],
+  LIKE: ["SELECT text LIKE '%' || part FROM long"],
+  replace: ["SELECT length(replace(text, part, '')) FROM long"],
+  'trim of characters': ["SELECT length(trim(text, replace(part, 'a', 'c') || 'a')) FROM long"],
+  printf: ["SELECT length(printf('%.*f', 100000000, 1))"],
+  'a pattern': ["SELECT text REGEXP '(a+)+b' FROM long"],
+  'a virtual table': ['SELECT count(*) FROM long, json_tree(json)'],
+  'many calls on a long text': [`SELECT ${range(400, () => 'length(upper(text))')} FROM long`],
+  'some calls on a long text': [`SELECT ${range(12, () => 'length(json_array(text))')} FROM long`],
+  'some calls on long JSON': [`SELECT ${range(8, (at) => `length(json(json || '${' '.repeat(at)}'))`)} FROM long`],
+  'deep JSON': ['SELECT length(json(deep)) FROM long, (SELECT 1 FROM many LIMIT 1000)'],
+  'deep expressions': [`SELECT ${nested(900, (inner) => `-(${inner})`, 'id')} FROM many`],
+  'deep subqueries': [nested(300, (inner) => `SELECT * FROM (${inner})`, 'SELECT sum(a.id) FROM many AS a, many')],
+  'subqueries that multiply': [
+    nested(12, (inner) => `SELECT x+x+x+x+x+x AS x FROM (${inner})`, 'SELECT id AS x FROM many'),
+  ],
+  'common tables that multiply': [
+    `WITH t0 AS (SELECT 1 AS x),${range(30, (at) => `t${at + 1} AS (SELECT a.x FROM t${at} AS a, t${at} AS b)`)} SELECT * FROM t30`,
+  ],
+  'an alias that multiplies': [
+    `SELECT coalesce(${range(130, () => 'id')}) x FROM many WHERE coalesce(${range(85, () => 'x')}) = 0`,
+  ],
+  'stars that multiply': [`SELECT ${range(2_000, () => '*')} FROM wide`],
+  'a join of 60 tables': [
+    `SELECT count(*) FROM ${range(60, (at) => `many t${at}`)} WHERE ${range(59, (at) => `(t${at}.id=t${at + 1}.id OR t${at}.text=t${at + 1}.id)`).join(' AND ')}`,
+  ],
+  'a generated column': [
+    'SELECT found FROM computed',
+    'CREATE TABLE computed (text, part); INSERT INTO computed SELECT text, part FROM long; ALTER TABLE computed ADD found AS (instr(text, part))',
+  ],
+  'generated columns that multiply': [
+    'SELECT g12 FROM doubling',
+    `CREATE TABLE doubling (g0,${range(12, (at) => `g${at + 1} AS (g${at} + g${at})`)})`,
+  ],
+  'a large schema': [
+    'SELECT 1 FROM t0',
+    range(2_500, (at) => `CREATE TABLE t${at} (a PRIMARY KEY, b UNIQUE, c)`).join(';'),
+  ],
+  'a long definition': ['SELECT 1 FROM checked', `CREATE TABLE checked (a CHECK (a IN (${range(100_000, String)})))`],
+}
+
+/** The processor time of this thread. Other threads compile SQLite's functions meanwhile. */
+const threadMs = (): number => {
+  // This makes Linux update the count.
+  process.cpuUsage()
+  return Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'utf8'), 10) / 1e6
+}
+
+/** Runs costly reads in the calling process, on one file. Needs Linux. */
+export class CostlyReads {
+  readonly #written = new WrittenFile()
+
+  constructor() {
+    this.#written.write(`PRAGMA synchronous = OFF; ${TABLES}`)
+    this.#written.checkpoint()
+  }
+
+  /** @returns why the read moves, how long it has held the thread, and what the reader does with a quick read afterwards */
+  async run([sql, schema = '']: (typeof COSTLY_READS)[string], isBehindView: boolean) {
+    const reader = new FileReader({ program: 'unused', processesMax: 1 })
+    const original = this.#written
+    const copy = original.copy()
+    try {
+      copy.write(`BEGIN; ${schema}; ${isBehindView ? `CREATE VIEW costly AS ${sql}` : ''}; COMMIT`)
+      await quickRead(reader, original)
+      const beforeMs = threadMs()
+      const outcome = readNow(reader, copy, isBehindView ? 'SELECT * FROM costly' : sql)
+      return { outcome, heldMs: threadMs() - beforeMs, afterwards: await quickRead(reader, original) }
+    } finally {
+      await reader.close()
+      copy.remove()
+    }
+  }
+
+  close(): void {
+    this.#written.remove()
+  }
+}
+
+const readNow = (reader: FileReader, { file }: WrittenFile, sql: string): string => {
+  const limits = { rowsMax: 100_000, bytesMax: 16 * 1024 * 1024 }
+  const outcome = reader.readNow({ file, statement: { sql, params: [] }, limits })
+  return typeof outcome === 'string' ? outcome : outcome.rows
+}
+
+/** On a busy machine, a first try can miss its budget. */
+const quickRead = async (reader: FileReader, written: WrittenFile): Promise<string> => {
+  for (;;) {
+    const outcome = readNow(reader, written, 'SELECT id FROM many WHERE id = 7')
+    await new Promise(setImmediate)
+    if (outcome !== 'budget' && outcome !== 'busy') return outcome
+  }
+}
