@@ -1,5 +1,5 @@
 /** Middle tones on no background: an image does not know whether its page is light or dark. */
-const COLORS = { text: '#737c87', ours: '#2f81f7', bare: '#c9772b', limit: '#9aa4af' } as const
+const COLORS = { text: '#737c87', ours: '#2f81f7', bare: '#c9772b' } as const
 
 interface Frame {
   readonly title: string

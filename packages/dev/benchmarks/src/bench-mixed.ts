@@ -10,7 +10,7 @@ import { runStages } from './mixed/stages.js'
 import { reasonOf } from './reason.js'
 
 /**
- * An application that reads and writes, beside the limit and bare clusters. Exits with 1 if a figure could not be measured or saved.
+ * An application that reads and writes, beside bare clusters. Exits with 1 if a figure could not be measured or saved.
  * @returns the report; nothing with `--from`, whose report must name the machine of the saved run
  */
 export const benchMixed = async (rounds: number, values: MixedValues): Promise<string> => {

@@ -1,6 +1,9 @@
 import { parseArgs } from 'node:util'
+import { APPLICATION_OPTIONS, APPLICATION_USAGE } from './application/options.js'
+import { benchApplication } from './bench-application.js'
 import { benchBlob } from './bench-blob.js'
 import { benchBranch } from './bench-branch.js'
+import { benchCostly } from './bench-costly.js'
 import { benchCrowd } from './bench-crowd.js'
 import { benchCustomers } from './bench-customers.js'
 import { benchFailover } from './bench-failover.js'
@@ -42,14 +45,24 @@ import { WORKLOADS } from './throughput/workloads.js'
 import { TRAFFIC_OPTIONS, TRAFFIC_USAGE } from './traffic/options.js'
 
 const BENCHMARKS = {
+  application: {
+    run: benchApplication,
+    runs: 5,
+    what: "an application's requests beside the limit, rqlite and PostgreSQL",
+  },
   life: { run: benchLife, runs: 5, what: 'a sign-up, a first write, a wake and a repair, with the targets' },
-  mixed: { run: benchMixed, runs: 3, what: 'reads and writes over many databases beside the limit, with the targets' },
+  mixed: { run: benchMixed, runs: 3, what: 'reads and writes over many databases, and failovers, with the targets' },
   traffic: { run: benchTraffic, runs: 1_000, what: 'requests at a fixed rate to so many sleeping customers' },
   idle: { run: benchIdle, runs: 300, what: 'the processor time of so many idle awake databases beside one' },
   throughput: { run: benchThroughput, runs: 3, what: 'requests a second and processor time, with the goals for them' },
   many: { run: benchMany, runs: 3, what: 'many databases beside one, and beside bare clusters, with the targets' },
   size: { run: benchSize, runs: 3, what: 'the same statements in databases of 1, 20 and 200 MB, with the targets' },
   large: { run: benchLarge, runs: 1, what: 'a database of 2 GB from its import to its restore: time and memory' },
+  costly: {
+    run: benchCostly,
+    runs: 3,
+    what: 'how long costly reads hold the thread that serves requests; starts no cluster',
+  },
   usage: { run: benchUsage, runs: 20, what: 'the share of a read by key that counting takes; a run is a second' },
   query: { run: benchQuery, runs: 500, what: 'a read of one row, and a write' },
   libsql: { run: benchLibsql, runs: 300, what: 'the protocol of libSQL clients beside the HTTP API, and transactions' },
@@ -114,6 +127,8 @@ ${Object.entries(BENCHMARKS)
 
   --runs N      other than so many requests, lost leaders or rounds (--rounds N is the same)
 
+${APPLICATION_USAGE}
+
 ${LIFE_USAGE}
 
 ${MIXED_USAGE}
@@ -175,6 +190,7 @@ const main = async (): Promise<void> => {
       help: { type: 'boolean', short: 'h' },
       ...THROUGHPUT_OPTIONS,
       ...SCALE_OPTIONS,
+      ...APPLICATION_OPTIONS,
       ...LIFE_OPTIONS,
       ...MIXED_OPTIONS,
       ...MANY_OPTIONS,

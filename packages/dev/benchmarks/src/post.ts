@@ -1,9 +1,17 @@
 import { Agent, request } from 'node:http'
 
-const AGENT = new Agent({ keepAlive: true })
+/** It closes an idle connection before a server does. */
+const AGENT = new Agent({ keepAlive: true, timeout: 3_000 })
 
 /** The plainest HTTP client there is, the same for both: the SDK's own work is not what is compared here. */
-export const post = (url: string, body: unknown, headers: Readonly<Record<string, string>> = {}): Promise<void> =>
+export const post = async (...request: Request): Promise<void> => void (await send(...request))
+
+/** The same, with the parsed response. */
+export const postForJson = async <T>(...request: Request): Promise<T> => JSON.parse(await send(...request))
+
+type Request = readonly [url: string, body: unknown, headers?: Readonly<Record<string, string>>]
+
+const send = (...[url, body, headers = {}]: Request): Promise<string> =>
   new Promise((resolve, reject) => {
     const options = { method: 'POST', agent: AGENT, headers: { 'content-type': 'application/json', ...headers } }
     const sent = request(url, options, (response) => {
@@ -14,7 +22,7 @@ export const post = (url: string, body: unknown, headers: Readonly<Record<string
       })
       response.on('end', () =>
         response.statusCode === 200 && !text.includes('"error"')
-          ? resolve()
+          ? resolve(text)
           : reject(new Error(`${url}: ${response.statusCode} ${text.slice(0, 300)}`)),
       )
       response.on('error', reject)

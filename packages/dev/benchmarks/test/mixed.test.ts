@@ -9,11 +9,12 @@ const TURN = { requests: 1_000, sent: 1_100, inserted: 55, perSecond: 500, p50Ms
 const OUTPUT: Output = {
   machine: 'a machine',
   rqlite: '8.43.4',
-  plan: mixedConfig(1, { rows: '1,bare' }).plan,
+  plan: mixedConfig(1, { rows: '1,3' }).plan,
   figures: {
     mixed: { value: 500, turns: [{ ...TURN, cpuMs: { node: 2_000, load: 100 }, counts: { forwarded: 550 } }] },
-    mixedLimit: { value: 2_000 },
-    mixedBare: { failure: 'no leader' },
+    mixedBare: { value: 2_000 },
+    inserts: { value: 100 },
+    insertsBare: { failure: 'no leader' },
   },
 }
 
@@ -32,7 +33,7 @@ test.each([
 test('a run measures only what its rows need, and a failure keeps what was measured', async () => {
   const run = new Run(mixedConfig(1, { rows: '1,3', alone: true }).plan, undefined)
   await run.attempt(['mixed', 'sdk', 'inserts'], async () => {
-    for (const name of ['mixed', 'mixedLimit', 'sdk'] as const) await run.record(name, async () => ({ value: 1 }))
+    for (const name of ['mixed', 'mixedBare', 'sdk'] as const) await run.record(name, async () => ({ value: 1 }))
     throw new Error('overload')
   })
   expect(run.figures).toEqual({ mixed: { value: 1 }, inserts: { failure: 'overload' } })
@@ -47,7 +48,7 @@ test('counts are sums over the nodes; a kind without samples is 0, and an unknow
 
 test('the report divides times by the measured requests, and counts by all that were sent', () => {
   const report = mixedReport(OUTPUT).replaceAll(/ +/g, ' ')
-  expect(report).toContain('| 500 | 2,000 | 0.250 | ≥ 0.6 | missed |')
+  expect(report).toContain('| 500 | 2,000 | 0.250 | ≥ 1 | missed |')
   expect(report).toContain('bare clusters: no leader')
   expect(report).toContain('| 1.05 | 2.000 | | | | | 0.100 |')
   expect(report).toMatch(/\| 0\.050 (\| not reported ){7}\| 0\.500 \|/)
@@ -55,7 +56,7 @@ test('the report divides times by the measured requests, and counts by all that 
 
 test('the plot has one scale, names failures, and omits what did not run', () => {
   const svg = plot(OUTPUT)
-  expect(svg).toMatch(/width="120".*>500<.*>failed<.*width="480".*>2,000</s)
+  expect(svg).toMatch(/width="120".*>500<.*width="480".*>2,000<.*>failed</s)
   expect(svg).not.toMatch(/SDK|NaN/)
   expect(() => plot({ ...OUTPUT, figures: {} })).toThrow('no figures')
 })

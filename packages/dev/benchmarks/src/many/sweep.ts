@@ -21,7 +21,7 @@ export const sweep = async (fleet: ManyFleet, plan: readonly Point[]): Promise<r
   const prepare = async ({ side, count }: Point): Promise<Servers> => {
     if (side === 'ours') return fleet.awake(count)
     const servers = await fleet.asleep(0)
-    await startBare('bare', count - bare.length, bare)
+    await startBare('bare', { count: count - bare.length }, bare)
     return { ...servers, bare }
   }
   const points: Point[] = []

@@ -23,14 +23,14 @@ export const MIXED_OPTIONS = {
 export const MIXED_USAGE = `Of mixed, which exits with 1 when a measurement fails:
   --rows ${ROW_NAMES.join(',')}
   --alone           measures no baselines
-  --databases N     databases of the rows 1, 2, 3, 8 and bare (${DEFAULTS.databases})
+  --databases N     databases of the rows 1, 2, 3 and 8 (${DEFAULTS.databases})
   --led N           busy databases that the lost node leads in row 7 (${DEFAULTS.led})
   --awake N         databases of row 9 (${DEFAULTS.awake})
   --seconds N       the measured time of each turn (${DEFAULTS.seconds})
   --warm-up N       seconds of each load before its first turn (${DEFAULTS['warm-up']})
   --profile DIR     writes a CPU profile of each turn there, for each node and serving process
   --json FILE       saves all turns
-  --plot FILE.svg   draws the rows 1, 2, 3 and bare
+  --plot FILE.svg   draws the rows 1, 2 and 3
   --from FILE       reports and draws what --json has saved, and measures nothing`
 
 /** The options as they were given. */

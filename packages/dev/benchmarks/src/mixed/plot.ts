@@ -4,11 +4,11 @@ import { keysOf } from '../many/points.js'
 import type { FigureName } from './rows.js'
 import type { Output } from './run.js'
 
-const SIDES = { ours: 'dbcluster', bare: 'bare rqlite clusters', limit: 'limit: no TLS, no checks' } as const
+const SIDES = { ours: 'dbcluster', bare: 'bare rqlite clusters' } as const
 const PANELS: Readonly<Record<string, Partial<Record<keyof typeof SIDES, FigureName>>>> = {
-  '5 % inserts': { ours: 'mixed', bare: 'mixedBare', limit: 'mixedLimit' },
-  '5 % inserts, through the SDK': { ours: 'sdk', limit: 'sdkLimit' },
-  'only inserts': { ours: 'inserts', limit: 'insertsLimit' },
+  '5 % inserts': { ours: 'mixed', bare: 'mixedBare' },
+  '5 % inserts, through the SDK': { ours: 'sdk', bare: 'mixedBare' },
+  'only inserts': { ours: 'inserts', bare: 'insertsBare' },
 }
 /** In pixels. */
 const SIZE = { width: 720, left: 170, top: 48, bar: 480, line: 19, gap: 30 } as const
@@ -23,9 +23,9 @@ export const plot = ({ plan, figures }: Output): string => {
       const figure = names[side] && figures[names[side]]
       return figure === undefined ? [] : { side, value: figure.value }
     })
-    return bars.length === 0 ? [] : { title, bars }
+    return bars[0]?.side !== 'ours' ? [] : { title, bars }
   })
-  if (panels.length === 0) throw new Error('the output has no figures of the rows 1, 2, 3 or bare')
+  if (panels.length === 0) throw new Error('the output has no figures of the rows 1, 2 or 3')
   const largest = Math.max(...panels.flatMap(({ bars }) => bars.map(({ value = 0 }) => value))) || 1
   const title = `Requests a second over ${plan.databases} databases`
   const shapes = [`<text x="${SIZE.left}" y="20" font-size="15" font-weight="bold">${title}</text>`]

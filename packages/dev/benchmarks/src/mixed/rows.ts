@@ -3,12 +3,10 @@ import type { Heading } from '../many/measure-rows.js'
 /** The titles of all that can be measured. */
 export const FIGURES = {
   mixed: '5 % inserts',
-  mixedLimit: '5 % inserts, limit',
   mixedBare: '5 % inserts, bare clusters',
   inserts: 'only inserts',
-  insertsLimit: 'only inserts, limit',
+  insertsBare: 'only inserts, bare clusters',
   sdk: '5 % inserts by SDK',
-  sdkLimit: '5 % inserts by SDK, limit',
   single: 'single writes',
   singleBare: 'single writes, bare rqlited',
   reads: 'reads, HTTP',
@@ -31,11 +29,11 @@ export const FIGURES = {
 export type FigureName = keyof typeof FIGURES
 
 /** What `--rows` chooses from. */
-export const ROW_NAMES = ['1', '2', '3', '4', '5', '6', '7', '8', '9', 'bare'] as const
+export const ROW_NAMES = ['1', '2', '3', '4', '5', '6', '7', '8', '9'] as const
 
 /** The numbers of databases. */
 export interface Sizes {
-  /** Of rows 1 to 3, 8 and `bare`. */
+  /** Of rows 1 to 3, and 8. */
   readonly databases: number
   /** Of row 7, for each node. */
   readonly led: number
@@ -58,9 +56,9 @@ type Line = readonly [row: Ratio['row'], of: Ratio['of'], to: Ratio['to'], bound
 /** All ratios with their targets, in the order of the rows. */
 export const ratiosOf = ({ databases, led, awake }: Sizes): readonly Ratio[] => [
   ...ratios('requests/s', 'min', [
-    ['1', 'mixed', 'mixedLimit', 0.6, `5 % inserts over ${databases} databases at random nodes, to the limit`],
-    ['2', 'sdk', 'sdkLimit', 0.75, '5 % inserts through an SDK with all URLs, to the limit'],
-    ['3', 'inserts', 'insertsLimit', 0.8, `only inserts over ${databases} databases, to the limit`],
+    ['1', 'mixed', 'mixedBare', 1, `5 % inserts over ${databases} databases at random nodes, to as many bare clusters`],
+    ['2', 'sdk', 'mixedBare', 1, '5 % inserts through an SDK with all URLs, to the bare clusters'],
+    ['3', 'inserts', 'insertsBare', 1, 'only inserts, to the bare clusters'],
     ['4', 'single', 'singleBare', 0.75, "single writes at the leader's node, to bare rqlited"],
     ['5', 'reads', 'readsBare', 1, "reads at the leader's node over HTTP, to bare rqlited"],
     ['5', 'readsLibsql', 'readsBare', 1, "reads at the leader's node over libSQL, to bare rqlited"],
@@ -78,9 +76,6 @@ export const ratiosOf = ({ databases, led, awake }: Sizes): readonly Ratio[] => 
   ]),
   ...ratios('% of a core', 'max', [
     ['9', 'idleMany', 'idleOne', 2, `idle processor time with ${awake} databases, to that with one`],
-  ]),
-  ...ratios('requests/s', 'min', [
-    ['bare', 'mixed', 'mixedBare', 1, `5 % inserts over ${databases} databases, to as many bare clusters`],
   ]),
 ]
 

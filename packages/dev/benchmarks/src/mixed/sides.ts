@@ -1,15 +1,12 @@
-import { createClient } from '@dbcluster/client'
 import type { BareCluster } from '@dbcluster/testkit'
-import { COUNT_INSERTED, countInserted, countInsertedOfBare, type Servers } from '../throughput/clusters.js'
+import { countInserted, countInsertedOfBare, type Servers } from '../throughput/clusters.js'
 import { type Location, locate, locateBare } from '../throughput/locate.js'
-import type { Address } from '../throughput/protocols.js'
 import type { Counts } from './counts.js'
-import type { Limit } from './limit/start-limit.js'
 import { processesByKind, type WatchedFleet } from './watched-fleet.js'
 
 /** One side of a comparison: servers, and the way of the load to them. */
 export interface Side {
-  readonly kind: 'ours' | 'limit' | 'bare'
+  readonly kind: 'ours' | 'bare'
   /** Called before each turn, because leaders move and processes start. */
   locate(): Promise<Location>
   /** The rows that inserts have added to all databases. */
@@ -38,26 +35,6 @@ export const ourSide = (
     return { address: found.address, processes: { ...processes, gateway: found.processes.gateway ?? [] } }
   },
 })
-
-/** The limit gets the same requests as our nodes. */
-export const limitSide = ({ urls, databases, processes }: Limit, way: WayToAll): Side => {
-  const key = 'unchecked'
-  const addresses = urls.flatMap((url) => databases.map((database) => ({ kind: 'api', url, key, database }) as const))
-  const address: Address = way === 'spread' ? { kind: way, addresses } : { kind: way, urls, key, databases }
-  return {
-    kind: 'limit',
-    locate: async () => ({ address, processes }),
-    countRows: async () => {
-      await using client = createClient({ url: urls, apiKey: key })
-      let rows = 0
-      for (const name of databases) {
-        const { values } = await (await client.database(name)).query(COUNT_INSERTED.sql)
-        rows += Number(values[0]?.[0])
-      }
-      return rows
-    },
-  }
-}
 
 /** The leader of the first bare cluster, or all members of all. */
 export const bareSide = (clusters: readonly BareCluster[], role: 'leader' | 'all'): Side => ({

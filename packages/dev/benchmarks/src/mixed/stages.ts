@@ -7,9 +7,8 @@ import { idlePercent } from '../many/idle.js'
 import { progress } from '../many/progress.js'
 import { type Servers, withBare } from '../throughput/clusters.js'
 import { FAULTS, measureFault } from './failover.js'
-import { startLimit } from './limit/start-limit.js'
 import type { Run } from './run.js'
-import { bareSide, limitSide, ourSide, type WayToAll } from './sides.js'
+import { bareSide, ourSide, type WayToAll } from './sides.js'
 import { type Load, takeTurns } from './take-turns.js'
 import { createWatchedFleet } from './watched-fleet.js'
 
@@ -20,31 +19,29 @@ const SINGLE_WRITES: Load = { workload: 'insert', connections: 1 }
 
 /** Measures what the run needs. Each stage starts its own servers and stops them, because idle servers use the processor too. */
 export const runStages = async (run: Run): Promise<void> => {
-  await run.attempt(['mixed', 'inserts', 'sdk'], () => besideLimit(run))
-  await run.attempt(['mixedBare'], () => onBareClusters(run))
+  await run.attempt(['mixed', 'inserts', 'sdk'], () => overManyDatabases(run))
+  await run.attempt(['mixedBare', 'insertsBare'], () => onBareClusters(run))
   await run.attempt(['single', 'reads', 'readsLibsql', 'readsGateway'], () => withOneDatabase(run))
   await run.attempt(['mixedStore', 'insertsStore'], () => withStore(run))
   await run.attempt(['idleMany', 'readsOfMany', ...FAULTS], () => withManyDatabases(run))
 }
 
 /** Rows 1 to 3. */
-const besideLimit = async (run: Run): Promise<void> => {
+const overManyDatabases = async (run: Run): Promise<void> => {
   const { databases } = run.plan
   await using nodes = await createWatchedFleet({ awakeMax: databases, profile: run.profile })
   const servers = await nodes.fleet.awake(databases)
-  const needsLimit = run.needs('mixedLimit') || run.needs('insertsLimit') || run.needs('sdkLimit')
-  if (needsLimit) progress('  the limit starts')
-  await using limit = needsLimit ? await startLimit(servers.databases) : undefined
   const ours = (way: WayToAll) => ourSide(nodes, servers, way)
-  const theirs = (way: WayToAll) => limit && limitSide(limit, way)
-  await takeTurns(run, MIXED, { mixed: ours('spread'), mixedLimit: theirs('spread') })
-  await takeTurns(run, MIXED, { sdk: ours('sdk-http'), sdkLimit: theirs('sdk-http') })
-  await takeTurns(run, INSERTS, { inserts: ours('spread'), insertsLimit: theirs('spread') })
+  await takeTurns(run, MIXED, { mixed: ours('spread'), sdk: ours('sdk-http') })
+  await takeTurns(run, INSERTS, { inserts: ours('spread') })
 }
 
-/** Row `bare`. These clusters take no turns with the others, because twenty idle ones use half a core. */
+/** Their baselines. These clusters take no turns with the others, because twenty idle ones use half a core. */
 const onBareClusters = (run: Run): Promise<void> =>
-  withBare(run.plan.databases, (bare) => takeTurns(run, MIXED, { mixedBare: bareSide(bare, 'all') }))
+  withBare(run.plan.databases, async (bare) => {
+    await takeTurns(run, MIXED, { mixedBare: bareSide(bare, 'all') })
+    await takeTurns(run, INSERTS, { insertsBare: bareSide(bare, 'all') })
+  })
 
 /** Rows 4 to 6. */
 const withOneDatabase = async (run: Run): Promise<void> => {

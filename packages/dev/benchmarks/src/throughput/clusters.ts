@@ -51,7 +51,7 @@ export const startClusters = async ({ targets, profile }: ClustersInit): Promise
     for (const sql of [...TABLES, FILL]) await ours.ask(0, { op: 'execute', database: DATABASE, statement: { sql } })
     await leadingNode(ours, DATABASE)
     for (const name of ['bare', 'plain'] as const) {
-      if (targets.some((target) => clusterOf(target) === name)) await startBare(name, 1, started[name])
+      if (targets.some((target) => clusterOf(target) === name)) await startBare(name, { count: 1 }, started[name])
     }
     return { ours, databases: [DATABASE], ...started, [Symbol.asyncDispose]: stop }
   } catch (error) {
@@ -80,18 +80,29 @@ export const startOurs = (init: TestClusterInit, profile: string | undefined): P
     ],
   })
 
+interface BareInit {
+  readonly count: number
+  /** What makes and fills the tables. @default those of `throughput` */
+  readonly tables?: readonly string[]
+}
+
 /**
  * Starts hand-started clusters and fills their tables.
  * @param started gets each cluster when it runs, so that the caller can stop it after a failure
  */
-export const startBare = async (name: BareName, count: number, started: BareCluster[]): Promise<void> => {
+export const startBare = async (
+  name: BareName,
+  { count, tables = [...TABLES, FILL] }: BareInit,
+  started: BareCluster[],
+): Promise<void> => {
   const binary = await bareBinary()
   const security = name === 'bare' ? bareSecurity() : undefined
   await inGroups(await findPortRanges(count, PORTS_PER_CLUSTER), async ({ start }) => {
     const ports = Array.from({ length: PORTS_PER_CLUSTER }, (_, at) => start + at)
     const cluster = await startBareCluster(binary, ports, { timing: TIMING, security })
     started.push(cluster)
-    for (const result of await cluster.client.execute([...TABLES, FILL].map((sql) => ({ sql })))) {
+    if (tables.length === 0) return
+    for (const result of await cluster.client.execute(tables.map((sql) => ({ sql })))) {
       if (result.error !== undefined) throw result.error
     }
   })
@@ -101,7 +112,7 @@ export const startBare = async (name: BareName, count: number, started: BareClus
 export const withBare = async (count: number, work: (bare: readonly BareCluster[]) => Promise<void>): Promise<void> => {
   const bare: BareCluster[] = []
   try {
-    await startBare('bare', count, bare)
+    await startBare('bare', { count }, bare)
     await work(bare)
   } finally {
     await Promise.all(bare.map((cluster) => cluster.stop()))

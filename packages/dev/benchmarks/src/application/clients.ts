@@ -1,0 +1,53 @@
+import { postForJson } from '../post.js'
+import { any, type Statement } from './reads.js'
+import type { Database } from './workload.js'
+
+interface Pipeline {
+  readonly baton: string | null
+  readonly results: readonly { readonly response: { readonly result?: { readonly rows: { value: string }[][] } } }[]
+}
+
+const CLOSE = { type: 'close' }
+
+const execute = ([sql, ...args]: Statement): object => ({
+  type: 'execute',
+  stmt: { sql, args: args.map((one) => ({ type: typeof one === 'number' ? 'integer' : 'text', value: String(one) })) },
+})
+
+/** A database over libSQL's protocol. Each request or transaction goes to a random one of the URLs. */
+export const overLibsql = (urls: readonly string[], name: string, key: string): Database => {
+  const headers = { authorization: `Bearer ${key}` }
+  const pipelines = urls.map((url) => `${url}/db/${name}/v2/pipeline`)
+  const anyUrl = (): string => pipelines[any(pipelines.length) - 1] as string
+  const send = (url: string, requests: readonly object[], baton?: string | null): Promise<Pipeline> =>
+    postForJson(url, { baton, requests }, headers)
+  const rowsOf = async (statement: Statement) =>
+    (await send(anyUrl(), [execute(statement), CLOSE])).results[0]?.response.result?.rows ?? []
+  return {
+    one: async (statement) => (await rowsOf(statement)).length,
+    text: async (sql) => String((await rowsOf([sql]))[0]?.[0]?.value),
+    transaction: async (statements) => {
+      const [url, [first, ...others]] = [anyUrl(), statements.map(execute)]
+      let { baton } = await send(url, [execute(['BEGIN IMMEDIATE']), first as object])
+      for (const request of others) ({ baton } = await send(url, [request], baton))
+      await send(url, [execute(['COMMIT']), CLOSE], baton)
+    },
+  }
+}
+
+/** A database of bare rqlite, at a random member. It has no open transactions, so it gets one request instead. */
+export const overRqlite = (urls: readonly string[]): Database => {
+  const send = async (path: string, statements: readonly Statement[]): Promise<readonly unknown[][]> => {
+    const url = `${urls[any(urls.length) - 1]}/db/${path}`
+    return (await postForJson<{ results: { values?: unknown[][] }[] }>(url, statements)).results[0]?.values ?? []
+  }
+  return {
+    // The first word makes each version of rqlite return the rows of a write.
+    one: async ([sql, ...args]) => {
+      if (/^select/i.test(sql)) return (await send('query', [[sql, ...args]])).length
+      return (await send('request', [[/RETURNING/.test(sql) ? `SELECT 1;${sql}` : sql, ...args]])).length
+    },
+    text: async (sql) => String((await send('query?level=strong', [[sql]]))[0]?.[0]),
+    transaction: async (statements) => void (await send('request?transaction', statements)),
+  }
+}

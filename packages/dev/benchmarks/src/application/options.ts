@@ -1,0 +1,89 @@
+import { resolve } from 'node:path'
+import { chosen, OptionError, positive, positiveInteger, refuseOthers } from '../throughput/options.js'
+import { findPostgres } from './postgres.js'
+import { DIALECTS } from './reads.js'
+import { KINDS, type Kind, type Shape } from './workload.js'
+
+const DEFAULTS = { databases: '1', issues: '10000', tables: '3', sql: 'plain', seconds: '2', 'warm-up': '60' }
+const SYSTEM_NAMES = ['nodes', 'gateway', 'against', 'limit', 'unchecked', 'bare', 'postgres'] as const
+export type SystemName = (typeof SYSTEM_NAMES)[number]
+
+/** Options of the command line, as `parseArgs` takes them. */
+export const APPLICATION_OPTIONS = {
+  systems: { type: 'string' },
+  against: { type: 'string' },
+  kinds: { type: 'string' },
+  sql: { type: 'string' },
+  databases: { type: 'string' },
+  issues: { type: 'string' },
+  tables: { type: 'string' },
+  seconds: { type: 'string' },
+  'warm-up': { type: 'string' },
+  set: { type: 'string' },
+  profile: { type: 'string' },
+} as const
+
+/** Their section of `--help`. */
+export const APPLICATION_USAGE = `Of application, which exits with 1 when a request fails or the rows differ from the acknowledged writes:
+  --systems ${SYSTEM_NAMES.join(',')}
+                    (nodes,limit,bare; and postgres where it is installed). unchecked is the limit without its checks
+  --against DIR     adds the nodes of another built checkout
+  --kinds ${Object.keys(KINDS).join(',')}
+  --sql ${Object.keys(DIALECTS).join('|')}
+                    who has written the reads (${DEFAULTS.sql})
+  --databases N     (${DEFAULTS.databases})
+  --issues N        rows of the main table, a multiple of 100 (${DEFAULTS.issues})
+  --tables N        tables of each database (${DEFAULTS.tables})
+  --seconds N       the time of each turn (${DEFAULTS.seconds})
+  --warm-up N       seconds of all chosen kinds, for each system that runs JavaScript (${DEFAULTS['warm-up']})
+  --set KEY=VALUE   a setting of the nodes
+  --profile DIR     writes a CPU profile of each node for each kind there`
+
+/** The options as they were given. */
+export type ApplicationValues = { readonly [K in keyof typeof APPLICATION_OPTIONS]?: string }
+
+/** What is measured. {@link APPLICATION_USAGE} explains the fields. */
+export interface ApplicationConfig extends Shape {
+  readonly systems: readonly SystemName[]
+  readonly against: string | undefined
+  readonly kinds: readonly Kind[]
+  readonly dialect: keyof typeof DIALECTS
+  readonly databases: number
+  readonly rounds: number
+  readonly seconds: number
+  readonly warmUpSeconds: number
+  readonly sets: readonly string[]
+  readonly profile: string | undefined
+}
+
+/** @throws OptionError for a value that means nothing, and for an option of another benchmark */
+export const applicationConfig = (rounds: number, values: ApplicationValues): ApplicationConfig => {
+  refuseOthers('application', [...Object.keys(APPLICATION_OPTIONS), 'runs', 'rounds'], values)
+  const given = { ...DEFAULTS, ...values }
+  const [dialect = 'plain'] = chosen('sql', DIALECTS, given.sql)
+  const hasPostgres = dialect === 'plain' && findPostgres() !== undefined
+  const listed = given.systems ?? `nodes,limit,bare${hasPostgres ? ',postgres' : ''}`
+  const systems = chosen('systems', SYSTEM_NAMES, given.against === undefined ? listed : `${listed},against`)
+  if (systems.includes('postgres') && !hasPostgres)
+    throw new OptionError('--systems postgres: it needs --sql plain, and its programs in the PATH')
+  if (systems.includes('against') && given.against === undefined)
+    throw new OptionError('--systems against: name its checkout with --against')
+  const issues = positiveInteger('issues', given.issues)
+  if (issues % 100 !== 0) throw new OptionError(`--issues ${issues}: a multiple of 100 is expected`)
+  // pnpm runs the command in the directory of this package.
+  const pathOf = (path?: string): string | undefined => path && resolve(process.env.INIT_CWD ?? '', path)
+  return {
+    systems,
+    against: pathOf(given.against),
+    kinds: chosen('kinds', KINDS, given.kinds),
+    dialect,
+    databases: positiveInteger('databases', given.databases),
+    issues,
+    tables: positiveInteger('tables', given.tables),
+    rounds,
+    seconds: positive('seconds', given.seconds),
+    warmUpSeconds: positive('warm-up', given['warm-up']),
+    sets: given.set === undefined ? [] : [given.set],
+    profile: pathOf(given.profile),
+  }
+}

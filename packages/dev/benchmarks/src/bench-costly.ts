@@ -1,0 +1,29 @@
+import { COSTLY_READS, CostlyReads } from '@dbcluster/reader/test-costly-reads'
+import { markdownTable } from './report.js'
+
+const HELD_MAX_MS = 20
+
+/** How long each costly read holds the calling thread before it moves. Exits with 1 beyond 20 ms of processor time. */
+export const benchCostly = async (runs: number): Promise<string> => {
+  const reads = new CostlyReads()
+  const rows: string[][] = []
+  try {
+    for (const [name, read] of Object.entries(COSTLY_READS)) {
+      const row = [name]
+      for (const isBehindView of [false, true]) {
+        let [longestMs, reason] = [0, '']
+        for (let run = 0; run < runs; run += 1) {
+          const { outcome, heldMs } = await reads.run(read, isBehindView)
+          longestMs = Math.max(longestMs, heldMs)
+          reason = outcome.startsWith('[') ? 'answered' : outcome
+        }
+        if (longestMs > HELD_MAX_MS) process.exitCode = 1
+        row.push(reason, longestMs.toFixed(1))
+      }
+      rows.push(row)
+    }
+  } finally {
+    reads.close()
+  }
+  return `${markdownTable(['read', 'moves for', 'longest, ms', 'behind a view', 'longest, ms'], rows)}\n`
+}
