@@ -156,11 +156,13 @@ describe('where a value comes from', () => {
       parametersMax: 32_766,
       statementsMax: 10_000,
       resultRowsMax: 100_000,
+      readBudgetMs: 2,
       resultBytesMax: 16 * 1024 * 1024,
     })
     const text =
-      'sql: {max_statement_size: 64KiB, max_parameters: 9, max_statements: 8, max_result_rows: 7, max_result_size: 2048}'
+      'sql: {max_statement_size: 64KiB, max_parameters: 9, max_statements: 8, max_result_rows: 7, max_result_size: 2048, read_budget: 0}'
     expect(node(text).config.sql).toEqual({
+      readBudgetMs: 0,
       statementMaxBytes: 64 * 1024,
       parametersMax: 9,
       statementsMax: 8,

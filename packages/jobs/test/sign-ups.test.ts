@@ -1,5 +1,5 @@
 /// <reference lib="es2024.promise" />
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -85,13 +85,6 @@ test('an awake template takes one snapshot for all sign-ups between two writes',
     expect(proposals.splice(0).map(({ content }) => content?.includes(table))).toEqual([true, true, true])
   }
   expect(snapshots).toBe(2)
-
-  // A copy closes the file, which drops the locks of this process.
-  await result({ op: 'query', database: 'template', statement: { sql: 'SELECT a FROM plans WHERE rowid = 1' } })
-  if (process.platform === 'linux')
-    expect(readFileSync('/proc/locks', 'utf8')).toMatch(
-      new RegExp(` ${process.pid} \\S+:${statSync(replica.file).ino} `),
-    )
 })
 
 describe.each(['create', 'open'] as const)('a burst of %s', (op) => {

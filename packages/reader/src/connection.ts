@@ -175,7 +175,7 @@ export class Connection {
   }
 
   #row(sql: string): readonly unknown[] {
-    return (this.#database.prepare(sql).get() as unknown as readonly unknown[] | undefined) ?? []
+    return (this.#database.prepare(sql).all() as unknown as readonly (readonly unknown[])[])[0] ?? []
   }
 }
 

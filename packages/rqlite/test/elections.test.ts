@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { QUIET_TIMEOUT_MS } from '../src/elections/situation.js'
+import { routineViewOf } from '../src/host/hosted.js'
 import {
   crash,
   type Member,
@@ -234,7 +235,9 @@ test('leaders need no turn for followers with short timeouts, also while their n
 test('the replicas of a node do their routine work three at a time', async () => {
   const { leader } = await settled(3, 12)
   const ends: ((value: unknown) => void)[] = []
-  for (const { watched } of leader.node.members) void watched.routine(() => new Promise((end) => ends.push(end)))
+  const refresh = () => new Promise((end) => ends.push(end))
+  for (const { watched } of leader.node.members)
+    void routineViewOf({ watched: { routine: watched.routine, refresh } } as never)
   await pass(1)
   expect(ends).toHaveLength(3)
   ends[0]?.(undefined)
