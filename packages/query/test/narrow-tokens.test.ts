@@ -1,3 +1,4 @@
+import { Deadline } from '@dbcluster/base'
 import type { InteractResult, Operation, Principal, RowsResult } from '@dbcluster/protocol'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { leasedRead } from '../src/server/leased-read.js'
@@ -229,13 +230,15 @@ test('a live query shares no result with a token that may not read it', async ()
 test('a serving process leaves a refused read to the node', async () => {
   const lease = await world.service.grant({ credential: 'some', database, requests: 0, proven: false })
   if (lease === undefined) throw new Error('there is no lease')
+  const time = { deadline: new Deadline(30_000), timeoutMs: 30_000 }
   const read = (sql: string) =>
     leasedRead(
       { reader: testReader(), planner: world.components.planner },
-      { operation: query(sql), lease, released: { aborted: false }, startedMs: 0 },
+      { operation: query(sql), lease, released: { aborted: false }, startedMs: 0, time },
     )
   expect(await read('SELECT id FROM note WHERE rowid = 1')).toBeDefined()
   expect(await read('SELECT v FROM secret WHERE rowid = 1')).toBeUndefined()
+  time.deadline.end()
 })
 
 test('errors name no internal database, node or command', async () => {

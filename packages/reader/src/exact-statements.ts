@@ -6,6 +6,7 @@ import { addLibsqlFunctions } from './functions/libsql-functions.js'
 import { FUNCTIONS, fieldsOf, mayBeRoundedInteger, queryAsJson } from './query-as-json.js'
 import { ReadFailure } from './read-failure.js'
 import type { ReadStatement, ResultLimits } from './types.js'
+import { hasBareNames } from './values.js'
 
 /** A statement that is ready to run. */
 export interface ExactStatement {
@@ -51,14 +52,17 @@ export class ExactStatements {
   }
 
   /** @throws what SQLite says */
-  prepare({ sql, writtenSql = sql, withObjects = false, withTypes }: ReadStatement, rowsMax: number): ExactStatement {
+  prepare(statement: ReadStatement, rowsMax: number): ExactStatement {
+    const { sql, writtenSql = sql, withObjects = false, withTypes } = statement
     const plain = this.#compile(sql)
+    plain.setAllowBareNamedParameters(hasBareNames(statement))
     const { columns, types } = columnsOf(writtenSql === sql ? plain : this.#database.prepare(writtenSql))
     plain.setReadBigInts(true)
     // Only the plain statement shows which whole numbers are reals.
     if (withTypes === true) return { plain, asJson: undefined, withObjects, columns, types }
     const wrapped = queryAsJson(sql, { columns, rowsMax, withObjects })
     const asJson = wrapped === undefined ? undefined : this.#database.prepare(wrapped)
+    asJson?.setAllowBareNamedParameters(hasBareNames(statement))
     return { plain, asJson, withObjects, columns, types: undefined }
   }
 

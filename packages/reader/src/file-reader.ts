@@ -52,7 +52,10 @@ export class FileReader {
   read(job: ReadJob, caller: Caller, times?: Times): Promise<JsonRows> {
     return this.#turns.run(job.file.path, async () => {
       const rows = this.#readOne(job, times)
-      return typeof rows === 'string' ? this.#pool.read(job, caller.signal, times) : rows
+      if (typeof rows !== 'string') return rows
+      const result = await this.#pool.read(job, caller.signal, times)
+      if (rows === 'new') void this.#admit(job.file, [job.statement])
+      return result
     })
   }
 
@@ -63,7 +66,10 @@ export class FileReader {
   readTogether(job: ReadsJob, caller: Caller, times?: Times): Promise<readonly ReadOutcome[]> {
     return this.#turns.run(job.file.path, async () => {
       const results = this.#readHere({ budgetMs: this.#budgetMs, times, ...job })
-      return typeof results === 'string' ? this.#pool.read(job, caller.signal, times) : results
+      if (typeof results !== 'string') return results
+      const outcomes = await this.#pool.read(job, caller.signal, times)
+      if (results === 'new') void this.#admit(job.file, job.statements)
+      return outcomes
     })
   }
 
@@ -124,6 +130,12 @@ export class FileReader {
     this.#turns.release()
     this.#inline.files.closeAll()
     await Promise.all([this.views.close(), this.#pool.close()])
+  }
+
+  /** It follows a read that has ended, so a text that never compiles costs no second process. Never rejects. */
+  async #admit(file: DatabaseFile, statements: ReadsJob['statements']): Promise<void> {
+    for (const { sql } of statements)
+      await this.#inline.admit(file.path, sql, () => this.#pool.timeCompilation(file, sql))
   }
 
   #readOne({ file, statement, limits, schema }: ReadJob, times?: Times, format?: ValueFormat): JsonRows | MoveReason {

@@ -17,6 +17,10 @@ const toBound = (value: SqlArgument): BoundValue => {
   return isWholeReal(value) ? value.$real : value
 }
 
+/** Whether a name lacks its prefix. The binding then guesses it, but refuses each statement that has both `:a` and `@a`. */
+export const hasBareNames = ({ named = {} }: Pick<ReadStatement, 'named'>): boolean =>
+  Object.keys(named).some((name) => !/^[:@$?]/.test(name))
+
 /**
  * Arguments in the order in which the binding takes them: the named ones as one object, then the others.
  * @throws ReadFailure `unsupported`

@@ -1,23 +1,28 @@
 import { execFileSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
+import type { JsonRows } from '@dbcluster/protocol'
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals'
 import { Connection, FileReader, type ReadStatement } from '../src/index.js'
+import { InlineReads } from '../src/inline/inline-reads.js'
 import { Moves } from '../src/inline/moves.js'
 import { Turns } from '../src/inline/turns.js'
+import { readerProgram } from './support/reader-program.js'
 import { WrittenFile } from './support/written-file.js'
 
 const LIMITS = { rowsMax: 1_000, bytesMax: 1_000_000 }
+const NO_LIMIT = { signal: new AbortController().signal }
 const BY_KEY = 'SELECT name FROM t WHERE id = 1'
 const fill = (count: number): string =>
   `INSERT INTO t WITH RECURSIVE n(i) AS (SELECT 3 UNION ALL SELECT i + 1 FROM n LIMIT ${count}) SELECT i, 'name ' || i FROM n`
 
+const program = readerProgram()
 let written: WrittenFile
 let reader: FileReader
 
 beforeEach(() => {
   written = new WrittenFile()
   written.write(`CREATE TABLE t (id INTEGER PRIMARY KEY, name TEXT); INSERT INTO t VALUES (1, 'one'), (2, 'two')`)
-  reader = new FileReader({ program: 'unused', processesMax: 1, budgetMs: 5_000 })
+  reader = new FileReader({ program, processesMax: 1, budgetMs: 5_000 })
 })
 
 afterEach(async () => {
@@ -30,8 +35,12 @@ const outcomeOf = async (
   file = written.file,
   format?: Parameters<FileReader['readNow']>[2],
 ) => {
-  await new Promise(setImmediate)
-  return reader.readNow({ file, statement, limits: LIMITS }, undefined, format)
+  for (;;) {
+    await new Promise(setImmediate)
+    const outcome = reader.readNow({ file, statement, limits: LIMITS }, undefined, format)
+    if (outcome !== 'new') return outcome
+    await reader.read({ file, statement, limits: LIMITS }, NO_LIMIT)
+  }
 }
 
 const read = async (sql: string, file = written.file): Promise<string> => {
@@ -46,17 +55,18 @@ describe('a read in the calling process gives what the native SQLite gives', () 
   it.each<[string, Partial<ReadStatement>?]>([
     ['SELECT v, v AS v, typeof(v) FROM any'],
     [
-      'SELECT length(v), upper(v), hex(v), substr(v, 2), trim(v), CAST(v AS TEXT), v || 1, round(v, 2), date(v) FROM any',
+      'SELECT length(v), upper(v), hex(v), substr(v, 2, 9), trim(v), CAST(v AS TEXT), v || 1, round(v, 2), date(v) FROM any',
     ],
     ["SELECT count(v), max(v), total(v), avg(v), group_concat(hex(v), '') FROM any"],
     ['SELECT name, row_number() OVER (ORDER BY id DESC) FROM t ORDER BY id'],
-    ["SELECT json_group_array(json_array(id, name, id / 3.0)), json_object('a', 1) ->> '$.a' FROM t"],
+    ["SELECT json_group_array(json_array(id, name, id / 3.0)), json_object('a', 1) FROM t"],
     ['SELECT "not a column", a.name FROM t AS a LEFT JOIN t AS b ON b.id = a.id + 1 WHERE b.id IS NULL'],
     [
       'SELECT ?, ?, ?, ?, ?, ?, 5 / ?',
       { params: [null, 2n ** 62n, 0.5, 'é', new Uint8Array([1]), { $real: 3 } as never, 2] },
     ],
     ['SELECT :a, ?, @b, :a', { params: [1], named: { ':a': 'x', '@b': 3 } }],
+    ['SELECT :a, @a', { named: { ':a': 1, '@a': 1 } }],
     ['SELECT name FROM t ORDER BY id LIMIT ? OFFSET ?', { params: [1, 1] }],
     ['SELECT id, name, 1 FROM t', { describesOnly: true }],
     ['SELECT name FROM t WHERE id = 0'],
@@ -171,12 +181,57 @@ it.each([
   ['PRAGMA table_info(t)', 'statement'],
   ["SELECT * FROM pragma_table_info('t')", 'function'],
   ['SELECT last_insert_rowid()', 'function'],
+  ["SELECT substr('hello', -100000)", 'function'],
   ["SELECT datetime(0, 'unixepoch', 'localtime')", 'function'],
   [`SELECT 1 -- ${'x'.repeat(9_000)}`, 'size'],
-  ['WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT i FROM n', 'size'],
+  [`SELECT 1 FROM ${Array(10).fill('t')}`, 'size'],
 ])('a read moves for a named reason: %#', async (sql, reason) => {
   expect(await read(sql)).toBe(reason)
   expect(await read(BY_KEY)).toBe('[["one"]]')
+})
+
+it('a text with subqueries moves until a reader process has compiled it, once for all files with that schema', async () => {
+  const statement = { sql: `SELECT (${BY_KEY})`, params: [] }
+  const now = ({ file }: WrittenFile) => reader.readNow({ file, statement, limits: LIMITS })
+  const [same, other] = [written.copy(), written.copy()]
+  other.write('CREATE TABLE more (a)')
+  expect(now(written)).toBe('new')
+  expect(await read(statement.sql)).toBe('[["one"]]')
+  await new Promise(setImmediate)
+  expect(now(same)).toMatchObject({ rows: '[["one"]]' })
+  await new Promise(setImmediate)
+  expect(now(other)).toBe('new')
+  await reader.close()
+  for (const copy of [same, other]) copy.remove()
+})
+
+it('the time of a compilation does not count if the schema has changed meanwhile', async () => {
+  const inline = new InlineReads()
+  const before = written.copy()
+  const statements = [{ sql: `SELECT (${BY_KEY})`, params: [] }]
+  const now = ({ file }: WrittenFile) => inline.read({ file, statements, limits: LIMITS, budgetMs: 5_000 })
+  expect(now(written)).toBe('new')
+  await inline.admit(written.file.path, `SELECT (${BY_KEY})`, async () => {
+    written.write('CREATE TABLE more (a)')
+    return 0
+  })
+  expect(now(before)).toBe('new')
+  inline.files.closeAll()
+  before.remove()
+})
+
+it('keeps no statement whose column types are long', async () => {
+  written.write(`CREATE TABLE typed (a ${'T'.repeat(15_000)})`)
+  expect([await read('SELECT a FROM typed'), await read('SELECT a, a, a FROM typed')]).toEqual(['[]', 'size'])
+})
+
+it('prepares all texts again when they have taken much memory', async () => {
+  written.write(`CREATE TABLE typed (a ${'T'.repeat(15_000)})`)
+  const columnsOfFirst = async () => ((await outcomeOf({ sql: BY_KEY, params: [] })) as JsonRows).columns
+  const before = await columnsOfFirst()
+  expect(await columnsOfFirst()).toBe(before)
+  for (let at = 0; at < 150; at += 1) await read(`SELECT a, a FROM typed LIMIT ${at}`)
+  expect(await columnsOfFirst()).not.toBe(before)
 })
 
 it('with a budget of zero, each read moves', async () => {

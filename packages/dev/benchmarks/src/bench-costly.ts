@@ -1,11 +1,13 @@
+import { dirname, join } from 'node:path'
 import { COSTLY_READS, CostlyReads } from '@dbcluster/reader/test-costly-reads'
+import { appProgram } from '@dbcluster/testkit'
 import { markdownTable } from './report.js'
 
 const HELD_MAX_MS = 20
 
 /** How long each costly read holds the calling thread before it moves. Exits with 1 beyond 20 ms of processor time. */
 export const benchCostly = async (runs: number): Promise<string> => {
-  const reads = new CostlyReads()
+  const reads = new CostlyReads(join(dirname(appProgram('node')), 'reader.js'))
   const rows: string[][] = []
   try {
     for (const [name, read] of Object.entries(COSTLY_READS)) {
@@ -23,7 +25,7 @@ export const benchCostly = async (runs: number): Promise<string> => {
       rows.push(row)
     }
   } finally {
-    reads.close()
+    await reads.close()
   }
   return `${markdownTable(['read', 'moves for', 'longest, ms', 'behind a view', 'longest, ms'], rows)}\n`
 }

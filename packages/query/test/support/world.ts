@@ -114,7 +114,8 @@ let reader: FileReader | undefined
 
 /** One for all worlds of a test file: its processes end with this one. */
 export const testReader = (): FileReader => {
-  reader ??= new FileReader({ program: readerProgram(), processesMax: 2 })
+  // With the usual budget, a first read on a busy machine may move to a reader process.
+  reader ??= new FileReader({ program: readerProgram(), processesMax: 2, budgetMs: 100 })
   return reader
 }
 

@@ -2,7 +2,7 @@
 const WAIT_MAX_MS = 20
 
 /** The processor time that this process has used, in milliseconds. */
-export const processorMs = (): number => {
+const processorMs = (): number => {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1_000
 }
@@ -23,10 +23,6 @@ export class Budget {
     this.#halfMs = ms / 2
     this.#checkAtMs = performance.now() + ms / 2
     this.#secondHalf = undefined
-  }
-
-  isHalfSpent(): boolean {
-    return this.#secondHalf !== undefined || performance.now() >= this.#checkAtMs
   }
 
   /** @returns whether the work must end */

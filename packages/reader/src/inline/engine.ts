@@ -23,6 +23,8 @@ export class InlineEngine {
   readonly budget = new Budget()
   /** Whether SQLite has read the file since {@link workOn}, and not only its cache. */
   hasReadPages = false
+  /** Grows with each text that a connection keeps. */
+  keptBytes = 0
   readonly #onProgress: Pointer
   #file: LiveFile | undefined
 

@@ -1,21 +1,22 @@
-import { createContext, Script } from 'node:vm'
 import { LruMap } from '@dbcluster/base'
 import { DONE, type Pointer, ROW, type SqliteMemory } from '../wasm/sqlite-memory.js'
 import { compile } from '../wasm/statements.js'
-import { type Budget, processorMs } from './budget.js'
 import type { MoveReason } from './moves.js'
 
 /*
  * SQLite checks the budget only at the end of a loop, and hardly while it compiles. So one pass over a statement's instructions must be
- * short, and a compilation that can multiply expressions needs another way to end.
+ * short, and a text whose compilation can multiply expressions is first compiled in a reader process.
  */
 
-/** Functions whose time is linear in their arguments, and that give the same bits in each build. `trim` is so only with one argument. */
+/**
+ * Functions whose time is linear in their arguments, and that give the same bits in each build. Some are so only with a certain number of
+ * arguments: a JSON path is compared with each key, and `substr` without a length takes the connection's limit on values for it.
+ */
 const LINEAR = new Set(
   `abs avg coalesce concat count current_date current_time current_timestamp date datetime dense_rank first_value group_concat hex json
-  json_array json_array_length json_extract json_group_array json_group_object json_object json_type json_valid julianday lag last_value
-  lead length lower ltrim(1) max min nullif octet_length rank round row_number rtrim(1) sign strftime string_agg substr substring sum time
-  total trim(1) typeof unicode unixepoch upper -> ->>`.split(/\s+/),
+  json_array json_array_length(1) json_group_array json_group_object json_object json_type(1) json_valid julianday lag last_value lead
+  length lower ltrim(1) max min nullif octet_length rank round row_number rtrim(1) sign strftime string_agg substr(3) substring(3) sum time
+  total trim(1) typeof unicode unixepoch upper`.split(/\s+/),
 )
 const CALL = /^(?:Function|PureFunc|Agg(?:Step1?|Inverse|Value|Final))$/
 /** The columns of EXPLAIN. */
@@ -26,10 +27,10 @@ const VALUE_MAX_BYTES = 64 * 1024
 const PASS_MAX_BYTES = 2 * 1024 * 1024
 
 const FORMS_MAX = { count: 10_000, characters: 8 * 1024 * 1024 } as const
-/** V8 ends a compilation after this time. That costs the engine with all its connections. */
-const COMPILE_MAX_MS = 10
-/** After that, the file gets no such compilation for this time. */
-const PAUSE = { ms: 10_000, files: 1_000 } as const
+/** A reader process must compile a text within this time. The calling process needs several times as long. */
+const COMPILE_MAX_MS = 1.5
+/** Texts that reader processes compile at a time. */
+const TIMINGS_MAX = 4
 /** In a text without subqueries, only aliases and `*` repeat expressions. Within these limits, that takes a few milliseconds. */
 const PLAIN_MAX = { characters: 600, stars: 8 } as const
 
@@ -39,44 +40,40 @@ export type Form = { readonly valueMaxBytes: number } | MoveReason
 /** A connection, and its schema. */
 export interface FormSource {
   readonly sqlite: SqliteMemory
-  readonly budget: Budget
   readonly database: Pointer
-  readonly path: string
   /** Equal for equal schemas. */
   readonly schemaHash: string
   readonly hasViews: boolean
 }
 
+/** Lets a reader process compile a text under the same schema. @returns the milliseconds */
+type TimeCompilation = () => Promise<number>
+
 /** Examines each text once for each schema. Databases with equal schemas share the result. */
 export class Forms {
-  readonly #forms = new LruMap<Form>(FORMS_MAX.count, {
+  readonly #forms = new LruMap<Form | 'compilesQuickly'>(FORMS_MAX.count, {
     size: { max: FORMS_MAX.characters, of: (_, key) => key.length },
   })
-  readonly #pausedUntilMs = new LruMap<number>(PAUSE.files)
-  #guard: ((work: () => Form) => Form) | undefined
+  readonly #timings = new Set<string>()
 
-  /** @throws Error if V8 has ended the compilation. The engine is broken then */
-  of(source: FormSource, sql: string): Form {
+  /** @param isTrusted a text of the node needs no reader process first */
+  of(source: FormSource, sql: string, isTrusted: boolean): Form {
     const key = source.schemaHash + sql
     const known = this.#forms.get(key)
-    if (known !== undefined) return known
-    const form = source.hasViews || !isPlain(sql) ? this.#examineGuarded(source, sql, key) : examine(source, sql)
-    if (form !== 'error' && form !== 'budget') this.#forms.set(key, form)
+    if (known !== undefined && known !== 'compilesQuickly') return known
+    if (known === undefined && !isTrusted && (source.hasViews || !isPlain(sql))) return 'new'
+    const form = examine(source, sql)
+    if (form !== 'error') this.#forms.set(key, form)
     return form
   }
 
-  #examineGuarded(source: FormSource, sql: string, key: string): Form {
-    if (source.budget.isHalfSpent() || performance.now() < (this.#pausedUntilMs.peek(source.path) ?? 0)) return 'budget'
-    this.#guard ??= createGuard()
-    const sinceMs = processorMs()
-    try {
-      return this.#guard(() => examine(source, sql))
-    } catch (error) {
-      this.#pausedUntilMs.set(source.path, performance.now() + PAUSE.ms)
-      // Otherwise the machine was only busy.
-      if (processorMs() - sinceMs > COMPILE_MAX_MS / 2) this.#forms.set(key, 'budget')
-      throw error
-    }
+  /** Lets a `new` text run in the calling process from now on, if a reader process compiles it quickly. */
+  async admit({ schemaHash }: FormSource, sql: string, time: TimeCompilation): Promise<void> {
+    const key = schemaHash + sql
+    if (this.#forms.peek(key) !== undefined || this.#timings.size >= TIMINGS_MAX || this.#timings.has(key)) return
+    this.#timings.add(key)
+    if ((await time().catch(() => Number.POSITIVE_INFINITY)) <= COMPILE_MAX_MS) this.#forms.set(key, 'compilesQuickly')
+    this.#timings.delete(key)
   }
 }
 
@@ -108,16 +105,3 @@ const examine = ({ sqlite, database }: FormSource, sql: string): Form => {
 
 /** @param call such as `substr(3)` */
 const isLinear = (call: string): boolean => LINEAR.has(call) || LINEAR.has(call.slice(0, call.lastIndexOf('(')))
-
-/** Only a script with a timeout can be ended in the middle of WebAssembly. It starts a thread, so it is too slow for each read. */
-const createGuard = (): ((work: () => Form) => Form) => {
-  const [script, context] = [new Script('work()'), createContext()]
-  return (work) => {
-    context.work = work
-    try {
-      return script.runInContext(context, { timeout: COMPILE_MAX_MS })
-    } finally {
-      context.work = undefined
-    }
-  }
-}

@@ -2,10 +2,11 @@ import { createHash } from 'node:crypto'
 import { DATABASE_HEADER, LruMap } from '@dbcluster/base'
 import type { JsonRows, SqlArgument } from '@dbcluster/protocol'
 import type { ReadStatement } from '../types.js'
+import { hasBareNames } from '../values.js'
 import { type Pointer, ROW } from '../wasm/sqlite-memory.js'
 import { bindArguments, type Compiled, compile, execute } from '../wasm/statements.js'
 import type { InlineEngine } from './engine.js'
-import type { FormSource, Forms } from './forms.js'
+import type { Form, FormSource } from './forms.js'
 import type { LiveFile } from './live-file.js'
 import { type MoveReason, Moves } from './moves.js'
 import { type Wanted, writeRows } from './write-rows.js'
@@ -18,7 +19,9 @@ const LIMIT = { value: 0, sql: 1, columns: 2, depth: 3, instructions: 5 } as con
 const MAX = { schemaBytes: 1024 * 1024, sqlBytes: 16 * 1024, columns: 500, depth: 200, instructions: 3_000 } as const
 /** Instructions between two checks of the budget. Each definition of a schema takes about five. */
 const CHECK_EVERY = { loading: 5, reading: 24 } as const
-const TOO_BIG = 18
+/** The memory of one compiled statement. A column's name and type count several times, because callers keep them as JSON too. */
+const KEPT = { maxBytes: 512 * 1024, bytesPerChar: 16 } as const
+const [TOO_BIG, MEMORY_USED] = [18, 99]
 
 const SCHEMA = "SELECT json_group_array(sql), max(type = 'view') FROM sqlite_schema"
 
@@ -31,7 +34,6 @@ export interface Prepared {
 /** A connection of the engine to one file, under one schema. Its statements and its cached pages outlive each read. */
 export class InlineConnection implements FormSource {
   readonly database: Pointer
-  readonly path: string
   schemaHash = ''
   hasViews = false
   readonly #engine: InlineEngine
@@ -42,11 +44,10 @@ export class InlineConnection implements FormSource {
   #version = 0
 
   /** The engine must work on the file during each call, also of this constructor. */
-  constructor(engine: InlineEngine, file: LiveFile, path: string) {
+  constructor(engine: InlineEngine, file: LiveFile) {
     this.#engine = engine
     this.#file = file
     this.#schemaVersion = schemaVersionOf(file)
-    this.path = path
     this.database = engine.connect()
     this.#limit(LIMIT.sql, MAX.sqlBytes)
     this.#limit(LIMIT.columns, MAX.columns)
@@ -56,10 +57,6 @@ export class InlineConnection implements FormSource {
 
   get sqlite(): FormSource['sqlite'] {
     return this.#engine.sqlite
-  }
-
-  get budget(): FormSource['budget'] {
-    return this.#engine.budget
   }
 
   /** Whether the file has another schema by now. */
@@ -103,17 +100,27 @@ export class InlineConnection implements FormSource {
     const known = this.#prepared.get(sql)
     if (known !== undefined) return known
     const prepared = { moves: new Moves() }
-    this.#prepared.set(sql, prepared)
+    // V8 would keep the whole request for as long as a slice of it lives.
+    this.#prepared.set(Buffer.from(sql).toString(), prepared)
+    this.#engine.keptBytes += 2 * sql.length
     return prepared
   }
 
-  /** Makes a text ready to run. @throws Error as {@link Forms.of} does */
-  compile(prepared: Prepared, sql: string, forms: Forms): MoveReason | undefined {
+  /** Makes a text ready to run, if its form allows that. */
+  compile(prepared: Prepared, sql: string, formOf: () => Form): MoveReason | undefined {
     this.#limit(LIMIT.value, MAX.sqlBytes * 2)
-    const form = forms.of(this, sql)
+    const form = formOf()
     if (typeof form === 'string') return form === 'error' ? this.#reasonOfError() : form
     const compiled = compile(this.sqlite, this.database, sql)
     if (compiled === undefined) return this.#reasonOfError()
+    const { c } = this.sqlite
+    const chars = [...compiled.columns, ...compiled.types].reduce((sum, text) => sum + (text?.length ?? 0), 0)
+    const bytes = c.sqlite3_stmt_status(compiled.statement, MEMORY_USED, 0) + KEPT.bytesPerChar * chars
+    if (bytes > KEPT.maxBytes) {
+      c.sqlite3_finalize(compiled.statement)
+      return 'size'
+    }
+    this.#engine.keptBytes += bytes
     prepared.ready = { valueMaxBytes: form.valueMaxBytes, ...compiled }
     return undefined
   }
@@ -124,6 +131,7 @@ export class InlineConnection implements FormSource {
     if (read.describesOnly === true) return { count: 0, rows: '[]', columns, types }
     const values = read.named === undefined ? read.params : [...read.params, ...Object.values(read.named)]
     if (values.length !== sqlite.c.sqlite3_bind_parameter_count(statement)) return 'error'
+    if (read.named !== undefined && hasBareNames(read)) return 'statement'
     const refusal = refusalOf(values, valueMaxBytes)
     if (refusal !== undefined) return refusal
     this.#limit(LIMIT.value, valueMaxBytes)
@@ -136,8 +144,13 @@ export class InlineConnection implements FormSource {
     return sqlite.lacks.hasCalledSystem ? 'function' : outcome
   }
 
-  close(): void {
+  forgetTexts(): void {
     for (const prepared of this.#prepared.values()) this.#finalize(prepared)
+    this.#prepared.clear()
+  }
+
+  close(): void {
+    this.forgetTexts()
     this.sqlite.c.sqlite3_close_v2(this.database)
   }
 

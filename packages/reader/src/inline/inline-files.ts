@@ -39,10 +39,24 @@ export class InlineFiles {
     return opened
   }
 
+  /** An open file, as of its last read. */
+  peek(path: string): InlineFile | undefined {
+    return this.#files.peek(path)
+  }
+
+  /** Whether a file is still open and in place. It is at its last commit then. */
+  isStillOpen(opened: InlineFile): boolean {
+    return this.#files.peek(opened.file.path) === opened && this.get({ ...opened.file }) === opened
+  }
+
   release(path: string): void {
     const opened = this.#files.peek(path)
     this.#files.delete(path)
     if (opened !== undefined) close(opened)
+  }
+
+  forgetTexts(): void {
+    for (const { connection } of this.#files.values()) connection?.forgetTexts()
   }
 
   /** Forgets all connections without a call of their engine, which is broken. */

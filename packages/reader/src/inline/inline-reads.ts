@@ -17,6 +17,8 @@ const PREPARE_MS = 12
 const MAX = { statements: 32, sqlChars: 8_192, resultBytes: 256 * 1024 } as const
 /** So many files get SQLite's page cache of 2 MB. Further files get a small one, which limits the memory of all together. */
 const CACHE = { largeFiles: 100, largeKiB: 2_000, smallKiB: 128 } as const
+/** When so much has been prepared, all connections start over. That bounds the memory of statements however large each is. */
+const KEPT_MAX_BYTES = 64 * 1024 * 1024
 /** What a column's name and type count for the limit of several results, beside their characters. */
 const COLUMN_BYTES = 8
 
@@ -52,17 +54,32 @@ export class InlineReads {
     this.#engine ??= new InlineEngine(this.#module)
     const engine = this.#engine
     try {
+      if (engine.keptBytes > KEPT_MAX_BYTES) this.#forgetTexts(engine)
       engine.workOn(opened.pages)
       engine.budget.start(Math.max(job.budgetMs, PREPARE_MS))
       const outcome = this.#connect(engine, opened, job) ?? this.#runAll(engine, opened, job)
-      if (engine.isBroken) return this.#discard('size')
+      if (engine.isBroken) return this.#discard()
       if (!engine.hasReadPages || opened.pages.isIntact()) return outcome
       this.files.release(job.file.path)
       return 'file'
     } catch {
-      // V8 has ended a compilation, or the stack or the memory was too small.
-      return this.#discard('budget')
+      return this.#discard()
     }
+  }
+
+  /**
+   * Ends the reason `new` for a text, if it compiles quickly. Never rejects.
+   * @param timeCompilation lets a reader process compile it, and returns the milliseconds
+   */
+  async admit(path: string, sql: string, timeCompilation: () => Promise<number>): Promise<void> {
+    const opened = this.files.peek(path)
+    const connection = opened?.connection
+    if (opened === undefined || connection === undefined) return
+    await this.#forms.admit(connection, sql, async () => {
+      const ms = await timeCompilation()
+      // Otherwise the reader process may have seen another schema.
+      return this.files.isStillOpen(opened) && !connection.isOutdated ? ms : Number.POSITIVE_INFINITY
+    })
   }
 
   #open({ file }: InlineJob): InlineFile | undefined {
@@ -76,13 +93,13 @@ export class InlineReads {
   }
 
   /** Gives the file a connection that has its present schema. */
-  #connect(engine: InlineEngine, opened: InlineFile, { file, budgetMs }: InlineJob): MoveReason | undefined {
+  #connect(engine: InlineEngine, opened: InlineFile, { budgetMs }: InlineJob): MoveReason | undefined {
     if (opened.connection?.isOutdated === false) return undefined
     opened.connection?.close()
     opened.connection = undefined
     const skipped = Number.isFinite(budgetMs) ? opened.moves.skip() : undefined
     if (skipped !== undefined) return skipped
-    const connection = new InlineConnection(engine, opened.pages, file.path)
+    const connection = new InlineConnection(engine, opened.pages)
     const failure = connection.load(this.files.count > CACHE.largeFiles ? CACHE.smallKiB : CACHE.largeKiB)
     if (failure !== undefined) {
       connection.close()
@@ -103,7 +120,10 @@ export class InlineReads {
       if (skipped !== undefined) return skipped
       if (prepared.ready !== undefined) continue
       if (budget.check()) return 'budget'
-      const failure = connection.compile(prepared, (statements[at] as ReadStatement).sql, this.#forms)
+      const { sql } = statements[at] as ReadStatement
+      const failure = connection.compile(prepared, sql, () =>
+        this.#forms.of(connection, sql, !Number.isFinite(budgetMs)),
+      )
       if (failure !== undefined) return prepared.moves.onMoved(failure)
     }
     budget.start(budgetMs)
@@ -126,10 +146,16 @@ export class InlineReads {
     return results
   }
 
-  #discard(reason: MoveReason): MoveReason {
+  #forgetTexts(engine: InlineEngine): void {
+    this.files.forgetTexts()
+    engine.keptBytes = 0
+  }
+
+  /** After an overflow of the stack or the memory, nothing in the engine can be trusted. */
+  #discard(): MoveReason {
     this.#engine = undefined
     this.files.forgetConnections()
-    return reason
+    return 'size'
   }
 }
 

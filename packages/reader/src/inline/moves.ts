@@ -1,13 +1,14 @@
 /**
  * Why a read moves from the calling process to a reader process.
  * - `budget`: it took too long, or loading its schema or compiling it did.
+ * - `new`: its text has subqueries or its schema has views, and no reader process has compiled it quickly yet.
  * - `function`: it calls a function that may take long, or uses a virtual table.
  * - `size`: its text, one of its values or its result is large.
  * - `statement`: it is a PRAGMA or an EXPLAIN, or it was rewritten.
  * - `error`: it fails. The reader process reports the error.
  * - `file`: rqlited is changing the file, or the file is not in UTF-8.
  */
-export type MoveReason = 'budget' | 'function' | 'size' | 'statement' | 'error' | 'file'
+export type MoveReason = 'budget' | 'new' | 'function' | 'size' | 'statement' | 'error' | 'file'
 
 /** At least one in so many reads of a text is tried again. A new index can make it quick. */
 const SKIPS_MAX = 64

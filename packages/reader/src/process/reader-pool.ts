@@ -13,6 +13,8 @@ const BATCH_MAX = 16
 const FILES_MAX = 500
 /** A read whose process ended in the middle of it is tried once more. */
 const LOST_MAX = 1
+/** A compilation whose time is measured ends after this time. */
+const TIMING_LIMIT_MS = 1_000
 
 /** Settings of a {@link ReaderPool}. */
 export interface ReaderPoolInit {
@@ -52,6 +54,14 @@ export class ReaderPool {
   constructor(init: ReaderPoolInit, filesMax = Math.min(FILES_MAX, openFilesMax())) {
     this.#init = init
     this.#filesMax = filesMax
+  }
+
+  /** How long a process takes to compile a text, in milliseconds. @throws as {@link read} does */
+  async timeCompilation(file: DatabaseFile, sql: string): Promise<number> {
+    const times: Times = []
+    const job = { file, statement: { sql, params: [], describesOnly: true }, limits: { rowsMax: 0, bytesMax: 0 } }
+    await this.read(job, AbortSignal.timeout(TIMING_LIMIT_MS), times)
+    return times[0] ?? Number.POSITIVE_INFINITY
   }
 
   /** @throws ReadFailure; the reason of `signal`, whose end also ends the read */
@@ -136,11 +146,13 @@ export class ReaderPool {
     const { path, tenant } = (jobs[0] as Job).read.file
     const mayTake = this.#mayTakeProcess({ path, tenant }, batches)
     const readers = [...this.#readers]
+    // Behind the read of another file, a further slow read would get a process beyond its file's share.
+    const mayJoin = !readers.some(({ isSlow, running }) => isSlow && running?.read.file.path === path)
     // A batch has one tenant, so the process counts for that tenant's share.
     const usable = readers.filter((reader) => {
       const batch = batches.get(reader)
       if (batch === undefined) return mayTake && reader.jobCount === 0
-      return batch.length < BATCH_MAX && batch[0]?.read.file.tenant === tenant && !batch.some(isRetry)
+      return mayJoin && batch.length < BATCH_MAX && batch[0]?.read.file.tenant === tenant && !batch.some(isRetry)
     })
     if (jobs.some(isRetry)) return mayTake ? this.#startInsteadOf(usable.find((one) => !batches.has(one))) : undefined
     const own = readers.filter((reader) => {

@@ -26,6 +26,7 @@ type Called =
   | `result_${'double' | 'text'}`
   | 'set_last_insert_rowid'
   | 'step'
+  | 'stmt_status'
   | 'txn_state'
   | 'user_data'
   | `value_${'double' | 'int64' | 'text' | 'type'}`

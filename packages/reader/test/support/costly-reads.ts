@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { FileReader } from '../../src/index.js'
+import { InlineReads } from '../../src/inline/inline-reads.js'
+import { ReaderPool } from '../../src/process/reader-pool.js'
 import { WrittenFile } from './written-file.js'
 
 const range = <T>(count: number, of: (at: number) => T): T[] => Array.from({ length: count }, (_, at) => of(at))
@@ -37,6 +38,14 @@ export const COSTLY_READS: Readonly<Record<string, readonly [sql: string, schema
   'many calls on a long text': [`SELECT ${range(400, () => 'length(upper(text))')} FROM long`],
   'some calls on a long text': [`SELECT ${range(12, () => 'length(json_array(text))')} FROM long`],
   'some calls on long JSON': [`SELECT ${range(8, (at) => `length(json(json || '${' '.repeat(at)}'))`)} FROM long`],
+  'a long path in JSON': [
+    'SELECT json_extract(keys, path, path, path), keys ->> path FROM paths',
+    `CREATE TABLE paths AS SELECT '{${'"a":1,'.repeat(3_000)}"b":1}' AS keys, '$."${'\\\n'.repeat(15_000)}b"' AS path`,
+  ],
+  'long types of many columns': [
+    `SELECT ${range(280, () => 'a')} FROM typed`,
+    `CREATE TABLE typed (a ${'T'.repeat(15_000)})`,
+  ],
   'deep JSON': ['SELECT length(json(deep)) FROM long, (SELECT 1 FROM many LIMIT 1000)'],
   'deep expressions': [`SELECT ${nested(900, (inner) => `-(${inner})`, 'id')} FROM many`],
   'deep subqueries': [nested(300, (inner) => `SELECT * FROM (${inner})`, 'SELECT sum(a.id) FROM many AS a, many')],
@@ -75,48 +84,49 @@ const threadMs = (): number => {
   return Number.parseInt(readFileSync('/proc/thread-self/schedstat', 'utf8'), 10) / 1e6
 }
 
-/** Runs costly reads in the calling process, on one file. Needs Linux. */
+/** Runs costly reads in the calling process. Needs Linux. */
 export class CostlyReads {
   readonly #written = new WrittenFile()
+  readonly #pool: ReaderPool
 
-  constructor() {
+  /** @param program of reader processes */
+  constructor(program: string) {
+    this.#pool = new ReaderPool({ program, processesMax: 1 })
     this.#written.write(`PRAGMA synchronous = OFF; ${TABLES}`)
-    this.#written.checkpoint()
   }
 
-  /** @returns why the read moves, how long it has held the thread, and what the reader does with a quick read afterwards */
+  /** @returns why the read moves, how long it has held the thread, and the rows of a quick read afterwards */
   async run([sql, schema = '']: (typeof COSTLY_READS)[string], isBehindView: boolean) {
-    const reader = new FileReader({ program: 'unused', processesMax: 1 })
-    const original = this.#written
-    const copy = original.copy()
+    const inline = new InlineReads()
+    const text = isBehindView ? 'SELECT * FROM costly' : sql
+    const copy = this.#written.copy()
+    const quick = (): string =>
+      read(inline, this.#written, { sql: 'SELECT id FROM many WHERE id = 7', budgetMs: 5_000 }).outcome
+    const costly = () => read(inline, copy, { sql: text, budgetMs: 2 })
     try {
       copy.write(`BEGIN; ${schema}; ${isBehindView ? `CREATE VIEW costly AS ${sql}` : ''}; COMMIT`)
-      await quickRead(reader, original)
-      const beforeMs = threadMs()
-      const outcome = readNow(reader, copy, isBehindView ? 'SELECT * FROM costly' : sql)
-      return { outcome, heldMs: threadMs() - beforeMs, afterwards: await quickRead(reader, original) }
+      quick()
+      const first = costly()
+      if (first.outcome === 'new')
+        await inline.admit(copy.file.path, text, () => this.#pool.timeCompilation(copy.file, text))
+      const { outcome, heldMs } = costly()
+      return { outcome, heldMs: Math.max(first.heldMs, heldMs), afterwards: quick() }
     } finally {
-      await reader.close()
+      inline.files.closeAll()
+      await this.#pool.release(copy.file.path)
       copy.remove()
     }
   }
 
-  close(): void {
+  async close(): Promise<void> {
+    await this.#pool.close()
     this.#written.remove()
   }
 }
 
-const readNow = (reader: FileReader, { file }: WrittenFile, sql: string): string => {
+const read = (inline: InlineReads, { file }: WrittenFile, { sql, budgetMs }: { sql: string; budgetMs: number }) => {
   const limits = { rowsMax: 100_000, bytesMax: 16 * 1024 * 1024 }
-  const outcome = reader.readNow({ file, statement: { sql, params: [] }, limits })
-  return typeof outcome === 'string' ? outcome : outcome.rows
-}
-
-/** On a busy machine, a first try can miss its budget. */
-const quickRead = async (reader: FileReader, written: WrittenFile): Promise<string> => {
-  for (;;) {
-    const outcome = readNow(reader, written, 'SELECT id FROM many WHERE id = 7')
-    await new Promise(setImmediate)
-    if (outcome !== 'budget' && outcome !== 'busy') return outcome
-  }
+  const beforeMs = threadMs()
+  const results = inline.read({ file, statements: [{ sql, params: [] }], limits, budgetMs })
+  return { heldMs: threadMs() - beforeMs, outcome: typeof results === 'string' ? results : String(results[0]?.rows) }
 }
