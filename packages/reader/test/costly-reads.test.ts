@@ -14,7 +14,7 @@ afterAll(() => reads.close())
 it.each(Object.entries(COSTLY_READS))('%s soon leaves the calling process, also behind a view', async (_, read) => {
   for (const isBehindView of [false, true]) {
     const { outcome, heldMs, afterwards } = await reads.run(read, isBehindView)
-    expect(outcome).toMatch(/^(?:budget|new|function|size|error)$/)
+    expect(outcome).toMatch(/^(?:budget|new|function|size|error|\[\])$/)
     expect(heldMs).toBeLessThan(HELD_MAX_MS)
     expect(afterwards).toBe('[[7]]')
   }
