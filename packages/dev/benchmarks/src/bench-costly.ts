@@ -9,6 +9,8 @@ const HELD_MAX_MS = 20
 export const benchCostly = async (runs: number): Promise<string> => {
   const reads = new CostlyReads(join(dirname(appProgram('node')), 'reader.js'))
   const rows: string[][] = []
+  // A reader process does not keep this one alive.
+  const alive = setInterval(() => undefined, 1_000)
   try {
     for (const [name, read] of Object.entries(COSTLY_READS)) {
       const row = [name]
@@ -26,6 +28,7 @@ export const benchCostly = async (runs: number): Promise<string> => {
     }
   } finally {
     await reads.close()
+    clearInterval(alive)
   }
   return `${markdownTable(['read', 'moves for', 'longest, ms', 'behind a view', 'longest, ms'], rows)}\n`
 }

@@ -35,19 +35,24 @@ export const overLibsql = (urls: readonly string[], name: string, key: string): 
   }
 }
 
+interface RqliteResult {
+  readonly values?: readonly (readonly unknown[])[]
+  readonly rows_affected?: number
+}
+
 /** A database of bare rqlite, at a random member. It has no open transactions, so it gets one request instead. */
 export const overRqlite = (urls: readonly string[]): Database => {
-  const send = async (path: string, statements: readonly Statement[]): Promise<readonly unknown[][]> => {
+  const send = async (path: string, statements: readonly Statement[]): Promise<RqliteResult> => {
     const url = `${urls[any(urls.length) - 1]}/db/${path}`
-    return (await postForJson<{ results: { values?: unknown[][] }[] }>(url, statements)).results[0]?.values ?? []
+    return (await postForJson<{ results: RqliteResult[] }>(url, statements)).results[0] ?? {}
   }
   return {
-    // The first word makes each version of rqlite return the rows of a write.
-    one: async ([sql, ...args]) => {
-      if (/^select/i.test(sql)) return (await send('query', [[sql, ...args]])).length
-      return (await send('request', [[/RETURNING/.test(sql) ? `SELECT 1;${sql}` : sql, ...args]])).length
+    one: async (statement) => {
+      const { values, rows_affected } = await send(/^select/i.test(statement[0]) ? 'query' : 'request', [statement])
+      // Some versions of rqlite return no rows for a write.
+      return values?.length ?? rows_affected ?? 0
     },
-    text: async (sql) => String((await send('query?level=strong', [[sql]]))[0]?.[0]),
+    text: async (sql) => String((await send('query?level=strong', [[sql]])).values?.[0]?.[0]),
     transaction: async (statements) => void (await send('request?transaction', statements)),
   }
 }
