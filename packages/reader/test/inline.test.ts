@@ -234,6 +234,16 @@ it('prepares all texts again when they have taken much memory', async () => {
   expect(await columnsOfFirst()).not.toBe(before)
 })
 
+it("the node's own texts may use the functions of PRAGMAs, and see each commit", () => {
+  const inline = new InlineReads()
+  const statements = [{ sql: 'SELECT * FROM pragma_application_id, pragma_page_count', params: [] }]
+  const now = () => inline.read({ file: written.file, statements, limits: LIMITS, budgetMs: Infinity })
+  expect(now()).toMatchObject([{ rows: '[[0,3]]' }])
+  written.write('PRAGMA application_id = -7; INSERT INTO about VALUES (zeroblob(5000))')
+  expect(now()).toMatchObject([{ rows: '[[-7,4]]' }])
+  inline.files.closeAll()
+})
+
 it('with a budget of zero, each read moves', async () => {
   reader = new FileReader({ program: 'unused', processesMax: 1, budgetMs: 0 })
   expect(await read(BY_KEY)).toBe('budget')

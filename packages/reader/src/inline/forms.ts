@@ -37,6 +37,9 @@ const PLAIN_MAX = { characters: 600, stars: 8 } as const
 /** What the limits of a statement are in the calling process, or why it cannot run there. */
 export type Form = { readonly valueMaxBytes: number } | MoveReason
 
+/** The form of the node's own texts, which need no examination. */
+export const TRUSTED: Form = { valueMaxBytes: VALUE_MAX_BYTES }
+
 /** A connection, and its schema. */
 export interface FormSource {
   readonly sqlite: SqliteMemory
@@ -56,12 +59,11 @@ export class Forms {
   })
   readonly #timings = new Set<string>()
 
-  /** @param isTrusted a text of the node needs no reader process first */
-  of(source: FormSource, sql: string, isTrusted: boolean): Form {
+  of(source: FormSource, sql: string): Form {
     const key = source.schemaHash + sql
     const known = this.#forms.get(key)
     if (known !== undefined && known !== 'compilesQuickly') return known
-    if (known === undefined && !isTrusted && (source.hasViews || !isPlain(sql))) return 'new'
+    if (known === undefined && (source.hasViews || !isPlain(sql))) return 'new'
     const form = examine(source, sql)
     if (form !== 'error') this.#forms.set(key, form)
     return form

@@ -4,7 +4,7 @@ import type { ValueFormat } from '@dbcluster/protocol/internal'
 import type { Times } from '../times.js'
 import type { ReadStatement, ReadsJob } from '../types.js'
 import { InlineEngine } from './engine.js'
-import { Forms } from './forms.js'
+import { Forms, TRUSTED } from './forms.js'
 import { InlineConnection } from './inline-connection.js'
 import { type InlineFile, InlineFiles } from './inline-files.js'
 import { loadModule } from './instance.js'
@@ -27,7 +27,7 @@ const QUERY = /^(?:select|with|values)\b/i
 /** Statements that see one file at one moment. */
 export interface InlineJob extends Pick<ReadsJob, 'file' | 'statements' | 'limits'> {
   readonly schema?: ReadsJob['schema'] | undefined
-  /** How long the statements may run together, in milliseconds. With `Infinity`, their schema may take any time too. */
+  /** How long the statements may run together, in milliseconds. `Infinity` is for the node's own texts, and lifts the other checks too. */
   readonly budgetMs: number
   /** @default JSON, as {@link JsonRows} describes it */
   readonly format?: ValueFormat | undefined
@@ -122,7 +122,7 @@ export class InlineReads {
       if (budget.check()) return 'budget'
       const { sql } = statements[at] as ReadStatement
       const failure = connection.compile(prepared, sql, () =>
-        this.#forms.of(connection, sql, !Number.isFinite(budgetMs)),
+        Number.isFinite(budgetMs) ? this.#forms.of(connection, sql) : TRUSTED,
       )
       if (failure !== undefined) return prepared.moves.onMoved(failure)
     }
