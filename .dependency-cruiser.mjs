@@ -158,8 +158,8 @@ export default {
     {
       name: 'src-without-tests',
       severity: 'error',
-      comment: 'code does not import tests',
-      from: { path: '/src/', pathNot: '[.]test[.]ts$' },
+      comment: 'code does not import tests. The benchmark `costly` measures the cases of a test',
+      from: { path: '/src/', pathNot: '[.]test[.]ts$|/bench-costly[.]ts$' },
       to: { path: `^${PACKAGE}/test/|[.]test[.]ts$` },
     },
     {

@@ -1,6 +1,4 @@
-import type { JsonRows } from '@dbcluster/protocol'
 import type { CancelSignal, Operation, OperationName, OperationResults, ResultMeta } from '@dbcluster/protocol/client'
-import type { ValueFormat } from '@dbcluster/protocol/internal'
 
 /** One operation by its name. */
 export type OperationOf<O extends OperationName> = Extract<Operation, { readonly op: O }>
@@ -26,12 +24,6 @@ export interface TransportAnswer<O extends OperationName> {
   readonly meta: ResultMeta
 }
 
-/** @internal */
-export interface ReadAnswer {
-  readonly result: JsonRows
-  readonly meta: ResultMeta
-}
-
 /** Whether the transport is connected. */
 export type TransportStatus = { readonly ready: true } | { readonly ready: false; readonly reason: string }
 
@@ -44,8 +36,6 @@ export interface Transport {
   connect(): Promise<void>
   /** @throws DbClusterError with the code that the node gave, or `NODE_UNREACHABLE`, `TIMEOUT`, `OUTCOME_UNKNOWN`, `CANCELLED` */
   call<O extends OperationName>(operation: OperationOf<O>, options: TransportCallOptions): Promise<TransportAnswer<O>>
-  /** The answer to a query, if this process can read it at once. Its rows are a text, with the values in `format`. @internal */
-  readNow?(operation: OperationOf<'query'>, credential: string, format?: ValueFormat): ReadAnswer | undefined
   /** @deprecated No longer called. */
   answerNow?<O extends OperationName>(
     operation: OperationOf<O>,

@@ -1,4 +1,4 @@
-import { availableParallelism, hostname, networkInterfaces } from 'node:os'
+import { availableParallelism, hostname } from 'node:os'
 import { join, resolve } from 'node:path'
 import { parseDuration } from '@dbcluster/protocol'
 import { type HostPort, isLoopback, isPlaceholderPeer, parseHostPort, parseMultiaddr } from './addresses.js'
@@ -11,6 +11,7 @@ import { type ConfigSources, loadFile } from './load-file.js'
 import { GatewayFileSchema } from './schema/gateway-schema.js'
 import type { LogFormat, LogLevel } from './schema/log.js'
 import { type NodeFile, NodeFileSchema, type Timing } from './schema/node-schema.js'
+import { chooseAdvertised, findExternalAddresses, nameOfHost } from './this-machine.js'
 
 /** Ports from `start` to `end`, both included. */
 export interface PortRange {
@@ -279,23 +280,3 @@ const toNodeHttp = (http: NodeFile['http'], directory: string): NodeConfig['http
 }
 
 const isUrl = (text: string): boolean => /^https?:/.test(text)
-
-/** Where no address is configured: one that others can reach if this node listens on any, else loopback. */
-const chooseAdvertised = (hosts: readonly string[], externalAddresses: readonly string[]): string => {
-  const host = hosts.find((candidate) => !isLoopback(candidate)) ?? hosts[0] ?? '127.0.0.1'
-  const isWildcard = host === '0.0.0.0' || host === '::'
-  return isWildcard ? (externalAddresses[0] ?? '127.0.0.1') : host
-}
-
-/** A host name as a node's name: systems allow more characters than we do. */
-const nameOfHost = (hostName: string): string =>
-  hostName
-    .replaceAll(/[^A-Za-z0-9._-]/g, '-')
-    .replace(/^[._-]+/, '')
-    .slice(0, 64) || 'node'
-
-const findExternalAddresses = (): readonly string[] =>
-  Object.values(networkInterfaces())
-    .flatMap((addresses) => addresses ?? [])
-    .filter(({ family, internal }) => family === 'IPv4' && !internal)
-    .map(({ address }) => address)

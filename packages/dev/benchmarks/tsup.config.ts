@@ -12,7 +12,7 @@ const PROGRAMS = {
 /** `scale` writes to metadata stores with LevelDB, and `application` and `costly` read with SQLite. */
 const onSuccess = async (): Promise<void> => {
   await cp('../../metadata/node_modules/classic-level/prebuilds', 'dist/prebuilds', { recursive: true })
-  await cp('node_modules/@photostructure/sqlite/prebuilds', 'dist/sqlite/prebuilds', { recursive: true })
+  await cp('../../reader/node_modules/@photostructure/sqlite/prebuilds', 'dist/sqlite/prebuilds', { recursive: true })
   await cp('../../reader/node_modules/@sqlite.org/sqlite-wasm/sqlite-wasm/jswasm/sqlite3.wasm', 'dist/sqlite3.wasm')
   await cp('../../reader/node_modules/sqlite-wasm-reads/dist/sqlite3.wasm', 'dist/sqlite3-reads.wasm')
 }

@@ -4,17 +4,27 @@ import {
   commitInSteps,
   DbClusterError,
   isDbClusterError,
+  type JsonRows,
   mayChange,
   OPERATIONS,
   type Operation,
   type OperationName,
+  type ResultMeta,
 } from '@dbcluster/protocol'
+import type { ValueFormat } from '@dbcluster/protocol/internal'
 import type { GatewayConfig } from './config.js'
 import type { HttpRequest } from './request/request.js'
 
+/** The answer to a query, if this process can read it at once. Its rows are a text, with the values in `format`. */
+export type ReadNow = (
+  operation: OperationOf<'query'>,
+  credential: string,
+  format?: ValueFormat,
+) => { readonly result: JsonRows; readonly meta: ResultMeta } | undefined
+
 /** Collaborators for calls to the nodes. */
 export interface CallComponents {
-  readonly transport: Transport
+  readonly transport: Transport & { readonly readNow?: ReadNow }
   readonly config: GatewayConfig
 }
 

@@ -1,5 +1,6 @@
 import { Deadline } from '@dbcluster/base'
-import type { OperationOf, Transport, TransportAnswer, TransportCallOptions } from '@dbcluster/client'
+import type { OperationOf, TransportAnswer, TransportCallOptions } from '@dbcluster/client'
+import type { ReadNow } from '@dbcluster/gateway/internal'
 import type { Consistency, Operation, OperationName } from '@dbcluster/protocol'
 import {
   FairScheduler,
@@ -46,7 +47,7 @@ export class LeasedReads {
   }
 
   /** The short way. @returns undefined if the read has to go through {@link answer} */
-  readonly readNow: NonNullable<Transport['readNow']> = (operation, credential, format) => {
+  readonly readNow: ReadNow = (operation, credential, format) => {
     const leases = this.#table.of(credential, operation.database)
     const answer = readNow(this.#components, { operation, leases }, format)
     if (typeof answer !== 'string') return answer

@@ -31,8 +31,8 @@ const FORMS_MAX = { count: 10_000, characters: 8 * 1024 * 1024 } as const
 const COMPILE_MAX_MS = 1.5
 /** Texts that reader processes compile at a time. */
 const TIMINGS_MAX = 4
-/** In a text without subqueries, only aliases and `*` repeat expressions. Within these limits, that takes a few milliseconds. */
-const PLAIN_MAX = { characters: 600, stars: 8 } as const
+/** In a text without subqueries, only aliases, NATURAL joins and `*` repeat expressions. Within these limits, that takes a few milliseconds. */
+const PLAIN_MAX = { characters: 600, expandedTables: 24 } as const
 
 /** What the limits of a statement are in the calling process, or why it cannot run there. */
 export type Form = { readonly valueMaxBytes: number } | MoveReason
@@ -79,10 +79,12 @@ export class Forms {
   }
 }
 
-const isPlain = (sql: string): boolean =>
-  sql.length <= PLAIN_MAX.characters &&
-  sql.split(/select|values/i).length <= 2 &&
-  sql.split('*').length <= PLAIN_MAX.stars + 1
+const isPlain = (sql: string): boolean => {
+  if (sql.length > PLAIN_MAX.characters || /natural/i.test(sql)) return false
+  const count = (pattern: RegExp): number => sql.split(pattern).length - 1
+  const [stars, tables] = [count(/(?<!\()\*/), 1 + count(/,|join/i)]
+  return count(/select|values/i) <= 1 && stars * tables <= PLAIN_MAX.expandedTables
+}
 
 /** The bytecode shows all calls, also those of views and generated columns. */
 const examine = ({ sqlite, database }: FormSource, sql: string): Form => {

@@ -59,6 +59,8 @@ export const COSTLY_READS: Readonly<Record<string, readonly [sql: string, schema
     `SELECT coalesce(${range(130, () => 'id')}) x FROM many WHERE coalesce(${range(85, () => 'x')}) = 0`,
   ],
   'stars that multiply': [`SELECT ${range(2_000, () => '*')} FROM wide`],
+  'stars over many tables': [`SELECT *,*,*,*,*,*,*,* FROM ${range(110, () => 'wide')}`],
+  'natural joins': [`SELECT 1 FROM wide${' NATURAL JOIN wide'.repeat(30)}`],
   'a join of 60 tables': [
     `SELECT count(*) FROM ${range(60, (at) => `many t${at}`)} WHERE ${range(59, (at) => `(t${at}.id=t${at + 1}.id OR t${at}.text=t${at + 1}.id)`).join(' AND ')}`,
   ],
