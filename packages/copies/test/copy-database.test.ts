@@ -1,7 +1,5 @@
-import { once } from 'node:events'
 import { utimesSync, writeFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
-import { Worker } from 'node:worker_threads'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals'
 import { copyLog } from '../src/copy/copy-log.js'
 import { type Database, openDatabase } from '../src/open-database.js'
@@ -48,21 +46,14 @@ it('copies, checks and exports a database with a trigger on a table that is name
   expect(workshop.rows('out.sqlite', "SELECT body FROM notes('word')")).toEqual([['word']])
 })
 
-it('notices when the log is begun anew while it is copied', async () => {
+it('notices when the log starts over while it is copied', () => {
   const log = workshop.path('log')
-  writeFileSync(log, Buffer.alloc(20_000_000))
-  const rewrite = `const { parentPort, workerData } = require('node:worker_threads')
-    const { openSync, writeSync } = require('node:fs')
-    const file = openSync(workerData, 'r+')
-    for (let salt = 1; ; salt++) {
-      writeSync(file, Buffer.from(String(salt)), 0, undefined, 16)
-      if (salt === 100) parentPort.postMessage('begun')
-    }`
-  const worker = new Worker(rewrite, { eval: true, workerData: log })
-  await once(worker, 'message')
-  const isWhole = copyLog(log, workshop.path('anew'))
-  await worker.terminate()
-  expect(isWhole).toBe(false)
+  writeFileSync(log, Buffer.alloc(1_000))
+  const startOver = (): number => {
+    writeFileSync(log, Buffer.alloc(1_000, 1))
+    return 1_000
+  }
+  expect(copyLog(log, workshop.path('mixed'), startOver)).toBe(false)
   expect(copyLog(log, workshop.path('quiet'))).toBe(true)
 })
 
