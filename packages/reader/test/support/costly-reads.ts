@@ -79,6 +79,8 @@ export const COSTLY_READS: Readonly<Record<string, readonly [sql: string, schema
   'a long definition': ['SELECT 1 FROM checked', `CREATE TABLE checked (a CHECK (a IN (${range(100_000, String)})))`],
 }
 
+const HOPELESS_MS = 50
+
 /** The processor time of this thread. Other threads compile SQLite's functions meanwhile. */
 const threadMs = (): number => {
   // This makes Linux update the count.
@@ -109,8 +111,7 @@ export class CostlyReads {
       copy.write(`BEGIN; ${schema}; ${isBehindView ? `CREATE VIEW costly AS ${sql}` : ''}; COMMIT`)
       quick()
       const first = costly()
-      if (first.outcome === 'new')
-        await inline.admit(copy.file.path, text, () => this.#pool.timeCompilation(copy.file, text))
+      if (first.outcome === 'new') await inline.admit(copy.file.path, text, () => this.#timeCompilation(copy, text))
       const { outcome, heldMs } = costly()
       return { outcome, heldMs: Math.max(first.heldMs, heldMs), afterwards: quick() }
     } finally {
@@ -118,6 +119,13 @@ export class CostlyReads {
       await this.#pool.release(copy.file.path)
       copy.remove()
     }
+  }
+
+  /** The best of a few tries, as a text gets them when it is sent again and again. */
+  async #timeCompilation({ file }: WrittenFile, sql: string): Promise<number> {
+    const time = (): Promise<number> => this.#pool.timeCompilation(file, sql)
+    const firstMs = await time()
+    return firstMs > HOPELESS_MS ? firstMs : Math.min(firstMs, await time(), await time())
   }
 
   async close(): Promise<void> {
