@@ -108,7 +108,9 @@ export class CostlyReads {
       read(inline, this.#written, { sql: 'SELECT id FROM many WHERE id = 7', budgetMs: 5_000 }).outcome
     const costly = () => read(inline, copy, { sql: text, budgetMs: 2 })
     try {
-      copy.write(`BEGIN; ${schema}; ${isBehindView ? `CREATE VIEW costly AS ${sql}` : ''}; COMMIT`)
+      copy.write(
+        `BEGIN; PRAGMA user_version = 1; ${schema}; ${isBehindView ? `CREATE VIEW costly AS ${sql}` : ''}; COMMIT`,
+      )
       quick()
       const first = costly()
       if (first.outcome === 'new') await inline.admit(copy.file.path, text, () => this.#timeCompilation(copy, text))
