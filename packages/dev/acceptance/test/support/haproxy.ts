@@ -33,9 +33,10 @@ export const startHaproxy = async (directory: string, nodeUrls: readonly string[
   const page = readFileSync(join(REPOSITORY, 'docs/gateways.md'), 'utf8')
   let config = /```haproxy\n(.*?)```/s.exec(page)?.[1] ?? ''
   const replacements = [
+    // First, because a free port may begin with 443.
+    [':443', address],
     ['/dev/log', `127.0.0.1:${syslog.address().port}`],
     ['user haproxy', ''],
-    [':443', address],
     ['/etc/haproxy/dbcluster.pem', at('haproxy.pem')],
     ...nodeUrls.map((url, index) => [`10.0.0.${index + 1}:8080`, new URL(url).host] as const),
   ] as const
