@@ -1,7 +1,7 @@
 import { networkInterfaces } from 'node:os'
 import { isLoopback } from './addresses.js'
 
-/** Where no address is configured: one that others can reach if this node listens on any, else loopback. */
+/** Chooses the address that a node advertises by default. It prefers an address that other machines can reach to loopback. */
 export const chooseAdvertised = (hosts: readonly string[], externalAddresses: readonly string[]): string => {
   const host = hosts.find((candidate) => !isLoopback(candidate)) ?? hosts[0] ?? '127.0.0.1'
   const isWildcard = host === '0.0.0.0' || host === '::'

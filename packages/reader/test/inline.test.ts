@@ -205,6 +205,11 @@ it('a text with subqueries moves until a reader process has compiled it, once fo
   for (const copy of [same, other]) copy.remove()
 })
 
+it.each(['SELECT *, *, * FROM t, t, t, t, t, t, t', 'SELECT 1 FROM t NATURAL JOIN t AS u'])(
+  'a text that repeats columns is not compiled in the calling process first: %s',
+  (sql) => expect(reader.readNow({ file: written.file, statement: { sql, params: [] }, limits: LIMITS })).toBe('new'),
+)
+
 it('the time of a compilation does not count if the schema has changed meanwhile', async () => {
   const inline = new InlineReads()
   const before = written.copy()

@@ -30,7 +30,7 @@ export const APPLICATION_USAGE = `Of application, which exits with 1 when a requ
   --against DIR     adds the nodes of another built checkout
   --kinds ${Object.keys(KINDS).join(',')}
   --sql ${Object.keys(DIALECTS).join('|')}
-                    who has written the reads (${DEFAULTS.sql})
+                    the SQL of the reads: plain, or as an ORM sends it (${DEFAULTS.sql})
   --databases N     (${DEFAULTS.databases})
   --issues N        rows of the main table, a multiple of 100 (${DEFAULTS.issues})
   --tables N        tables of each database (${DEFAULTS.tables})
