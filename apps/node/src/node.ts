@@ -37,6 +37,7 @@ import {
   randomHex,
   systemClock,
 } from '@dbcluster/runtime'
+import { RAW_FORMS } from '@dbcluster/serving/internal'
 import { createSqlPlanner } from '@dbcluster/sql'
 import { announceStart } from './announce-start.js'
 import { coordinatorInitOf } from './coordinator-init.js'
@@ -225,6 +226,7 @@ export const buildNode = async (init: NodeInit, onStop: (cleanup: Cleanup) => vo
     remains,
     gates,
     leaseMemory,
+    rawForms: RAW_FORMS,
     countTraffic: metrics.traffic,
     ...(pageLogs && { sync: { ...pageLogs, count: metrics.watchSync(() => query.pageLogs.totals) } }),
     isMachineBusy: () => load.state === 'busy',

@@ -37,7 +37,6 @@ export const openServing = (
   const node = {
     query,
     logger,
-    remote: query.remote,
     peerId: network.peerId,
     whyCutOff: () => whyCutOff(coordinator, network),
   }

@@ -3,12 +3,12 @@ import type { Network } from '@dbcluster/network'
 import {
   CLIENT_PROTOCOL,
   DATA_VERSION_PROTOCOL,
+  encodeMessage,
   FORWARD_PROTOCOL,
   LIMITS,
   STANDING_LEASE_PROTOCOL,
   WATCH_PROTOCOL,
 } from '@dbcluster/protocol'
-import { REMOTE_READ_PROTOCOL } from '@dbcluster/protocol/internal'
 import type { QueryService } from '@dbcluster/query'
 import { serveMembers } from './serve-members.js'
 
@@ -18,7 +18,8 @@ export const serveQueries = (network: Network, coordinator: Coordinator, query: 
   serveMembers(network, coordinator)
   const fromMembers = { allow: (peerId: string) => coordinator.trusts(peerId) }
   network.handle(FORWARD_PROTOCOL, (incoming) => query.handleForward(incoming), fromMembers)
-  network.handle(REMOTE_READ_PROTOCOL, ({ from, payload }) => query.remote.handle(from, payload), fromMembers)
+  // Nodes of level 5 send lists of reads here. After an empty response, they forward each request instead.
+  network.handle('/dbcluster/read/1', async () => encodeMessage([]), fromMembers)
   network.handleMessages(STANDING_LEASE_PROTOCOL, (incoming) => query.leases.receive(incoming), fromMembers)
   const requestsMax = LIMITS.waitingRequests
   network.handle(WATCH_PROTOCOL, (incoming) => query.handleClient(incoming), { audience: 'everyone', requestsMax })

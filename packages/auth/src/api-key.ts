@@ -1,4 +1,4 @@
-import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
+import { hash as digestOf, randomBytes, timingSafeEqual } from 'node:crypto'
 import { checkAppName, checkDatabaseName, type Scope } from '@dbcluster/protocol'
 
 /** An API key as a configuration has it: everything but the secret. */
@@ -55,14 +55,14 @@ const toBase62 = (bytes: Uint8Array): string => {
  * The stored form of a secret. A plain hash is enough for 256 random bits, which nobody guesses however fast the
  * hash; a slow one (scrypt, Argon2) protects what people choose, and would cost each request milliseconds.
  */
-export const hashSecret = (secret: string): string => `sha256:${createHash('sha256').update(secret).digest('hex')}`
+export const hashSecret = (secret: string): string => `sha256:${digestOf('sha256', secret)}`
 
 /**
  * The id of the key whose secret has this hash. That it follows means that nobody makes a second key of an id that is
  * taken, on whatever node: 64 bits of a hash would have to be met.
  */
 export const keyIdOf = (hash: string): string =>
-  toBase62(createHash('sha256').update(`id:${hash}`).digest().subarray(0, ID_BYTES))
+  toBase62(digestOf('sha256', `id:${hash}`, 'buffer').subarray(0, ID_BYTES))
 
 /**
  * Makes an API key out of 256 bits from the system's random generator.

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { setTimeout as pause } from 'node:timers/promises'
-import { DbClusterError } from '@dbcluster/protocol'
+import { Cancellation, type CancelSignal, DbClusterError } from '@dbcluster/protocol'
 
 type DeadlineListener = (error: DbClusterError) => void
 
@@ -14,6 +14,7 @@ export class Deadline {
   readonly #timer: NodeJS.Timeout
   readonly #listeners = new Set<DeadlineListener>()
   #controller: AbortController | undefined
+  #cancellation: Cancellation | undefined
   #error: DbClusterError | undefined
 
   constructor(timeoutMs: number) {
@@ -42,6 +43,13 @@ export class Deadline {
     }
     if (this.#error !== undefined) this.#controller.abort(this.#error)
     return this.#controller.signal
+  }
+
+  /** The same, at a fraction of the cost. @internal */
+  get cancelSignal(): CancelSignal {
+    this.#cancellation ??= new Cancellation()
+    if (this.#error !== undefined) this.#cancellation.abort(this.#error)
+    return this.#cancellation
   }
 
   /** Milliseconds left, at least 0. */
@@ -88,6 +96,7 @@ export class Deadline {
     this.#error = error
     clearTimeout(this.#timer)
     this.#controller?.abort(error)
+    this.#cancellation?.abort(error)
     for (const listener of this.#listeners) listener(error)
     this.#listeners.clear()
   }

@@ -1,4 +1,11 @@
-import type { CancelSignal, Operation, OperationName, OperationResults, ResultMeta } from '@dbcluster/protocol/client'
+import type {
+  CancelSignal,
+  Operation,
+  OperationName,
+  OperationResults,
+  RawRequest,
+  ResultMeta,
+} from '@dbcluster/protocol/client'
 
 /** One operation by its name. */
 export type OperationOf<O extends OperationName> = Extract<Operation, { readonly op: O }>
@@ -16,6 +23,8 @@ export interface TransportCallOptions {
   readonly timeoutMs: number
   /** Ties log lines of client, gateway and nodes together. */
   readonly requestId: string
+  /** The HTTP body that a gateway has made the operation from. The result may then be a body too. @internal */
+  readonly raw?: RawRequest | undefined
 }
 
 /** What a call brings back. */

@@ -1,6 +1,9 @@
 import { formatSwarmKey, generateNetworkKey, type Network } from '@dbcluster/network'
-import { afterEach, describe, expect, test } from '@jest/globals'
+import { encodeMessage } from '@dbcluster/protocol'
+import { encodeWithBody, hasBody } from '@dbcluster/protocol/internal'
+import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { type Client, createClient } from '../src/index.js'
+import { createLibp2pTransport } from '../src/libp2p.js'
 import { Backend, gate } from './support/backend.js'
 import { fault, startNode } from './support/node.js'
 import { describeWire } from './wire.js'
@@ -239,4 +242,35 @@ test('a new operation goes only to a node that knows it', async () => {
   for (let calls = 0; !asked.includes('upgraded networkStatus') || calls < 4; calls++) await both.network.status()
   for (let calls = 0; calls < 4; calls++) await both.network.overview()
   expect(asked.filter((one) => !one.endsWith('networkStatus'))).toEqual(Array(4).fill('upgraded overview'))
+})
+
+test('sends the body of a read only to a node that has said that it takes one, and only in the first attempt', async () => {
+  const key = generateNetworkKey()
+  const backend = new Backend()
+  const network = await node(key, backend)
+  const transport = createLibp2pTransport({ networkKey: key, bootstrapPeers: network.multiaddrs() })
+  open.push(transport)
+  const ROWS = { ok: true, result: { columns: [], count: 0, rows: '[]' }, meta: { servedBy: 'node', durationMs: 1 } }
+  const BODY = encodeWithBody({ ...ROWS, result: { count: 0 } }, 'a\nbody')
+  const answers = [
+    ROWS,
+    { ...ROWS, takesRaw: true },
+    BODY,
+    { ok: false, error: { code: 'NO_LEADER', message: '' } },
+    ROWS,
+  ]
+  const sent: boolean[] = []
+  jest.spyOn(transport.network, 'request').mockImplementation(async (_peerId, _protocol, payload) => {
+    if (!Buffer.from(payload).includes('SELECT')) throw fault('DATABASE_NOT_FOUND')
+    const answer = answers[sent.push(hasBody(payload)) - 1]
+    return answer instanceof Uint8Array ? answer : encodeMessage(answer)
+  })
+  const read = async () => {
+    const options = { requestId: 'r', timeoutMs: 30_000, raw: { form: 'plain', body: 'SELECT 1' } } as const
+    const operation = { op: 'query', database: 'a', statement: { sql: 'SELECT 1' }, json: 'arrays' } as const
+    return (await transport.call<'query'>(operation, options)).result
+  }
+  const results = [await read(), await read(), await read(), await read()]
+  expect(results).toEqual([ROWS.result, ROWS.result, { count: 0, body: 'a\nbody' }, ROWS.result])
+  expect(sent).toEqual([false, false, true, true, false])
 })

@@ -11,7 +11,7 @@ import {
   type OperationName,
   type ResultMeta,
 } from '@dbcluster/protocol'
-import type { ValueFormat } from '@dbcluster/protocol/internal'
+import { RAW_MAX_CHARS, type RawRequest, type ValueFormat } from '@dbcluster/protocol/internal'
 import type { GatewayConfig } from './config.js'
 import type { HttpRequest } from './request/request.js'
 
@@ -24,7 +24,7 @@ export type ReadNow = (
 
 /** Collaborators for calls to the nodes. */
 export interface CallComponents {
-  readonly transport: Transport & { readonly readNow?: ReadNow }
+  readonly transport: Transport & { readonly readNow?: ReadNow; readonly takesRaw?: true }
   readonly config: GatewayConfig
 }
 
@@ -33,6 +33,8 @@ export interface Caller extends Pick<HttpRequest, 'requestId' | 'onDisconnect'> 
   readonly credential: string
   /** @default the time limit of the operation */
   readonly timeoutMs?: number
+  /** The body of a single read. The result may then be the body of the response. @default none */
+  readonly raw?: RawRequest | undefined
 }
 
 /** The transport enforces the timeout. The gateway ends the call itself if the transport is this much late. */
@@ -65,7 +67,8 @@ const callOnce = <O extends OperationName>(
   operation: OperationOf<O> & { readonly op: O },
   caller: Caller,
 ): Promise<TransportAnswer<O>> => {
-  const { credential, requestId, onDisconnect, timeoutMs = timeLimitOf(operation.op, config) } = caller
+  const { credential, requestId, onDisconnect, raw, timeoutMs = timeLimitOf(operation.op, config) } = caller
+  const isRaw = transport.takesRaw === true && raw !== undefined && raw.body.length <= RAW_MAX_CHARS
   const signal = new Cancellation()
   return new Promise((resolve, reject) => {
     let stopListening: (() => void) | undefined
@@ -82,7 +85,7 @@ const callOnce = <O extends OperationName>(
     stopListening = onDisconnect(() =>
       fail(new DbClusterError('CANCELLED', 'the HTTP client closed the connection', { requestId })),
     )
-    transport.call<O>(operation, { credential, requestId, timeoutMs, signal }).then(
+    transport.call<O>(operation, { credential, requestId, timeoutMs, signal, ...(isRaw && { raw }) }).then(
       (answer) => {
         cleanUp()
         resolve(answer)

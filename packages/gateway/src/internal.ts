@@ -2,4 +2,5 @@
 
 export type { ReadNow } from './call-nodes.js'
 export { createEndpoint } from './endpoints/endpoint.js'
+export { RAW_FORMS } from './raw-forms.js'
 export { createInputChecker } from './request/input-checker.js'

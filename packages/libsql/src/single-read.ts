@@ -1,6 +1,7 @@
-import type { JsonRows, Operation } from '@dbcluster/protocol'
+import { type JsonRows, type Operation, type RowsResult, toDbClusterError } from '@dbcluster/protocol'
 import type { ValueFormat } from '@dbcluster/protocol/internal'
-import { writeColumns } from './results.js'
+import { isAboutRequest, writeError } from './errors.js'
+import { writeColumns, writeResult } from './results.js'
 import { readArguments, writeMessage, writeValue } from './values.js'
 import type { WirePipeline } from './wire.js'
 
@@ -42,9 +43,22 @@ export const writeSingleRead = (result: JsonRows, durationMs: number): string =>
     columns = JSON.stringify(writeColumns(result))
     WRITTEN_COLUMNS.set(result.columns, columns)
   }
-  return (
-    `{"baton":null,"base_url":null,"results":[{"type":"ok","response":{"type":"execute","result":{"cols":${columns},"rows":${result.rows},` +
-    `"affected_row_count":0,"last_insert_rowid":null,"rows_read":${result.count},"rows_written":0,"query_duration_ms":${durationMs}}}},` +
-    '{"type":"ok","response":{"type":"close"}}]}'
-  )
+  const counts = `"affected_row_count":0,"last_insert_rowid":null,"rows_read":${result.count},"rows_written":0`
+  return responseOf(executed(`{"cols":${columns},"rows":${result.rows},${counts},"query_duration_ms":${durationMs}}`))
 }
+
+/** The same for a read that has taken the long way. */
+export const writeSingleValues = (rows: RowsResult, durationMs: number): string =>
+  responseOf(executed(writeMessage(writeResult({ rowsAffected: 0, lastInsertId: 0, durationMs, ...rows }, true))))
+
+/** The same for a read that has failed. @throws DbClusterError the error itself, if the HTTP status has to report it */
+export const writeSingleError = (thrown: unknown): string => {
+  const error = toDbClusterError(thrown)
+  if (isAboutRequest(error)) throw error
+  return responseOf(JSON.stringify({ type: 'error', error: writeError(error) }))
+}
+
+const executed = (result: string): string => `{"type":"ok","response":{"type":"execute","result":${result}}}`
+
+const responseOf = (first: string): string =>
+  `{"baton":null,"base_url":null,"results":[${first},{"type":"ok","response":{"type":"close"}}]}`

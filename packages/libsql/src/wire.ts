@@ -1,14 +1,18 @@
-import { type Static, type TSchema, Type } from '@sinclair/typebox'
+import { type Static, type TObject, type TSchema, Type } from '@sinclair/typebox'
 
 /** Clients send null for what they leave out, or leave it out. */
 const nullable = <S extends TSchema>(schema: S) => Type.Optional(Type.Union([schema, Type.Null()]))
+
+/** A union of objects that differ in `type`. The validator tries only one of them: each failed try would create its errors. */
+const byType = <const S extends readonly TObject[]>(oneOf: S) =>
+  Type.Unsafe<Static<S[number]>>({ type: 'object', discriminator: { propertyName: 'type' }, required: ['type'], oneOf })
 
 /**
  * What libSQL clients send. Fields that are not listed are ignored: clients of several ages send more of them.
  * @see https://github.com/tursodatabase/turso/blob/main/serverless/PROTOCOL.md
  */
 
-const ValueSchema = Type.Union([
+const ValueSchema = byType([
   Type.Object({ type: Type.Literal('null') }),
   Type.Object({ type: Type.Literal('integer'), value: Type.String({ pattern: '^-?\\d{1,20}$' }) }),
   Type.Object({ type: Type.Literal('float'), value: Type.Number() }),
@@ -43,8 +47,8 @@ const BatchSchema = Type.Object({
   steps: Type.Array(Type.Object({ condition: nullable(ConditionSchema), stmt: StatementSchema })),
 })
 
-/** One request on a stream. The most frequent types come first, because the validator tries them in order. */
-export const RequestSchema = Type.Union([
+/** One request on a stream. */
+export const RequestSchema = byType([
   Type.Object({ type: Type.Literal('execute'), stmt: StatementSchema }),
   Type.Object({ type: Type.Literal('close') }),
   Type.Object({ type: Type.Literal('batch'), batch: BatchSchema }),

@@ -32,6 +32,7 @@ export const createNetwork =
       start: () => transitions.run(() => startHost(parts)),
       stop: () => transitions.run(() => stopHost(parts)),
       multiaddrs: () => connections.libp2p?.getMultiaddrs().map(String) ?? [],
+      takesCancelSignal: true,
       connectedPeers: () => connections.peers(),
       want,
       unwant: (peerId) => {

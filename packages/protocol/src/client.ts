@@ -95,9 +95,11 @@ export {
   CLIENT_PROTOCOL,
   type ClientRequest,
   type ClientResponse,
+  type RawRequest,
   type ResultMeta,
 } from './requests/client-protocol.js'
 export { importSettingsOf, settingsOfFileName } from './requests/import-settings.js'
+export { decodeRawResponse, encodeWithBody, hasBody } from './requests/raw-request.js'
 export { isStatementRefusal } from './requests/statement-refusal.js'
 export { FIRST_SETTINGS_LEVEL, type NamedSetting, SETTING_NAMES, SETTING_ROWS } from './settings/settings.js'
 export {

@@ -8,6 +8,7 @@ export {
   CHECKSUM_LEVEL,
   OLDEST_LEVEL,
   QUARANTINE_QUESTION_LEVEL,
+  RAW_LEVEL,
   SET_BACK_LEVEL,
   UPGRADE_ADVICE,
 } from './levels.js'
@@ -34,15 +35,19 @@ export {
 export { lifeIdOf } from './records/database-life.js'
 export { EMPTY_HASH, lacksMigration, readStamp, type StampRecord } from './records/schema-stamp.js'
 export { SYNC_FRAME_BYTES, SYNC_PAGE_BYTES, SYNC_PART_PAGES, type SyncClaim } from './records/sync.js'
+export type { RawRequest } from './requests/client-protocol.js'
+export { RawClientHeadSchema, type RawHead } from './requests/client-protocol-schema.js'
+export { type NarrowRights, RawForwardHeadSchema } from './requests/forward.js'
 export {
-  REMOTE_READ_MAX_BYTES,
-  REMOTE_READ_PROTOCOL,
-  REMOTE_READS_MAX,
-  type RemoteOutcome,
-  type RemoteRead,
-  RemoteReadsSchema,
-} from './remote-reads.js'
-export type { NarrowRights } from './requests/forward.js'
+  decodeRawResponse,
+  decodeWithBody,
+  encodeWithBody,
+  hasBody,
+  isRawResult,
+  RAW_MAX_CHARS,
+  type RawForms,
+  type RawResult,
+} from './requests/raw-request.js'
 export { type Heir, type NamedSetting, SETTING_ROWS, SETTINGS, type Setting } from './settings/settings.js'
 export { effectOf, SETTING_KINDS, writtenSetting } from './settings/settings-forms.js'
 export { SETTINGS_FIELDS } from './settings/settings-schema.js'

@@ -1,6 +1,6 @@
 import { WRITTEN_FOR_MS } from '@dbcluster/replica'
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
-import { elapse, LEASE_REQUEST, leasedNodes, NAME, PERIOD_MS } from './support/leased-nodes.js'
+import { elapse, LEASE_REQUEST, leasedNodes, PERIOD_MS } from './support/leased-nodes.js'
 
 beforeEach(() => void jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] }))
 afterEach(() => void jest.useRealTimers())
@@ -62,22 +62,17 @@ test('with as many writes as reads, few writes wait for a recall', async () => {
 })
 
 test('only the first write revokes the lease of a serving process, which then reads through its node', async () => {
-  const { write, follower, files } = await withLease()
+  const { write, read, follower, files } = await withLease()
   const revoke = jest.fn(async (_path: string) => undefined)
-  const grant = () => follower.service.grant({ ...LEASE_REQUEST, takesRemote: true, requests: 9 }, { revoke })
-  const read = { name: NAME, clusterId: 'c'.repeat(32), statement: { sql: 'SELECT a FROM t', params: [] } }
-  const readRemote = () => follower.service.remote.read('leader', read)
+  const grant = () => follower.service.grant({ ...LEASE_REQUEST, requests: 9 }, { revoke })
   expect((await grant())?.file.isFixed).toBe(true)
   await write().then(() => elapse(GRANTED_WITHIN_MS))
   files.follower = 2
-  expect((await grant())?.remote).toBeDefined()
+  expect([await read(), await grant()]).toEqual(['follower 2', undefined])
   await write().then(() => elapse(GRANTED_WITHIN_MS))
   expect(revoke).toHaveBeenCalledTimes(1)
-  const rows = { columns: ['a'], count: 1, rows: '[[3]]' }
-  expect(await readRemote()).toEqual({ rows, ownMs: 0 })
+  expect(await read()).toBe('leader 3')
   files.follower = 3
-  expect(await readRemote()).toMatchObject({ rows, follower: { peerId: 'follower', isQuiet: false } })
   await elapse(WRITTEN_FOR_MS)
-  expect(await readRemote()).toMatchObject({ follower: { isQuiet: true } })
   expect((await grant())?.file.isFixed).toBe(true)
 })

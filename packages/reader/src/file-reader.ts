@@ -4,7 +4,7 @@ import type { ValueFormat } from '@dbcluster/protocol/internal'
 import { readOnce } from './connection.js'
 import { openTrial, type Trial } from './deprecated-copy.js'
 import { schemaVersionOf } from './inline/inline-connection.js'
-import { type InlineJob, InlineReads, mayRunInline } from './inline/inline-reads.js'
+import { type InlineJob, InlineReads } from './inline/inline-reads.js'
 import type { MoveReason } from './inline/moves.js'
 import { Turns } from './inline/turns.js'
 import { PageChecks } from './page-checks.js'
@@ -32,11 +32,6 @@ export class FileReader {
     this.#budgetMs = init.budgetMs ?? DEFAULT_BUDGET_MS
     this.#pool = new ReaderPool(init)
     this.views = new PrivateViews(init)
-  }
-
-  /** False if the text alone shows that {@link readCheap} will not run a statement. @internal */
-  static mayBeCheap(sql: string): boolean {
-    return mayRunInline(sql)
   }
 
   /**

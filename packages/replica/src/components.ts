@@ -27,6 +27,8 @@ export interface QueryNetwork {
       readonly requestsMax?: number
     },
   ): Promise<Uint8Array>
+  /** Whether `request` needs only a `CancelSignal`, which is much cheaper than an `AbortSignal`. @internal */
+  readonly takesCancelSignal?: boolean | undefined
   /** Sends a message that gets no response. {@link StandingLeases} needs this method. */
   notify?(peerId: string, protocol: string, payload: Uint8Array): void
   multiaddrs(): readonly string[]
@@ -57,10 +59,7 @@ export interface DatabaseComponents {
   /** The directory for imported and exported files, and for the pages of private views. */
   readonly transfersDirectory: string
   /** Reads the files of replicas. */
-  readonly reader: Pick<
-    FileReader,
-    'read' | 'readCheap' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'
-  > & {
+  readonly reader: Pick<FileReader, 'read' | 'readNow' | 'schemaVersion' | 'copy' | 'applicationId' | 'hiddenRows'> & {
     /** Whether a small file has a malformed page. */
     isDamaged(file: DatabaseFile): boolean
     /** Runs several reads in one call. Returns undefined if the reader cannot run them. The caller must then ask rqlited. */

@@ -65,8 +65,6 @@ export class LocalDatabase {
   readonly #components: DatabaseComponents
   readonly #notebook: Notebook
   readonly #processes: LeaseHolders
-  /** The processes with remote leases. These outlast the node's own lease. */
-  readonly #remoteProcesses: LeaseHolders
   /** The tasks of other processes that use the file while the database sleeps. {@link release} waits for them. */
   readonly #tasks = new Set<Promise<unknown>>()
   #running: RunningReplica | undefined
@@ -88,7 +86,6 @@ export class LocalDatabase {
       () => ({ proves: this.proves, nowMs: this.time.nowMs() }),
     )
     this.#processes = new LeaseHolders(this.path)
-    this.#remoteProcesses = new LeaseHolders(this.path)
   }
 
   /** The replica, if its rqlited runs. */
@@ -196,25 +193,6 @@ export class LocalDatabase {
     this.#hasDependents = true
     this.#processes.add(holder)
     return epochs === undefined ? lent : { epochs, ...lent }
-  }
-
-  /** Gives a serving process a remote lease. It has no file and needs no promises, because a node checks its own lease for each read. */
-  lendRemote(holder: LeaseHolder): ReadLease {
-    this.#hasDependents = true
-    this.#remoteProcesses.add(holder)
-    return {
-      role: 'leader',
-      file: { path: this.path, run: '' },
-      term: 0,
-      untilMs: monotonicMs() + LEASE_MS,
-      epochs: [],
-    }
-  }
-
-  /** Revokes all leases of the serving processes, also the remote ones. */
-  revokeAll(): void {
-    void this.#remoteProcesses.revoke()
-    void this.revoke()
   }
 
   /** Revokes the serving processes' leases on the file. @returns a promise that resolves once no process uses a lease, or undefined if no wait is needed */

@@ -86,10 +86,9 @@ export class LocalDatabases {
     this.leases.dispatch({ type: 'recordChanged', name, lineage: lineageKeyOf(record) })
     if (entry === undefined) return
     // A serving process keeps the old value of this setting for as long as it keeps its lease.
-    // The state machine knows no remote leases, so they are revoked here.
     const isReplaced = lineageKeyOf(record) !== lineageKeyOf(entry.record)
     if (isReplaced || settingsOf(record).integerArguments !== settingsOf(entry.record).integerArguments)
-      entry.database.revokeAll()
+      void entry.database.revoke()
     entry.record = record
     entry.database.changes.announce()
   }

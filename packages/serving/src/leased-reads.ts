@@ -14,12 +14,9 @@ import { type ReadNowComponents, readNow } from '@dbcluster/query/internal'
 import { createSqlPlanner, refusingSqliteFaults, type SqlPlanner } from '@dbcluster/sql'
 import { type LeaseSource, type Leases, LeaseTable } from './leases.js'
 import { createLongReads } from './metrics.js'
-import { RemoteFiles, type RequestRemote } from './remote-files.js'
 
 /** What a serving process answers reads with. */
-export type LeasedReadsComponents = LeasedReadComponents &
-  ReadNowComponents &
-  LeaseSource & { readonly requestRemote: RequestRemote }
+export type LeasedReadsComponents = LeasedReadComponents & ReadNowComponents & LeaseSource
 
 /** Only the node knows the versions of SQLite in the network. It gets the statements that this planner refuses. */
 export const plannerOfLeasedReads = (limits: Parameters<typeof createSqlPlanner>[0]): SqlPlanner =>
@@ -29,30 +26,28 @@ type Answer<O extends OperationName> = TransportAnswer<O> | undefined
 
 /**
  * Answers reads from the files of this node's replicas, without a request to the node for each. The node grants leases for
- * that. Under a remote lease, it only checks and binds cheap reads, and a node runs them. All other requests go to the node whole.
+ * that. All other requests go to the node.
  */
 export class LeasedReads {
   /** A metric for the registry of this process. */
   readonly longReads = createLongReads()
   readonly #components: LeasedReadsComponents
   readonly #table: LeaseTable
-  readonly #remote: RemoteFiles
   readonly #inProgress = new InProgress()
   readonly #scheduler = new FairScheduler(() => performance.now())
 
   constructor(components: LeasedReadsComponents) {
     this.#components = components
     this.#table = new LeaseTable(components)
-    this.#remote = new RemoteFiles(components.requestRemote)
   }
 
   /** The short way. @returns undefined if the read has to go through {@link answer} */
   readonly readNow: ReadNow = (operation, credential, format) => {
     const leases = this.#table.of(credential, operation.database)
-    const answer = readNow(this.#components, { operation, leases }, format)
-    if (typeof answer !== 'string') return answer
-    this.longReads.inc({ reason: answer })
-    return undefined
+    const answer = readNow(this.#components, { operation, lease: leases.current() }, format)
+    if (typeof answer === 'string') return void this.longReads.inc({ reason: answer })
+    leases.served()
+    return answer
   }
 
   /**
@@ -74,16 +69,14 @@ export class LeasedReads {
     signal?.addEventListener('abort', deadline.cancel, { once: true })
     try {
       const lease = await deadline.wait(needsBarrier(level) ? leases.proven() : leases.next())
-      if (lease === undefined || (level !== 'weak' && lease.remote !== undefined)) return undefined
+      if (lease === undefined) return undefined
       const { concurrency = [] } = lease
       this.#inProgress.check(concurrency)
       this.#inProgress.add(concurrency, 1)
       const read = { operation, lease, startedMs, time: { deadline, timeoutMs } }
-      // A remote read waits for the network. In a slot of the scheduler, it would delay the local reads of other tenants.
-      const answered =
-        lease.remote === undefined
-          ? this.#scheduler.take(credential ?? '', deadline).then((done) => this.#read<O>(leases, read).finally(done))
-          : this.#read<O>(leases, read)
+      const answered = this.#scheduler
+        .take(credential ?? '', deadline)
+        .then((done) => this.#read<O>(leases, read).finally(done))
       return await answered.finally(() => this.#inProgress.add(concurrency, -1))
     } finally {
       deadline.end()
@@ -99,8 +92,7 @@ export class LeasedReads {
     const released = { aborted: this.#table.isRevoked(read.lease) }
     let isLeftToNode = false
     try {
-      const remote = read.time && this.#remote.readerOf(leases, read.lease, read.time.deadline)
-      const answer = await leasedRead(this.#components, { released, remote, ...read })
+      const answer = await leasedRead(this.#components, { released, ...read })
       isLeftToNode = answer === undefined
       return answer as Answer<O>
     } finally {

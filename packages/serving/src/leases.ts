@@ -1,5 +1,4 @@
 import { BurstDetector, backoffMs, LruMap, monotonicMs } from '@dbcluster/base'
-import type { RemoteOutcome } from '@dbcluster/protocol/internal'
 import type { GrantedLease, LeaseRequest } from '@dbcluster/query'
 import { Renewals, type Reporter, type RequestRenewal } from './renewals.js'
 
@@ -13,8 +12,6 @@ const RENEW_MS = 40
 const RETRY = { firstMs: 50, maxMs: 1_000 } as const
 /** The same for `strong` reads. Only the leader's node grants those, and leaders change seldom. */
 const PROVEN_RETRY_MS = 500
-/** How long a process keeps a remote lease after its last read that met frequent writes. It then requests a lease on the local file. */
-const REMOTE_FOR_MS = 1_000
 
 /** A lease pays after this many reads within this time. Fewer reads are cheaper to send to the node. */
 const BUSY = { reads: 2, withinMs: 60_000 } as const
@@ -82,8 +79,6 @@ export class Leases implements Reporter {
   /** Set after a refusal. Reads then go to the node at once, and a request is sent in the background after this time. */
   #retryAtMs: number | undefined
   #provenRetryAtMs = 0
-  /** When to request a local lease instead of the remote lease. */
-  #localAtMs = 0
 
   constructor(table: LeaseTable, subject: Pick<LeaseRequest, 'credential' | 'database'>) {
     this.#table = table
@@ -95,8 +90,7 @@ export class Leases implements Reporter {
   current(nowMs = monotonicMs()): GrantedLease | undefined {
     const state = this.#stateAt(nowMs)
     const endsMs = state === 'ended' ? nowMs : Math.max(this.#lease?.untilMs ?? 0, this.#lease?.standing?.untilMs ?? 0)
-    const wantsLocal = this.#lease?.remote !== undefined && this.#localAtMs <= nowMs
-    const isDue = (wantsLocal || endsMs - nowMs < RENEW_MS) && (this.#retryAtMs ?? nowMs) <= nowMs
+    const isDue = endsMs - nowMs < RENEW_MS && (this.#retryAtMs ?? nowMs) <= nowMs
     if (isDue && this.#reads.isBurst(nowMs)) this.#replacement ??= this.#replace()
     return state === 'valid' ? this.#lease : undefined
   }
@@ -104,7 +98,6 @@ export class Leases implements Reporter {
   /** Whether a read has a lease, or should wait for one. If not, it goes to the node, and counts as a reason for the next lease. */
   isAvailable(): boolean {
     const nowMs = monotonicMs()
-    if (this.#lease?.remote !== undefined) this.#reads.record(nowMs)
     if (this.current(nowMs) !== undefined || this.#stateAt(nowMs) === 'unknown') return true
     if (this.#replacement !== undefined && this.#retryAtMs === undefined) return true
     this.#reads.record(nowMs)
@@ -129,19 +122,6 @@ export class Leases implements Reporter {
     this.#served += 1
     this.#reads.record(monotonicMs())
     if (this.#lease?.standing !== undefined) this.#table.renewals.report(this)
-  }
-
-  /** Takes the response to a read under a remote lease. */
-  onRemote(outcome: RemoteOutcome): void {
-    if (outcome === 'unfit' || this.#lease?.remote === undefined) return
-    if (outcome === 'unavailable') {
-      this.#lease = undefined
-      this.#setRefused(true)
-    } else if (outcome.follower?.isQuiet) this.#localAtMs = 0
-    else {
-      this.#localAtMs = monotonicMs() + REMOTE_FOR_MS
-      this.#setRefused(false)
-    }
   }
 
   takeReads(): ReturnType<Reporter['takeReads']> {
@@ -170,11 +150,7 @@ export class Leases implements Reporter {
     this.#lease = await this.#request(false)
     this.#replacement = undefined
     // A lease that ended with its proof serves only the reads that waited for it.
-    const hasEnded = this.#lease?.standing === undefined && (this.#lease?.untilMs ?? 0) <= monotonicMs()
-    this.#setRefused(hasEnded || this.#lease?.remote !== undefined)
-  }
-
-  #setRefused(isRefused: boolean): void {
+    const isRefused = this.#lease?.standing === undefined && (this.#lease?.untilMs ?? 0) <= monotonicMs()
     this.#retryAtMs = isRefused ? monotonicMs() + backoffMs(this.#refusals, RETRY) : undefined
     this.#refusals = isRefused ? this.#refusals + 1 : 0
   }

@@ -2,11 +2,9 @@ import type { Channel } from '@dbcluster/base'
 import type { ApiInit, Certificate } from '@dbcluster/gateway'
 import type { UsageDelivery } from '@dbcluster/monitor/usage'
 import type { ClientRequest, ClientResponse, LogFields } from '@dbcluster/protocol'
-import type { RemoteOutcome } from '@dbcluster/protocol/internal'
 import type { GrantedLease, LeaseRenewal, LeaseReport, LeaseRequest } from '@dbcluster/query'
 import type { ReaderPoolInit } from '@dbcluster/reader'
 import type { Figures } from './metrics.js'
-import type { RemoteRequest } from './remote-files.js'
 
 /** The settings that a serving process gets when it starts. */
 export interface ServingInit {
@@ -44,7 +42,6 @@ export interface NodeMethods {
   /** Runs a client's request. It can be cancelled. */
   answer(request: ClientRequest): ClientResponse
   grant(request: LeaseRequest): GrantedLease | undefined
-  readRemote(request: RemoteRequest): RemoteOutcome | undefined
   renew(report: LeaseReport): LeaseRenewal | undefined
   /** The metrics of all serving processes together, as text for Prometheus. */
   summedMetrics(): string

@@ -22,6 +22,7 @@ export type RequestAnswer = (
 /** Connects the HTTP API to this process's node. A read is answered in this process when that holds a lease. */
 export class NodeTransport implements Transport {
   readonly readNow: LeasedReads['readNow']
+  readonly takesRaw = true
   readonly #requestAnswer: RequestAnswer
   readonly #reads: LeasedReads
 
@@ -65,7 +66,7 @@ export class NodeTransport implements Transport {
   }
 }
 
-/** Deducts a long wait for a lease or for a remote read. After a short wait, errors should still name the caller's own time limit. */
+/** Deducts a long wait for a lease. After a short wait, errors should still name the caller's own time limit. */
 const withTimeLeft = (options: TransportCallOptions, startedMs: number): TransportCallOptions => {
   const waitedMs = Math.floor(performance.now() - startedMs)
   return waitedMs < LONG_WAIT_MS ? options : { ...options, timeoutMs: Math.max(1, options.timeoutMs - waitedMs) }

@@ -39,7 +39,6 @@ export const serve = (stream: Duplex, end: () => void): void => {
       usage,
       planner: plannerOfLeasedReads(init.sql),
       requestLease: (request) => node.request('grant', request).catch(() => undefined),
-      requestRemote: (request) => node.request('readRemote', request).catch(() => undefined),
       requestRenewal: (report) => node.request('renew', report).catch(() => undefined),
     })
     registry.registerMetric(reads.longReads)

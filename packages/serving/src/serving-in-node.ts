@@ -10,14 +10,14 @@ import type { ServingProcessesComponents } from './serving-processes.js'
 
 /** Collaborators of {@link ServingInNode}. The reader and the usage counter are the node's own. */
 interface ServingInNodeComponents
-  extends Required<Pick<ServingProcessesComponents, 'remote' | 'whyCutOff' | 'peerId' | 'logger'>>,
+  extends Required<Pick<ServingProcessesComponents, 'whyCutOff' | 'peerId' | 'logger'>>,
     Pick<LeasedReadsComponents, 'reader' | 'usage'> {
   readonly query: Pick<QueryService, 'answer' | 'grant' | 'leases'>
 }
 
 /**
  * Serves the HTTP API in the node process. It takes the same leases as a serving process, but by function calls.
- * A write or a remote read then wakes one process less on its way there, and one less on its way back.
+ * A write or a forwarded read then wakes one process less on its way there, and one less on its way back.
  */
 export class ServingInNode {
   readonly #api: ServingInit['api']
@@ -28,7 +28,7 @@ export class ServingInNode {
   #stopping: Promise<void> | undefined
 
   constructor({ api, sql }: Pick<ServingInit, 'api' | 'sql'>, components: ServingInNodeComponents) {
-    const { query, remote, reader, usage } = components
+    const { query, reader, usage } = components
     const holder: LeaseHolder = { revoke: (path) => this.release(path) }
     const renew: RequestRenewal = async (report) => query.leases.renew(report)
     this.#api = api
@@ -37,8 +37,7 @@ export class ServingInNode {
       reader,
       usage,
       planner: plannerOfLeasedReads(sql),
-      requestLease: (request) => query.grant({ takesRemote: true, ...request }, holder),
-      requestRemote: ({ peerId, read }) => remote.read(peerId, read),
+      requestLease: (request) => query.grant(request, holder),
       requestRenewal: (report) => renew(report).catch(() => undefined),
     })
   }

@@ -25,8 +25,6 @@ export interface ServingProcessesInit extends ServingInit {
 /** Collaborators of {@link ServingProcesses}. */
 export interface ServingProcessesComponents {
   readonly query: Pick<QueryService, 'answer' | 'grant'> & Partial<Pick<QueryService, 'leases'>>
-  /** Sends remote reads. Without it, the processes get no remote leases. @internal */
-  readonly remote?: Pick<QueryService['remote'], 'read'>
   /** Gets the counts of the reads that the processes answer by themselves. */
   readonly ledger?: Pick<UsageLedger, 'add'>
   /** Why this node reaches no majority of its network, or undefined if it does. @default it does */
@@ -114,8 +112,7 @@ export class ServingProcesses {
     const holder: LeaseHolder = { revoke: (path) => child.channel.request('revoke', path) }
     const handlers = this.#handlers((request) => {
       serving.mayHaveFiles = true
-      const { query, remote } = this.#components
-      return query.grant({ takesRemote: remote !== undefined, ...request }, holder)
+      return this.#components.query.grant(request, holder)
     })
     const child = new Child<ServingMethods, NodeMethods>({ kind: 'server', program, env: MALLOC_ENV }, handlers)
     const serving: ServingProcess = { child, mayHaveFiles: false }
@@ -158,7 +155,7 @@ export class ServingProcesses {
   }
 
   #handlers(grant: Handlers<NodeMethods>['grant']): Handlers<NodeMethods> {
-    const { query, remote, peerId, ledger, logger, whyCutOff } = this.#components
+    const { query, peerId, ledger, logger, whyCutOff } = this.#components
     return {
       answer: (request, incoming) => {
         const { response, cancel } = query.answer(peerId, request)
@@ -166,7 +163,6 @@ export class ServingProcesses {
         return response
       },
       grant,
-      readRemote: (request) => remote?.read(request.peerId, request.read),
       renew: (report) => query.leases?.renew(report),
       summedMetrics: () => this.metrics(),
       whyCutOff: () => whyCutOff?.() ?? null,

@@ -12,7 +12,6 @@ import { createSqlPlanner } from '@dbcluster/sql'
 import { afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals'
 import { DatabaseSync } from '@photostructure/sqlite'
 import { LeasedReads } from '../src/leased-reads.js'
-import type { RequestRemote } from '../src/remote-files.js'
 
 const BY_KEY = 'SELECT name FROM users WHERE id = ?'
 
@@ -23,7 +22,6 @@ let asked: LeaseRequest[]
 /** What the node answers. */
 let grant: () => GrantedLease | undefined
 let counted: CountedRequest[]
-const requestRemote = jest.fn<RequestRemote>()
 let reader: FileReader
 let reads: LeasedReads
 
@@ -53,7 +51,6 @@ beforeEach(() => {
   reads = new LeasedReads({
     reader,
     busyReads: 0,
-    requestRemote,
     requestRenewal: async () => undefined,
     planner: createSqlPlanner(),
     usage: { count: (_account, request) => void counted.push(request), countRequest: () => undefined },
@@ -186,7 +183,6 @@ it('sends occasional reads to the node, and requests a lease when they come ofte
   const requestLease = jest.fn(async () => grant())
   reads = new LeasedReads({
     reader,
-    requestRemote,
     planner: createSqlPlanner(),
     requestLease,
     requestRenewal: async () => undefined,
@@ -288,61 +284,4 @@ it('refuses slow reads beyond the limit of concurrency, until one has ended', as
       )
   expect(await Promise.all([slow(), slow(), slow()])).toEqual(['node', 'node', 'CONCURRENCY_LIMITED'])
   expect(await slow()).toBe('node')
-})
-
-describe('reads under a remote lease', () => {
-  const BOB = { rows: { columns: ['name'], count: 1, rows: '[["Bob"]]' }, ownMs: 3 }
-  beforeEach(() => {
-    jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] })
-    grant = () => ({ ...grantFor(60_000), servedBy: 'leader', remote: { name: 'app_users', clusterId: 'c' } })
-    requestRemote.mockReset().mockResolvedValue(BOB)
-  })
-
-  it("come from the leader's file, never from the local file, and count here", async () => {
-    expect([await rows(), await rowsNow(), await rows()]).toEqual([[['Bob']], undefined, [['Bob']]])
-    const batch: OperationOf<'batch'> = {
-      op: 'batch',
-      database: 'users',
-      statements: [query().statement, query().statement],
-    }
-    expect(await reads.answer(batch, { credential: 'key', requestId: 'r', timeoutMs: 5_000 })).toBeUndefined()
-    expect(requestRemote.mock.calls[0]).toMatchObject([{ peerId: 'leader', read: { statement: { params: [1] } } }])
-    expect(counted.map(({ statements }) => statements[0]?.ownMs)).toEqual([3, 3])
-  })
-
-  it('go to the node if they are large, are no query, or may be old', async () => {
-    expect(await rows(BY_KEY, 'key', { statement: { sql: BY_KEY, args: ['x'.repeat(40_000)] } })).toBeUndefined()
-    expect(await rows('EXPLAIN SELECT * FROM users WHERE id = ?')).toBeUndefined()
-    expect(await rows(BY_KEY, 'key', { consistency: 'none' })).toBeUndefined()
-    expect(requestRemote).not.toHaveBeenCalled()
-  })
-
-  it.each(['unfit', 'unavailable'] as const)('go to the node after %s, without another attempt', async (outcome) => {
-    requestRemote.mockResolvedValue(outcome)
-    expect([await rows(), await rows()]).toEqual([undefined, undefined])
-    expect(requestRemote).toHaveBeenCalledTimes(1)
-  })
-
-  it('do not wait for each other when several credentials read', async () => {
-    await rows()
-    await rows(BY_KEY, 'other')
-    requestRemote.mockClear().mockImplementation(() => new Promise(() => undefined))
-    for (let count = 0; count < 40; count += 1) void rows()
-    await new Promise(setImmediate)
-    expect(requestRemote).toHaveBeenCalledTimes(40)
-  })
-
-  it('keep their time limit when the leader is silent', async () => {
-    requestRemote.mockImplementation(() => new Promise(() => jest.advanceTimersByTime(5_000)))
-    await expect(rows()).rejects.toMatchObject({ code: 'TIMEOUT' })
-  })
-
-  it('request no other lease while writes go on, and return to the local file when they pause', async () => {
-    for (let count = 0; count < 10; count += 1) await rows().then(() => jest.advanceTimersByTime(500))
-    expect(asked).toHaveLength(1)
-    requestRemote.mockResolvedValue({ ...BOB, follower: { peerId: 'follower', isQuiet: true } })
-    grant = () => grantFor(60_000)
-    for (let count = 0; count < 5; count += 1) await rows().then(() => new Promise(setImmediate))
-    expect(await rowsNow()).toEqual(ALICE)
-  })
 })

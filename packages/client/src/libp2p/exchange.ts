@@ -4,7 +4,10 @@ import {
   type ClientRequest,
   type ClientResponse,
   DbClusterError,
+  decodeRawResponse,
+  encodeWithBody,
   fromErrorBody,
+  hasBody,
   isDbClusterError,
   type JsonRows,
   LIMITS,
@@ -24,10 +27,12 @@ export type NetworkPackage = typeof import('@dbcluster/network')
 /** The network in client mode, and how its messages are encoded. */
 export interface Nodes extends Pick<NetworkPackage, 'decodeMessage' | 'encodeMessage'> {
   readonly network: Network
+  /** The connected nodes that have said that they take raw requests. */
+  readonly takingRaw: Set<string>
 }
 
 /** What a request needs beside its operation. */
-export interface Sending extends Pick<TransportCallOptions, 'credential' | 'requestId'> {
+export interface Sending extends Pick<TransportCallOptions, 'credential' | 'requestId' | 'raw'> {
   readonly deadline: Deadline
   /** Called repeatedly while the node is silent. */
   readonly onSilent?: (() => void) | undefined
@@ -38,10 +43,10 @@ const keepWaiting = (): void => undefined
 
 /** One attempt: one request frame to one node, and its answer. */
 export const exchange = async <O extends OperationName>(
-  { network, encodeMessage, decodeMessage }: Nodes,
+  { network, takingRaw, encodeMessage, decodeMessage }: Nodes,
   peerId: string,
   operation: OperationOf<O>,
-  { credential, requestId, deadline, onSilent = keepWaiting }: Sending,
+  { credential, requestId, raw, deadline, onSilent = keepWaiting }: Sending,
 ): Promise<TransportAnswer<O>> => {
   const timeoutMs = Math.max(1, deadline.remainingMs())
   // JSON is the shortest way for rows, also where their values are wanted.
@@ -60,7 +65,12 @@ export const exchange = async <O extends OperationName>(
       operation.op === 'watch'
         ? [WATCH_PROTOCOL, { signal, timeoutMs, requestsMax: LIMITS.waitingRequests }]
         : [CLIENT_PROTOCOL, { signal, timeoutMs, onSilent }]
-    response = decodeMessage(await network.request(peerId, protocol, encodeMessage(request), options))
+    const payload =
+      raw !== undefined && 'database' in operation && takingRaw.has(peerId)
+        ? encodeWithBody({ credential, requestId, timeoutMs, form: raw.form, database: operation.database }, raw.body)
+        : encodeMessage(request)
+    const answer = await network.request(peerId, protocol, payload, options)
+    response = hasBody(answer) ? decodeRawResponse(answer) : decodeMessage(answer)
   } catch (error) {
     throw localFault(error, operation, deadline)
   }
@@ -75,6 +85,7 @@ export const exchange = async <O extends OperationName>(
     )
   }
   if (!response.ok) throw fromErrorBody({ request_id: requestId, ...response.error })
+  if ('takesRaw' in response) takingRaw.add(peerId)
   const result = wantsValues ? valuesOf(response.result as RowsResult | JsonRows) : response.result
   return { result: result as TransportAnswer<O>['result'], meta: response.meta }
 }

@@ -43,7 +43,8 @@ export class NodeTransport implements Transport {
   #started = false
   #wasConnected = false
 
-  constructor(nodes: Nodes, config: NodeTransportConfig) {
+  constructor(given: Omit<Nodes, 'takingRaw'>, config: NodeTransportConfig) {
+    const nodes = { ...given, takingRaw: new Set<string>() }
     const { network } = nodes
     this.#nodes = nodes
     this.network = network
@@ -52,10 +53,16 @@ export class NodeTransport implements Transport {
     this.#locator = new Locator(nodes, this.#placements, this.#closing)
     this.#levels = new NodeLevels(nodes)
     network.onKeyMismatch((address, cause) => this.#mismatches.set(address, cause))
+    network.onPeerDisconnected((peerId) => nodes.takingRaw.delete(peerId))
     network.onPeerConnected(() => {
       this.#wasConnected = true
       this.#mismatches.clear()
     })
+  }
+
+  /** A getter, so that a program's copy or wrapper of this transport gets only the usual results. */
+  get takesRaw(): true {
+    return true
   }
 
   async connect(): Promise<void> {
@@ -116,7 +123,9 @@ export class NodeTransport implements Transport {
     let sent = 0
     const send = async (peerId: string, onSilent?: () => void): Promise<TransportAnswer<O>> => {
       sent += 1
-      const sending = { deadline, onSilent, ...options }
+      const { credential, requestId } = options
+      // A node would not know of an earlier attempt, and some bodies report the attempts.
+      const sending = { credential, requestId, deadline, onSilent, raw: sent === 1 ? options.raw : undefined }
       const checking = this.#levels.check(peerId, operation, sending)
       if (checking !== undefined) await checking
       return await exchange<O>(this.#nodes, peerId, attempts.next(operation), sending)

@@ -6,6 +6,7 @@ import { describeCredentials, JWT_SECRET } from './suites/credentials.js'
 import { describeDocuments } from './suites/documents.js'
 import { describeEndpoints } from './suites/endpoints.js'
 import { describeSchemaMigrations } from './suites/schema-migrations.js'
+import { describeShortReads } from './suites/short-reads.js'
 import { describeValuesModel } from './suites/values-model.js'
 
 /** Three nodes and a gateway that nothing happens to. */
@@ -32,6 +33,7 @@ describeCreation(the)
 describeCredentials(the)
 describeDocuments(the, 'documents')
 describeSchemaMigrations(the)
+describeShortReads(the)
 describeValuesModel(the, { rounds: 1, seedsPerRound: 8 })
 describeConformance('the SDK over libp2p', async () => cluster.client())
 describeConformance('the SDK over HTTP', async () => cluster.httpClient())

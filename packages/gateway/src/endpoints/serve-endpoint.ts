@@ -1,4 +1,5 @@
 import { DbClusterError, mayChange, type OperationName, type ResultMeta } from '@dbcluster/protocol'
+import { isRawResult } from '@dbcluster/protocol/internal'
 import { type CallComponents, callNodes, timeLimitOf } from '../call-nodes.js'
 import { createBufferedGuard, type GuardComponents } from '../guards/guards.js'
 import { readJsonText } from '../read-json-text.js'
@@ -9,9 +10,9 @@ import { parseJson } from '../request/json.js'
 import { queryInput } from '../request/query-input.js'
 import type { HttpRequest, HttpResponse } from '../request/request.js'
 import type { Admission, GuardedRoute } from '../request/route.js'
-import { type Fields, type Format, writeBody } from '../response/body.js'
+import type { Fields, Format } from '../response/body.js'
 import { rateHeaders } from '../response/rate-headers.js'
-import { metaFields } from '../response/results.js'
+import { writeAnswer } from '../response/results.js'
 import { BYTES_TYPE, type Endpoint, JSON_TYPE, TAGGED_TYPE } from './endpoint.js'
 
 /** Creates the route of an endpoint. It reads the input, sends the operation to the nodes, and serializes the result. */
@@ -23,12 +24,13 @@ export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & 
     const { headers, requestId, onDisconnect } = request
     const timeoutMs = readTimeoutMs(headers, timeLimitOf(endpoint.op, components.config))
     const format = formatOf(headers)
-    const input = await readInput(endpoint, request, admission, components)
+    const { input, body } = await readInput(endpoint, request, admission, components)
     const operation = withIdempotencyKey(endpoint.operation(input, format), headers)
-    const caller = { credential: admission.credential, requestId, timeoutMs, onDisconnect }
+    const raw = operation.op === 'query' && body !== undefined ? { form: format, body } : undefined
+    const caller = { credential: admission.credential, requestId, timeoutMs, onDisconnect, raw }
     const read = operation.op === 'query' ? components.transport.readNow?.(operation, caller.credential) : undefined
     const { result, meta } = read ?? (await callNodes<OperationName>(components, operation, caller))
-    const response = toResponse(endpoint.respond(result, format), meta, format)
+    const response = toResponse(isRawResult(result) ? result.body : endpoint.respond(result, format), meta, format)
     return operation.op === 'interact' ? { isRepeatable: !mayChange(operation), ...response } : response
   },
 })
@@ -37,7 +39,7 @@ export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & 
 export const formatOf = (headers: HttpRequest['headers']): Format =>
   headers.get('accept')?.includes(TAGGED_TYPE) === true ? 'tagged' : 'plain'
 
-const toResponse = (output: Fields | Uint8Array, meta: ResultMeta, format: Format): HttpResponse => {
+const toResponse = (output: Fields | Uint8Array | string, meta: ResultMeta, format: Format): HttpResponse => {
   const isBytes = output instanceof Uint8Array
   const isTagged = format === 'tagged'
   return {
@@ -49,9 +51,7 @@ const toResponse = (output: Fields | Uint8Array, meta: ResultMeta, format: Forma
       'x-served-by': meta.servedBy,
       ...rateHeaders(meta.rate),
     },
-    body: isBytes
-      ? output
-      : writeBody(isTagged ? Object.assign({}, output, { meta: metaFields(meta) }) : output, format),
+    body: isBytes || typeof output === 'string' ? output : writeAnswer(output, meta, format),
   }
 }
 
@@ -67,17 +67,18 @@ export const readInput = async (
   request: HttpRequest,
   options: Admission,
   components: CallComponents,
-): Promise<unknown> => {
+): Promise<{ readonly input: unknown; readonly body?: string }> => {
   const { headers, search, pathValues } = request
-  if (endpoint.source === 'query') return queryInput(search, endpoint.input, pathValues)
+  if (endpoint.source === 'query') return { input: queryInput(search, endpoint.input, pathValues) }
   const [stray] = search === '' ? [] : new URLSearchParams(search).keys()
   if (stray !== undefined) {
     throw new DbClusterError('INVALID_REQUEST', `unknown query parameter ${JSON.stringify(stray.slice(0, 60))}`, {
       hint: endpoint.source === 'body' ? 'send it in the JSON body' : 'this endpoint takes none',
     })
   }
-  if (endpoint.takesFile) return { ...pathValues, bytes: Buffer.concat(await readChunks(request, options)) }
-  if (endpoint.source === 'path') return pathValues
+  if (endpoint.takesFile) return { input: { ...pathValues, bytes: Buffer.concat(await readChunks(request, options)) } }
+  if (endpoint.source === 'path') return { input: pathValues }
   checkContentType(headers)
-  return parseJson(await readJsonText(components, request, options))
+  const body = await readJsonText(components, request, options)
+  return { input: parseJson(body), body }
 }

@@ -15,8 +15,6 @@ import { type CallComponents, type Caller, callNodes } from '../call-nodes.js'
 /** A caller and the database that its statements run on. */
 export interface DatabaseCaller extends Caller {
   readonly database: string
-  /** Whether its read has left the short way already. */
-  readonly takesLongWay?: boolean
 }
 
 /** Runs the statements of a libSQL client as operations of the nodes. */
@@ -67,12 +65,11 @@ export class NodeExecutor implements Executor {
   }
 
   async #runOne(statement: Statement): Promise<Outcome> {
-    const [{ transport }, { credential, takesLongWay }] = [this.#components, this.#caller]
+    const [{ transport }, { credential }] = [this.#components, this.#caller]
     const op = statement.isRead ? 'query' : 'execute'
     const operation = { op, database: this.#caller.database, statement: toWireStatement(statement) } as const
     try {
-      const read =
-        op === 'query' && takesLongWay !== true ? transport.readNow?.({ ...operation, op }, credential) : undefined
+      const read = op === 'query' ? transport.readNow?.({ ...operation, op }, credential) : undefined
       const { result, meta } = read ?? (await callNodes<typeof op>(this.#components, operation, this.#caller))
       const rows = valuesOf(result as JsonRows | RowsResult)
       return { rowsAffected: 0, lastInsertId: 0, durationMs: meta.durationMs, ...rows }

@@ -1,3 +1,4 @@
+import type { OperationOf } from '@dbcluster/client'
 import {
   answerCursor,
   answerPipeline,
@@ -10,14 +11,21 @@ import {
   writeError,
   writeMessage,
 } from '@dbcluster/libsql'
-import { LIBSQL_VALUES, singleReadOf, writeSingleRead } from '@dbcluster/libsql/internal'
-import { DbClusterError, type ErrorBody, fromErrorBody } from '@dbcluster/protocol'
-import { createSqlPlanner } from '@dbcluster/sql'
-import type { CallComponents } from '../call-nodes.js'
+import {
+  LIBSQL_VALUES,
+  singleReadOf,
+  writeSingleError,
+  writeSingleRead,
+  writeSingleValues,
+} from '@dbcluster/libsql/internal'
+import { DbClusterError, type ErrorBody, fromErrorBody, valuesOf } from '@dbcluster/protocol'
+import { isRawResult } from '@dbcluster/protocol/internal'
+import { createSqlPlanner, isRead, type SqlPlanner } from '@dbcluster/sql'
+import { type CallComponents, callNodes } from '../call-nodes.js'
 import { createBufferedGuard, type GuardComponents } from '../guards/guards.js'
 import { readJsonText } from '../read-json-text.js'
 import { refusingKeyedWrites } from '../request/idempotency-key.js'
-import { parseJson } from '../request/json.js'
+import { parseLibsqlJson } from '../request/json.js'
 import type { GuardedRoute, PublicRoute, Route } from '../request/route.js'
 import { databaseOfHost } from './database-of-host.js'
 import { type DatabaseCaller, NodeExecutor } from './executor.js'
@@ -30,35 +38,60 @@ const DATABASE_PREFIX = '/db/:database'
 const WITHOUT_SLASH = ['/db/v1/execute', '/db/v1/batch', '/db/v2/pipeline', '/db/v3/pipeline']
 
 /** What a request works on. */
-interface Target extends Pick<DatabaseCaller, 'credential' | 'database'> {
-  readonly transport: CallComponents['transport']
-  /** Opens the stream of a baton. */
-  open(baton: string | null | undefined, takesLongWay?: boolean): SqlStream
+interface Target extends CallComponents {
+  readonly caller: DatabaseCaller
+  /** The body as it came. */
+  readonly text: string
+  readonly planner: SqlPlanner
 }
 
 /** Runs the body of a request, and returns the body of the response. */
 type Perform = (target: Target, body: unknown) => string | Promise<string>
 
-/** Runs a list of requests. A single read needs no stream if this process can answer it. */
-const pipeline: Perform = ({ transport, credential, database, open }, body) => {
+/** Opens the stream of a baton. */
+const open = (target: Target, baton: string | null | undefined): SqlStream =>
+  new SqlStream({ executor: new NodeExecutor(target, target.caller), planner: target.planner }, readBaton(baton))
+
+/** Runs a list of requests. A single read needs no stream. */
+const pipeline: Perform = (target, body) => {
+  const { transport, caller, planner } = target
   const given = readPipeline(body)
-  const statement = transport.readNow && singleReadOf(given)
-  const read = statement && transport.readNow?.({ op: 'query', database, statement }, credential, LIBSQL_VALUES)
-  if (read !== undefined) return writeSingleRead(read.result, read.meta.durationMs)
-  return answerPipeline(open(given.baton, statement !== undefined), given.requests).then(writeMessage)
+  const statement = singleReadOf(given)
+  if (statement !== undefined) {
+    const operation = { op: 'query', database: caller.database, statement, json: 'arrays' } as const
+    const read = transport.readNow?.(operation, caller.credential, LIBSQL_VALUES)
+    if (read !== undefined) return writeSingleRead(read.result, read.meta.durationMs)
+    if (isPlannedRead(planner, statement.sql)) return readAtNodes(target, operation)
+  }
+  return answerPipeline(open(target, given.baton), given.requests).then(writeMessage)
+}
+
+const readAtNodes = (target: Target, operation: OperationOf<'query'>): Promise<string> =>
+  callNodes<'query'>(target, operation, { raw: { form: 'libsql', body: target.text }, ...target.caller }).then(
+    ({ result, meta }) => (isRawResult(result) ? result.body : writeSingleValues(valuesOf(result), meta.durationMs)),
+    writeSingleError,
+  )
+
+/** The stream explains a refusal, and runs the writes that begin with WITH. */
+const isPlannedRead = (planner: SqlPlanner, sql: string): boolean => {
+  try {
+    return isRead(planner.plan(sql))
+  } catch {
+    return false
+  }
 }
 
 /** Runs a batch, and returns its rows as lines of JSON. */
-const cursor: Perform = async ({ open }, body) => {
+const cursor: Perform = async (target, body) => {
   const { baton, batch } = readCursor(body)
-  return answerCursor(open(baton), batch)
+  return answerCursor(open(target, baton), batch)
 }
 
 /** Runs one statement or one batch on a new stream. */
 const single =
   (type: 'execute' | 'batch'): Perform =>
-  async ({ open }, body) =>
-    writeMessage(await answerV1(open(null), readV1(type, body)))
+  async (target, body) =>
+    writeMessage(await answerV1(open(target, null), readV1(type, body)))
 
 /** Creates the routes for libSQL clients: https://github.com/tursodatabase/turso/blob/main/serverless/PROTOCOL.md */
 export const createLibsqlRoutes = (components: GuardComponents & CallComponents): readonly Route[] => {
@@ -71,12 +104,9 @@ export const createLibsqlRoutes = (components: GuardComponents & CallComponents)
       const { headers, pathValues, requestId, onDisconnect } = request
       const text = await readJsonText(components, request, admission)
       const database = pathValues.database ?? databaseOfHost(headers.get('host'), config)
-      const { credential } = admission
-      const open: Target['open'] = (baton, takesLongWay = false) => {
-        const executor = new NodeExecutor(components, { credential, requestId, onDisconnect, database, takesLongWay })
-        return new SqlStream({ executor, planner: refusingKeyedWrites(planner, headers) }, readBaton(baton))
-      }
-      const body = await perform({ transport, credential, database, open }, readJson(text))
+      const caller = { credential: admission.credential, requestId, onDisconnect, database }
+      const target = { transport, config, caller, text, planner: refusingKeyedWrites(planner, headers) }
+      const body = await perform(target, parseLibsqlJson(text))
       return { status: 200, headers: { 'content-type': 'application/json' }, body }
     },
   })
@@ -115,13 +145,4 @@ const refuseWithoutSlash = async (): Promise<never> => {
 const writeLibsqlError = (error: ErrorBody): string => {
   const written = writeError(fromErrorBody(error))
   return JSON.stringify({ error: written.message, ...written })
-}
-
-/** libSQL sends integers as strings, so `JSON.parse` loses nothing. `parseJson` only explains a syntax error. */
-const readJson = (text: string): unknown => {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return parseJson(text)
-  }
 }

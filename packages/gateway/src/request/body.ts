@@ -58,8 +58,8 @@ export const RATE_CHECK_INTERVAL_MS = 1_000
  * @throws DbClusterError `REQUEST_TOO_LARGE`, `REQUEST_TOO_SLOW`, `INVALID_JSON` when the body is not UTF-8, and the
  * errors of `reserveBody`
  */
-export const readBody = async (request: HttpRequest, options: BodyOptions): Promise<string> =>
-  decodeUtf8(await readChunks(request, options))
+export const readBody = (request: HttpRequest, options: BodyOptions): Promise<string> =>
+  readChunks(request, options).then(decodeUtf8)
 
 /** Reads a body as bytes, with the same limits as {@link readBody}. */
 export const readChunks = (
@@ -117,7 +117,7 @@ const tooSlow = (): DbClusterError =>
 const decodeUtf8 = (chunks: readonly Uint8Array[]): string => {
   const [only] = chunks
   const isWhole = only !== undefined && chunks.length === 1
-  const bytes = isWhole ? Buffer.from(only.buffer, only.byteOffset, only.byteLength) : Buffer.concat(chunks)
+  const bytes = isWhole && Buffer.isBuffer(only) ? only : Buffer.concat(chunks)
   // Most large bodies are base64. Decoding them as Latin-1 is five times as fast as UTF-8.
   if (isAscii(bytes)) return bytes.toString('latin1')
   if (!isUtf8(bytes)) throw new DbClusterError('INVALID_JSON', 'the body is not UTF-8', { hint: 'send JSON in UTF-8' })

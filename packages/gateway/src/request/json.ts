@@ -68,3 +68,12 @@ const invalidJson = (text: string, error: unknown): DbClusterError => {
 }
 
 const HINT = 'check quotes, commas and braces there; JSON has double quotes and no comments'
+
+/** libSQL sends integers as strings, so `JSON.parse` loses nothing. {@link parseJson} only explains a syntax error. */
+export const parseLibsqlJson = (text: string): unknown => {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return parseJson(text)
+  }
+}

@@ -8,7 +8,7 @@ import {
   valuesOf,
   type WriteResult,
 } from '@dbcluster/protocol'
-import { type Fields, type Format, rowsFields } from './body.js'
+import { type Fields, type Format, rowsFields, writeBody } from './body.js'
 
 /** Returns the response fields of a query. */
 export const queryFields = (result: RowsResult | JsonRows, format: Format): Fields => {
@@ -40,6 +40,10 @@ export const writeResultFields = (result: WriteResult, format: Format): Fields =
 /** Returns one object for each statement of a batch or transaction. */
 export const resultList = (results: readonly StatementResult[], format: Format): readonly Fields[] =>
   results.map((result) => ('error' in result ? { error: result.error } : writeResultFields(result, format)))
+
+/** Serializes the fields of a successful response. The tagged format also has the field `meta`. */
+export const writeAnswer = (fields: Fields, meta: ResultMeta, format: Format): string =>
+  writeBody(format === 'tagged' ? Object.assign({}, fields, { meta: metaFields(meta) }) : fields, format)
 
 /** Returns the field `meta` of the tagged format. */
 export const metaFields = (meta: ResultMeta): Fields => ({

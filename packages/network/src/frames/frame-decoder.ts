@@ -1,5 +1,5 @@
 import { DbClusterError } from '@dbcluster/protocol'
-import { decodeFrame, type Frame, HEADER_BYTES, isFrameType } from './frame.js'
+import { decodeFrame, type Frame, HEADER_BYTES, isFrameType, uint32At } from './frame.js'
 
 const NOTHING = new Uint8Array(0)
 
@@ -46,8 +46,7 @@ export class FrameDecoder {
   /** Length of the frame that begins like this, or of its header as long as that isn't complete. */
   #expectedBytes(frame: Uint8Array): number {
     if (frame.length < HEADER_BYTES) return HEADER_BYTES
-    const view = new DataView(frame.buffer, frame.byteOffset)
-    const [length, type] = [view.getUint32(0), view.getUint8(4)]
+    const [length, type] = [uint32At(frame, 0), frame[4] as number]
     if (!isFrameType(type)) throw this.#violated(`frame type ${type} is unknown`)
     if (length <= this.#payloadMaxBytes) return HEADER_BYTES + length
     throw this.#violated(`a frame announces ${length} bytes, more than the ${this.#payloadMaxBytes} allowed`)

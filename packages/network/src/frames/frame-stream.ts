@@ -155,18 +155,19 @@ export class FrameStream {
       // be another one; what is sent before it would pile up in the stream, past every bound.
       this.#blocked = stream.writableNeedsDrain && stream.writeBufferLength > 0
       if (this.#blocked) return
-      const batch = new Uint8ArrayList()
-      let count = 0
+      const pieces: Uint8Array[] = []
+      let [count, bytes] = [0, 0]
       for (const outgoing of this.#queue) {
-        if (count > 0 && batch.byteLength + bytesOf(outgoing.frame) > BATCH_BYTES) break
-        batch.appendAll([...encodeFrame(outgoing.frame)])
+        if (count > 0 && bytes + bytesOf(outgoing.frame) > BATCH_BYTES) break
+        pieces.push(...encodeFrame(outgoing.frame))
+        bytes += bytesOf(outgoing.frame)
         outgoing.sent = true
         count++
       }
       this.#queue.splice(0, count)
-      this.#queuedBytes -= batch.byteLength
+      this.#queuedBytes -= bytes
       // One piece of memory passes through the layers of libp2p faster than many.
-      this.#blocked = !stream.send(batch.byteLength <= BATCH_BYTES ? batch.subarray() : batch)
+      this.#blocked = !stream.send(bytes <= BATCH_BYTES ? Buffer.concat(pieces, bytes) : new Uint8ArrayList(...pieces))
     }
   }
 }

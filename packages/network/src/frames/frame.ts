@@ -36,18 +36,21 @@ const COPY_MAX_BYTES = 4_096
 /** The frame as pieces to be sent in this order. */
 export const encodeFrame = ({ type, id, payload }: Frame): readonly Uint8Array[] => {
   const copied = payload.length <= COPY_MAX_BYTES
-  const head = new Uint8Array(HEADER_BYTES + (copied ? payload.length : 0))
-  const view = new DataView(head.buffer)
-  view.setUint32(0, payload.length)
-  view.setUint8(4, type)
-  view.setUint32(5, id)
+  const head = Buffer.allocUnsafe(HEADER_BYTES + (copied ? payload.length : 0))
+  head.writeUInt32BE(payload.length, 0)
+  head.writeUInt8(type, 4)
+  head.writeUInt32BE(id, 5)
   if (!copied) return [head, payload]
   head.set(payload, HEADER_BYTES)
   return [head]
 }
 
 /** The frame that these bytes are, header and payload. */
-export const decodeFrame = (bytes: Uint8Array): Frame => {
-  const view = new DataView(bytes.buffer, bytes.byteOffset)
-  return { type: view.getUint8(4) as FrameType, id: view.getUint32(5), payload: bytes.subarray(HEADER_BYTES) }
-}
+export const decodeFrame = (bytes: Uint8Array): Frame => ({
+  type: bytes[4] as FrameType,
+  id: uint32At(bytes, 5),
+  payload: bytes.subarray(HEADER_BYTES),
+})
+
+/** Reads a big-endian number. A `DataView` would be one more object for each read. */
+export const uint32At = (bytes: Uint8Array, at: number): number => Buffer.prototype.readUInt32BE.call(bytes, at)

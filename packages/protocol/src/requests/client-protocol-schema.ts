@@ -1,8 +1,8 @@
-import { type TSchema, type TUnsafe, Type } from '@sinclair/typebox'
+import { type Static, type TSchema, type TUnsafe, Type } from '@sinclair/typebox'
 import { SCHEMAS } from '../../generated/schemas.js'
 import type { Operation } from '../operations/declaration.js'
 import type { JoinRole } from '../operations/network.js'
-import type { ClientRequest } from './client-protocol.js'
+import type { ClientRequest, RawRequest } from './client-protocol.js'
 
 /** Checks an {@link Operation} by the one schema that its `op` names: to try them all takes ten times as long. */
 const AnyOperationSchema = Type.Unsafe<Operation>({
@@ -22,6 +22,19 @@ export const ClientRequestSchema = Type.Object(
   },
   { additionalProperties: false },
 ) satisfies TSchema & { readonly static: ClientRequest }
+
+const { operation: _, ...ABOUT_REQUEST } = ClientRequestSchema.properties
+
+/** The line before the body of a raw request. A libSQL body lacks the name of its database. */
+export const RawClientHeadSchema = Type.Object(
+  {
+    ...ABOUT_REQUEST,
+    form: Type.Unsafe<RawRequest['form']>({ enum: ['libsql', 'plain', 'tagged'] }),
+    database: Type.String(),
+  },
+  { additionalProperties: false },
+)
+export type RawHead = Static<typeof RawClientHeadSchema>
 
 /** Accepts a `JoinRole`. */
 export const JoinRoleSchema: TUnsafe<JoinRole> = SCHEMAS.invite.properties.role

@@ -13,6 +13,17 @@ export interface ClientRequest {
   /** What is left of the caller's patience; relative, never a wall-clock time. */
   readonly timeoutMs: number
   readonly operation: Operation
+  /** The HTTP body that the operation was made from. It is never encoded beside the operation. @internal */
+  readonly raw?: RawRequest | undefined
+}
+
+/**
+ * The HTTP body of a single read, as its client has sent it. From level 6 on, it can take the place of the operation in a request to a
+ * node. If that node can read at once, it responds with a `RawResult`, and otherwise with the usual result.
+ */
+export interface RawRequest {
+  readonly form: 'libsql' | 'plain' | 'tagged'
+  readonly body: string
 }
 
 /** How a request was served. */

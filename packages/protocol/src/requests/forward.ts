@@ -1,7 +1,7 @@
 import { type Static, Type } from '@sinclair/typebox'
 import { LIMITS } from '../limits.js'
 import { LifeSchema, ScopeSchema, SinceSchema } from '../records/key-record.js'
-import { ClientRequestSchema } from './client-protocol-schema.js'
+import { ClientRequestSchema, RawClientHeadSchema } from './client-protocol-schema.js'
 
 /** Who asks, as the first node that met the request established it. */
 export const PrincipalSchema = Type.Object(
@@ -40,3 +40,9 @@ export const ForwardRequestSchema = Type.Object(
   { additionalProperties: false },
 )
 export type ForwardRequest = Static<typeof ForwardRequestSchema>
+
+/** The line before the body of a raw request that a node passes on. */
+export const RawForwardHeadSchema = Type.Object(
+  { ...ForwardRequestSchema.properties, request: RawClientHeadSchema },
+  { additionalProperties: false },
+)

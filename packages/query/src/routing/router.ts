@@ -8,6 +8,7 @@ import {
   needsLeader,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import { RAW_LEVEL } from '@dbcluster/protocol/internal'
 import {
   type DatabaseComponents,
   forward,
@@ -56,16 +57,6 @@ export class Router implements Routing {
     return this.#leaders.get(name)
   }
 
-  /** The other node that leads an awake database, if that is known here without a poll, and the node responds. */
-  remoteLeader(record: DatabaseRecord): string | undefined {
-    const { gates, network } = this.#components
-    const replica = this.#databases.running(record.name)
-    const leader = replica ? nodeOf(record, replica.lastView?.raft.leaderId) : this.#rememberedHolder(record)
-    if (leader === undefined || gates.isClosed(record.name) || !this.#reaches(leader)) return undefined
-    const isHeard = network.health(leader).silent !== true && replica?.hosted.leadership?.mayForwardTo(leader) !== false
-    return isHeard ? leader : undefined
-  }
-
   async route(route: Route): Promise<Routed> {
     const stay = new Stay(this.#components.gates, route)
     try {
@@ -95,7 +86,7 @@ export class Router implements Routing {
             stay.begin()
           } else served = outcome
         }
-        served ??= await this.#whileAwake(route, attempt)
+        served ??= await this.#whileAwake(route, attempt, wokeMs)
         return { result: served.result, servedBy: served.servedBy, wokeMs: served.wokeMs + wokeMs, attempts: attempt }
       } catch (thrown) {
         patience ??= new Patience()
@@ -120,8 +111,8 @@ export class Router implements Routing {
     return { result, servedBy: meta.servedBy, wokeMs: 0 }
   }
 
-  async #whileAwake(route: Route, attempt: number): Promise<Served> {
-    const { network, gates, countTraffic } = this.#components
+  async #whileAwake(route: Route, attempt: number, wokeMs: number): Promise<Served> {
+    const { network, gates, coordinator, countTraffic } = this.#components
     const { record, operation, context, readOnly } = route
     let target = await this.#target(route, attempt)
     if (target === network.peerId) return this.#runHere(route)
@@ -142,7 +133,9 @@ export class Router implements Routing {
       follower === undefined && readOnly && STATELESS.has(operation.op) && holdersOf(record).length > 1
     // Forward the current step instead of the original operation, because the commit of an open transaction is split into two requests.
     const sent = operation.op === 'interact' ? operation : context.request.operation
-    const options = { operation: sent, readOnly: changesNothing(route), leadership, endsAtSilence }
+    // The other node would not know of an earlier attempt or a wake, and some bodies report them.
+    const raw = attempt === 1 && wokeMs === 0 && coordinator.level >= RAW_LEVEL ? context.request.raw : undefined
+    const options = { operation: sent, raw, readOnly: changesNothing(route), leadership, endsAtSilence }
     countTraffic('forward', 1)
     const { result, meta } = await forward(network, target, context, options)
     if (context.hops === 0) countTraffic('forwardedRequest', 1)

@@ -76,11 +76,6 @@ export class Admission {
     return database?.remaining === 0 || rate?.remaining === 0 ? 'spent' : (rate ?? 'unlimited')
   }
 
-  /** Counts a remote read for the rate of its database, as a forwarded request would count. False if the rate is used up. */
-  admitsRemote(name: string): boolean {
-    return (this.#databaseRate?.take(`database/${name}`).waitMs ?? 0) === 0
-  }
-
   /** The limits for a request of this caller to this database. */
   concurrencyOf(caller: string | undefined, name: string | undefined): readonly ConcurrencyLimit[] {
     const limits: ConcurrencyLimit[] = []

@@ -2,6 +2,7 @@ import type { AdminComponents, AuditTrail, CreationQueue, ReservedNames, Stamper
 import type { JobRunner } from '@dbcluster/jobs'
 import type { UsageCounter } from '@dbcluster/monitor/usage'
 import type { AuditLog } from '@dbcluster/protocol'
+import type { RawForms } from '@dbcluster/protocol/internal'
 import type { LocalDatabases, Operations } from '@dbcluster/replica'
 import type { Dialect } from '@dbcluster/sql'
 import type { LiveQueries } from '../live/live-queries.js'
@@ -14,6 +15,8 @@ export interface NodeComponents extends AdminComponents {
   readonly usage: Pick<UsageCounter, 'count' | 'countRequest'>
   readonly audit: AuditLog
   readonly sync: SyncInit
+  /** Without them, the node takes only operations from its peers, and no bodies of HTTP requests. */
+  readonly rawForms: RawForms | undefined
   /** The directory for the job records. Without it, a restart forgets all jobs. */
   readonly jobsDirectory: string | undefined
   /** The file for the names that are reserved for a network's restore. Without it, a restart forgets them. */

@@ -26,7 +26,7 @@ interface GivenCoordinator
 
 interface GivenReader
   extends WithOptional<
-    Omit<NodeComponents['reader'], 'readCheap' | 'isDamaged'>,
+    Omit<NodeComponents['reader'], 'readNow' | 'isDamaged'>,
     'readTogether' | 'applicationId' | 'hiddenRows' | 'views'
   > {}
 
@@ -35,7 +35,7 @@ export interface QueryComponents
   extends WithOptional<
     Omit<
       NodeComponents,
-      'coordinator' | 'reader' | 'createLeases' | 'countTraffic' | 'isMachineBusy' | 'sync' | 'time'
+      'coordinator' | 'reader' | 'createLeases' | 'countTraffic' | 'isMachineBusy' | 'sync' | 'time' | 'rawForms'
     >,
     Added | 'backups'
   > {
@@ -51,6 +51,8 @@ export interface QueryComponents
   readonly sync?: NodeComponents['sync']
   /** @internal */
   readonly time?: NodeComponents['time']
+  /** @internal */
+  readonly rawForms?: NodeComponents['rawForms']
 }
 
 /** Supplies defaults for the components that applications written for earlier releases omit. All other code can rely on complete components. */
@@ -58,6 +60,7 @@ export const withDefaults = (given: QueryComponents): NodeComponents => ({
   backups: undefined,
   jobsDirectory: undefined,
   logs: undefined,
+  rawForms: undefined,
   remains: undefined,
   reservationsFile: undefined,
   sqliteVersion: undefined,
@@ -79,7 +82,7 @@ export const withDefaults = (given: QueryComponents): NodeComponents => ({
     records: () => [],
   }),
   reader: completed<NodeComponents['reader']>(given.reader, {
-    readCheap: async () => undefined,
+    readNow: () => 'statement',
     readTogether: async () => undefined,
     isDamaged: () => false,
     applicationId: refuse('cannot read the version of the data'),

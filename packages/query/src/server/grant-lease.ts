@@ -3,7 +3,7 @@ import { Deadline, monotonicMs } from '@dbcluster/base'
 import { settingsOf } from '@dbcluster/metadata'
 import type { UsageAccount } from '@dbcluster/monitor/usage'
 import { internalName, type RateState, recordOfKey } from '@dbcluster/protocol'
-import type { NarrowRights, RemoteRead } from '@dbcluster/protocol/internal'
+import type { NarrowRights } from '@dbcluster/protocol/internal'
 import { callerOf, LEASE_MS, type LeaseHolder, type QueryLimits, type ReadLease } from '@dbcluster/replica'
 import type { Admission } from './admission.js'
 import type { QueryNode } from './components.js'
@@ -23,8 +23,6 @@ export interface GrantedLease extends Pick<ReadLease, 'file' | 'term' | 'untilMs
   readonly sinceMs: number
   /** The peer id of the node whose file is read. */
   readonly servedBy: string
-  /** Present in a remote lease: the process must send its reads to the node `servedBy`, and must not open `file`. @internal */
-  readonly remote?: Omit<RemoteRead, 'statement'>
   /** Present for a narrow token. The process checks each read against it. @internal */
   readonly narrow?: NarrowRights | undefined
   /** What the credential has left of its rate. */
@@ -59,8 +57,6 @@ export interface LeaseRequest {
   readonly requests: number
   /** Whether a read through Raft must come first, as the consistencies `strong` and `linearizable` promise. */
   readonly proven: boolean
-  /** Whether the process can use a remote lease. @internal */
-  readonly takesRemote?: boolean
 }
 
 /** What a serving process has done under its standing leases. */
@@ -95,7 +91,7 @@ export class ProcessLeases {
 
   /** @returns undefined if the process has to send each request to the node */
   async grant(request: LeaseRequest, holder: LeaseHolder | undefined): Promise<GrantedLease | undefined> {
-    const { authenticator, coordinator, databases, network, limits, reserved, router } = this.#node
+    const { authenticator, coordinator, databases, network, limits, reserved } = this.#node
     const { credential, requests, proven } = request
     const sinceMs = monotonicMs()
     const principal = await authenticator.authenticate(credential)
@@ -109,16 +105,12 @@ export class ProcessLeases {
     // Requests that were served count even if no lease follows.
     const rate = this.#count(caller, name, requests)
     if (rate === 'spent') return undefined
-    const mayBeRemote = request.takesRemote === true && !proven
-    const isWrittenTo = databases.running(name)?.follows === true && databases.get(name).leases.following.isWrittenTo
-    const local = mayBeRemote && isWrittenTo ? undefined : await this.#lend(name, proven, holder)
+    // Each write would have to wait for the revocation. Between the writes, the node reads for the process.
+    if (databases.running(name)?.follows === true && databases.get(name).leases.following.isWrittenTo) return undefined
+    const lease = await this.#lend(name, proven, holder)
     // The record may have changed during the wait.
     const present = coordinator.database(name)
-    const { clusterId } = record.decree
-    if (present?.decree.clusterId !== clusterId) return undefined
-    const leader = local === undefined && mayBeRemote ? router.remoteLeader(present) : undefined
-    const lease = leader === undefined ? local : holder && databases.get(name).lendRemote(holder)
-    if (lease === undefined) return undefined
+    if (lease === undefined || present?.decree.clusterId !== record.decree.clusterId) return undefined
     const { file, term, epochs, role, untilMs } = lease
     return {
       // The file of a follower or sleeping replica cannot change under a standing lease, because any write revokes it first.
@@ -130,11 +122,10 @@ export class ProcessLeases {
       concurrency: this.#admission.concurrencyOf(caller, name),
       account: accountOf(principal, database, record),
       revokedAs: this.#revokedAs(principal.subject),
-      servedBy: leader ?? network.peerId,
+      servedBy: network.peerId,
       narrow: principal.narrow,
       integerArguments: settingsOf(present).integerArguments,
       foreignKeys: record.decree.foreignKeys,
-      ...(leader !== undefined && { remote: { name, clusterId } }),
       ...(typeof rate === 'object' && { rate }),
       ...(epochs && { standing: { epochs, untilMs: trustedUntilMs, name, caller } }),
     }

@@ -28,6 +28,7 @@ import { plannerWithin } from '@dbcluster/sql/internal'
 import { isPeek } from '../routing/peek.js'
 import type { QueryNode } from './components.js'
 import { meterOf } from './count-usage.js'
+import { readHere } from './read-here.js'
 
 /** A result, and how it came about. */
 export interface Handled {
@@ -39,6 +40,8 @@ export interface Handled {
 export const handleData = async (node: QueryNode, context: RequestContext, given: DataOperation): Promise<Handled> => {
   const { principal, deadline } = context
   const known = node.coordinator.database(internalName(principal.app, given.database))
+  const short = given.op === 'query' && known !== undefined ? readHere(node, context, given, known) : undefined
+  if (short !== undefined) return short
   const operation = settingsOf(known).integerArguments ? withIntegerArguments(given) : given
   const checks = checksFor(node, known, principal)
   let checked: CheckedOperation

@@ -42,8 +42,6 @@ export interface LeasedRead extends Pick<HeldLease, 'released'> {
   readonly startedMs: number
   /** The request's time limit. If absent, the process answers only a single read that needs no reader process. */
   readonly time?: { readonly deadline: Deadline; readonly timeoutMs: number }
-  /** Reads through the node, and then names the node that has answered. A remote lease needs it, and `time`. @internal */
-  readonly remote?: (ReadContext['reader'] & { readonly servedBy?: string | undefined }) | undefined
 }
 
 /** A quick filter for obvious writes, so that they are not planned both here and in the node. The planner makes the final decision. */
@@ -69,12 +67,12 @@ const NEVER_ABORTED: Caller = { signal: new AbortController().signal }
  */
 export const leasedRead = async (
   components: LeasedReadComponents,
-  { operation: given, lease, released, startedMs, time, remote }: LeasedRead,
+  { operation: given, lease, released, startedMs, time }: LeasedRead,
 ): Promise<{ readonly result: unknown; readonly meta: ResultMeta } | undefined> => {
   if (leasedLevel(given) === undefined) return undefined
   if (lease.narrow !== undefined && narrowRefusal(given) !== undefined) return undefined
   const operation = lease.integerArguments ? withIntegerArguments(given as ReadOperation) : (given as ReadOperation)
-  const { limits, file, account, rate } = lease
+  const { limits, file, account, rate, servedBy } = lease
   const { reader, usage } = components
   const planner = lease.foreignKeys === false ? plannerWithoutForeignKeys(components.planner) : components.planner
   const statements = readsOf({ planner: plannerWithin(planner, lease.narrow), limits }, operation)
@@ -82,7 +80,7 @@ export const leasedRead = async (
   const context: ReadContext =
     time === undefined
       ? { reader: { read: (job, _, times) => reader.readCheap(job, times) }, limits, deadline: NEVER_ABORTED }
-      : { reader: remote ?? reader, limits, deadline: time.deadline }
+      : { reader, limits, deadline: time.deadline }
   const meter = usage && account && new Meter(usage, account, { operation, timeoutMs: time?.timeoutMs, startedMs })
   const withObjects = operation.op === 'query' && operation.json === 'arraysAndObjects'
   try {
@@ -91,7 +89,6 @@ export const leasedRead = async (
     if (result === undefined) return undefined
     meter?.answered(statements, result)
     const consistency = (operation.op === 'query' && operation.consistency) || 'weak'
-    const servedBy = remote?.servedBy ?? lease.servedBy
     const durationMs = performance.now() - startedMs
     return { result, meta: { servedBy, durationMs, attempts: 1, consistency, ...(rate && { rate }) } }
   } catch (thrown) {

@@ -24,11 +24,21 @@ export interface ReadNowComponents extends Pick<LeasedReadComponents, 'planner' 
   readonly reader: Pick<FileReader, 'readNow'>
 }
 
-/** Where the short way finds the leases of one credential on one database. */
-export interface CurrentLeases {
-  current(): GrantedLease | undefined
-  /** Counts a read for the rate limits. */
-  served(): void
+/** One read, and the lease that it may use. */
+export interface ShortRead {
+  readonly operation: Query
+  readonly lease:
+    | (Pick<GrantedLease, 'file' | 'limits' | 'servedBy' | 'narrow' | 'integerArguments' | 'rate'> & {
+        readonly account?: GrantedLease['account'] | undefined
+      })
+    | undefined
+}
+
+/** The rows of a read, and how long SQLite has taken. */
+export interface ShortAnswer {
+  readonly result: JsonRows
+  readonly meta: ResultMeta
+  readonly ownMs: number
 }
 
 /**
@@ -38,15 +48,14 @@ export interface CurrentLeases {
  */
 export const readNow = (
   { planner, reader, usage }: ReadNowComponents,
-  { operation, leases }: { readonly operation: Query; readonly leases: CurrentLeases },
+  { operation, lease }: ShortRead,
   format?: ValueFormat,
-): { readonly result: JsonRows; readonly meta: ResultMeta } | LongWayReason => {
+): ShortAnswer | LongWayReason => {
   const startedMs = performance.now()
   const { consistency = 'weak' } = operation
   if (operation.peek === true || (consistency !== 'weak' && consistency !== 'none')) return 'consistency'
 
-  const lease = leases.current()
-  if (lease === undefined || lease.remote !== undefined) return 'lease'
+  if (lease === undefined) return 'lease'
   const { file, account, servedBy, rate } = lease
 
   const { statement: given } = lease.integerArguments ? withIntegerArguments(operation) : operation
@@ -66,18 +75,17 @@ export const readNow = (
   const result = reader.readNow({ file, statement, limits }, times, format)
   if (typeof result === 'string') return result
 
-  leases.served()
-  const durationMs = performance.now() - startedMs
+  const [ownMs = 0, durationMs] = [times[0], performance.now() - startedMs]
   const counted = {
     source: plan,
-    ownMs: times[0] ?? 0,
+    ownMs,
     isRead: true,
     rowsReturned: result.count,
     rowsChanged: 0,
     code: undefined,
   }
   if (account !== undefined) usage?.count(account, { statements: [counted], durationMs, code: undefined })
-  return { result, meta: { servedBy, durationMs, attempts: 1, consistency, ...(rate && { rate }) } }
+  return { result, ownMs, meta: { servedBy, durationMs, attempts: 1, consistency, ...(rate && { rate }) } }
 }
 
 /** The planner caches plans by their text, and bounds their number. */

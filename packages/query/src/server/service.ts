@@ -14,15 +14,10 @@ import { JobRunner, withBytes } from '@dbcluster/jobs'
 import {
   type CancelSignal,
   type ClientRequest,
-  ClientRequestSchema,
   type ClientResponse,
   type ContentHash,
-  createChecker,
   DbClusterError,
-  decodeMessage,
   encodeMessage,
-  type ForwardRequest,
-  ForwardRequestSchema,
   type HistoryRecord,
   type LogEntry,
   type Principal,
@@ -57,7 +52,7 @@ import { withDatabase } from './only-database.js'
 import { dialectOfNetwork, plannerOfNetwork } from './planner-of-network.js'
 import { presentReplicas } from './present-replicas.js'
 import { queryPlan } from './query-plan.js'
-import { RemoteReads } from './remote-reads.js'
+import { RequestCodec } from './request-codec.js'
 
 /** A message from a peer, and the signal that cancels it. */
 export interface IncomingRequest {
@@ -81,8 +76,6 @@ export class QueryService {
   readonly leases: LeaseService
   readonly live: LiveQueries
   /** @internal */
-  readonly remote: RemoteReads
-  /** @internal */
   readonly pageLogs: PageLogs
   /** @internal */
   readonly hashes: ContentHashes
@@ -90,8 +83,7 @@ export class QueryService {
   readonly #processes: ProcessLeases
   readonly #admission: Admission
   readonly #backupAdvice: BackupAdvice
-  readonly #clientChecker = createChecker(ClientRequestSchema)
-  readonly #forwardChecker = createChecker(ForwardRequestSchema)
+  readonly #codec: RequestCodec
   readonly #onIdle: (() => void)[] = []
   #inFlight = 0
   #draining = false
@@ -125,7 +117,7 @@ export class QueryService {
     this.#backupAdvice = new BackupAdvice(components)
     refuseDamagedWakes(components)
     this.#processes = new ProcessLeases(this.#node, this.#admission)
-    this.remote = new RemoteReads(this.#node, this.#admission)
+    this.#codec = new RequestCodec(components.rawForms)
     this.leases = createLeaseService(this.#node, this.#processes)
   }
 
@@ -142,15 +134,15 @@ export class QueryService {
 
   /** Handles a request from an application or a gateway, and authenticates its credential. */
   handleClient(incoming: IncomingRequest): Promise<Uint8Array> {
-    return this.#handle(incoming, (message) => {
-      const request = this.#clientChecker.check(message) as ClientRequest
+    return this.#handle(incoming, (payload) => {
+      const request = this.#codec.fromClient(payload)
       return { hops: 0, request, principal: this.#node.authenticator.authenticate(request.credential) }
     })
   }
 
   /** A request that another node has forwarded, with the principal that it authenticated. Accept it from members only. */
   handleForward(incoming: IncomingRequest): Promise<Uint8Array> {
-    return this.#handle(incoming, (message) => this.#forwardChecker.check(message) as ForwardRequest)
+    return this.#handle(incoming, (payload) => this.#codec.fromMember(payload))
   }
 
   /** @deprecated No node sends requests on `LEASE_PROTOCOL` any more. */
@@ -232,22 +224,22 @@ export class QueryService {
     return this.#node.jobs.close()
   }
 
-  /** @param read checks the message, and returns the request and its principal */
+  /** @param read decodes the message, and returns the request and its principal */
   async #handle(
     { from, payload, signal }: IncomingRequest,
     read: (
-      message: unknown,
+      payload: Uint8Array,
     ) => Pick<RequestContext, 'hops' | 'request'> & { readonly principal: Principal | Promise<Principal> },
   ): Promise<Uint8Array> {
     const served: Served = { from, hops: 0 }
     const response = await this.#serve(served, async () => {
-      const { hops, request, principal } = read(decodeMessage(payload))
+      const { hops, request, principal } = read(payload)
       Object.assign(served, { hops, request, deadline: deadlineOf(request, signal) })
       return principal
     })
     if (!response.ok) return encodeMessage(withOwnTimes(served, response))
     try {
-      return encodeMessage({ ...withOwnTimes(served, response), result: await withBytes(response.result) })
+      return this.#codec.encode(withOwnTimes(served, { ...response, result: await withBytes(response.result) }))
     } catch (error) {
       return encodeMessage(failureOf(this.#node.logger, error, served.request?.requestId))
     }

@@ -1,8 +1,7 @@
 import { DbClusterError, decodeMessage, type LeasePacket, type Operation } from '@dbcluster/protocol'
-import { REMOTE_READ_PROTOCOL } from '@dbcluster/protocol/internal'
 import type { HostedReplica } from '@dbcluster/rqlite'
 import { jest } from '@jest/globals'
-import { CREDENTIAL, createWorld, recordOf } from './world.js'
+import { CREDENTIAL, createWorld, recordOf, type WorldInit } from './world.js'
 
 export const NAME = 'app_users'
 export const PERIOD_MS = 1_000
@@ -33,7 +32,10 @@ interface Faults {
 }
 
 /** Three nodes whose replicas are doubles. A file holds one number, which is also the version of its data. */
-export const leasedNodes = ({ isConnected = true } = {}) => {
+export const leasedNodes = ({
+  isConnected = true,
+  optional = (_peerId: string): WorldInit['optional'] & {} => ({}),
+} = {}) => {
   const files = { leader: 1, follower: 1, third: 1 }
   const raft = { leader: 'leader' as PeerId, term: 2 }
   /** Requests to rqlited, and lease messages other than heartbeats and their responses. */
@@ -62,28 +64,30 @@ export const leasedNodes = ({ isConnected = true } = {}) => {
       },
     }
     const replica = { client, file: `/${peerId}`, clusterId: 'c'.repeat(32), incarnation: '1', pid: 1 }
-    const read = async () => ({ columns: ['a'], count: 1, rows: `[[${files[peerId]}]]` })
+    const rows = () => ({ columns: ['a'], count: 1, rows: `[[${files[peerId]}]]` })
     const reader = {
       schemaVersion: () => 1,
       applicationId: () => files[peerId],
       copy: async () => undefined,
-      read,
-      readCheap: read,
+      read: async () => rows(),
+      readNow: (_job: unknown, times: number[]) => {
+        times[0] = 3
+        return rows()
+      },
     }
     const world = createWorld({
       peerId,
       records: [record],
       replicas: { [NAME]: replica as unknown as HostedReplica },
       reader,
+      optional: optional(peerId),
       leases: isConnected ? 'withVoters' : 'unconnected',
     })
     Object.assign(world.components.network, {
       connectedPeers: () =>
         NODES.filter((other) => other !== peerId && ![other, peerId].includes(faults.gone as PeerId)),
-      request: (to: PeerId, protocol: string, payload: Uint8Array) =>
-        protocol === REMOTE_READ_PROTOCOL
-          ? nodes[to].service.remote.handle(peerId, payload)
-          : nodes[to].service.handleForward({ from: peerId, payload, signal: new AbortController().signal }),
+      request: (to: PeerId, _protocol: string, payload: Uint8Array) =>
+        nodes[to].service.handleForward({ from: peerId, payload, signal: new AbortController().signal }),
       notify: (to: PeerId, _protocol: string, payload: Uint8Array) => {
         counts.packets += 1
         for (const { type } of (decodeMessage(payload) as LeasePacket).messages)

@@ -100,6 +100,7 @@ export interface WorldInit {
       | 'reservationsFile'
       | 'jobsDirectory'
       | 'sync'
+      | 'rawForms'
       | 'transfersDirectory'
     >
   >

@@ -34,9 +34,6 @@ export interface InlineJob extends Pick<ReadsJob, 'file' | 'statements' | 'limit
   readonly times?: Times | undefined
 }
 
-/** False if the text alone shows that a statement has to run in a reader process. */
-export const mayRunInline = (sql: string): boolean => sql.length <= MAX.sqlChars && QUERY.test(sql)
-
 /** Runs reads in the calling process, under a budget. Every call is synchronous. */
 export class InlineReads {
   readonly files = new InlineFiles()

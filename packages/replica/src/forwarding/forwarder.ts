@@ -7,13 +7,13 @@ import {
   decodeMessage,
   encodeMessage,
   FORWARD_PROTOCOL,
-  type ForwardRequest,
   fromErrorBody,
   mayChange,
   type Operation,
   type ResultMeta,
   toDbClusterError,
 } from '@dbcluster/protocol'
+import { decodeRawResponse, encodeWithBody, hasBody, type RawRequest } from '@dbcluster/protocol/internal'
 import type { Leadership } from '@dbcluster/rqlite'
 import type { QueryNetwork } from '../components.js'
 import { damageError } from '../damage-error.js'
@@ -39,6 +39,8 @@ export interface ForwardOptions {
   readonly readOnly: boolean
   /** The operation to send. @default the operation of the request */
   readonly operation?: Operation
+  /** The HTTP body to send instead of the operation. @default none */
+  readonly raw?: RawRequest | undefined
   /** The time limit for the response. @default what is left of the request's time */
   readonly timeoutMs?: number
   /** If given, the request fails early when the target node stops responding and another node becomes the leader. @default the request waits */
@@ -58,35 +60,41 @@ export const forward = async (
   context: RequestContext,
   {
     readOnly,
+    raw,
     leadership,
     endsAtSilence = false,
     operation = context.request.operation,
     timeoutMs: withinMs = Number.POSITIVE_INFINITY,
   }: ForwardOptions,
 ): Promise<Forwarded> => {
-  const { signal } = context.deadline
   const timeoutMs = Math.max(1, Math.ceil(Math.min(context.deadline.leftMs(), withinMs)))
-  const { credential: _, ...request }: ClientRequest = context.request
-  const message: ForwardRequest = {
-    principal: context.principal,
-    hops: context.hops + 1,
-    request: { ...request, operation, timeoutMs: Math.max(1, timeoutMs - ANSWER_MARGIN_MS) },
-  }
+  const payload = encodeForward(context, { operation, raw, timeoutMs: Math.max(1, timeoutMs - ANSWER_MARGIN_MS) })
+  const signal = network.takesCancelSignal ? (context.deadline.cancelSignal as AbortSignal) : context.deadline.signal
   let answer: Uint8Array
   try {
     answer = await new Promise((resolve, reject) => {
       const giveUp = (): void => reject(fellSilent())
       const onSilent = (): void => (endsAtSilence ? giveUp() : undefined)
-      const sent = network.request(peerId, FORWARD_PROTOCOL, encodeMessage(message), { signal, timeoutMs, onSilent })
+      const sent = network.request(peerId, FORWARD_PROTOCOL, payload, { signal, timeoutMs, onSilent })
       void sent.then(resolve, reject).then(leadership?.onReplaced(peerId, giveUp))
     })
   } catch (thrown) {
     throw readOnly ? readFailure(thrown, context.deadline) : writeFailure(thrown, context.deadline)
   }
-  const response = decodeMessage(answer) as ClientResponse
+  const response = hasBody(answer) ? decodeRawResponse(answer) : (decodeMessage(answer) as ClientResponse)
   takeOwnTimes(context, response)
   if (!response.ok) throw fromErrorBody(response.error)
   return response
+}
+
+const encodeForward = (
+  { principal, hops, request: { requestId } }: RequestContext,
+  { operation, raw, timeoutMs }: Pick<ClientRequest, 'operation' | 'raw' | 'timeoutMs'>,
+): Uint8Array => {
+  if (raw === undefined || operation.op !== 'query')
+    return encodeMessage({ principal, hops: hops + 1, request: { requestId, timeoutMs, operation } })
+  const request = { requestId, timeoutMs, form: raw.form, database: operation.database }
+  return encodeWithBody({ principal, hops: hops + 1, request }, raw.body)
 }
 
 const fellSilent = (): DbClusterError =>

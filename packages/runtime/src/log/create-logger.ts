@@ -60,7 +60,8 @@ const toLogger = (backend: winston.Logger, bound: LogFields): Logger => {
     error: (message, fields) => write('error', message, fields),
     warn: (message, fields) => write('warn', message, fields),
     info: (message, fields) => write('info', message, fields),
-    debug: (message, fields) => write('debug', message, fields),
+    // Each request writes such a line, and winston's check of the level takes a microsecond.
+    debug: backend.isLevelEnabled('debug') ? (message, fields) => write('debug', message, fields) : () => undefined,
     child: (fields) => toLogger(backend, { ...bound, ...fields }),
   }
 }

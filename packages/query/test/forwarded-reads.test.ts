@@ -1,0 +1,122 @@
+import { type ClientResponse, decodeMessage, type JsonRows, type Operation } from '@dbcluster/protocol'
+import { encodeWithBody, hasBody, RAW_MAX_CHARS, type RawForms } from '@dbcluster/protocol/internal'
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
+import { elapse, leasedNodes, NAME, PERIOD_MS, READ } from './support/leased-nodes.js'
+import { CREDENTIAL } from './support/world.js'
+
+beforeEach(() => void jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] }))
+afterEach(() => void jest.useRealTimers())
+
+/** Its bodies are only the SQL. */
+const FORM = {
+  read: (sql: string, database: string): Operation => ({ op: 'query', database, statement: { sql } }),
+  write: ({ rows }: JsonRows) => `rows\n${rows}`,
+}
+const FORMS: RawForms = { libsql: FORM, plain: FORM, tagged: FORM }
+const RAW = { form: 'libsql', body: 'SELECT a FROM t' } as const
+const ABOUT = { credential: CREDENTIAL, requestId: 'r', timeoutMs: 5_000 }
+
+/** The leader has just written 2, and the follower's file still has 1. */
+const afterWrite = async (formsOf = (_peerId: string): RawForms | undefined => FORMS) => {
+  const counted: unknown[] = []
+  const optional = (peerId: string) => ({
+    rawForms: formsOf(peerId),
+    usage: { count: (_: unknown, request: object) => counted.push({ peerId, ...request }), countRequest: jest.fn() },
+  })
+  const nodes = leasedNodes({ optional })
+  await nodes.write()
+  counted.length = 0
+  const request = jest.spyOn(nodes.follower.components.network, 'request')
+  const readRaw = async (): Promise<ClientResponse> => {
+    const { response } = nodes.follower.service.answer('follower', { ...ABOUT, operation: READ, raw: RAW })
+    await elapse(100)
+    return response
+  }
+  return { ...nodes, counted, readRaw, sent: () => request.mock.calls.map(([, , payload]) => Buffer.from(payload)) }
+}
+type Nodes = Awaited<ReturnType<typeof afterWrite>>
+
+describe('a read that a follower forwards as it came', () => {
+  test('gets the body of its response from the leader, and leaves its credential behind', async () => {
+    const { readRaw, sent } = await afterWrite()
+    expect(await readRaw()).toMatchObject({ result: { body: 'rows\n[[2]]' }, meta: { servedBy: 'leader' } })
+    expect(sent().map(String)).toEqual([expect.stringMatching(/^\{"principal":.*\nSELECT a FROM t$/)])
+    expect(String(sent()[0])).not.toContain(CREDENTIAL)
+  })
+
+  test('counts once for the usage, at the first node, with its rows and the time of SQLite', async () => {
+    const { readRaw, counted } = await afterWrite()
+    await readRaw()
+    expect(counted).toMatchObject([{ peerId: 'follower', statements: [{ rowsReturned: 1, ownMs: 3 }] }])
+  })
+
+  test('counts for the load of the node that it has reached', async () => {
+    const { readRaw, leader } = await afterWrite()
+    const countRequest = jest.fn()
+    Object.assign(leader.components.replicas.get(NAME) ?? {}, { leadership: { countRequest } })
+    await readRaw()
+    expect(countRequest.mock.calls).toEqual([['follower', 1]])
+  })
+
+  test('is sent as an operation while a member has level 5', async () => {
+    const { readRaw, sent, follower } = await afterWrite()
+    Object.assign(follower.components.coordinator, { level: 5 })
+    expect(await readRaw()).toMatchObject({ result: { rows: [[2]] } })
+    expect(sent().map(hasBody)).toEqual([false])
+  })
+
+  test('is repeated as an operation if the other node reads no bodies', async () => {
+    const { readRaw, sent } = await afterWrite((peerId) => (peerId === 'leader' ? undefined : FORMS))
+    expect(await readRaw()).toMatchObject({ result: { rows: [[2]] }, meta: { attempts: 2 } })
+    expect(sent().map(hasBody)).toEqual([true, false])
+  })
+
+  test.each<[string, (nodes: Nodes) => unknown]>([
+    [
+      'is cut off, so that another node may have written',
+      ({ faults }) => {
+        faults.silent = ['leader']
+        return elapse(PERIOD_MS)
+      },
+    ],
+    ['stops', ({ leader }) => leader.service.drain()],
+    ['has released the file', ({ leader }) => leader.service.releaseFile('/leader')],
+    ['has closed the gate', ({ leader }) => leader.node.gates.close(NAME)],
+    ['knows of a deletion', ({ leader, record }) => leader.records.set(NAME, { ...record, deleted: true })],
+  ])("does not take the short way when the leader's node %s", async (_, happen) => {
+    const nodes = await afterWrite()
+    await happen(nodes)
+    const readNow = jest.spyOn(nodes.leader.components.reader as { readNow(): unknown }, 'readNow')
+    void nodes.readRaw()
+    await elapse(100)
+    expect([nodes.sent().length > 0, readNow.mock.calls]).toEqual([true, []])
+  })
+})
+
+describe('a body from a gateway', () => {
+  const send = async (payload: Uint8Array) => {
+    const { leader } = await afterWrite()
+    const answer = await leader.service.handleClient({ from: 'app', payload, signal: new AbortController().signal })
+    return hasBody(answer) ? Buffer.from(answer).toString() : decodeMessage(answer)
+  }
+  const HEAD = { ...ABOUT, form: 'libsql', database: 'users' }
+
+  test('gets the body of its response', async () => {
+    expect(await send(encodeWithBody(HEAD, RAW.body))).toMatch(/^\{"ok":true.*\nrows\n\[\[2\]\]$/)
+  })
+
+  test.each([
+    ['a wrong credential', { credential: 'wrong' }, RAW.body, 'UNAUTHENTICATED'],
+    ['a principal', { principal: { app: 'app', scope: 'admin', subject: 's' } }, RAW.body, 'INVALID_REQUEST'],
+    ['an unknown form', { form: 'constructor' }, RAW.body, 'INVALID_REQUEST'],
+    ['the name of another app', { database: '../other_users' }, RAW.body, 'INVALID_NAME'],
+    ['too many characters', {}, RAW.body.padEnd(RAW_MAX_CHARS + 1), 'INVALID_REQUEST'],
+    ['a write', {}, 'DELETE FROM t', 'SQL_NOT_A_READ'],
+  ])('is refused with %s', async (_, more, body, code) => {
+    expect(await send(encodeWithBody({ ...HEAD, ...more }, body))).toMatchObject({ error: { code } })
+  })
+
+  test.each(['{', '{}', '{"a"\n1'])('is refused without a line of JSON: %j', async (text) => {
+    expect(await send(Buffer.from(text))).toMatchObject({ error: { code: 'INVALID_REQUEST' } })
+  })
+})
