@@ -46,8 +46,8 @@ export const nodeLeases =
  * lease excludes no other writer, so it serves no read: each `weak` read goes through Raft.
  */
 class UnconnectedLeases extends StandingLeases {
-  override basis(): undefined {
-    return undefined
+  override get servesReads(): boolean {
+    return false
   }
 
   override reachesMajority(): boolean {

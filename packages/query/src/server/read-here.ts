@@ -22,8 +22,7 @@ export const readHere = (
   const replica = gates.isClosed(name) ? undefined : databases.running(name)
   if (replica === undefined) return undefined
   const { leases } = databases.get(name)
-  if (leases.standing.basis(replica.follows ? 'follower' : 'leader') === undefined || damageError(record))
-    return undefined
+  if (!leases.standing.mayRead(replica.follows ? 'follower' : 'leader') || damageError(record)) return undefined
   checkLife(principal, (one) => coordinator.record(one))
 
   const lease = {

@@ -71,7 +71,12 @@ export class DatabaseLease {
 
   /** Whether this node may grant a lease to a follower: it holds the writer's lease, and no write is running. */
   get mayGrant(): boolean {
-    return this.#writes === 0 && this.basis('leader') !== undefined
+    return this.#writes === 0 && this.mayRead('leader')
+  }
+
+  /** Whether {@link basis} has a result, at a fraction of its cost. */
+  mayRead(role: Role): boolean {
+    return this.#held(role) !== undefined && this.#leases.servesReads
   }
 
   /** Returns the lease's expiry time and heartbeat sessions. Undefined unless this node holds the lease in `role` and has verified its file. */

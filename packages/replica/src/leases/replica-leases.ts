@@ -104,7 +104,7 @@ export class ReplicaLeases {
     const isLeader = replica.lastView?.raft.isLeader === true || (await deadline.wait(replica.recentRaft())).isLeader
     if (!isLeader) throw notLeader(this.#name)
     await this.#lead(replica, deadline)
-    return this.standing.basis('leader') !== undefined
+    return this.standing.mayRead('leader')
   }
 
   /** Returns a lease on the file of a sleeping replica. If `weak` reads are frequent, the lease is kept for later reads. */
