@@ -1,13 +1,13 @@
 import { once } from 'node:events'
-import { createServer } from 'node:http'
+import { createServer, type Server } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { expect, test } from '@jest/globals'
-import { closeIfOverLimit, trackConnections } from '../src/serve/connections.js'
+import { admitRequest, trackConnections } from '../src/serve/connections.js'
 
 test('a request that arrives behind the last answer of its connection is not carried out', async () => {
   let served = 0
-  const server = createServer(({ socket }, response) => {
-    if (closeIfOverLimit(connections, socket)) return
+  const server: Server = createServer((_, response) => {
+    if (!admitRequest(connections, server, response)) return
     served += 1
     response.end()
   })

@@ -86,7 +86,7 @@ describe('a read that a follower forwards as it came', () => {
   ])("does not take the short way when the leader's node %s", async (_, happen) => {
     const nodes = await afterWrite()
     await happen(nodes)
-    const readNow = jest.spyOn(nodes.leader.components.reader as { readNow(): unknown }, 'readNow')
+    const readNow = jest.spyOn(nodes.leader.components.reader as unknown as { readNow(): unknown }, 'readNow')
     void nodes.readRaw()
     await elapse(100)
     expect([nodes.sent().length > 0, readNow.mock.calls]).toEqual([true, []])

@@ -79,14 +79,14 @@ export const serveWatch = (endpoint: Endpoint, given: Components): GuardedRoute 
       const end = (last?: Uint8Array): void => {
         events.end(last)
         ended.abort()
-        keepAlive.delete(events.keepAlive)
+        keepAlive.delete(keptAlive)
         leave()
       }
       const fail = (thrown: unknown): void => {
         if (!ended.signal.aborted) end(errorEvent(toDbClusterError(thrown), requestId, components.logger))
       }
       const events = new EventStream(() => end())
-      keepAlive.add(events.keepAlive)
+      const keptAlive = keepAlive.add(events.keepAlive)
       onDisconnect(() => end())
       request.onStop?.(() => fail(streamStopped()))
       const following = { operation, format, events, caller: { ...caller, onDisconnect: onAbortOf(ended.signal) } }

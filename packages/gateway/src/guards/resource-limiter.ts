@@ -42,6 +42,8 @@ export class ResourceLimiter {
   readonly #config: ResourceLimits
   readonly #usages = new Map<string, Usage>()
   #bytes = 0
+  /** The last credential that had nothing in progress. Its entry stays, because its next request probably follows at once. */
+  #unused = ''
 
   constructor(config: ResourceLimits) {
     this.#config = config
@@ -69,9 +71,7 @@ export class ResourceLimiter {
     const count = (bytes: number): void => {
       usage.bytes += bytes
       this.#bytes += bytes
-      // Rows may arrive after their socket has ended. The credential may have a newer entry by then.
-      if (usage.requests === 0 && usage.bytes === 0 && this.#usages.get(credential) === usage)
-        this.#usages.delete(credential)
+      if (usage.requests === 0 && usage.bytes === 0) this.#onUnused(credential)
     }
     return {
       reserveBody: (bytes) => {
@@ -92,6 +92,13 @@ export class ResourceLimiter {
         count(-bodyBytes)
       },
     }
+  }
+
+  #onUnused(credential: string): void {
+    if (credential === this.#unused) return
+    const usage = this.#usages.get(this.#unused)
+    if (usage?.requests === 0 && usage.bytes === 0) this.#usages.delete(this.#unused)
+    this.#unused = credential
   }
 
   #checkAll(extraBytes: number): void {

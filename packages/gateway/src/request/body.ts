@@ -76,9 +76,9 @@ export const readChunks = (
     const checkRate = (): void => {
       if (performance.now() - startedAt > READ_GRACE_MS + size / READ_MIN_BYTES_PER_MS) refuse(tooSlow())
     }
-    rateChecks.add(checkRate)
+    const rateCheck = rateChecks.add(checkRate)
     const refuse = (error: unknown): void => {
-      rateChecks.delete(checkRate)
+      rateChecks.delete(rateCheck)
       body.off('data', onData).pause()
       reject(error)
     }
@@ -93,7 +93,7 @@ export const readChunks = (
       }
     }
     const onEnd = (): void => {
-      rateChecks.delete(checkRate)
+      rateChecks.delete(rateCheck)
       resolve(chunks)
     }
     const onClose = (): void => {

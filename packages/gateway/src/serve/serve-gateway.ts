@@ -8,7 +8,14 @@ import { createListener } from '../http/listener.js'
 import { STOP_EVENT } from '../http/node-http.js'
 import { type Certificate, checkCertificate } from './certificate.js'
 import { handleClientErrors } from './client-error.js'
-import { type Connections, closeIfOverLimit, closeSlowReaders, trackConnections } from './connections.js'
+import {
+  admitRequest,
+  type Connections,
+  closeSlowReaders,
+  endAfter,
+  pendingOf,
+  trackConnections,
+} from './connections.js'
 
 /** Where a gateway listens. */
 export interface ServeInit {
@@ -60,9 +67,9 @@ export const serveGateway = async (
 ): Promise<GatewayServer> => {
   const { host = '127.0.0.1', port, closeGraceMs = CLOSE_GRACE_MS, tls } = init
   const { listener, sockets } = 'listener' in app ? app : { listener: createListener(app), sockets: undefined }
-  const server = createServer((incoming, outgoing) => {
+  const server: Server = createServer((incoming, outgoing) => {
     // Requests that were pipelined on a closed connection are dropped.
-    if (!closeIfOverLimit(connections, incoming.socket)) listener(incoming, outgoing)
+    if (admitRequest(connections, server, outgoing)) listener(incoming, outgoing)
   }, tls)
   server.maxConnections = init.maxConnections ?? MAX_CONNECTIONS
   handleClientErrors(server)
@@ -131,10 +138,10 @@ const close = (server: Server, connections: Connections, graceMs: number): Promi
       clearTimeout(timer)
       resolve()
     })
-    for (const [socket, pending] of connections) {
-      if (pending.size === 0) socket.destroy()
-      // Responses that have not started yet announce that the connection closes after them.
-      for (const response of pending) if (!response.headersSent) response.setHeader('connection', 'close')
+    for (const [socket, responses] of connections) {
+      const pending = [...pendingOf(responses)]
+      if (pending.length === 0) socket.destroy()
+      for (const response of pending) endAfter(response, socket, responses)
       for (const response of pending) response.emit(STOP_EVENT)
     }
   })
