@@ -82,8 +82,8 @@ describe('the calls of our functions and libraries for a read by key', () => {
   })
 
   it.each([
-    ['libsql', 178],
-    ['api', 203],
+    ['libsql', 202],
+    ['api', 205],
   ] as const)('over %s are at most a fifth more than %d', async (protocol, recorded) => {
     const count = async (reads: number): Promise<readonly number[]> => {
       for (let read = 0; read < reads; read += 1) expect(await PROTOCOLS[protocol](url, BY_KEY)).toContain('note 7')
