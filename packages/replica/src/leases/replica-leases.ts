@@ -148,11 +148,15 @@ export class ReplicaLeases {
     const members = async (): Promise<Members> => this.#membersOf(await replica.presentRaft())
     await deadline.wait(this.standing.afterCommit(members)).catch((cause: unknown) => {
       const why = toDbClusterError(cause).message
-      throw new DbClusterError('OUTCOME_UNKNOWN', `the write has run, but other nodes may not show it yet: ${why}`, {
-        hint: 'read the data with the consistency strong before you repeat the write',
-        details: { outcome: 'unknown' },
-        cause,
-      })
+      throw new DbClusterError(
+        'OUTCOME_UNKNOWN',
+        `the write may have run, but other nodes may not show it yet: ${why}`,
+        {
+          hint: 'read the data with the consistency strong before you repeat the write',
+          details: { outcome: 'unknown' },
+          cause,
+        },
+      )
     })
   }
 
