@@ -4,7 +4,7 @@ import { type Exports, type Pointer, SqliteMemory } from '../wasm/sqlite-memory.
 
 const PAGE_BYTES = 64 * 1024
 /** The most is enough for the caches of all open files. */
-const MEMORY = { firstBytes: 8 * 1024 ** 2, stepBytes: 4 * 1024 ** 2, mostBytes: 1024 ** 3 } as const
+const MEMORY = { firstBytes: 8 * 1024 ** 2, mostBytes: 1024 ** 3 } as const
 const NOT_IMPLEMENTED = 52
 
 /** The types of a function's parameters: `i` has 32 bits, and `j` has 64. The result has 32. */
@@ -62,7 +62,10 @@ const importsOf = (
     emscripten_date_now: Date.now,
     emscripten_resize_heap: (wantedBytes: number) => {
       try {
-        memory.grow(Math.ceil((wantedBytes + MEMORY.stepBytes - memory.buffer.byteLength) / PAGE_BYTES))
+        // Each growth makes V8 collect the garbage of the whole heap, so the size doubles. Untouched pages take no memory.
+        const { byteLength } = memory.buffer
+        const bytes = Math.max(wantedBytes, Math.min(2 * byteLength, MEMORY.mostBytes))
+        memory.grow(Math.ceil((bytes - byteLength) / PAGE_BYTES))
         return 1
       } catch {
         lacks.isOutOfMemory = true
