@@ -55,11 +55,11 @@ export const describePeerMessages = (of: () => TestCluster, metricsPorts: readon
       expect(staleReads).toBe(0)
     })
 
-    test("are seen at a follower's node, whose reads share their messages, for one recall, request and promise", async () => {
+    test("are seen at a follower's node, for one message with each forwarded read, and one recall, request and promise", async () => {
       await eventually('a round has these counts', async () => {
         const { forwards, forwarded, leases } = await round('follower')
         expect(leases).toBeLessThanOrEqual(3 * 10)
-        expect(forwards).toBeLessThan(forwarded)
+        expect(forwards).toBe(forwarded)
         return true
       })
       expect(staleReads).toBe(0)
