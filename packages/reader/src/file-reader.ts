@@ -3,6 +3,7 @@ import type { JsonRows } from '@dbcluster/protocol'
 import type { ValueFormat } from '@dbcluster/protocol/internal'
 import { readOnce } from './connection.js'
 import { openTrial, type Trial } from './deprecated-copy.js'
+import { DEFAULT_BUDGET_MS } from './inline/budget.js'
 import { schemaVersionOf } from './inline/inline-connection.js'
 import { type InlineJob, InlineReads } from './inline/inline-reads.js'
 import type { MoveReason } from './inline/moves.js'
@@ -14,7 +15,6 @@ import type { Times } from './times.js'
 import type { Caller, DatabaseFile, ReadJob, ReadOutcome, ReadsJob } from './types.js'
 import { PrivateViews } from './views/private-views.js'
 
-const DEFAULT_BUDGET_MS = 2
 /** Of a table of the node that is read in this process. */
 const HIDDEN_LIMITS = { rowsMax: 1_000, bytesMax: 256 * 1024 } as const
 
@@ -31,7 +31,7 @@ export class FileReader {
   constructor(init: ReaderPoolInit) {
     this.#budgetMs = init.budgetMs ?? DEFAULT_BUDGET_MS
     this.#pool = new ReaderPool(init)
-    this.views = new PrivateViews(init)
+    this.views = new PrivateViews(init, this.#turns)
   }
 
   /**

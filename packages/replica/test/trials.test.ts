@@ -229,7 +229,7 @@ describe('an open transaction', () => {
     const inserts = [101, 102, 103].map((id) => `INSERT INTO notes (id) VALUES (${id}) RETURNING id`)
     for (const [at, sql] of inserts.entries()) expect(await send(sql)).toEqual([[101 + at]])
     await send()
-    expect([viewed.toSorted(), entries]).toEqual([['BEGIN', ...inserts], 1])
+    expect([viewed.filter((sql) => sql !== 'BEGIN'), entries]).toEqual([inserts, 1])
   })
 
   test('that only reads keeps its rows and its schema beside writers, and can then write no more', async () => {

@@ -241,7 +241,7 @@ const SqlSection = section('Limits for one request of an application. Use the sa
     {
       default: '2ms',
       description:
-        'How long a read may run in the process that serves it, before it moves to a reader process. 0 moves all reads.',
+        'How long a read, or a step of an open transaction, may run in the process that serves it. Then it moves to another process. 0 moves all.',
     },
     10,
   ),

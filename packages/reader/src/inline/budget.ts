@@ -1,3 +1,4 @@
+export const DEFAULT_BUDGET_MS = 2
 /** Work ends when it has waited this long for the disk or for a processor, after the first half of its budget. */
 const WAIT_MAX_MS = 20
 

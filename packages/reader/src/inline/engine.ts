@@ -3,21 +3,22 @@ import type { Pointer } from '../wasm/sqlite-memory.js'
 import { execute } from '../wasm/statements.js'
 import { Budget } from './budget.js'
 import { SqliteInstance } from './instance.js'
-import type { LiveFile } from './live-file.js'
+import type { PageSource } from './page-source.js'
 
 /** https://sqlite.org/c3ref/constlist.html */
 const [OK, IO_ERROR, NOT_FOUND, CANNOT_OPEN] = [0, 10, 12, 14]
 const OPEN = { readOnly: 1, readWrite: 2, mainDatabase: 0x100 } as const
-const CONFIG = { stablePlans: 1007, quotedTextsInDml: 1013, quotedTextsInDdl: 1014 } as const
+const CONFIG = { foreignKeys: 1002, stablePlans: 1007, quotedTextsInDml: 1013, quotedTextsInDdl: 1014 } as const
 /** The offsets of functions in `sqlite3_vfs`. */
 const VFS = { xOpen: 24, xAccess: 32, xFullPathname: 36 } as const
 
 /** V8 compiles each function of SQLite at its first call. This calls the usual ones, so that no read spends its budget on that. */
 const WARM_UP = `CREATE TABLE t (id INTEGER PRIMARY KEY, a TEXT NOT NULL DEFAULT '' REFERENCES t, b, UNIQUE (a, b));
   INSERT INTO t VALUES (1, 'a', 1.5), (2, 'b', 2); EXPLAIN SELECT 1; SELECT json_group_array(sql), max(type = 'view') FROM sqlite_schema;
+  UPDATE t SET b = b + 1 WHERE id = 1 RETURNING b; DELETE FROM t WHERE id = 3;
   SELECT t.*, count(*), (SELECT max(id) FROM t) FROM t LEFT JOIN t AS u ON u.a = t.a WHERE t.id IN (1, 2) GROUP BY t.b ORDER BY 3 LIMIT 1`
 
-/** The SQLite of the calling process. It reads one file at a time, and ends when its budget is spent. */
+/** The SQLite of the calling process. It reads one file at a time, writes none, and ends when its budget is spent. */
 export class InlineEngine {
   readonly sqlite: SqliteInstance
   readonly budget = new Budget()
@@ -26,7 +27,7 @@ export class InlineEngine {
   /** Grows with each text that a connection keeps. */
   keptBytes = 0
   readonly #onProgress: Pointer
-  #file: LiveFile | undefined
+  #file: PageSource | undefined
 
   constructor(module: WebAssembly.Module) {
     this.sqlite = new SqliteInstance(module)
@@ -43,17 +44,21 @@ export class InlineEngine {
   }
 
   /** Directs SQLite's reads to this file from now on. */
-  workOn(file: LiveFile): void {
+  workOn(file: PageSource): void {
     this.#file = file
     this.hasReadPages = false
   }
 
-  /** Opens a connection to that file, with the options of reader processes. */
-  connect(): Pointer {
-    const { c } = this.sqlite
-    const database = this.#open('file', OPEN.readOnly)
-    // Without stable plans, SQLite compiles a statement with `LIMIT ?` again for each run.
-    for (const option of Object.values(CONFIG)) c.sqlite3__wasm_db_config_ip(database, option, 1, 0)
+  /** Opens a connection to that file, with the options of reader processes. @param view gives it those of rqlited instead */
+  connect(view?: { readonly foreignKeys: boolean }): Pointer {
+    const database = this.#open('file', view === undefined ? OPEN.readOnly : OPEN.readWrite)
+    const set = (option: number, isOn: boolean): number =>
+      this.sqlite.c.sqlite3__wasm_db_config_ip(database, option, Number(isOn), 0)
+    set(CONFIG.quotedTextsInDml, true)
+    set(CONFIG.quotedTextsInDdl, true)
+    set(CONFIG.foreignKeys, view?.foreignKeys === true)
+    // Without stable plans, SQLite compiles a statement with `LIMIT ?` again for each run. But a view must choose rqlited's plans.
+    set(CONFIG.stablePlans, view === undefined)
     return database
   }
 
@@ -70,7 +75,7 @@ export class InlineEngine {
 
   /** One instruction can read many pages, so each page checks the budget too. */
   readonly #read = (_: Pointer, address: Pointer, length: number, offset: bigint): number => {
-    const [file, at] = [this.#file as LiveFile, Number(offset)]
+    const [file, at] = [this.#file as PageSource, Number(offset)]
     const target = new Uint8Array(this.sqlite.heap.buffer, address, length)
     if (at + length > DATABASE_HEADER.bytes) {
       this.hasReadPages = true
@@ -96,11 +101,11 @@ export class InlineEngine {
       iVersion: 1,
       xClose: ok,
       xRead: sqlite.addressOf('iiij', this.#read),
-      xWrite: 0,
-      xTruncate: 0,
-      xSync: 0,
+      xWrite: sqlite.addressOf('iiij', () => IO_ERROR),
+      xTruncate: sqlite.addressOf('ij', () => IO_ERROR),
+      xSync: okWithArgument,
       xFileSize: sqlite.addressOf('ii', (_: Pointer, out: Pointer) => {
-        sqlite.heap.writeBigInt64LE(BigInt((this.#file as LiveFile).bytes), out)
+        sqlite.heap.writeBigInt64LE(BigInt((this.#file as PageSource).bytes), out)
         return OK
       }),
       xLock: okWithArgument,

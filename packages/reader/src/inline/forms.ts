@@ -16,7 +16,7 @@ const LINEAR = new Set(
   `abs avg coalesce concat count current_date current_time current_timestamp date datetime dense_rank first_value group_concat hex json
   json_array json_array_length(1) json_group_array json_group_object json_object json_type(1) json_valid julianday lag last_value lead
   length lower ltrim(1) max min nullif octet_length rank round row_number rtrim(1) sign strftime string_agg substr(3) substring(3) sum time
-  total trim(1) typeof unicode unixepoch upper`.split(/\s+/),
+  total trim(1) typeof unhex(1) unicode unixepoch upper`.split(/\s+/),
 )
 const CALL = /^(?:Function|PureFunc|Agg(?:Step1?|Inverse|Value|Final))$/
 /** The columns of EXPLAIN. */
@@ -46,7 +46,9 @@ export interface FormSource {
   readonly database: Pointer
   /** Equal for equal schemas. */
   readonly schemaHash: string
+  /** Triggers count too, if it may write. */
   readonly hasViews: boolean
+  readonly mayWrite: boolean
 }
 
 /** Lets a reader process compile a text under the same schema. @returns the milliseconds */
@@ -70,7 +72,7 @@ export class Forms {
   }
 
   /** Lets a `new` text run in the calling process from now on, if a reader process compiles it quickly. */
-  async admit({ schemaHash }: FormSource, sql: string, time: TimeCompilation): Promise<void> {
+  async admit({ schemaHash }: Pick<FormSource, 'schemaHash'>, sql: string, time: TimeCompilation): Promise<void> {
     const key = schemaHash + sql
     if (this.#forms.peek(key) !== undefined || this.#timings.size >= TIMINGS_MAX || this.#timings.has(key)) return
     this.#timings.add(key)
@@ -86,8 +88,8 @@ const isPlain = (sql: string): boolean => {
   return count(/select|values/i) <= 1 && stars * tables <= PLAIN_MAX.expandedTables
 }
 
-/** The bytecode shows all calls, also those of views and generated columns. */
-const examine = ({ sqlite, database }: FormSource, sql: string): Form => {
+/** The bytecode shows all calls, also those of views, triggers and generated columns. */
+const examine = ({ sqlite, database, mayWrite }: FormSource, sql: string): Form => {
   const { c } = sqlite
   const explained = compile(sqlite, database, `EXPLAIN ${sql}`)?.statement
   if (explained === undefined) return 'error'
@@ -99,8 +101,8 @@ const examine = ({ sqlite, database }: FormSource, sql: string): Form => {
   for (code = c.sqlite3_step(explained); code === ROW && form === undefined; code = c.sqlite3_step(explained)) {
     const opcode = textOf(OPCODE)
     instructions += 1
-    if (opcode === 'VOpen' || (CALL.test(opcode) && !isLinear(textOf(P4)))) form = 'function'
-    if (opcode === 'OpenWrite') form = 'error'
+    if (opcode === 'VOpen' || opcode === 'VUpdate' || (CALL.test(opcode) && !isLinear(textOf(P4)))) form = 'function'
+    if (opcode === 'OpenWrite' && !mayWrite) form = 'error'
   }
   c.sqlite3_finalize(explained)
   const valueMaxBytes = Math.min(VALUE_MAX_BYTES, Math.floor(PASS_MAX_BYTES / instructions))

@@ -4,11 +4,11 @@ import type { JsonRows, SqlArgument } from '@dbcluster/protocol'
 import type { ReadStatement } from '../types.js'
 import { hasBareNames } from '../values.js'
 import { type Pointer, ROW } from '../wasm/sqlite-memory.js'
-import { bindArguments, type Compiled, compile, execute } from '../wasm/statements.js'
+import { type Arguments, bindArguments, type Compiled, compile, execute } from '../wasm/statements.js'
 import type { InlineEngine } from './engine.js'
 import type { Form, FormSource } from './forms.js'
-import type { LiveFile } from './live-file.js'
 import { type MoveReason, Moves } from './moves.js'
+import type { PageSource } from './page-source.js'
 import { type Wanted, writeRows } from './write-rows.js'
 
 /** Prepared statements that are kept. The least recently used one is evicted first. */
@@ -23,12 +23,16 @@ const CHECK_EVERY = { loading: 5, reading: 24 } as const
 const KEPT = { maxBytes: 512 * 1024, bytesPerChar: 16 } as const
 const [TOO_BIG, MEMORY_USED] = [18, 99]
 
-const SCHEMA = "SELECT json_group_array(sql), max(type = 'view') FROM sqlite_schema"
+const SCHEMA =
+  "SELECT json_group_array(sql), max(type = 'view'), max(type = 'trigger'), max(name = 'sqlite_stat1') FROM sqlite_schema"
+
+/** A compiled statement, and the longest value that it may handle. */
+export type Ready = Compiled & { readonly valueMaxBytes: number }
 
 /** A text on one connection. */
 export interface Prepared {
   readonly moves: Moves
-  ready?: Compiled & { readonly valueMaxBytes: number }
+  ready?: Ready
 }
 
 /** A connection of the engine to one file, under one schema. Its statements and its cached pages outlive each read. */
@@ -36,19 +40,24 @@ export class InlineConnection implements FormSource {
   readonly database: Pointer
   schemaHash = ''
   hasViews = false
+  hasStatistics = false
+  readonly mayWrite: boolean
+  readonly #foreignKeys: boolean
   readonly #engine: InlineEngine
-  readonly #file: LiveFile
+  readonly #file: PageSource
   readonly #schemaVersion: number
   readonly #prepared = new LruMap<Prepared>(PREPARED_MAX, { onEvict: (prepared) => this.#finalize(prepared) })
   /** The version of the file that the open transaction reads. */
   #version = 0
 
-  /** The engine must work on the file during each call, also of this constructor. */
-  constructor(engine: InlineEngine, file: LiveFile) {
+  /** The engine must work on the file during each call, also of this constructor. @param view if it serves private views */
+  constructor(engine: InlineEngine, file: PageSource, view?: { readonly foreignKeys: boolean }) {
+    this.mayWrite = view !== undefined
+    this.#foreignKeys = view?.foreignKeys === true
     this.#engine = engine
     this.#file = file
     this.#schemaVersion = schemaVersionOf(file)
-    this.database = engine.connect()
+    this.database = engine.connect(view)
     this.#limit(LIMIT.sql, MAX.sqlBytes)
     this.#limit(LIMIT.columns, MAX.columns)
     this.#limit(LIMIT.depth, MAX.depth)
@@ -64,20 +73,22 @@ export class InlineConnection implements FormSource {
     return schemaVersionOf(this.#file) !== this.#schemaVersion
   }
 
-  /** Parses the schema. Call it once, before any read. */
-  load(cacheKiB: number): MoveReason | undefined {
+  /** Parses the schema. Call it once, before any read. @param settings PRAGMAs that must precede the first transaction */
+  load(cacheKiB: number, settings = ''): MoveReason | undefined {
     const { sqlite, database } = this
     const { c } = sqlite
-    this.#limit(LIMIT.value, MAX.schemaBytes)
+    this.allowSchemaValues()
     this.#engine.checkEvery(database, CHECK_EVERY.loading)
-    const isBegun = this.begin() && execute(sqlite, database, `PRAGMA cache_size = ${-cacheKiB}`) === 0
+    const isBegun = execute(sqlite, database, `${settings}; PRAGMA cache_size = ${-cacheKiB}`) === 0 && this.begin()
     const statement = isBegun ? compile(sqlite, database, SCHEMA)?.statement : undefined
     if (statement === undefined) return this.#reasonOfError()
     const failure = c.sqlite3_step(statement) === ROW ? undefined : this.#reasonOfError()
     const start = c.sqlite3_column_blob(statement, 0)
     const definitions = sqlite.heap.subarray(start, start + c.sqlite3_column_bytes(statement, 0))
-    this.schemaHash = createHash('sha256').update(definitions).digest('base64')
-    this.hasViews = c.sqlite3_column_double(statement, 1) === 1
+    this.schemaHash = createHash('sha256').update(definitions).digest('base64') + Number(this.#foreignKeys)
+    const [hasViews, hasTriggers, hasStatistics] = [1, 2, 3].map((at) => c.sqlite3_column_double(statement, at) === 1)
+    this.hasViews = hasViews === true || (hasTriggers === true && this.mayWrite)
+    this.hasStatistics = hasStatistics === true
     c.sqlite3_finalize(statement)
     this.#engine.checkEvery(database, CHECK_EVERY.reading)
     return failure
@@ -93,6 +104,19 @@ export class InlineConnection implements FormSource {
     if (execute(this.sqlite, this.database, isOpen ? 'ROLLBACK; BEGIN' : 'BEGIN') !== 0) return false
     this.#version = this.#file.version
     return true
+  }
+
+  /** Rolls the transaction back. @returns whether that has worked */
+  end(): boolean {
+    this.#version = 0
+    const { sqlite, database } = this
+    sqlite.c.sqlite3_set_last_insert_rowid(database, 0n)
+    return sqlite.c.sqlite3_get_autocommit(database) !== 0 || execute(sqlite, database, 'ROLLBACK') === 0
+  }
+
+  /** Lets the next statement handle a value as large as a whole schema. */
+  allowSchemaValues(): void {
+    this.#limit(LIMIT.value, MAX.schemaBytes)
   }
 
   /** What the connection knows of a text. */
@@ -125,17 +149,22 @@ export class InlineConnection implements FormSource {
     return undefined
   }
 
-  run(ready: NonNullable<Prepared['ready']>, read: ReadStatement, wanted: Wanted): JsonRows | MoveReason {
+  /** Why a statement cannot run with these arguments. Otherwise it must run next. */
+  refusalOf({ statement, valueMaxBytes }: Ready, { params = [], named }: Arguments): MoveReason | undefined {
     const { sqlite } = this.#engine
-    const { statement, columns, types, valueMaxBytes } = ready
-    if (read.describesOnly === true) return { count: 0, rows: '[]', columns, types }
-    const values = read.named === undefined ? read.params : [...read.params, ...Object.values(read.named)]
+    const values = named === undefined ? params : [...params, ...Object.values(named)]
     if (values.length !== sqlite.c.sqlite3_bind_parameter_count(statement)) return 'error'
-    if (read.named !== undefined && hasBareNames(read)) return 'statement'
-    const refusal = refusalOf(values, valueMaxBytes)
-    if (refusal !== undefined) return refusal
     this.#limit(LIMIT.value, valueMaxBytes)
     sqlite.lacks.hasCalledSystem = false
+    return refusalOfValues(values, valueMaxBytes)
+  }
+
+  run(ready: Ready, read: ReadStatement, wanted: Wanted): JsonRows | MoveReason {
+    const { sqlite } = this.#engine
+    const { statement, columns, types } = ready
+    if (read.describesOnly === true) return { count: 0, rows: '[]', columns, types }
+    const refusal = read.named !== undefined && hasBareNames(read) ? 'statement' : this.refusalOf(ready, read)
+    if (refusal !== undefined) return refusal
     const result = bindArguments(sqlite, statement, read) || writeRows(sqlite, ready, wanted)
     const outcome = typeof result === 'number' ? this.#reasonOfError() : result
     sqlite.c.sqlite3_reset(statement)
@@ -168,9 +197,9 @@ export class InlineConnection implements FormSource {
   }
 }
 
-export const schemaVersionOf = ({ header }: LiveFile): number => header.readInt32BE(DATABASE_HEADER.schemaVersionAt)
+export const schemaVersionOf = ({ header }: PageSource): number => header.readInt32BE(DATABASE_HEADER.schemaVersionAt)
 
-const refusalOf = (values: readonly SqlArgument[], valueMaxBytes: number): MoveReason | undefined => {
+const refusalOfValues = (values: readonly SqlArgument[], valueMaxBytes: number): MoveReason | undefined => {
   let bytes = 0
   for (const value of values) {
     // A reader process refuses such a text.

@@ -12,13 +12,13 @@ import type { MoveReason } from './moves.js'
 import { JSON_VALUES } from './write-rows.js'
 
 /** Loading a schema and compiling are paid once, so they get more time than a run. */
-const PREPARE_MS = 12
-/** Larger jobs go to a reader process at once. */
-const MAX = { statements: 32, sqlChars: 8_192, resultBytes: 256 * 1024 } as const
+export const PREPARE_MS = 12
+/** Larger jobs go to another process at once. */
+export const INLINE_MAX = { statements: 32, sqlChars: 8_192, resultBytes: 256 * 1024 } as const
 /** So many files get SQLite's page cache of 2 MB. Further files get a small one, which limits the memory of all together. */
 const CACHE = { largeFiles: 100, largeKiB: 2_000, smallKiB: 128 } as const
 /** When so much has been prepared, all connections start over. That bounds the memory of statements however large each is. */
-const KEPT_MAX_BYTES = 64 * 1024 * 1024
+export const KEPT_MAX_BYTES = 64 * 1024 * 1024
 /** What a column's name and type count for the limit of several results, beside their characters. */
 const COLUMN_BYTES = 8
 
@@ -47,7 +47,7 @@ export class InlineReads {
     if (refusal !== undefined) return refusal
     const opened = this.#open(job)
     if (opened === undefined) return 'file'
-    this.#module ??= loadModule()
+    this.#module ??= loadModule('reads')
     this.#engine ??= new InlineEngine(this.#module)
     const engine = this.#engine
     try {
@@ -124,7 +124,7 @@ export class InlineReads {
       if (failure !== undefined) return prepared.moves.onMoved(failure)
     }
     budget.start(budgetMs)
-    const limits = { rowsMax: job.limits.rowsMax, bytesMax: Math.min(job.limits.bytesMax, MAX.resultBytes) }
+    const limits = { rowsMax: job.limits.rowsMax, bytesMax: Math.min(job.limits.bytesMax, INLINE_MAX.resultBytes) }
     const results: JsonRows[] = []
     for (const [at, { ready, moves }] of texts.entries()) {
       const read = statements[at] as ReadStatement
@@ -159,9 +159,9 @@ export class InlineReads {
 const refusalOf = ({ statements, schema, budgetMs }: InlineJob): MoveReason | undefined => {
   if (budgetMs === 0) return 'budget'
   if (schema !== undefined) return 'statement'
-  if (statements.length > MAX.statements) return 'size'
+  if (statements.length > INLINE_MAX.statements) return 'size'
   for (const { sql, writtenSql = sql } of statements) {
-    if (sql.length > MAX.sqlChars) return 'size'
+    if (sql.length > INLINE_MAX.sqlChars) return 'size'
     if (writtenSql !== sql || !QUERY.test(sql)) return 'statement'
   }
   return undefined

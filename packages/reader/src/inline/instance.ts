@@ -4,16 +4,23 @@ import { type Exports, type Pointer, SqliteMemory } from '../wasm/sqlite-memory.
 
 const PAGE_BYTES = 64 * 1024
 /** The most is enough for the caches of all open files. */
-const MEMORY = { firstBytes: 8 * 1024 ** 2, mostBytes: 1024 ** 3 } as const
+const MEMORY = { firstBytes: 16 * 1024 ** 2, mostBytes: 1024 ** 3 } as const
 const NOT_IMPLEMENTED = 52
 
 /** The types of a function's parameters: `i` has 32 bits, and `j` has 64. The result has 32. */
 type Signature = `i${string}`
 
-/** Compiles the build that has the same version of SQLite as reader processes. A build of this package has a copy beside it. */
-export const loadModule = (): WebAssembly.Module => {
-  const beside = new URL('sqlite3-reads.wasm', import.meta.url)
-  const path = existsSync(beside) ? beside : createRequire(import.meta.url).resolve('sqlite-wasm-reads/sqlite3.wasm')
+/** Reads have the version of SQLite of reader processes, and views have that of rqlited. A program may have a copy beside it. */
+const BUILDS = {
+  reads: { copy: 'sqlite3-reads.wasm', from: 'sqlite-wasm-reads' },
+  views: { copy: 'sqlite3.wasm', from: '@sqlite.org/sqlite-wasm' },
+} as const
+
+/** Compiles a build of SQLite. */
+export const loadModule = (use: keyof typeof BUILDS): WebAssembly.Module => {
+  const { copy, from } = BUILDS[use]
+  const beside = new URL(copy, import.meta.url)
+  const path = existsSync(beside) ? beside : createRequire(import.meta.url).resolve(`${from}/sqlite3.wasm`)
   return new WebAssembly.Module(readFileSync(path))
 }
 

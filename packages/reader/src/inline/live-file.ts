@@ -12,6 +12,7 @@ import {
 import { checkWalIndex } from '../connection.js'
 import { ReadFailure } from '../read-failure.js'
 import type { DatabaseFile } from '../types.js'
+import { type PageSource, showAsVersion } from './page-source.js'
 
 const NO_LOG: WalIndex = { commits: 0, frames: 0, pages: 0, salts: '', copied: 0, copying: 0 }
 
@@ -21,12 +22,9 @@ const NO_LOG: WalIndex = { commits: 0, frames: 0, pages: 0, salts: '', copied: 0
  *
  * The process must keep no native connection to the file open: closing a descriptor would drop its locks.
  */
-export class LiveFile {
-  /** The header as SQLite must see it: without a write-ahead log, and with a change counter that follows the log's commits. */
+export class LiveFile implements PageSource {
   readonly header = Buffer.alloc(DATABASE_HEADER.bytes)
-  /** The size of the database. */
   bytes = 0
-  /** Grows with each refresh that finds other pages. */
   version = 0
   readonly #path: string
   readonly #descriptors: number[] = []
@@ -82,7 +80,6 @@ export class LiveFile {
     return state?.salts === this.#state.salts && state.copying <= this.#state.frames
   }
 
-  /** Fills `target` with bytes of one page, as they are stored. @returns false if the file ends before them */
   read(target: Uint8Array, at: number): boolean {
     const frame = this.#frames.get(Math.floor(at / this.#pageBytes) + 1)
     if (frame === undefined || this.#wal === undefined)
@@ -105,14 +102,9 @@ export class LiveFile {
   }
 
   #readHeader(): boolean {
-    const { header } = this
-    const { journalModeAt, changeCounterAt, validForAt } = DATABASE_HEADER
-    if (!this.read(header, 0)) return false
-    const hasPageCount = header.readUInt32BE(changeCounterAt) === header.readUInt32BE(validForAt)
+    if (!this.read(this.header, 0)) return false
     this.version += 1
-    header.fill(JOURNAL_MODE.rollback, journalModeAt, journalModeAt + 2)
-    header.writeUInt32BE(this.version >>> 0, changeCounterAt)
-    header.writeUInt32BE(hasPageCount ? this.version >>> 0 : 0, validForAt)
+    showAsVersion(this.header, this.version)
     return true
   }
 

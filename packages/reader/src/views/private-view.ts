@@ -1,7 +1,9 @@
 import { randomUUID } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ChildExit } from '@dbcluster/base'
+import type { Turns } from '../inline/turns.js'
 import { describeExit, isCausedByStatement } from '../process/exit-cause.js'
+import type { InlineView, InlineViews, Moved } from './inline/inline-views.js'
 import type { ViewResponse } from './messages.js'
 import type { Mark } from './pages/file-pages.js'
 import type { ViewJob, ViewResult, ViewSource, ViewStep } from './types.js'
@@ -25,6 +27,11 @@ export interface PrivateViewInit extends ViewSource {
   readonly tenant?: string | undefined
   /** The steps that bring a new connection to the state that the next job expects. They must do the same each time. @default none */
   readonly history?: () => readonly ViewStep[]
+  /**
+   * Lets cheap jobs run in the calling process. All of them are one transaction there, also if the history does not begin one.
+   * @default false @internal
+   */
+  readonly beginsHere?: boolean
 }
 
 /** A database as it was at the view's first job, with writes that stay private. */
@@ -37,25 +44,69 @@ export interface PrivateView {
   close(): void
 }
 
-/** A view whose connection in a process is only a cache. If that process is busy or gone, another one builds it again. */
+/** Where the jobs of views run. */
+export interface ViewComponents {
+  readonly pool: ViewPool
+  readonly inline: InlineViews
+  readonly turns: Turns
+}
+
+/** A view whose connection is only a cache. If its job is costly, or its process is busy or gone, another process builds it again. */
 export class PooledView implements PrivateView {
+  readonly #components: ViewComponents
   readonly #pool: ViewPool
   readonly #init: PrivateViewInit
   readonly #onClose: () => void
+  /** Until it moves to a view process. */
+  #here: InlineView | undefined
   #mark: Mark | undefined
   #home: { readonly process: ViewProcess; readonly id: string } | undefined
+  #isTransaction = false
   #isClosed = false
   /** Ends the job in progress. */
   #abort: (() => void) | undefined
 
-  constructor(pool: ViewPool, init: PrivateViewInit, onClose: () => void) {
-    this.#pool = pool
+  constructor(components: ViewComponents, init: PrivateViewInit, onClose: () => void) {
+    this.#components = components
+    this.#pool = components.pool
+    this.#here = init.beginsHere === true ? { source: init, writeMs: 0 } : undefined
     this.#init = init
     this.#onClose = onClose
   }
 
   async run(job: ViewJob): Promise<ViewResult> {
     const untilMs = performance.now() + job.timeLimitMs
+    const { turns } = this.#components
+    // A job that waits for a later turn fails only if its file is released, which closes the view.
+    const here =
+      this.#here &&
+      (turns.hasTime
+        ? this.#runHere(job)
+        : await turns.run(this.#init.path, async () => this.#runHere(job)).catch(() => undefined))
+    if (here !== undefined && !('reason' in here)) return here
+    const result = await this.#runInProcess(job, untilMs)
+    here?.onResult?.(result)
+    return result
+  }
+
+  #runHere(job: ViewJob): ViewResult | Moved | undefined {
+    const [view, { inline, turns }] = [this.#here, this.#components]
+    if (view === undefined) return undefined
+    const startedMs = performance.now()
+    if (view.mark === undefined) {
+      const history = this.#init.history?.() ?? []
+      this.#isTransaction = history.length > 0
+      if (history.length > 1 || history.some(({ sql }) => sql !== 'BEGIN')) return void this.reset()
+    }
+    const outcome = inline.run(view, job)
+    turns.use(performance.now() - startedMs)
+    this.#mark = view.mark
+    if (!('reason' in outcome)) return this.#isTransaction ? outcome : { ...outcome, isInTransaction: false }
+    this.reset()
+    return outcome
+  }
+
+  async #runInProcess(job: ViewJob, untilMs: number): Promise<ViewResult> {
     let wasLost = false
     for (let tries = 1; ; tries += 1) {
       const response = await this.#send(job, untilMs)
@@ -80,6 +131,8 @@ export class PooledView implements PrivateView {
   }
 
   reset(): void {
+    if (this.#here !== undefined) this.#components.inline.end(this.#here)
+    this.#here = undefined
     this.#home?.process.channel.notify('close', this.#home.id)
     this.#home = undefined
     this.#pool.unpin(this)
@@ -95,7 +148,7 @@ export class PooledView implements PrivateView {
 
   async #send(job: ViewJob, untilMs: number): Promise<ViewResponse | Lost> {
     this.#checkOpen()
-    const { tenant = '', history, ...source } = this.#init
+    const { tenant = '', history, beginsHere: _, ...source } = this.#init
     const process = await this.#pool.acquire({ tenant, path: source.path, home: this.#home?.process, view: this })
     const timeLimitMs = Math.max(0, untilMs - performance.now())
     let timer: NodeJS.Timeout | undefined

@@ -1,6 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises'
+import { DEFAULT_BUDGET_MS } from '../inline/budget.js'
+import { Turns } from '../inline/turns.js'
 import type { ReaderPoolInit } from '../process/reader-pool.js'
-import { PooledView, type PrivateView, type PrivateViewInit } from './private-view.js'
+import { InlineViews } from './inline/inline-views.js'
+import { PooledView, type PrivateView, type PrivateViewInit, type ViewComponents } from './private-view.js'
 import { ViewPool } from './view-pool.js'
 
 /** A checkpoint that can be postponed waits this long for open views, and any other checkpoint waits longer. */
@@ -11,18 +14,19 @@ const POLL_MS = 10
 
 /** The private views of all files, and their agreement with the checkpoints that would end them. */
 export class PrivateViews {
-  readonly #pool: ViewPool
+  readonly #components: ViewComponents
   readonly #open = new Map<PrivateView, { readonly path: string; readonly sinceMs: number }>()
   /** By path. Each resolves when its checkpoint is over. */
   readonly #checkpoints = new Map<string, Promise<void>>()
 
-  constructor(init: ReaderPoolInit) {
-    this.#pool = new ViewPool(init)
+  /** @param turns of all work in the calling process */
+  constructor(init: ReaderPoolInit, turns = new Turns()) {
+    this.#components = { pool: new ViewPool(init), inline: new InlineViews(init.budgetMs ?? DEFAULT_BUDGET_MS), turns }
   }
 
   /** Opens a view. That costs nothing until its first job. The caller must close it. */
   open(init: PrivateViewInit): PrivateView {
-    const view: PrivateView = new PooledView(this.#pool, init, () => this.#open.delete(view))
+    const view: PrivateView = new PooledView(this.#components, init, () => this.#open.delete(view))
     this.#open.set(view, { path: init.path, sinceMs: performance.now() })
     return view
   }
@@ -65,11 +69,13 @@ export class PrivateViews {
   /** Closes the views of a file. They hold no locks, so rqlited need not wait for them. */
   release(path: string): void {
     for (const [view, open] of this.#open) if (open.path === path) view.close()
+    this.#components.inline.release(path)
   }
 
   /** Closes all views, and ends all processes. */
   close(): Promise<void> {
     for (const view of this.#open.keys()) view.close()
-    return this.#pool.close()
+    this.#components.inline.release()
+    return this.#components.pool.close()
   }
 }

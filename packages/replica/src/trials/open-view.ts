@@ -26,6 +26,7 @@ export const openView = async (
     spillDirectory: transfersDirectory,
     tenant,
     history: replaySteps,
+    beginsHere: true,
   })
 }
 

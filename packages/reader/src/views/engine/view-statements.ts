@@ -1,10 +1,9 @@
 import { LruMap } from '@dbcluster/base'
 import { isWhole, type SqlValue } from '@dbcluster/protocol'
-import { BLOB, DONE, INTEGER, type Pointer, REAL, ROW, TEXT } from '../../wasm/sqlite-memory.js'
+import { BLOB, DONE, INTEGER, type Pointer, REAL, ROW, type SqliteMemory, TEXT } from '../../wasm/sqlite-memory.js'
 import { bindArguments, type Compiled, compile, execute } from '../../wasm/statements.js'
 import type { ViewRows, ViewStep } from '../types.js'
 import { ViewFailure } from '../view-failure.js'
-import type { WasmSqlite } from './wasm-sqlite.js'
 
 /** Prepared statements that a view keeps, and the characters of each. */
 const KEPT_MAX = 32
@@ -32,11 +31,11 @@ export interface Budget {
 
 /** Runs statements on one connection, with values as SQLite holds them. */
 export class ViewStatements {
-  readonly #sqlite: WasmSqlite
+  readonly #sqlite: SqliteMemory
   readonly #database: Pointer
   readonly #kept = new LruMap<Compiled>(KEPT_MAX, { onEvict: (prepared) => this.#finalize(prepared) })
 
-  constructor(sqlite: WasmSqlite, database: Pointer) {
+  constructor(sqlite: SqliteMemory, database: Pointer) {
     this.#sqlite = sqlite
     this.#database = database
   }
@@ -48,12 +47,21 @@ export class ViewStatements {
 
   /** Runs the statement of a step. @throws SqliteError; ViewFailure `rows`, `bytes` */
   run(step: ViewStep, budget: Budget): ViewRows {
-    const [{ c }, database] = [this.#sqlite, this.#database]
     const key = `${step.sql}\0${step.writtenSql ?? ''}`
     const isKept = key.length <= KEPT_MAX_CHARS && REUSABLE.test(key)
     if (!isKept) this.clear()
     const prepared = this.#kept.get(key) ?? this.#prepare(step)
     if (isKept) this.#kept.set(key, prepared)
+    try {
+      return this.runCompiled(prepared, step, budget)
+    } finally {
+      if (!isKept) this.#finalize(prepared)
+    }
+  }
+
+  /** The same for a statement that the caller keeps. */
+  runCompiled(prepared: Compiled, step: ViewStep, budget: Budget): ViewRows {
+    const [{ c }, database] = [this.#sqlite, this.#database]
     const { statement, columns, types } = prepared
     const earlierId = c.sqlite3_last_insert_rowid(database)
     if (step.reportsOwnId === true) c.sqlite3_set_last_insert_rowid(database, NO_ID)
@@ -66,7 +74,6 @@ export class ViewStatements {
     } finally {
       c.sqlite3_reset(statement)
       c.sqlite3_clear_bindings(statement)
-      if (!isKept) this.#finalize(prepared)
       if (c.sqlite3_last_insert_rowid(database) === NO_ID) c.sqlite3_set_last_insert_rowid(database, earlierId)
     }
   }

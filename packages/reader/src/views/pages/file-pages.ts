@@ -39,7 +39,7 @@ export class FilePages {
   readonly #descriptors: number[] = []
   readonly #frameHeader = Buffer.alloc(FRAME_HEADER.bytes)
   #mark: Mark = { stamp: '', log: EMPTY_LOG, content: '' }
-  #frames: ReadonlyMap<number, number> = new Map()
+  readonly #frames = new Map<number, number>()
 
   /**
    * @param mark @default the present state
@@ -66,9 +66,14 @@ export class FilePages {
     return this.#mark
   }
 
-  /** The size of the database, and what its header says. */
-  describe(): { readonly bytes: number; readonly applicationId: number; readonly isUtf8: boolean } {
-    const [{ frames, pages }, header] = [this.#mark.log, this.#header()]
+  /** The size of the database, and what its header says. @param header gets the header */
+  describe(header = Buffer.allocUnsafe(DATABASE_HEADER.bytes)): {
+    readonly bytes: number
+    readonly applicationId: number
+    readonly isUtf8: boolean
+  } {
+    const { frames, pages } = this.#mark.log
+    this.read(1, header)
     return {
       bytes: frames === 0 ? fstatSync(this.#main).size : pages * this.pageBytes,
       applicationId: header.readInt32BE(DATABASE_HEADER.applicationIdAt),
@@ -100,6 +105,14 @@ export class FilePages {
     if (!this.isIntact()) this.#findAgain(this.#mark)
   }
 
+  /** Moves on to the last commit. @returns whether its pages may differ. @throws ViewFailure `moved`, also if its log is gone */
+  moveOn(): boolean {
+    if (this.#wal === undefined || fstatSync(this.#wal.index).nlink === 0) throw moved()
+    const { stamp, content } = this.#mark
+    this.#moveToPresent()
+    return this.#mark.stamp !== stamp || this.#mark.content !== content
+  }
+
   /** Idempotent. */
   close(): void {
     for (const descriptor of this.#descriptors.splice(0)) closeSync(descriptor)
@@ -122,11 +135,11 @@ export class FilePages {
   }
 
   #moveTo(mark: Mark): void {
+    const [known, { salts, frames }] = [this.#mark.log, mark.log]
+    const from = salts === known.salts && frames >= known.frames ? known.frames : 0
+    if (from === 0) this.#frames.clear()
     this.#mark = mark
-    const frames = new Map<number, number>()
-    if (this.#wal !== undefined && !addFrames(this.#wal.index, { from: 0, to: mark.log.frames }, frames))
-      throw rebuilding()
-    this.#frames = frames
+    if (this.#wal !== undefined && !addFrames(this.#wal.index, { from, to: frames }, this.#frames)) throw rebuilding()
   }
 
   /** File times are coarse. But a checkpoint writes page 1 first, and each request of a node changes the header on it. */
