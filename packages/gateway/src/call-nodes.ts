@@ -33,7 +33,7 @@ export interface Caller extends Pick<HttpRequest, 'requestId' | 'onDisconnect'> 
   readonly credential: string
   /** @default the time limit of the operation */
   readonly timeoutMs?: number
-  /** The body of a single read. The result may then be the body of the response. @default none */
+  /** The body of a single statement. The result may then be the body of the response. @default none */
   readonly raw?: RawRequest | undefined
 }
 

@@ -1,5 +1,5 @@
 import { readPipeline } from '@dbcluster/libsql'
-import { LIBSQL_VALUES, singleReadOf, writeSingleRead } from '@dbcluster/libsql/internal'
+import { LIBSQL_VALUES, singleStatementOf, writeSingleRead, writeSingleValues } from '@dbcluster/libsql/internal'
 import { DbClusterError } from '@dbcluster/protocol'
 import type { RawForms } from '@dbcluster/protocol/internal'
 import { ENDPOINTS } from './endpoints/all.js'
@@ -8,24 +8,28 @@ import { parseJson, parseLibsqlJson } from './request/json.js'
 import type { Format } from './response/body.js'
 import { writeAnswer } from './response/results.js'
 
-const QUERY = ENDPOINTS.find(({ op }) => op === 'query') as Endpoint
+const endpointOf = (name: string): Endpoint => ENDPOINTS.find(({ op }) => op === name) as Endpoint
+const API = { query: endpointOf('query'), execute: endpointOf('execute') } as const
 
 const ofApi = (format: Format): RawForms[Format] => ({
-  read: (body, database) => Object.assign(QUERY.operation(parseJson(body), format), { database }),
-  write: (rows, meta) => writeAnswer(QUERY.respond(rows, format) as Record<string, unknown>, meta, format),
+  read: (body, { op, database }) => Object.assign(API[op].operation(parseJson(body), format), { database }),
+  write: (rows, meta) => writeAnswer(API.query.respond(rows, format) as Record<string, unknown>, meta, format),
+  written: (result, meta) => writeAnswer(API.execute.respond(result, format) as Record<string, unknown>, meta, format),
 })
 
-/** With these, a node answers the single reads that other nodes and gateways forward as they came. */
+/** With these, a node answers the single statements that other nodes and gateways forward as they came. */
 export const RAW_FORMS: RawForms = {
   plain: ofApi('plain'),
   tagged: ofApi('tagged'),
   libsql: {
-    read: (body, database) => {
-      const statement = singleReadOf(readPipeline(parseLibsqlJson(body)))
-      if (statement !== undefined) return { op: 'query', database, statement, json: 'arrays' }
-      throw new DbClusterError('INVALID_REQUEST', 'a forwarded pipeline is not a single read')
+    read: (body, { op, database }) => {
+      const statement = singleStatementOf(readPipeline(parseLibsqlJson(body)))
+      if (statement === undefined)
+        throw new DbClusterError('INVALID_REQUEST', 'a forwarded pipeline is not a single statement')
+      return op === 'query' ? { op, database, statement, json: 'arrays' } : { op, database, statement }
     },
     values: LIBSQL_VALUES,
     write: (rows, meta) => writeSingleRead(rows, meta.durationMs),
+    written: (result, meta) => writeSingleValues(result, meta.durationMs),
   },
 }

@@ -1,3 +1,9 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
-export { LIBSQL_VALUES, singleReadOf, writeSingleError, writeSingleRead, writeSingleValues } from './single-read.js'
+export {
+  LIBSQL_VALUES,
+  singleStatementOf,
+  writeSingleError,
+  writeSingleRead,
+  writeSingleValues,
+} from './single-statement.js'

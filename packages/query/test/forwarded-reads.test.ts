@@ -1,7 +1,14 @@
-import { type ClientResponse, decodeMessage, type JsonRows, type Operation } from '@dbcluster/protocol'
+import {
+  type ClientResponse,
+  DbClusterError,
+  decodeMessage,
+  type JsonRows,
+  type Operation,
+  type WriteResult,
+} from '@dbcluster/protocol'
 import { encodeWithBody, hasBody, RAW_MAX_CHARS, type RawForms } from '@dbcluster/protocol/internal'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
-import { elapse, leasedNodes, NAME, PERIOD_MS, READ } from './support/leased-nodes.js'
+import { elapse, leasedNodes, NAME, PERIOD_MS, READ, WRITE } from './support/leased-nodes.js'
 import { CREDENTIAL } from './support/world.js'
 
 beforeEach(() => void jest.useFakeTimers({ doNotFake: ['setImmediate', 'nextTick'] }))
@@ -9,7 +16,11 @@ afterEach(() => void jest.useRealTimers())
 
 /** Its bodies are only the SQL. */
 const FORM = {
-  read: (sql: string, database: string): Operation => ({ op: 'query', database, statement: { sql } }),
+  read: (sql: string, head: { op: 'query' | 'execute'; database: string }): Operation => ({
+    ...head,
+    statement: { sql },
+  }),
+  written: ({ rowsAffected }: WriteResult) => `changed ${rowsAffected}`,
   write: ({ rows }: JsonRows) => `rows\n${rows}`,
 }
 const FORMS: RawForms = { libsql: FORM, plain: FORM, tagged: FORM }
@@ -93,13 +104,45 @@ describe('a read that a follower forwards as it came', () => {
   })
 })
 
+describe('a write that a follower forwards as it came', () => {
+  const writeRaw = async ({ follower }: Nodes): Promise<ClientResponse> => {
+    const raw = { form: 'libsql', body: 'UPDATE t SET a = a + 1' } as const
+    const { response } = follower.service.answer('follower', { ...ABOUT, operation: WRITE, raw })
+    await elapse(100)
+    return response
+  }
+
+  test('gets the body of its response, and counts once with its rows', async () => {
+    const nodes = await afterWrite()
+    expect(await writeRaw(nodes)).toMatchObject({ result: { body: 'changed 1' } })
+    expect(nodes.counted).toMatchObject([{ peerId: 'follower', statements: [{ rowsChanged: 1 }] }])
+  })
+
+  test('is repeated as an operation if the other node has applied nothing', async () => {
+    const nodes = await afterWrite((peerId) => (peerId === 'leader' ? undefined : FORMS))
+    expect(await writeRaw(nodes)).toMatchObject({ result: { rowsAffected: 1 }, meta: { attempts: 2 } })
+    expect(nodes.files.leader).toBe(3)
+  })
+
+  test('is not repeated after a lost response', async () => {
+    const nodes = await afterWrite()
+    const { network } = nodes.follower.components
+    jest.spyOn(network, 'request').mockImplementation(async (_to, _protocol, payload) => {
+      await nodes.leader.service.handleForward({ from: 'follower', payload, signal: new AbortController().signal })
+      throw new DbClusterError('TIMEOUT', 'no response', { details: { outcome: 'unknown' } })
+    })
+    expect(await writeRaw(nodes)).toMatchObject({ error: { code: 'OUTCOME_UNKNOWN' } })
+    expect(nodes.files.leader).toBe(3)
+  })
+})
+
 describe('a body from a gateway', () => {
   const send = async (payload: Uint8Array) => {
     const { leader } = await afterWrite()
     const answer = await leader.service.handleClient({ from: 'app', payload, signal: new AbortController().signal })
     return hasBody(answer) ? Buffer.from(answer).toString() : decodeMessage(answer)
   }
-  const HEAD = { ...ABOUT, form: 'libsql', database: 'users' }
+  const HEAD = { ...ABOUT, form: 'libsql', op: 'query', database: 'users' }
 
   test('gets the body of its response', async () => {
     expect(await send(encodeWithBody(HEAD, RAW.body))).toMatch(/^\{"ok":true.*\nrows\n\[\[2\]\]$/)
@@ -109,6 +152,7 @@ describe('a body from a gateway', () => {
     ['a wrong credential', { credential: 'wrong' }, RAW.body, 'UNAUTHENTICATED'],
     ['a principal', { principal: { app: 'app', scope: 'admin', subject: 's' } }, RAW.body, 'INVALID_REQUEST'],
     ['an unknown form', { form: 'constructor' }, RAW.body, 'INVALID_REQUEST'],
+    ['another operation', { op: 'deleteDatabase' }, RAW.body, 'INVALID_REQUEST'],
     ['the name of another app', { database: '../other_users' }, RAW.body, 'INVALID_NAME'],
     ['too many characters', {}, RAW.body.padEnd(RAW_MAX_CHARS + 1), 'INVALID_REQUEST'],
     ['a write', {}, 'DELETE FROM t', 'SQL_NOT_A_READ'],

@@ -67,7 +67,10 @@ export const exchange = async <O extends OperationName>(
         : [CLIENT_PROTOCOL, { signal, timeoutMs, onSilent }]
     const payload =
       raw !== undefined && 'database' in operation && takingRaw.has(peerId)
-        ? encodeWithBody({ credential, requestId, timeoutMs, form: raw.form, database: operation.database }, raw.body)
+        ? encodeWithBody(
+            { credential, requestId, timeoutMs, form: raw.form, op: operation.op, database: operation.database },
+            raw.body,
+          )
         : encodeMessage(request)
     const answer = await network.request(peerId, protocol, payload, options)
     response = hasBody(answer) ? decodeRawResponse(answer) : decodeMessage(answer)

@@ -25,8 +25,11 @@ export const serveEndpoint = (endpoint: Endpoint, components: GuardComponents & 
     const timeoutMs = readTimeoutMs(headers, timeLimitOf(endpoint.op, components.config))
     const format = formatOf(headers)
     const { input, body } = await readInput(endpoint, request, admission, components)
-    const operation = withIdempotencyKey(endpoint.operation(input, format), headers)
-    const raw = operation.op === 'query' && body !== undefined ? { form: format, body } : undefined
+    const given = endpoint.operation(input, format)
+    const operation = withIdempotencyKey(given, headers)
+    // The body lacks a key from the header.
+    const isSingle = operation === given && (operation.op === 'query' || operation.op === 'execute')
+    const raw = isSingle && body !== undefined ? { form: format, body } : undefined
     const caller = { credential: admission.credential, requestId, timeoutMs, onDisconnect, raw }
     const read = operation.op === 'query' ? components.transport.readNow?.(operation, caller.credential) : undefined
     const { result, meta } = read ?? (await callNodes<OperationName>(components, operation, caller))

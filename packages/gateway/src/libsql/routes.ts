@@ -13,14 +13,14 @@ import {
 } from '@dbcluster/libsql'
 import {
   LIBSQL_VALUES,
-  singleReadOf,
+  singleStatementOf,
   writeSingleError,
   writeSingleRead,
   writeSingleValues,
 } from '@dbcluster/libsql/internal'
-import { DbClusterError, type ErrorBody, fromErrorBody, valuesOf } from '@dbcluster/protocol'
+import { DbClusterError, type ErrorBody, fromErrorBody, type RowsResult, valuesOf } from '@dbcluster/protocol'
 import { isRawResult } from '@dbcluster/protocol/internal'
-import { createSqlPlanner, isRead, type SqlPlanner } from '@dbcluster/sql'
+import { createSqlPlanner, isRead, type SqlPlanner, type StatementPlan } from '@dbcluster/sql'
 import { type CallComponents, callNodes } from '../call-nodes.js'
 import { createBufferedGuard, type GuardComponents } from '../guards/guards.js'
 import { readJsonText } from '../read-json-text.js'
@@ -37,6 +37,9 @@ const DATABASE_PREFIX = '/db/:database'
 /** Where requests arrive if the URL of a database lacks its last slash. */
 const WITHOUT_SLASH = ['/db/v1/execute', '/db/v1/batch', '/db/v2/pipeline', '/db/v3/pipeline']
 
+/** A quick filter, so that a write does not count as a read that has left the short way. */
+const MAY_READ = /^\s*(?:select|with|values)\b/i
+
 /** What a request works on. */
 interface Target extends CallComponents {
   readonly caller: DatabaseCaller
@@ -52,32 +55,38 @@ type Perform = (target: Target, body: unknown) => string | Promise<string>
 const open = (target: Target, baton: string | null | undefined): SqlStream =>
   new SqlStream({ executor: new NodeExecutor(target, target.caller), planner: target.planner }, readBaton(baton))
 
-/** Runs a list of requests. A single read needs no stream. */
+/** Runs a list of requests. A single statement needs no stream. */
 const pipeline: Perform = (target, body) => {
   const { transport, caller, planner } = target
   const given = readPipeline(body)
-  const statement = singleReadOf(given)
+  const statement = singleStatementOf(given)
   if (statement !== undefined) {
-    const operation = { op: 'query', database: caller.database, statement, json: 'arrays' } as const
-    const read = transport.readNow?.(operation, caller.credential, LIBSQL_VALUES)
+    const { database, credential } = caller
+    const query = { op: 'query', database, statement, json: 'arrays' } as const
+    const read = MAY_READ.test(statement.sql) ? transport.readNow?.(query, credential, LIBSQL_VALUES) : undefined
     if (read !== undefined) return writeSingleRead(read.result, read.meta.durationMs)
-    if (isPlannedRead(planner, statement.sql)) return readAtNodes(target, operation)
+    const plan = planOf(planner, statement.sql)
+    if (plan !== undefined) return runAtNodes(target, isRead(plan) ? query : { op: 'execute', database, statement })
   }
   return answerPipeline(open(target, given.baton), given.requests).then(writeMessage)
 }
 
-const readAtNodes = (target: Target, operation: OperationOf<'query'>): Promise<string> =>
-  callNodes<'query'>(target, operation, { raw: { form: 'libsql', body: target.text }, ...target.caller }).then(
-    ({ result, meta }) => (isRawResult(result) ? result.body : writeSingleValues(valuesOf(result), meta.durationMs)),
+const runAtNodes = (target: Target, operation: OperationOf<'query' | 'execute'>): Promise<string> =>
+  callNodes<'query' | 'execute'>(target, operation, {
+    raw: { form: 'libsql', body: target.text },
+    ...target.caller,
+  }).then(
+    ({ result, meta }) =>
+      isRawResult(result) ? result.body : writeSingleValues(valuesOf(result as RowsResult), meta.durationMs),
     writeSingleError,
   )
 
-/** The stream explains a refusal, and runs the writes that begin with WITH. */
-const isPlannedRead = (planner: SqlPlanner, sql: string): boolean => {
+/** The stream explains a refusal. */
+const planOf = (planner: SqlPlanner, sql: string): StatementPlan | undefined => {
   try {
-    return isRead(planner.plan(sql))
+    return planner.plan(sql)
   } catch {
-    return false
+    return undefined
   }
 }
 

@@ -30,6 +30,7 @@ export const RawClientHeadSchema = Type.Object(
   {
     ...ABOUT_REQUEST,
     form: Type.Unsafe<RawRequest['form']>({ enum: ['libsql', 'plain', 'tagged'] }),
+    op: Type.Unsafe<'query' | 'execute'>({ enum: ['query', 'execute'] }),
     database: Type.String(),
   },
   { additionalProperties: false },

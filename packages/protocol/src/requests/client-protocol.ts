@@ -18,8 +18,8 @@ export interface ClientRequest {
 }
 
 /**
- * The HTTP body of a single read, as its client has sent it. From level 6 on, it can take the place of the operation in a request to a
- * node. If that node can read at once, it responds with a `RawResult`, and otherwise with the usual result.
+ * The HTTP body of a single statement, as its client has sent it. From level 6 on, it can take the place of the operation in a request to a
+ * node. That node responds with a `RawResult` if it can read at once, or if the result of a write is small. Otherwise it sends the usual result.
  */
 export interface RawRequest {
   readonly form: 'libsql' | 'plain' | 'tagged'

@@ -1,6 +1,8 @@
 import type { JsonRows, ValueFormat } from '../encoding/json-rows.js'
 import type { Operation } from '../operations/declaration.js'
+import type { WriteResult } from '../operations/sql.js'
 import type { ClientResponse, RawRequest, ResultMeta } from './client-protocol.js'
+import type { RawHead } from './client-protocol-schema.js'
 
 /** A longer body is forwarded as an operation, so that it is parsed only where it has arrived. */
 export const RAW_MAX_CHARS = 8 * 1024
@@ -10,16 +12,20 @@ export interface RawResult {
   readonly body: string
   /** The number of rows. */
   readonly count: number
+  readonly rowsAffected?: number
 }
 
 /** How the HTTP API reads and writes the bodies of each form. */
 export type RawForms = {
   readonly [F in RawRequest['form']]: {
-    /** @throws DbClusterError if the body is not a single read */
-    read(body: string, database: string): Operation
+    /** @throws DbClusterError if the body is not a single statement */
+    read(body: string, head: Pick<RawHead, 'op' | 'database'>): Operation
     /** How `write` needs the values. @default JSON */
     readonly values?: ValueFormat
+    /** The response to a read. */
     write(rows: JsonRows, meta: ResultMeta): string
+    /** The response to a write. */
+    written(result: WriteResult, meta: ResultMeta): string
   }
 }
 
@@ -44,7 +50,7 @@ export const decodeWithBody = (message: Uint8Array): { readonly head: unknown; r
   return { head: JSON.parse(text.slice(0, Math.max(0, end))), body: text.slice(end + 1) }
 }
 
-/** Decodes a response that {@link hasBody}. Its head is the response with only the `count` of its result. */
+/** Decodes a response that {@link hasBody}. Its head is the response without the `body` of its result. */
 export const decodeRawResponse = (message: Uint8Array): ClientResponse => {
   const { head, body } = decodeWithBody(message)
   const response = head as ClientResponse & { readonly result: object }

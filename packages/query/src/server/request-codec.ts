@@ -8,6 +8,7 @@ import {
   encodeMessage,
   type ForwardRequest,
   ForwardRequestSchema,
+  type WriteResult,
 } from '@dbcluster/protocol'
 import {
   decodeWithBody,
@@ -19,10 +20,13 @@ import {
   type RawForms,
   RawForwardHeadSchema,
   type RawHead,
+  type RawResult,
 } from '@dbcluster/protocol/internal'
 
 /** A character takes up to three bytes, and the head has a credential or a list of databases. */
 const RAW_MAX_BYTES = 3 * RAW_MAX_CHARS + 256 * 1024
+/** The largest rows of a write that get a body, and what each value counts beside its own bytes. */
+const [WRITTEN_MAX_BYTES, VALUE_BYTES] = [64 * 1024, 32]
 
 /** Decodes and checks the requests of peers, and encodes the responses. Each request has an operation, or the body of an HTTP request. */
 export class RequestCodec {
@@ -52,17 +56,40 @@ export class RequestCodec {
   }
 
   /** A gateway learns from `takesRaw` that it may send bodies to this node. */
-  encode(response: ClientResponse): Uint8Array {
-    if (response.ok && isRawResult(response.result))
-      return encodeWithBody({ ...response, result: { count: response.result.count } }, response.result.body)
-    return encodeMessage(this.#forms === undefined ? response : { takesRaw: true, ...response })
+  encode(response: ClientResponse, request: ClientRequest | undefined): Uint8Array {
+    const raw = response.ok ? this.#rawResultOf(response, request) : undefined
+    if (raw === undefined) return encodeMessage(this.#forms === undefined ? response : { takesRaw: true, ...response })
+    const { body, ...result } = raw
+    return encodeWithBody({ ...response, result }, body)
   }
 
-  #requestOf({ form, database, ...request }: RawHead, body: string): ClientRequest {
+  #rawResultOf(
+    { result, meta }: ClientResponse & { readonly ok: true },
+    request: ClientRequest | undefined,
+  ): RawResult | undefined {
+    if (isRawResult(result)) return result
+    if (request?.raw === undefined || request.operation.op !== 'execute') return undefined
+    const { rows = [], rowsAffected } = result as WriteResult
+    const body = isSmall(rows) ? this.#forms?.[request.raw.form].written(result as WriteResult, meta) : undefined
+    return body === undefined ? undefined : { body, count: rows.length, rowsAffected }
+  }
+
+  #requestOf({ form, op, database, ...request }: RawHead, body: string): ClientRequest {
     // The sender retries after this error, and then sends the operation.
     if (this.#forms === undefined) throw new DbClusterError('NOT_REPLICA', 'this node reads no bodies of HTTP requests')
-    return { operation: this.#forms[form].read(body, database), raw: { form, body }, ...request }
+    return { operation: this.#forms[form].read(body, { op, database }), raw: { form, body }, ...request }
   }
+}
+
+/** JSON can take several times the bytes of CBOR, so large rows might not fit in a message. */
+const isSmall = (rows: NonNullable<WriteResult['rows']>): boolean => {
+  let bytes = 0
+  for (const row of rows) {
+    for (const value of row)
+      bytes += VALUE_BYTES + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 0)
+    if (bytes > WRITTEN_MAX_BYTES) return false
+  }
+  return true
 }
 
 const split = (payload: Uint8Array): ReturnType<typeof decodeWithBody> => {

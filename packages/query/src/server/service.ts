@@ -239,7 +239,10 @@ export class QueryService {
     })
     if (!response.ok) return encodeMessage(withOwnTimes(served, response))
     try {
-      return this.#codec.encode(withOwnTimes(served, { ...response, result: await withBytes(response.result) }))
+      return this.#codec.encode(
+        withOwnTimes(served, { ...response, result: await withBytes(response.result) }),
+        served.request,
+      )
     } catch (error) {
       return encodeMessage(failureOf(this.#node.logger, error, served.request?.requestId))
     }

@@ -91,9 +91,9 @@ const encodeForward = (
   { principal, hops, request: { requestId } }: RequestContext,
   { operation, raw, timeoutMs }: Pick<ClientRequest, 'operation' | 'raw' | 'timeoutMs'>,
 ): Uint8Array => {
-  if (raw === undefined || operation.op !== 'query')
+  if (raw === undefined || (operation.op !== 'query' && operation.op !== 'execute'))
     return encodeMessage({ principal, hops: hops + 1, request: { requestId, timeoutMs, operation } })
-  const request = { requestId, timeoutMs, form: raw.form, database: operation.database }
+  const request = { requestId, timeoutMs, form: raw.form, op: operation.op, database: operation.database }
   return encodeWithBody({ principal, hops: hops + 1, request }, raw.body)
 }
 

@@ -1,4 +1,4 @@
-import { type JsonRows, type Operation, type RowsResult, toDbClusterError } from '@dbcluster/protocol'
+import { type JsonRows, type Operation, type RowsResult, toDbClusterError, type WriteResult } from '@dbcluster/protocol'
 import type { ValueFormat } from '@dbcluster/protocol/internal'
 import { isAboutRequest, writeError } from './errors.js'
 import { writeColumns, writeResult } from './results.js'
@@ -7,8 +7,8 @@ import type { WirePipeline } from './wire.js'
 
 type SentStatement = Extract<Operation, { readonly op: 'query' }>['statement']
 
-/** A quick filter, so that writes are not planned twice. The planner makes the final decision. */
-const MAY_READ = /^\s*(?:select|with|values)\b/i
+/** Other statements may change the state of their stream. */
+const ON_ROWS = /^\s*(?:select|with|values|insert|update|delete|replace)\b/i
 
 /** The values as {@link writeValue} and {@link writeMessage} write them. */
 export const LIBSQL_VALUES: ValueFormat = {
@@ -19,12 +19,12 @@ export const LIBSQL_VALUES: ValueFormat = {
   blob: (value) => writeMessage(writeValue(value, false)),
 }
 
-/** The statement of a pipeline that opens a stream, reads, and closes it. Most requests of an application are like that. */
-export const singleReadOf = ({ baton, requests }: WirePipeline): SentStatement | undefined => {
+/** The statement of a pipeline that opens a stream, reads or writes rows, and closes it. Most requests of an application are like that. */
+export const singleStatementOf = ({ baton, requests }: WirePipeline): SentStatement | undefined => {
   const [first, second] = requests
   if (typeof baton === 'string' || first?.type !== 'execute' || second?.type !== 'close') return undefined
   const { sql, want_rows } = first.stmt
-  if (typeof sql !== 'string' || want_rows === false || !MAY_READ.test(sql)) return undefined
+  if (typeof sql !== 'string' || want_rows === false || !ON_ROWS.test(sql)) return undefined
   try {
     return { sql, args: readArguments(first.stmt) as unknown[], types: true }
   } catch {
@@ -47,11 +47,11 @@ export const writeSingleRead = (result: JsonRows, durationMs: number): string =>
   return responseOf(executed(`{"cols":${columns},"rows":${result.rows},${counts},"query_duration_ms":${durationMs}}`))
 }
 
-/** The same for a read that has taken the long way. */
-export const writeSingleValues = (rows: RowsResult, durationMs: number): string =>
+/** The same for a write, and for a read that has taken the long way. */
+export const writeSingleValues = (rows: RowsResult | WriteResult, durationMs: number): string =>
   responseOf(executed(writeMessage(writeResult({ rowsAffected: 0, lastInsertId: 0, durationMs, ...rows }, true))))
 
-/** The same for a read that has failed. @throws DbClusterError the error itself, if the HTTP status has to report it */
+/** The same for a statement that has failed. @throws DbClusterError the error itself, if the HTTP status has to report it */
 export const writeSingleError = (thrown: unknown): string => {
   const error = toDbClusterError(thrown)
   if (isAboutRequest(error)) throw error
