@@ -36,6 +36,23 @@ test('a burst of writes needs one recall and one response', async () => {
   expect([counts.packets - packets, events]).toEqual([2, [...RECALL, 'execute', 'execute', 'execute']])
 })
 
+test('while a database is written to steadily, followers get no leases and hear of no write', async () => {
+  const { write, read, files, events } = await withLease()
+  const writeAndRead = async (): Promise<string> => {
+    await write().then(() => elapse(100))
+    files.follower = files.leader
+    for (let count = 0; count < 5; count += 1) await read()
+    return read()
+  }
+  for (let count = 0; count < 6; count += 1) await writeAndRead()
+  events.length = 0
+  for (let count = 0; count < 20; count += 1) expect(await writeAndRead()).toMatch(/^leader/)
+  expect(events.filter((event) => event !== 'execute').length).toBeLessThan(5)
+  expect(events).not.toContain('recall to follower')
+  for (let count = 0; count < 3; count += 1) await read().then(() => elapse(PERIOD_MS))
+  expect(await read()).toMatch(/^follower/)
+})
+
 test('a follower that stops while its request waits does not delay the next write', async () => {
   const { write, follower, faults } = await withLease()
   await write()

@@ -12,6 +12,8 @@ const CLAIM_PERIODS = 3
 const FENCE_LIMIT_MS = 10_000
 /** How long a follower pauses before it requests a lease again. The pause grows with each unsuccessful request. */
 const FOLLOWER_PAUSES = { firstMs: 50, maxMs: 1_000 } as const
+/** After so many refusals, a follower whose file keeps changing leaves out all but one in so many requests. */
+const WHILE_WRITTEN = { refusals: 3, everyRequests: 8 } as const
 /** How long a follower waits for its file to reach the version of a lease. */
 const CATCH_UP_MS = 250
 
@@ -52,6 +54,8 @@ export class DatabaseLease {
   #awaitedId: string | undefined
   #writes = 0
   #refusals = 0
+  /** The version of the file when the last request for a follower's lease was due. */
+  #dueAtVersion: number | undefined
   #requestAtMs = Number.NEGATIVE_INFINITY
 
   constructor(leases: StandingLeases, name: string) {
@@ -113,6 +117,10 @@ export class DatabaseLease {
     if (this.#mutexUsers > 0 || nowMs < this.#requestAtMs) return
     this.#requestAtMs = nowMs + backoffMs(this.#refusals, FOLLOWER_PAUSES)
     this.#refusals += 1
+    const [before, version] = [this.#dueAtVersion, versionHere()]
+    this.#dueAtVersion = version
+    const isInVain = held === undefined && this.#refusals > WHILE_WRITTEN.refusals && version !== before
+    if (isInVain && this.#refusals % WHILE_WRITTEN.everyRequests !== 0) return
     // If `held` exists, its data version differs from the file's. Request a new lease instead of waiting longer:
     // after a write with an unknown outcome, the file may be ahead of the lease, and would never match.
     if (held !== undefined) this.end()
