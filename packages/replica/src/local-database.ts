@@ -6,6 +6,7 @@ import type { DatabaseComponents } from './components.js'
 import type { Notebook } from './entries/notebook.js'
 import type { SentWrites } from './entries/sent-writes.js'
 import { SizeWatch } from './entries/size-limit.js'
+import type { Layout } from './entries/write-units.js'
 import { writeFailure } from './failures.js'
 import { mayReadAsleep } from './integrity.js'
 import { type LeaseHolder, LeaseHolders } from './leases/lease-holders.js'
@@ -17,9 +18,8 @@ import type { StandingLeases } from './leases/standing-leases.js'
 import { SchemaCache } from './lookups/schema-cache.js'
 import { checkWritable } from './restrictions.js'
 import { type Seal, sealOf } from './rewrite/seal.js'
-import { WriteLock } from './write-lock.js'
-import type { CommitQueue } from './writes/commit-queue.js'
-import { GroupCommit } from './writes/group-commit.js'
+import type { CommitSlots } from './writes/commit-slots.js'
+import { WriteQueue } from './writes/write-queue.js'
 
 /** How a request with writes is sent. */
 export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'returnsRows' | 'proof'> {
@@ -34,7 +34,7 @@ export interface CommitOptions extends Pick<ExecuteOptions, 'transaction' | 'ret
 interface Shared {
   readonly notebook: Notebook
   readonly leases: StandingLeases
-  readonly commits: CommitQueue
+  readonly commits: CommitSlots
 }
 
 /**
@@ -47,10 +47,8 @@ export class LocalDatabase {
   /** The path of the replica's SQLite file. */
   readonly path: string
   readonly leases: ReplicaLeases
-  /** An open transaction holds this lock to keep other writers out. */
-  readonly writeLock = new WriteLock()
-  /** Combines single-statement writes from several callers into one {@link commit}. */
-  readonly group: GroupCommit
+  /** Orders the clients' writes, and combines small ones into one {@link commit}. */
+  readonly queue: WriteQueue
   /** The time of the network. Writes take their time from it, because SQL can delete rows by their age. */
   readonly time: DatabaseComponents['time']
   readonly changes = new Changes()
@@ -80,11 +78,7 @@ export class LocalDatabase {
     this.#notebook = notebook
     this.time = components.time
     this.leases = new ReplicaLeases(components, name, leases)
-    this.group = new GroupCommit(
-      (statements, options) => this.commit(statements, options),
-      commits,
-      () => ({ proves: this.proves, nowMs: this.time.nowMs() }),
-    )
+    this.queue = new WriteQueue(this, commits)
     this.#processes = new LeaseHolders(this.path)
   }
 
@@ -109,6 +103,11 @@ export class LocalDatabase {
   /** Whether each write updates a checksum (the proof). A replica uses this checksum to detect that it has missed a write. */
   get proves(): boolean {
     return this.running?.hosted.proof !== undefined
+  }
+
+  /** The form and the time of the next entry of the Raft log. */
+  layout(): Layout {
+    return { proves: this.proves, nowMs: this.time.nowMs() }
   }
 
   /** Whether rqlited is running, or a task started by {@link whileAsleep} still uses the file. */

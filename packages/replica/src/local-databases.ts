@@ -8,7 +8,7 @@ import type { RunningReplica } from './leases/running-replica.js'
 import type { StandingLeases } from './leases/standing-leases.js'
 import { LocalDatabase } from './local-database.js'
 import { holdersOf, lineageKeyOf } from './placement.js'
-import { CommitQueue } from './writes/commit-queue.js'
+import { CommitSlots } from './writes/commit-slots.js'
 
 /** How long an unused {@link LocalDatabase} stays in memory if its replica is not running. This is longer than any request can last. */
 const UNUSED_MS = 10 * 60_000
@@ -31,14 +31,14 @@ export class LocalDatabases {
   readonly #entries = new Map<string, Entry>()
   readonly #byPath = new Map<string, LocalDatabase>()
   readonly #notebook = new Notebook()
-  readonly #commits: CommitQueue
+  readonly #commits: CommitSlots
   #sweptAtMs = monotonicMs()
 
   constructor(components: DatabaseComponents) {
     this.#components = components
     this.files = components.reader
     // For each commit that it leads, a machine also works on commits of other leaders.
-    this.#commits = new CommitQueue(Math.ceil(availableParallelism() / 2), components.isMachineBusy)
+    this.#commits = new CommitSlots(Math.ceil(availableParallelism() / 2), components.isMachineBusy)
     this.leases = components.createLeases({
       endReads: (name) => this.#entries.get(name)?.database.revoke(),
       onGrantRecalled: (name, terms) => this.get(name).leases.onGrantRecalled(terms),

@@ -104,6 +104,7 @@ describe('the history shows the caller, the statement as it was written, and its
   })
 
   test('of each caller in a group, and only once if the group has failed', async () => {
+    await node.run(execute('DROP TABLE child')).then(() => node.history())
     const subjects = ['key:k1', 'jwt */ DROP TABLE t; --', 'key:k1']
     const update = 'UPDATE t SET n = 1'
     const together = (sqls: readonly string[]) =>

@@ -108,24 +108,6 @@ test('an upsert that updates has no id of another insert, whatever words it cont
   expect(updated).toEqual({ rowsAffected: 1, lastInsertId: 0 })
 })
 
-test('a computed value, which may be of any size, is sent alone', async () => {
-  await together(execute('INSERT INTO t (name) VALUES (zeroblob(9)) RETURNING name'), execute('DELETE FROM t WHERE 0'))
-  expect(commits).toBe(2)
-})
-
-test.each([
-  ['is generated', 'AS (zeroblob(id))'],
-  ['has a computed default', 'DEFAULT (zeroblob(9))'],
-])('a returned column that %s may be of any size, so its insert is sent alone', async (_, definition) => {
-  await world.result(execute('DROP TABLE IF EXISTS wide'))
-  await world.result(execute(`CREATE TABLE wide (id INTEGER PRIMARY KEY, body ${definition})`))
-  const insert = execute('INSERT INTO wide (id) VALUES (NULL) RETURNING *')
-  await world.result(insert)
-  commits = 0
-  await together(insert, insert)
-  expect(commits).toBe(2)
-})
-
 test("an upsert into a table with the name of a function does not report another caller's id", async () => {
   await world.result(execute('CREATE TABLE changes (tag UNIQUE, exchanges)'))
   const upsert = execute("INSERT INTO changes(tag) VALUES ('changes()') ON CONFLICT (tag) DO UPDATE SET exchanges = 1")

@@ -29,13 +29,18 @@ const COLUMNS_MAX = 2_000
  * Columns are named `c0`, `c1`, …: take the names and their count from elsewhere (a wrong one is SQLite's
  * error `table _dbc has N values for M columns`, never wrong values). Undefined for what cannot be wrapped: PRAGMA,
  * EXPLAIN, writes with RETURNING, no columns, or more than 2,000.
+ * @param rowMaxBytes makes the statement fail at a larger row. It may have 100 columns then
  */
-export const wrapForExactValues = (plan: StatementPlan, columnCount: number): ExactRead | undefined => {
+export const wrapForExactValues = (
+  plan: StatementPlan,
+  columnCount: number,
+  rowMaxBytes?: number,
+): ExactRead | undefined => {
   if (plan.kind !== 'read' || plan.explain || columnCount < 1 || columnCount > COLUMNS_MAX) return undefined
   const columns = Array.from({ length: columnCount }, (_, at) => `c${at}`)
   const table = unusedName(plan.sql)
   const prefix = `WITH ${table}(${columns.join(',')}) AS (`
-  const values = columns.map((column) => `${exactColumn(column)} AS ${column}`)
+  const values = withRowGuard(columns.map(exactColumn), columns, rowMaxBytes).map((value, at) => `${value} AS c${at}`)
   // SQLite would compute an expression again wherever its column stands. With an OFFSET it does not.
   const rows = MAY_BE_RANDOM.test(plan.sql) ? `(SELECT * FROM ${table} LIMIT -1 OFFSET 0)` : table
   const tree = MAY_MIX.test(plan.sql) ? parse(plan.sql) : undefined
@@ -56,6 +61,19 @@ export const wrapForExactValues = (plan: StatementPlan, columnCount: number): Ex
     decodeRow: (row) => decodeExactRows([row], columnCount).rows[0] as SqlValue[],
   }
 }
+
+/** Result columns that fail if the values of their row have more bytes together. @param values the expressions that they show */
+export const withRowGuard = (
+  columns: readonly string[],
+  values: readonly string[],
+  maxBytes: number | undefined,
+): readonly string[] =>
+  maxBytes === undefined
+    ? columns
+    : columns.with(
+        0,
+        `iif(octet_length(concat(${values}))>${maxBytes},json_extract('{}','dbcluster large row'),${columns[0]})`,
+      )
 
 /**
  * An expression for a value in a form that rqlite does not convert. A finite real stays a number, and a text gets a `t` at its end.

@@ -1,4 +1,4 @@
-import { exactColumn, exactIntegerColumn, exactTextColumn } from './exact-values.js'
+import { exactColumn, exactIntegerColumn, exactTextColumn, withRowGuard } from './exact-values.js'
 import { asciiLower, quoteIdentifier } from './identifier.js'
 import { significantTokens } from './lexer.js'
 import { numberParameters } from './parameters.js'
@@ -110,22 +110,33 @@ export interface ExactReturning {
 }
 
 /** The last clause that was made for these columns. Statements with other values or times before it share it. */
-const EXACT_CLAUSES = new WeakMap<ReturnedColumns, { text: string; exact: string; rowidAt: number | undefined }>()
+const EXACT_CLAUSES = new WeakMap<
+  ReturnedColumns,
+  ReturnType<typeof exactClause> & { text: string; rowMaxBytes: number | undefined }
+>()
 
 /**
  * Replaces each column of RETURNING by an expression that rqlite does not convert. If `*` stands for other columns than these,
  * SQLite refuses the statement.
+ * @param rowMaxBytes makes the statement fail at a larger row. It may have 100 columns then
  */
-export const exactReturning = (plan: StatementPlan, returned: ReturnedColumns): ExactReturning => {
+export const exactReturning = (
+  plan: StatementPlan,
+  returned: ReturnedColumns,
+  rowMaxBytes?: number,
+): ExactReturning => {
   const known = EXACT_CLAUSES.get(returned)
   const text = known !== undefined && plan.sql.endsWith(known.text) ? known.text : clauseOf(plan).text
   const head = plan.sql.slice(0, -text.length)
   if (plan.parameters.uses.every(({ start }) => start < head.length)) {
-    const clause = known?.text === text ? known : { text, ...exactClause(plan, returned) }
+    const clause =
+      known?.text === text && known.rowMaxBytes === rowMaxBytes
+        ? known
+        : { text, rowMaxBytes, ...exactClause(plan, returned, rowMaxBytes) }
     EXACT_CLAUSES.set(returned, clause)
     return { plan: { ...plan, sql: head + clause.exact }, rowidAt: clause.rowidAt }
   }
-  const { exact, rowidAt } = exactClause(plan, returned)
+  const { exact, rowidAt } = exactClause(plan, returned, rowMaxBytes)
   const sql = head + exact
   const { uses } = numberParameters(sql, significantTokens(sql), plan.parameters.count)
   return { plan: { ...plan, sql, parameters: { ...plan.parameters, uses } }, rowidAt }
@@ -139,6 +150,7 @@ const ROWID_NAMES: readonly string[] = ['rowid', '_rowid_']
 const exactClause = (
   plan: StatementPlan,
   { columns, types, rowid }: ReturnedColumns,
+  rowMaxBytes: number | undefined,
 ): { readonly exact: string; readonly rowidAt: number | undefined } => {
   const { items, starWidth } = withoutStars(clauseOf(plan).items, columns)
   const isNew = rowid !== undefined
@@ -159,7 +171,12 @@ const exactClause = (
     const sameWidth = `WITH _dbc(${names})AS(SELECT*FROM main.${quoteIdentifier(plan.target ?? '')})SELECT 1 FROM _dbc`
     exact[0] = `iif(0,EXISTS(${sameWidth}),${exact[0]})`
   }
-  return { exact: `RETURNING ${exact.join(',')}${clauseOf(plan).tail}`, rowidAt }
+  const guarded = withRowGuard(
+    exact,
+    items.map(({ expression }) => expression),
+    rowMaxBytes,
+  )
+  return { exact: `RETURNING ${guarded.join(',')}${clauseOf(plan).tail}`, rowidAt }
 }
 
 const isNamed = (column: string, name: string): boolean => !ROWID_NAMES.includes(column) && column === asciiLower(name)

@@ -39,9 +39,11 @@ export const entryOf = (statements: readonly RqliteStatement[], isTransaction = 
 export interface NotedInit {
   readonly keepsHistory: boolean
   readonly maxSizeBytes?: number
+  /** @default false: rqlited runs all trials */
+  readonly hasViews?: boolean
 }
 
-/** The write path of a node, and the entries that it has sent to a real rqlited. It has no views, so rqlited runs all trials. */
+/** The write path of a node, and the entries that it has sent to a real rqlited. */
 export const notedDatabase = (replica: HostedReplica, init: NotedInit) => {
   const entries: LogEntry[] = []
   const client: HostedReplica['client'] = {
@@ -60,6 +62,7 @@ export const notedDatabase = (replica: HostedReplica, init: NotedInit) => {
       read: (...job) => reader.read(...job),
       schemaVersion: (of) => reader.schemaVersion(of),
       copy: async () => undefined,
+      ...(init.hasViews && { views: reader.views }),
     },
   })
   const components = { ...world.node, ...init }
@@ -69,8 +72,10 @@ export const notedDatabase = (replica: HostedReplica, init: NotedInit) => {
     entries,
     databases,
     /** @returns the result, or the code of the error */
-    async run(operation: DataOperation, { subject = 'key:k1' } = {}): Promise<unknown> {
-      const deadline = new Deadline(60_000)
+    async run(
+      operation: DataOperation,
+      { subject = 'key:k1', deadline = new Deadline(60_000) } = {},
+    ): Promise<unknown> {
       const principal = { app: 'app', scope: 'admin', subject } as const
       const context = { from: 'client', hops: 0 }
       const request = { record, operation, principal, deadline, context, ...checkStatements(components, operation) }

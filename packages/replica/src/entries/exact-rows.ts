@@ -10,7 +10,7 @@ import {
   wrapForExactValues,
 } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
-import { type Description, needsColumns } from '../reads/describe.js'
+import { type Columns, type Description, needsColumns } from '../reads/describe.js'
 import type { StatementOutcome } from '../results.js'
 import type { PlannedStatement } from './write-units.js'
 
@@ -18,23 +18,32 @@ import type { PlannedStatement } from './write-units.js'
 const REFUSED_MARKER = 'dbcluster refused this statement'
 const REFUSED = { sql: `SELECT json_extract('{}','${REFUSED_MARKER}')` }
 
+/** A statement in a group fails if its row has more bytes than this. So a response to a whole group has a bound. */
+export const GUARD = { bytes: 64 * 1024, columns: 100 } as const
+
 /** Matches the error that SQLite reports if {@link withExactRows} assumed the wrong number of columns. */
 const OTHER_COLUMNS = /^table _dbc\d* has \d+ values for/
 
 /**
  * Rewrites reads and RETURNING clauses so that rqlite returns their values exactly as SQLite stores them.
  * @param descriptions each statement's result columns, or undefined if its rows are not needed
+ * @param guards the statements that must fail if a row exceeds {@link GUARD}
  */
 export const withExactRows = (
   statements: readonly CheckedStatement[],
   descriptions: readonly (Description | undefined)[],
+  guards: readonly boolean[] = [],
 ): readonly PlannedStatement[] =>
   statements.map((statement, at) => {
     const description = descriptions[at]
     if (statement.refusal !== undefined) return refused(statement, statement.refusal)
     if (description === undefined || !needsColumns(statement)) return plain(statement)
     if ('error' in description) return refused(statement, description.error)
-    return statement.plan.returning ? exactWrite(statement, description) : exactRead(statement, description)
+    return (statement.plan.returning ? exactWrite : exactRead)(
+      statement,
+      description,
+      guards[at] ? GUARD.bytes : undefined,
+    )
   })
 
 // The object literals below put `...statement` last, because V8 is slow to add properties after a spread (microseconds for each).
@@ -61,22 +70,24 @@ const refused = (statement: CheckedStatement, error: DbClusterError): PlannedSta
   ...statement,
 })
 
-const exactRead = (statement: CheckedStatement, described: ReturnedColumns): PlannedStatement => {
+const exactRead = (statement: CheckedStatement, described: ReturnedColumns, rowMaxBytes?: number): PlannedStatement => {
   const { length } = described.columns
-  const exact = wrapForExactValues(statement.plan, length)
+  const exact = wrapForExactValues(statement.plan, length, rowMaxBytes)
   if (exact === undefined) throw new DbClusterError('INTERNAL', `a read with ${length} columns has no exact form`)
   const rows = (result: RqliteResult): RowsResult => rowsOf(statement, described, result.rows)
   return { bound: bindTyped(exact.plan, statement.args), rows, explain, ...statement }
 }
 
-const exactWrite = (statement: CheckedStatement, described: ReturnedColumns): PlannedStatement => {
-  const { plan, rowidAt } = exactReturning(statement.plan, described)
+const exactWrite = (statement: CheckedStatement, described: Columns, rowMaxBytes?: number): PlannedStatement => {
+  const { plan, rowidAt } = exactReturning(statement.plan, described, rowMaxBytes)
   const hasExtra = rowidAt === described.columns.length
   const rows = (result: RqliteResult): RowsResult =>
     rowsOf(statement, described, hasExtra ? result.rows.map((row) => row.slice(0, -1)) : result.rows)
-  // If each returned row is an inserted row, take the row count and the last rowid from those rows. This saves an extra query.
-  const hasCounts = rowidAt !== undefined && statement.setsRowid === true && statement.changed === undefined
+  // If each returned row is a changed row, and shows any new rowid, the rows give the counts. This saves an extra query.
+  const showsCounts = plan.isInsert ? rowidAt !== undefined && statement.setsRowid === true : described.isTable === true
+  const hasCounts = showsCounts && statement.changed === undefined
   const counts = (result: RqliteResult): Pick<RqliteResult, 'rowsAffected' | 'lastInsertId'> => {
+    if (!plan.isInsert) return { rowsAffected: result.rows.length, lastInsertId: 0 }
     const [id] = decodeExactRows([[result.rows.at(-1)?.[rowidAt ?? 0] ?? '0']], 1).rows[0] as [number | bigint]
     return { rowsAffected: result.rows.length, lastInsertId: id }
   }

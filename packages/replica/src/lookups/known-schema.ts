@@ -1,9 +1,11 @@
-import { Deadline } from '@dbcluster/base'
-import { DbClusterError, type RowsResult, toDbClusterError } from '@dbcluster/protocol'
+import { Deadline, LruMap } from '@dbcluster/base'
+import { DbClusterError, type RowsResult, splitInternalName, toDbClusterError } from '@dbcluster/protocol'
 import type { ReadStatement } from '@dbcluster/reader'
 import type { KnownSchema } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
 import { DEFINITIONS, schemaOfRows } from '../reads/definitions.js'
+import type { Columns } from '../reads/describe.js'
+import { type Effects, effectsOf } from './effects.js'
 import { readForWrite } from './read-for-write.js'
 
 /** The time limit for reading the schema. */
@@ -11,12 +13,46 @@ const READ_LIMIT_MS = 5_000
 
 const QUERY: ReadStatement = { sql: DEFINITIONS, params: [] }
 
+/** The limits of one database's cache of result columns: the number of entries, and their approximate size. */
+const COLUMNS_MAX = { entries: 500, chars: 512 * 1024, charsOfColumn: 128 } as const
+/** Databases of an app with equal definitions share one object, and so the rewrites of their texts. */
+const SHARED = new LruMap<KnownSchema>(100, { size: { max: 4 * 1024 * 1024, of: (_, key) => key.length } })
+
+/** The schema of a database at its leader, and what its writes have found out under it. */
+export interface LeaderSchema {
+  readonly known: KnownSchema
+  readonly effects: Effects
+  /** The result columns of statements. */
+  readonly columns: LruMap<Columns>
+}
+
 /** Returns the leader's schema, from the cache if possible. @throws DbClusterError `NOT_LEADER`, or the error from reading the schema */
-export const knownSchema = async (execution: Execution): Promise<KnownSchema> => {
+export const leaderSchema = async (execution: Execution): Promise<LeaderSchema> => {
   const { database, deadline, reader } = execution
   const { file } = await database.leaseForWrite('weak', deadline)
   database.schema.check(file, () => reader.schemaVersion(file))
-  return deadline.wait(database.schema.get('', () => readForAll(execution).then(schemaOfRows)))
+  return database.schema.peek<LeaderSchema>('') ?? deadline.wait(database.schema.get('', () => load(execution)))
+}
+
+/** Its tables and definitions. @throws DbClusterError as {@link leaderSchema} does */
+export const knownSchema = async (execution: Execution): Promise<KnownSchema> => (await leaderSchema(execution)).known
+
+const load = async (execution: Execution): Promise<LeaderSchema> => {
+  const result = await readForAll(execution)
+  const key = JSON.stringify([
+    splitInternalName(execution.database.name).app,
+    result.rows.map((row) => row.map(String)),
+  ])
+  const known = SHARED.get(key) ?? schemaOfRows(result)
+  SHARED.set(key, known)
+  const { entries, chars, charsOfColumn } = COLUMNS_MAX
+  return {
+    known,
+    effects: effectsOf(known),
+    columns: new LruMap<Columns>(entries, {
+      size: { max: chars, of: ({ columns }, text) => text.length + charsOfColumn * columns.length },
+    }),
+  }
 }
 
 /** Reads the schema once for all waiting requests. The read has its own deadline, so that one request's timeout does not fail the others. */

@@ -1,11 +1,9 @@
-import { LruMap } from '@dbcluster/base'
-import type { StatementPlan } from '@dbcluster/sql'
+import type { KnownSchema, StatementPlan } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import { isKnownToFail } from '../entries/exact-rows.js'
 import type { Execution } from '../execution.js'
 import { readFailure } from '../failures.js'
 import {
-  type Columns,
   type Description,
   describe,
   describedSql,
@@ -17,12 +15,8 @@ import {
   type SchemaSource,
 } from '../reads/describe.js'
 import { read } from '../reads/read.js'
+import { type LeaderSchema, leaderSchema } from './known-schema.js'
 import { readForWrite } from './read-for-write.js'
-
-/** The limits of one database's cache of column descriptions: the number of entries, and their approximate size. */
-const KEPT_MAX = 500
-const KEPT_MAX_CHARS = 512 * 1024
-const COLUMN_CHARS = 128
 
 /**
  * Returns a function that runs statements on the leader's SQLite file or, failing that, on a copy that has the schema but no rows.
@@ -62,6 +56,7 @@ export const resultColumns = async (
   execution: Execution,
   { given: statements, sent: rewritten }: Readonly<Record<'given' | 'sent', readonly CheckedStatement[]>>,
   from = 0,
+  schema?: LeaderSchema,
 ): Promise<readonly (Description | undefined)[]> => {
   const isWanted = (statement: CheckedStatement, at: number): boolean => at >= from && needsColumns(statement)
   const last = statements.findLastIndex(isWanted)
@@ -72,7 +67,8 @@ export const resultColumns = async (
     return isDefinition(one.plan) && !isKnownToFail(sent) ? { ...one.plan, onCopy: sent.onCopy } : undefined
   })
   try {
-    if (!needed.some((plan) => plan !== undefined && isDefinition(plan))) return await fromCache(execution, needed)
+    if (!needed.some((plan) => plan !== undefined && isDefinition(plan)))
+      return await fromCache(execution, schema ?? (await leaderSchema(execution)), needed)
     const found = await describe(
       schemaAtLeader(execution, true),
       needed.filter((plan) => plan !== undefined),
@@ -84,25 +80,38 @@ export const resultColumns = async (
   }
 }
 
-const createCache = async (): Promise<LruMap<Columns>> =>
-  new LruMap<Columns>(KEPT_MAX, {
-    size: { max: KEPT_MAX_CHARS, of: ({ columns }, key) => key.length + COLUMN_CHARS * columns.length },
-  })
+const withTarget = (
+  description: Description,
+  { returning, target = '' }: StatementPlan,
+  known: KnownSchema,
+): Description =>
+  'error' in description || !returning ? description : { isTable: known.has(target.toLowerCase()), ...description }
 
-const keyOf = (plan: StatementPlan): string =>
-  `${Number(plan.isInsert) + Number(plan.insertsEachRow)}${describedSql(plan)}`
+/** V8 hashes a string once, so a plan keeps its key. */
+const KEYS = new WeakMap<StatementPlan, string>()
+
+const keyOf = (plan: StatementPlan): string => {
+  let key = KEYS.get(plan)
+  if (key === undefined) {
+    key = `${Number(plan.returning) + Number(plan.isInsert) + Number(plan.insertsEachRow)}${describedSql(plan)}`
+    KEYS.set(plan, key)
+  }
+  return key
+}
 
 const fromCache = async (
   execution: Execution,
+  { columns: cache, known }: LeaderSchema,
   plans: readonly (StatementPlan | undefined)[],
 ): Promise<readonly (Description | undefined)[]> => {
-  const cache = await keptWithSchema(execution, 'result columns', createCache)
   const kept = plans.map((plan) => plan && cache.get(keyOf(plan)))
   const unknown = plans.filter((plan, at): plan is StatementPlan => plan !== undefined && kept[at] === undefined)
   if (unknown.length === 0) return kept
   const distinct = [...new Map(unknown.map((plan) => [keyOf(plan), plan])).values()]
   const descriptions = await describe(schemaAtLeader(execution, false), distinct)
-  const found = new Map(distinct.map((plan, at) => [keyOf(plan), descriptions[at] as Description]))
+  const found = new Map(
+    distinct.map((plan, at) => [keyOf(plan), withTarget(descriptions[at] as Description, plan, known)]),
+  )
   for (const [key, description] of found) if (!('error' in description)) cache.set(key, description)
   return plans.map((plan, at) => kept[at] ?? (plan && found.get(keyOf(plan))))
 }

@@ -1,16 +1,11 @@
 import type { DatabaseFile } from '@dbcluster/reader'
-import { WriteLock } from '../write-lock.js'
 
 /** The maximum number of cached lookups for one database. At the limit, the cache is emptied. */
 const ANSWERS_MAX = 1_000
-/** The timeout for acquiring the schema lock. It equals the maximum request timeout, so a waiting request reaches its own deadline first. */
-const LOCK_WAIT_MS = 600_000
 
 /** Caches the results of schema lookups for the writes to one database. The cache is emptied when SQLite's `schema_version` changes. */
 export class SchemaCache {
-  /** Keeps columns from changing during a write that returns rows. Such writes share the lock. ALTER and DROP hold it exclusively. */
-  readonly lock = new WriteLock(LOCK_WAIT_MS)
-  readonly #answers = new Map<string, Promise<unknown>>()
+  readonly #answers = new Map<string, { readonly loading: Promise<unknown>; value?: unknown }>()
   /** The file that {@link check} saw last. Each commit creates a new `DatabaseFile` object, so the same object implies the same schema. */
   #checkedFile: DatabaseFile | undefined
   #version: string | undefined
@@ -32,12 +27,20 @@ export class SchemaCache {
   /** Returns the cached value for a key, or loads it. Concurrent callers share one `load`, and a failure is not cached. */
   get<T>(key: string, load: () => Promise<T>): Promise<T> {
     const known = this.#answers.get(key)
-    if (known !== undefined) return known as Promise<T>
+    if (known !== undefined) return known.loading as Promise<T>
     if (this.#answers.size >= ANSWERS_MAX) this.#answers.clear()
-    const answer = load()
+    const answer = { loading: load() }
     this.#answers.set(key, answer)
-    answer.catch(() => this.#answers.get(key) === answer && this.#answers.delete(key))
-    return answer
+    answer.loading.then(
+      (value) => Object.assign(answer, { value }),
+      () => this.#answers.get(key) === answer && this.#answers.delete(key),
+    )
+    return answer.loading
+  }
+
+  /** The value for a key, if it has been loaded. */
+  peek<T>(key: string): T | undefined {
+    return this.#answers.get(key)?.value as T | undefined
   }
 
   clear(): void {

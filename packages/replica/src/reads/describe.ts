@@ -18,6 +18,8 @@ export type Description = Columns | { readonly error: DbClusterError }
 export interface Columns extends ReturnedColumns {
   /** Whether an `INSERT … RETURNING` may return a large value that comes from a column default or a generated column. */
   readonly mayBeLarge?: boolean
+  /** Whether a write goes to a table. SQLite does not count the rows of a view as changed. @default not known */
+  readonly isTable?: boolean
 }
 
 /** Runs statements that need only the schema, not the data. @returns the outcome of each statement */

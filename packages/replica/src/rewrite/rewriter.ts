@@ -11,7 +11,6 @@ import {
   checkReferences,
   checkTemporaryName,
   type Dialect,
-  deterministicStatement,
   HIDDEN_TABLES,
   isRead,
   type KnownSchema,
@@ -31,6 +30,7 @@ import {
   withoutHiddenTable,
   withVectorSearch,
 } from '@dbcluster/sql'
+import { preparedStatement } from '@dbcluster/sql/internal'
 import type { CheckedStatement } from '../check-statements.js'
 import { STAR } from '../entries/exact-rows.js'
 import type { Execution } from '../execution.js'
@@ -136,17 +136,20 @@ export class Rewriter {
 
   /**
    * Returns the rewritten form of each statement of the request.
-   * @param way where an open transaction's reads will run. `'withoutView'` means rqlited. The default is the transaction's private view
+   * @param given.schema the leader's schema, if the caller has just looked it up
+   * @param given.withoutView whether an open transaction's reads will run in rqlited, instead of its private view
    * @throws DbClusterError `NONDETERMINISTIC_SQL` and others, with `statementIndex`
    */
-  async rewrite(way?: 'withoutView'): Promise<readonly CheckedStatement[]> {
+  async rewrite(
+    given: { readonly schema?: KnownSchema | undefined; readonly withoutView?: true } = {},
+  ): Promise<readonly CheckedStatement[]> {
     const { statements } = this
     const { atomicity, earlier } = this.options
     const transaction = atomicity === 'transaction'
     const { foreignKeys, database } = this.execution
     const first = earlier?.state ?? FIRST_STATE
     const hasWrites = first.hasWrites || statements.some(({ plan }) => !isRead(plan))
-    const readDialect = way === undefined ? earlier?.readDialect : undefined
+    const readDialect = given.withoutView ? undefined : earlier?.readDialect
     const staysOnView = ({ plan }: CheckedStatement): boolean => readDialect !== undefined && isRead(plan)
     // In a transaction that writes, reads must be deterministic too. Otherwise a read could fail on just one replica, which alone would roll back.
     const fixesReads = transaction && hasWrites
@@ -157,7 +160,8 @@ export class Rewriter {
       usesCatalogTexts(one.plan) ||
       listsTables(one.plan) ||
       mayUseVectorIndex(one.plan)
-    let schema = first.schema ?? (statements.some(needsSchema) ? await this.#schema() : NOTHING_KNOWN)
+    let schema =
+      first.schema ?? (statements.some(needsSchema) ? (given.schema ?? (await this.#schema())) : NOTHING_KNOWN)
     let hides = first.hides || HIDDEN_TABLES.some((name) => schema.has(name))
     let { past, drawn } = first
     let usedChars = 0
@@ -201,7 +205,7 @@ export class Rewriter {
       const { randomNeeds, randomGuessBytes, triggers, definitions } = hints ?? {}
       const moment = statement.moment?.() ?? { nowMs: this.execution.database.time.nowMs(), randomBytes }
       const context = { schema, past, limits, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
-      const fix = ({ plan, args }: BoundPlan) => deterministicStatement(plan, args, context)
+      const fix = (bound: BoundPlan) => preparedStatement(bound, context)
       const made = dialect.rewriteAndFix(statement, schema, fix)
       drawn += made.randomBytes
       if (drawn > REQUEST_RANDOM_MAX_BYTES) throw tooRandom()

@@ -29,12 +29,14 @@ import { checkResultSize, firstFailure } from '../results.js'
 import { type Attempt, forCaller, rewriteAfter } from '../rewrite/attempts.js'
 import { ATTEMPTS_MAX, isGuess, Rewriter } from '../rewrite/rewriter.js'
 import { runProgram } from '../writes/run-program.js'
+import type { WriteLock } from '../writes/write-queue.js'
 import { commitFailure } from './commit-failure.js'
 import { ViewTrust } from './fallback/view-trust.js'
 import { runWithoutView } from './fallback/without-view.js'
 import { fixedMoment } from './fixed-moment.js'
 import { Journal } from './journal.js'
 import { partsOf, refusePartialFailure } from './parts.js'
+import { notFound } from './transaction-state.js'
 import { TransactionView } from './transaction-view.js'
 import { UnchangedData } from './unchanged-data.js'
 
@@ -74,7 +76,7 @@ export class OpenTransaction {
   readonly #trust: ViewTrust
   /** Call this when the transaction ends. Until then, the transaction counts as a running request and keeps the database awake. */
   readonly #leave: () => void
-  #unlock: (() => void) | undefined
+  #lock: WriteLock | undefined
   /** Detects changes by other writers. Undefined before the transaction's first statement. */
   #unchanged: UnchangedData | undefined
   #hasEnded = false
@@ -96,13 +98,13 @@ export class OpenTransaction {
 
   /** Whether the transaction blocks other writers. */
   get hasWriteLock(): boolean {
-    return this.#unlock !== undefined
+    return this.#lock !== undefined
   }
 
   /** Blocks other writers until the transaction ends. @throws DbClusterError `SQLITE_BUSY`, `SQLITE_BUSY_SNAPSHOT`, `TIMEOUT`, `CANCELLED` */
   async takeWriteLock(execution: Execution): Promise<void> {
     if (this.hasWriteLock) return
-    this.#unlock = await this.database.writeLock.acquire('exclusive', execution.deadline)
+    this.#lock = await this.database.queue.takeLock('transaction', execution.deadline)
     if (this.#hasEnded) this.end()
     if (this.#view.version === undefined) return
     const { rows } = await readForWrite(execution, { sql: READ_VERSION, params: [] })
@@ -116,8 +118,8 @@ export class OpenTransaction {
     this.#hasEnded = true
     this.#journal.close()
     this.#view.close()
-    this.#unlock?.()
-    this.#unlock = undefined
+    this.#lock?.end()
+    this.#lock = undefined
     this.#leave()
   }
 
@@ -146,17 +148,18 @@ export class OpenTransaction {
   }
 
   async #commit(execution: Execution): Promise<void> {
-    const [{ writes }, { version }] = [this.#journal, this.#view]
+    const [{ writes }, { version }, lock] = [this.#journal, this.#view, this.#lock]
     if (writes.length === 0) {
       // There is nothing to commit, but the transaction's reads relied on a lease, which a faulty clock can keep valid for too long.
       // To rule out stale reads, confirm through Raft that this replica is still the leader.
       if (this.#unchanged !== undefined) await this.database.leaseForWrite('strong', execution.deadline)
       return
     }
+    if (lock === undefined) throw notFound('rolledBack')
     if (version === undefined) throw new DbClusterError('INTERNAL', 'the writes did not run before their commit')
     const statements = [...writes, ...new TemporaryTables(execution.planner, writes).drops()]
     const program = { statements, atomicity: 'transaction', foreignKeys: !this.#suspendsForeignKeys, version } as const
-    const failure = firstFailure(await runProgram(execution, program))
+    const failure = firstFailure(await runProgram(execution, program, lock))
     if (failure !== undefined) throw commitFailure(execution, failure.error)
   }
 
@@ -234,7 +237,7 @@ export class OpenTransaction {
   async #attemptWithoutView(execution: Execution, rewriter: Rewriter): Promise<OpenAttempt> {
     const [view, { writes: earlier }, { hasWriteLock }] = [this.#view, this.#journal, this]
     for (let attempts = 1; ; attempts += 1) {
-      const statements = await rewriter.rewrite('withoutView')
+      const statements = await rewriter.rewrite({ withoutView: true })
       const ran = await runWithoutView(execution, { earlier, statements, version: view.version, hasWriteLock })
       view.version = ran.version
       const failure = firstFailure(ran.outcomes)

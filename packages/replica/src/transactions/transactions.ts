@@ -199,7 +199,7 @@ export class Transactions {
     const name = randomBytes(16).toString('hex')
     const idleSinceMs = performance.now()
     const check = (): void => {
-      const isWanted = open.hasWriteLock && open.database.writeLock.isWanted
+      const isWanted = open.hasWriteLock && open.database.queue.isWanted
       if (isWanted || this.#isInTheWay(held) || performance.now() - idleSinceMs >= IDLE_MS) this.#expire(held)
       else idle.timer = setTimeout(check, IDLE_WANTED_MS / 4)
     }

@@ -1,11 +1,12 @@
 import { LruMap } from '@dbcluster/base'
 import { CLOCK_QUERY, type StatementPlan, significantTokens, withoutReturning } from '@dbcluster/sql'
 import type { Execution } from '../execution.js'
+import type { LeaderSchema } from '../lookups/known-schema.js'
 import { innerLoops, isExactSearch, type Loop, loopsOf, type Routine, routinesOf } from './bytecode.js'
 import { inspect } from './open-view.js'
 
-/** A statement's worst-case cost: a few index lookups (`lookups`), one scan (`pass`), or possibly more than one scan (`unbounded`). */
-export type Cost = 'lookups' | 'pass' | 'unbounded'
+/** A statement's worst-case cost: one row by its key (`row`), a few index lookups (`lookups`), one scan (`pass`), or possibly more (`unbounded`). */
+export type Cost = 'row' | 'lookups' | 'pass' | 'unbounded'
 
 /** The size limits of one database's cost cache, in entries and in characters of SQL. */
 const KEPT_MAX = 500
@@ -20,13 +21,26 @@ export const HAS_QUERY = /\bselect\b|^with\b|^update\b.*\bfrom\b|\bin\b\s*[^\s(]
 /** Matches the SQLite opcodes that prevent a cost estimate, because they hide how loops are nested or how often a row is visited. */
 const INDIRECT = /^(?:InitCoroutine|Gosub|OpenDup|OpenAutoindex)$/
 
-/** Estimates the costs of statements from their bytecode, and caches the estimates. An instance is valid only until the schema changes. */
-export class ShapeCosts {
+/** For when foreign keys are enforced, and for when they are not. Databases cannot share them, because statistics change plans. */
+const KNOWN = new WeakMap<LeaderSchema, Readonly<Record<'withKeys' | 'withoutKeys', ShapeCosts>>>()
+
+/** The worst-case cost of each statement. @throws DbClusterError `NOT_LEADER`, `TIMEOUT` */
+export const costsOf = (
+  execution: Execution,
+  schema: LeaderSchema,
+  plans: readonly StatementPlan[],
+): Promise<readonly Cost[]> => {
+  const known = KNOWN.get(schema) ?? { withKeys: new ShapeCosts(), withoutKeys: new ShapeCosts() }
+  KNOWN.set(schema, known)
+  return known[execution.foreignKeys ? 'withKeys' : 'withoutKeys'].of(execution, plans)
+}
+
+/** Estimates the costs of statements from their bytecode, and caches the estimates. */
+class ShapeCosts {
   readonly #byShape = new LruMap<Cost>(KEPT_MAX, { size: { max: KEPT_MAX_CHARS, of: (_, shape) => shape.length } })
   /** Caches costs by plan object, to avoid tokenizing a statement again. This works because the planner returns the same object for the same SQL. */
   readonly #byPlan = new WeakMap<StatementPlan, Cost>()
 
-  /** Returns the worst-case cost of each statement. @throws DbClusterError `NOT_LEADER`, `TIMEOUT` */
   async of(execution: Execution, plans: readonly StatementPlan[]): Promise<readonly Cost[]> {
     const unknown = plans.filter((plan) => !this.#byPlan.has(plan))
     if (unknown.length > 0) await this.#learn(execution, [...new Set(unknown)])
@@ -77,12 +91,19 @@ const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Co
     calls > CALLS_MAX
       ? 'unbounded'
       : costOfLoops(routines, (_, { source }) => source?.opcode === 'VOpen' && source.p4 === clock)
+  if (cost === 'lookups' && takesOneRow(routines[0] ?? [])) return 'row'
   // Detect a DELETE without subqueries or triggers. Triggers and foreign key actions both compile to subroutines, but only triggers are named (`p4`).
   const onlyCascades =
     /^DELETE/i.test(shape) && !HAS_QUERY.test(shape) && routines.slice(1).every(([first]) => !first?.p4)
   // Rate a cascading delete as one scan if it finds its child rows by index. Even a deep cascade deletes each row only once.
   return cost === 'unbounded' && onlyCascades && costOfLoops(routines, isExactSearch) !== 'unbounded' ? 'pass' : cost
 }
+
+/** `Clear` deletes all rows at once. A shape has no RETURNING, which would visit them. */
+const takesOneRow = (routine: Routine): boolean =>
+  loopsOf(routine).length === 0 &&
+  routine.every(({ opcode }) => opcode !== 'Clear' && opcode !== 'VOpen' && opcode !== 'VUpdate') &&
+  routine.filter(({ opcode }) => opcode === 'ResultRow').length <= 1
 
 const costOfLoops = (routines: readonly Routine[], isFree: (routine: Routine, loop: Loop) => boolean): Cost => {
   const [own, ...called] = routines.map((routine): Cost => {

@@ -1,77 +1,99 @@
+import type { CheckedStatement } from '../check-statements.js'
 import { limitEach, limitTogether } from '../entries/size-limit.js'
 import type { Execution } from '../execution.js'
+import { leaderSchema } from '../lookups/known-schema.js'
 import type { Program } from '../program.js'
-import { needsColumns } from '../reads/describe.js'
-import type { StatementOutcome } from '../results.js'
+import { isDefinition } from '../reads/describe.js'
 import { forCaller, rewriteAfter } from '../rewrite/attempts.js'
 import { isGuess, Rewriter } from '../rewrite/rewriter.js'
 import { needsTrial } from '../trials/needs-trial.js'
 import { tryGuesses, tryProgram } from '../trials/try-program.js'
-import type { LockMode } from '../write-lock.js'
-import { commitProgram } from './commit-program.js'
 import { schemaToKeep, withExactCodes } from './exact-codes.js'
+import { asSmallWrite } from './small-write.js'
+import { loneWriteOf, memberOf } from './to-write.js'
 import { checkWithoutForeignKeys } from './without-foreign-keys.js'
+import type { Committed, Outcomes, Way } from './write.js'
+import type { WriteLock } from './write-queue.js'
 
 /**
  * Runs a write on the leader's node. Every write goes through these stages:
  *
  * ```text
- * request ─▶ 1 try ─▶ 2 lock ─▶ 3 rewrite ─▶ 4 commit ─▶ 5 explain ─▶ outcomes
- *                                   ▲            │
- *                                   └────────────┘ a wrong guess; nothing was applied
+ *               ┌── a change of the schema was ahead, or a guarded member's group has failed ──┐
+ *               ▼                                                                              │
+ * request ─▶ 1 look up ─▶ 2 try ─▶ 3 wait ─▶ 4 rewrite ─▶ 5 commit ────────────────────────────┴─▶ 6 explain ─▶ outcomes
+ *                                                ▲            │
+ *                                                └────────────┘ a wrong guess
  * ```
  *
- * @returns the outcome of each statement. For a transaction, the list ends at the first failure
+ * It goes back only if nothing was applied.
+ * @param held the lock of the open transaction that this program commits
  * @throws DbClusterError `OUTCOME_UNKNOWN` if the write may have been applied. Any other error means that the write did not run
  */
-export const runProgram = async (execution: Execution, program: Program): Promise<readonly StatementOutcome[]> => {
+export const runProgram = async (execution: Execution, program: Program, held?: WriteLock): Promise<Outcomes> => {
+  if (!program.foreignKeys && held === undefined) checkWithoutForeignKeys(program.statements)
+  let committed: Committed | Way = changesSchema(program) ? 'locked' : 'group'
+  while (typeof committed === 'string') committed = await runStages(execution, program, { way: committed, held })
+  return committed
+}
+
+const runStages = async (
+  execution: Execution,
+  program: Program,
+  { way, held }: { readonly way: Way; readonly held: WriteLock | undefined },
+): Promise<Committed> => {
   const { database, deadline, sizeLimit } = execution
   const { atomicity, statements } = program
+  const { queue } = database
   const limited = (atomicity === 'transaction' ? limitTogether : limitEach)(statements, sizeLimit)
 
-  // An open transaction skips to stage 4. It already holds the write lock, and its statements were rewritten and tried as they arrived.
-  if (program.version !== undefined) return commitProgram(execution, program, limited)
-  if (!program.foreignKeys) checkWithoutForeignKeys(statements)
+  // 1. Look up what is known of the texts under the present schema.
+  const { definitions } = queue
+  const schema = await leaderSchema(execution)
+  const small = way === 'group' ? await asSmallWrite(execution, schema, program) : undefined
+  const commit = async (sent: readonly CheckedStatement[], lock: WriteLock | undefined): Promise<Committed> => {
+    const write = small
+      ? memberOf(execution, program, sent, { small, schema })
+      : await loneWriteOf(execution, program, sent)
+    return lock ? lock.commit(write, changesSchema(program)) : queue.commit(write, definitions)
+  }
+  // The statements of an open transaction were tried and rewritten as they arrived.
+  if (held !== undefined) return commit(limited, held)
 
-  // 1. Try. Run a possibly slow write on a private view first, because rqlited cannot cancel a write.
-  if (await needsTrial(execution, statements)) {
+  // 2. Try a possibly slow write on a private view first, because rqlited cannot cancel a write.
+  if (await needsTrial(execution, schema, statements, small?.guards)) {
     const failed = await tryProgram(new Rewriter(execution, limited, { atomicity }))
     if (failed !== undefined) return failed
   }
 
-  const unlocks: (() => void)[] = []
+  // 3. Wait for the caller's fair share. A write that will wait in line takes no slot from others.
+  const lock = way === 'locked' ? await queue.takeLock('request', deadline) : undefined
+  let freeSlot: (() => void) | undefined
   try {
-    // 2. Lock. Take the write lock first, so that a write does not occupy a scheduler slot while it waits for an open transaction.
-    unlocks.push(await database.writeLock.acquire('shared', deadline))
-    unlocks.push(await execution.takeSlot())
-    const schemaMode = schemaLockOf(program)
-    if (schemaMode !== undefined) unlocks.push(await database.schema.lock.acquire(schemaMode, deadline))
+    if (lock !== undefined || !queue.isBlocked) freeSlot = await execution.takeSlot()
     const schemaBefore = atomicity === 'batch' ? await schemaToKeep(execution, statements) : undefined
 
-    // 3. Rewrite. Times and random values become literals, so that all replicas compute the same rows.
+    // 4. Rewrite. Times and random values become arguments, so that all replicas compute the same rows.
     const rewriter = new Rewriter(execution, limited, { atomicity })
-    let sent = await rewriter.rewrite()
+    let sent = await rewriter.rewrite({ schema: lock ? undefined : schema.known })
     if (atomicity === 'batch' && sent.some(isGuess)) sent = await tryGuesses(rewriter)
 
-    // 4. Commit. If the commit fails because the rewriter guessed wrong (a row count, for example), rewrite the statements and retry.
-    let outcomes = await commitProgram(execution, program, sent)
-    for (let attempt = 1; ; attempt += 1) {
+    // 5. Commit. If that fails because the rewriter has guessed wrong (a row count, for example), rewrite the statements and retry.
+    let outcomes = await commit(sent, lock)
+    for (let attempt = 1; typeof outcomes !== 'string'; attempt += 1) {
       const better = await rewriteAfter(rewriter, { sent, outcomes }, attempt)
       if (better === undefined) break
       sent = better
-      outcomes = await commitProgram(execution, program, sent)
+      outcomes = await commit(sent, lock)
     }
+    if (typeof outcomes === 'string') return outcomes
 
-    // 5. Explain. Give the errors SQLite's exact codes, and remove the traces of the rewrite from errors and rows.
+    // 6. Explain. Give the errors SQLite's exact codes, and remove the traces of the rewrite from errors and rows.
     return await withExactCodes(execution, forCaller(rewriter, outcomes), { statements, atomicity, schemaBefore })
   } finally {
-    for (const unlock of unlocks.reverse()) unlock()
+    freeSlot?.()
+    lock?.end()
   }
 }
 
-/** Chooses the mode of the schema lock. A write's result columns are looked up in advance, and the lock keeps ALTER and DROP from changing them. */
-const schemaLockOf = ({ statements }: Program): LockMode | undefined => {
-  if (statements.some(({ plan }) => plan.kind === 'ddl' && /^(?:ALTER|DROP (?:TABLE|VIEW))/.test(plan.verb)))
-    return 'exclusive'
-  return statements.some(needsColumns) ? 'shared' : undefined
-}
+const changesSchema = ({ statements }: Program): boolean => statements.some(({ plan }) => isDefinition(plan))

@@ -16,6 +16,7 @@ import type { KnownSchema } from './known-schema.js'
 import { guardRowids, mayComputeRowid, mentionsLastRowid, refuseLastRowid } from './last-rowid.js'
 import { withRandomRows } from './random-per-row.js'
 import { rewrite } from './rewrite.js'
+import { Slots } from './slots.js'
 import { MAY_BE_RANDOM } from './volatile-names.js'
 import { type ConnectionPast, type DeterminismContext, writePolicy } from './write-policy.js'
 
@@ -31,7 +32,7 @@ export const makeDeterministic = (
   args: SqlArgs | undefined,
   context: DeterminismContext,
 ): StatementPlan => {
-  const made = rewritten({ plan, args }, context, true).plan
+  const made = rewritten({ plan, args }, context, 'literals').plan
   return made.parameters.names.size < plan.parameters.names.size ? withNames(made, plan) : made
 }
 
@@ -55,36 +56,43 @@ export const deterministicStatement = (
   plan: StatementPlan,
   args: SqlArgs | undefined,
   context: DeterminismContext,
-): DeterministicStatement => rewritten({ plan, args }, context, false)
+): DeterministicStatement => rewritten({ plan, args }, context, 'rows')
 
-const rewritten = (
+/**
+ * @param way which values become arguments: none, the random ones for rows, or all. With `slots` in the result, the caller must append
+ * their values to the given arguments
+ */
+export const rewritten = (
   { plan, args }: Statement,
   context: DeterminismContext,
-  asLiterals: boolean,
-): DeterministicStatement => {
+  way: 'literals' | 'rows' | 'slots',
+): DeterministicStatement & { readonly slots?: Slots } => {
   if (plan.explain || plan.kind === 'pragma-read') return { plan, args, randomBytes: 0 }
   const unlimited = withoutLimit(plan, context.schema)
   if (unlimited !== undefined) {
     const byNumber = typedArguments(plan, args) as SqlArgs
-    return rewritten({ plan: planStatement(unlimited, context.limits), args: byNumber }, context, asLiterals)
+    return rewritten({ plan: planStatement(unlimited, context.limits), args: byNumber }, context, way)
   }
   if (plan.kind === 'write' && mentionsLastRowid(plan, args)) checkLastRowid(plan, args, context)
-  const completed = plan.isInsert ? withOmittedDefaults({ plan, args }, context) : plan
+  const { plan: completed, usesArguments } = withOmittedDefaults({ plan, args }, context)
   const isVolatile = mayBeVolatile(completed)
   const draws = isVolatile && context.keepsRandom !== true && MAY_BE_RANDOM.test(completed.sql) && hasRows(completed)
-  const drawn = draws ? withRandomRows({ plan: completed, args }, context, asLiterals) : undefined
+  const drawn = draws ? withRandomRows({ plan: completed, args }, context, way === 'literals') : undefined
   const ready =
     drawn === undefined ? { plan: completed, args } : { plan: withText(completed, drawn.sql), args: drawn.args }
-  const settled = isVolatile ? withoutVolatile(ready, context) : completed.sql
+  const slots = way === 'slots' && drawn === undefined ? new Slots(completed.sql) : undefined
+  if (slots !== undefined) slots.isReusable = !usesArguments
+  const settled = isVolatile ? withoutVolatile(ready, context, slots) : completed.sql
   const guarded = mayComputeRowid(plan, context.schema)
     ? guardRowids({ tree: parse(settled), schema: context.schema })
     : settled
   const sql = plan.isInsert ? withStoredTargets(guarded, plan, context.schema) : guarded
-  const count = plan.parameters.count + ready.plan.parameters.count - completed.parameters.count
+  const added = ready.plan.parameters.count - completed.parameters.count + (slots?.fills.length ?? 0)
   return {
-    plan: sql === plan.sql ? plan : checkedAgain(plan, { sql, count }, context),
+    plan: sql === plan.sql ? plan : checkedAgain(plan, { sql, count: plan.parameters.count + added }, context),
     args: ready.args,
     randomBytes: drawn?.bytes ?? 0,
+    ...(slots && { slots }),
   }
 }
 
@@ -92,10 +100,11 @@ const rewritten = (
 const hasRows = ({ kind, verb, sql }: StatementPlan): boolean =>
   kind !== 'ddl' || (verb === 'CREATE TABLE' && isFromQuery(parse(sql)))
 
-const withoutVolatile = ({ plan, args }: Statement, context: DeterminismContext): string => {
+const withoutVolatile = ({ plan, args }: Statement, context: DeterminismContext, slots?: Slots): string => {
   const tree = parse(plan.sql)
   if (plan.kind === 'ddl' && !isFromQuery(tree)) return defineDeterministically(tree, context)
-  return rewrite(tree, writePolicy(tree, plan, args, context), tree.root, namedByText(tree))
+  const sql = rewrite(tree, writePolicy(tree, { plan, args }, context, slots), tree.root, namedByText(tree))
+  return slots?.number(sql, plan.parameters.count) ?? sql
 }
 
 /** Whether a statement cannot be made deterministic without the database's tables. */
@@ -131,8 +140,12 @@ const mayBeVolatile = ({ kind, sql }: StatementPlan): boolean =>
 const VOLATILE =
   /current_(?:date|time)|(?:(?<!up)date|time|timediff|changes)["`\]]?\s*[(/-]|julianday|unixepoch|last_insert|sqlite_|pragma_|fts5_source/i
 
-const withOmittedDefaults = ({ plan, args }: Statement, { schema }: DeterminismContext): StatementPlan => {
-  if ((schema.get(asciiLower(plan.target ?? ''))?.defaults ?? []).length === 0) return plan
+const withOmittedDefaults = (
+  { plan, args }: Statement,
+  { schema }: DeterminismContext,
+): { readonly plan: StatementPlan; readonly usesArguments: boolean } => {
+  const defaults = plan.isInsert ? schema.get(asciiLower(plan.target ?? ''))?.defaults : undefined
+  if (!defaults?.length) return { plan, usesArguments: false }
   const tree = parse(plan.sql)
   let given: ReadonlySet<number> | undefined
   const hasValue = (token: number): boolean => {
@@ -140,7 +153,10 @@ const withOmittedDefaults = ({ plan, args }: Statement, { schema }: DeterminismC
     return given.has(tree.tokens[token]?.start ?? -1)
   }
   const edits = completeInsert({ tree, schema, hasValue })
-  return edits.length === 0 ? plan : withText(plan, applyEdits(plan.sql, edits))
+  return {
+    plan: edits.length === 0 ? plan : withText(plan, applyEdits(plan.sql, edits)),
+    usesArguments: given !== undefined,
+  }
 }
 
 /** Where the placeholders stand whose arguments are not NULL. */

@@ -1,28 +1,17 @@
 import type { SqlValue } from '@dbcluster/protocol'
 import { asciiLower } from '../identifier.js'
 
-/** One moment in the forms that statements ask for. Milliseconds are all that SQLite's clock has. */
-export interface Moment {
-  /** A time value that stands for `'now'` in every time function, as an SQL literal. */
-  readonly timeValue: string
-  /** What CURRENT_DATE and its like give, as SQL literals, by name in lower case. */
-  readonly keywords: ReadonlyMap<string, string>
-}
-
-/** The moment of this Unix time. @throws RangeError outside of the years 0 to 9999, which SQLite has no form for */
-export const momentOf = (unixMs: number): Moment => {
+/**
+ * A moment as the text that stands for `current_date` or its like; for any other keyword, as a time value that stands for `'now'` in every
+ * time function. Milliseconds are all that SQLite's clock has.
+ * @throws RangeError outside of the years 0 to 9999, which SQLite has no form for
+ */
+export const timeText = (keyword: string, unixMs: number): string => {
   const iso = new Date(Math.trunc(unixMs)).toISOString()
   if (iso.length !== 24) throw new RangeError(`${unixMs} ms is outside of the years that SQLite knows`)
-  const date = iso.slice(0, 10)
-  const time = iso.slice(11, 19)
-  return {
-    timeValue: `'${date} ${iso.slice(11, 23)}Z'`,
-    keywords: new Map([
-      ['current_date', `'${date}'`],
-      ['current_time', `'${time}'`],
-      ['current_timestamp', `'${date} ${time}'`],
-    ]),
-  }
+  if (keyword === 'current_date') return iso.slice(0, 10)
+  if (keyword === 'current_time') return iso.slice(11, 19)
+  return `${iso.slice(0, 10)} ${iso.slice(11, keyword === 'current_timestamp' ? 19 : 24)}`
 }
 
 /** How a time value means now: as `'now'`, or as the modifier that may replace it. */

@@ -1,11 +1,12 @@
-import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
-import { argumentValues } from '../bind.js'
+import type { SqlValue } from '@dbcluster/protocol'
+import { argumentValues, type BoundPlan } from '../bind.js'
 import { toHex } from '../hex.js'
-import type { PlanLimits, StatementPlan } from '../plan.js'
+import type { PlanLimits } from '../plan.js'
 import type { Source } from '../syntax/source.js'
 import type { KnownSchema } from './known-schema.js'
-import { momentOf, nowFormOf } from './now.js'
+import { nowFormOf, timeText } from './now.js'
 import type { Policy } from './policy.js'
+import type { Slots, Sources } from './slots.js'
 import { refuse } from './volatile.js'
 
 /** What the statements before, in the same transaction, have surely set on every replica. */
@@ -48,39 +49,53 @@ export const RANDOM_BLOB_MAX_BYTES = 64 * 1024
  * several rows must be gone already. */
 export const writePolicy = (
   source: Source,
-  plan: StatementPlan,
-  args: SqlArgs | undefined,
-  { nowMs, randomBytes, past = NO_PAST, keepsRandom = false }: DeterminismContext,
+  { plan, args }: BoundPlan,
+  context: DeterminismContext,
+  slots?: Slots,
 ): Policy => {
-  const moment = momentOf(nowMs)
-  const values = lazily(() => argumentValues(plan, args))
+  const { past = NO_PAST, keepsRandom = false } = context
+  const usesRequest = (): void => {
+    if (slots !== undefined) slots.isReusable = false
+  }
+  const values = lazily(() => {
+    usesRequest()
+    return argumentValues(plan, args)
+  })
   const parameters = new Map(plan.parameters.uses.map(({ start, parameter }) => [start, parameter]))
   const parameterAt = (token: number): number => parameters.get(source.tokens[token]?.start ?? -1) ?? 0
   const valueAt = (token: number): SqlValue => values()[parameterAt(token) - 1] ?? null
-  const written = new Map<number, string>()
+  const written = new Map<number | string, string>()
   let blobBytes = 0
-  const perCall = (token: number, value: () => string): string => {
-    const sql = written.get(token) ?? value()
-    written.set(token, sql)
+  /** @param key a call's token, or a form of the time */
+  const once = (key: number | string, value: () => string): string => {
+    const sql = written.get(key) ?? value()
+    written.set(key, sql)
     return sql
   }
+  const sqlOf = (fill: (sources: Sources) => string | bigint | Uint8Array): string =>
+    slots?.add(fill) ?? literalOf(fill(context))
+  const now = (keyword: string): string => once(keyword, () => sqlOf(({ nowMs }) => timeText(keyword, nowMs)))
   return {
-    now: (keyword) => moment.keywords.get(keyword) ?? moment.timeValue,
-    lateNow: () => moment.timeValue,
+    now,
+    lateNow: () => now('now'),
     // The sum keeps ORDER BY from taking it for a column's number.
     random: (token) =>
-      keepsRandom ? 'random()' : perCall(token, () => `(0+${integerSql(randomInteger(randomBytes(8)))})`),
+      keepsRandom
+        ? 'random()'
+        : once(token, () => `(0+${sqlOf(({ randomBytes }) => BigInt(randomInteger(randomBytes(8))))})`),
     randomBlob: (token, size, offset) =>
-      perCall(token, () => {
+      once(token, () => {
         if (size === undefined) return refuse('randomblob() of a size that is no plain number', BLOB_HINT, offset)
         if (keepsRandom) return `randomblob(${size})`
         const bytes = Math.max(1, size)
         blobBytes += bytes
         if (blobBytes > RANDOM_BLOB_MAX_BYTES) return refuse('randomblob() is too large', BLOB_HINT, offset)
-        return `X'${toHex(randomBytes(bytes))}'`
+        return sqlOf(({ randomBytes }) => randomBytes(bytes))
       }),
-    uuid: (token) => (keepsRandom ? 'uuid()' : perCall(token, () => `'${randomUuid(randomBytes(16))}'`)),
+    uuid: (token) =>
+      keepsRandom ? 'uuid()' : once(token, () => sqlOf(({ randomBytes }) => randomUuid(randomBytes(16)))),
     connection: (name, _, offset) => {
+      usesRequest()
       if (name === 'changes' ? past.changes : past.lastInsertRowid) return
       refuse(`${name}() depends on earlier statements of the replica's connection`, CONNECTION_HINT, offset)
     },
@@ -115,7 +130,10 @@ export const randomUuid = (bytes: Uint8Array): string => {
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20)}`
 }
 
-const integerSql = (integer: string): string => (integer.startsWith('-') ? `(${integer})` : integer)
+const literalOf = (value: string | bigint | Uint8Array): string => {
+  if (typeof value === 'bigint') return value < 0n ? `(${value})` : String(value)
+  return typeof value === 'string' ? `'${value}'` : `X'${toHex(value)}'`
+}
 
 const lazily = <T>(make: () => T): (() => T) => {
   let made: { readonly value: T } | undefined

@@ -40,7 +40,7 @@ export class ViewTrust {
     const showsRows = sent.some(({ plan }) => plan.returning || isRead(plan))
     if (!(this.#doubtsRows && showsRows) && !(this.#doubtsDigits && showsFraction(viewed))) return true
     // The view's results may differ from rqlited's, so prefer rqlited. Accept them only if the rewrite for rqlited fails, say for a missing function.
-    return rewriter.rewrite('withoutView').then(
+    return rewriter.rewrite({ withoutView: true }).then(
       () => false,
       () => true,
     )

@@ -7,7 +7,7 @@ export const WAIT_MAX_MS = 250
  * Limits the group commits that a busy machine runs at once. More commits would only wait for a processor, and no further write could
  * join them there. A group that waits here grows instead, and a Raft entry costs far more than a further statement in it.
  */
-export class CommitQueue {
+export class CommitSlots {
   readonly #isMachineBusy: () => boolean
   /** Each function starts a waiting commit. The oldest is the first. */
   readonly #waiting = new Set<() => void>()

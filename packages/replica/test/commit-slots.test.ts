@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
-import { CommitQueue, SLOT_MS, WAIT_MAX_MS } from '../src/writes/commit-queue.js'
+import { CommitSlots, SLOT_MS, WAIT_MAX_MS } from '../src/writes/commit-slots.js'
 
 beforeEach(() => void jest.useFakeTimers())
 afterEach(() => void jest.useRealTimers())
 
 /** A queue with two slots, and commits that end when the test says so. */
 const setUp = (isMachineBusy: boolean) => {
-  const queue = new CommitQueue(2, () => isMachineBusy)
+  const queue = new CommitSlots(2, () => isMachineBusy)
   const running: { name: string; end: () => void; fail: () => void }[] = []
   const add = (names: string) => {
     for (const name of names)
