@@ -19,8 +19,8 @@ export class PrivateViews {
   /** By path. Each resolves when its checkpoint is over. */
   readonly #checkpoints = new Map<string, Promise<void>>()
 
-  /** @param turns of all work in the calling process */
-  constructor(init: ReaderPoolInit, turns = new Turns()) {
+  constructor(init: ReaderPoolInit) {
+    const { turns = new Turns() } = init
     this.#components = { pool: new ViewPool(init), inline: new InlineViews(init.budgetMs ?? DEFAULT_BUDGET_MS), turns }
   }
 
