@@ -159,6 +159,13 @@ test.each([
   ['all rows', execute('DELETE FROM t RETURNING id')],
   ['a subquery', execute('UPDATE t SET n = 1 WHERE id = 1 RETURNING (SELECT max(n) FROM t)')],
   ['a read of a list', several('batch', ['UPDATE t SET n = 1 WHERE id = 1', 'SELECT id FROM t'])],
+  ['a random read', several('batch', [COUNT, 'SELECT name FROM t WHERE id = (SELECT abs(random()) % 2 + 3)'])],
+  ['a read of the clock', several('batch', [COUNT, 'SELECT CURRENT_TIME FROM t WHERE id = 1'])],
+  ['a slow function', several('transaction', [COUNT, 'SELECT instr(name, flag) FROM t WHERE id = 4'])],
+  [
+    'an assertion in a batch',
+    several('batch', [], { statements: [{ sql: COUNT }, { sql: 'SELECT 1', assert: true }] }),
+  ],
   ['the last id', several('transaction', [INSERTS[0] as string, 'UPDATE t SET n = last_insert_rowid() WHERE id = 1'])],
   ['a PRAGMA', several('transaction', ['PRAGMA defer_foreign_keys = ON', COUNT])],
   ['no foreign keys', several('transaction', INSERTS, { foreignKeys: false })],

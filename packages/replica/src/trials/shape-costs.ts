@@ -99,11 +99,16 @@ const costOf = (shape: string, routines: readonly Routine[], clock: unknown): Co
   return cost === 'unbounded' && onlyCascades && costOfLoops(routines, isExactSearch) !== 'unbounded' ? 'pass' : cost
 }
 
-/** `Clear` deletes all rows at once. A shape has no RETURNING, which would visit them. */
-const takesOneRow = (routine: Routine): boolean =>
-  loopsOf(routine).length === 0 &&
-  routine.every(({ opcode }) => opcode !== 'Clear' && opcode !== 'VOpen' && opcode !== 'VUpdate') &&
-  routine.filter(({ opcode }) => opcode === 'ResultRow').length <= 1
+/**
+ * `Clear` deletes all rows at once. The shape of a write has no RETURNING, so only a read has a result. It must call no function, because
+ * a trial would have to limit its time, and because a batch leaves its times and random values to each replica.
+ */
+const takesOneRow = (routine: Routine): boolean => {
+  const count = (opcodes: RegExp): number => routine.filter(({ opcode }) => opcodes.test(opcode)).length
+  const results = count(/^ResultRow$/)
+  if (loopsOf(routine).length > 0 || count(/^(?:Clear|VOpen|VUpdate)$/) > 0) return false
+  return results === 0 || (results === 1 && count(/^(?:Function|PureFunc|Agg)/) === 0)
+}
 
 const costOfLoops = (routines: readonly Routine[], isFree: (routine: Routine, loop: Loop) => boolean): Cost => {
   const [own, ...called] = routines.map((routine): Cost => {

@@ -29,9 +29,11 @@ export interface SmallWrite {
 export const asSmallWrite = async (
   execution: Execution,
   schema: LeaderSchema,
-  { statements, foreignKeys, version }: Program,
+  { statements, atomicity, foreignKeys, version }: Program,
 ): Promise<SmallWrite | undefined> => {
   if (!foreignKeys || statements.length > STATEMENTS_MAX || !statements.every(mayShare)) return undefined
+  // In a transaction, an assertion that fails on some replicas only would undo the group there. A batch's are not deterministic.
+  if (atomicity === 'batch' && statements.some(({ assert }) => assert === true)) return undefined
   // The caller of an open transaction has had its rows already.
   if (version !== undefined || !statements.some(needsColumns)) return WITHOUT_ROWS
   const descriptions = await resultColumns(execution, { given: statements, sent: statements }, 0, schema)
