@@ -112,8 +112,9 @@ test('an open transaction does not commit after a write whose caller has left be
     return results
   }
   await world.ask({ op: 'execute', database, statement: ADD }, { signal: cancel.signal })
-  const answer = await world.ask({ op: 'interact', database, transaction, statements: [ADD], end: 'commit' })
-  response.abort()
+  const asked = world.ask({ op: 'interact', database, transaction, statements: [ADD], end: 'commit' })
+  setImmediate(() => response.abort())
+  const answer = await asked
   expect(answer.ok ? (answer.result as InteractResult).failure : answer.error).toMatchObject({
     code: 'SQLITE_BUSY_SNAPSHOT',
   })
