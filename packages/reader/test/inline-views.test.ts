@@ -11,7 +11,7 @@ let written: WrittenFile
 beforeEach(() => {
   written = new WrittenFile()
   written.write(`CREATE TABLE t (id INTEGER PRIMARY KEY, x UNIQUE); INSERT INTO t VALUES (1, 1), (2, 2);
-    CREATE TABLE child (parent REFERENCES t ON DELETE CASCADE); INSERT INTO child VALUES (1)`)
+    CREATE TABLE child (parent REFERENCES t); INSERT INTO child VALUES (1)`)
   inProcess = jest.spyOn(ViewPool.prototype, 'acquire')
 })
 afterEach(async () => {
@@ -57,17 +57,8 @@ describe('a cheap view needs no process', () => {
 
   test('it has savepoints', async () => {
     const { run } = begin()
-    for (const sql of [INSERT, 'SAVEPOINT s0', 'DELETE FROM t WHERE id < 3', 'ROLLBACK TO s0']) await run(sql)
+    for (const sql of [INSERT, 'SAVEPOINT s0', 'UPDATE t SET x = -x', 'ROLLBACK TO s0']) await run(sql)
     expect(await run(SUM)).toEqual([[13]])
-  })
-
-  test('it has its own setting of foreign keys', async () => {
-    for (const foreignKeys of [true, false, true]) {
-      const { run, close } = begin(foreignKeys)
-      await run('DELETE FROM t WHERE id = 1')
-      expect(await run('SELECT count(*) FROM child')).toEqual([[foreignKeys ? 0 : 1]])
-      close()
-    }
   })
 
   test('it sees a new schema, and the pages after a checkpoint', async () => {
@@ -129,12 +120,27 @@ describe('a view moves to a process with its moment and its writes', () => {
   })
 })
 
-test('a write with triggers runs here after a process has run it quickly', async () => {
-  written.write('CREATE TRIGGER adopt AFTER INSERT ON t BEGIN INSERT INTO child VALUES (new.id); END')
-  expect(await once(INSERT)).toEqual([[3]])
+test('each view has its own setting of foreign keys', async () => {
+  const orphan = 'INSERT INTO child VALUES (9)'
+  expect([await once(orphan, false), await once(orphan), await once(orphan, false)]).toEqual([
+    [],
+    'FOREIGN KEY constraint failed',
+    [],
+  ])
+})
+
+test.each([
+  ['triggers', 'CREATE TRIGGER adopt AFTER DELETE ON t BEGIN INSERT INTO child VALUES (1); END'],
+  ['cascades', 'CREATE TABLE follower (parent REFERENCES t ON DELETE CASCADE)'],
+])('a write with %s runs here only after a process has run it quickly', async (_, definition) => {
+  const remove = 'DELETE FROM t WHERE id = 2 RETURNING x'
+  written.write(definition)
+  await once(SUM)
+  expect(inProcess).not.toHaveBeenCalled()
+  expect(await once(remove)).toEqual([[2]])
   expect(inProcess).toHaveBeenCalled()
   do {
     inProcess.mockClear()
-    expect(await once(INSERT)).toEqual([[3]])
+    expect(await once(remove)).toEqual([[2]])
   } while (inProcess.mock.calls.length > 0)
 })

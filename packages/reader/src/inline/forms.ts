@@ -46,8 +46,9 @@ export interface FormSource {
   readonly database: Pointer
   /** Equal for equal schemas. */
   readonly schemaHash: string
-  /** Triggers count too, if it may write. */
   readonly hasViews: boolean
+  /** Whether a write may compile further programs, for triggers or for the actions of foreign keys. */
+  readonly hasActions: boolean
   readonly mayWrite: boolean
 }
 
@@ -65,7 +66,8 @@ export class Forms {
     const key = source.schemaHash + sql
     const known = this.#forms.get(key)
     if (known !== undefined && known !== 'compilesQuickly') return known
-    if (known === undefined && (source.hasViews || !isPlain(sql))) return 'new'
+    const mayMultiply = source.hasViews || (source.mayWrite && source.hasActions && !/^select/i.test(sql))
+    if (known === undefined && (mayMultiply || !isPlain(sql))) return 'new'
     const form = examine(source, sql)
     if (form !== 'error') this.#forms.set(key, form)
     return form

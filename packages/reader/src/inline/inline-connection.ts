@@ -26,6 +26,9 @@ const [TOO_BIG, MEMORY_USED] = [18, 99]
 const SCHEMA =
   "SELECT json_group_array(sql), max(type = 'view'), max(type = 'trigger'), max(name = 'sqlite_stat1') FROM sqlite_schema"
 
+/** A schema without one of these has no `ON DELETE` or `ON UPDATE`. */
+const KEY_ACTIONS = [/references/i, /(?:delete|update)\b/i] as const
+
 /** A compiled statement, and the longest value that it may handle. */
 export type Ready = Compiled & { readonly valueMaxBytes: number }
 
@@ -40,6 +43,7 @@ export class InlineConnection implements FormSource {
   readonly database: Pointer
   schemaHash = ''
   hasViews = false
+  hasActions = false
   hasStatistics = false
   readonly mayWrite: boolean
   readonly #foreignKeys: boolean
@@ -87,7 +91,10 @@ export class InlineConnection implements FormSource {
     const definitions = sqlite.heap.subarray(start, start + c.sqlite3_column_bytes(statement, 0))
     this.schemaHash = createHash('sha256').update(definitions).digest('base64') + Number(this.#foreignKeys)
     const [hasViews, hasTriggers, hasStatistics] = [1, 2, 3].map((at) => c.sqlite3_column_double(statement, at) === 1)
-    this.hasViews = hasViews === true || (hasTriggers === true && this.mayWrite)
+    this.hasViews = hasViews === true
+    this.hasActions =
+      hasTriggers === true ||
+      (this.#foreignKeys && KEY_ACTIONS.every((word) => word.test(definitions.toString('latin1'))))
     this.hasStatistics = hasStatistics === true
     c.sqlite3_finalize(statement)
     this.#engine.checkEvery(database, CHECK_EVERY.reading)
