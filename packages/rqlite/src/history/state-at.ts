@@ -1,8 +1,7 @@
-import { createReadStream, createWriteStream } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { pipeline } from 'node:stream/promises'
 import { setTimeout as pause } from 'node:timers/promises'
-import { freeBytes } from '@dbcluster/base'
+import { filePieces, freeBytes } from '@dbcluster/base'
 import type { LogEntry } from '@dbcluster/protocol'
 import { LiveRaftLog } from '../internals/live-raft-log.js'
 import { bytesOf } from '../internals/replica-files.js'
@@ -47,9 +46,7 @@ export const collectState = async ({ directory, at, to, signal }: StateRequest):
   const file = snapshotFile(directory, snapshot.id)
   const [needed, free] = [bytesOf(file) + SPARE_BYTES, await freeBytes(dirname(to))]
   if (free < needed) throw new Error(`a copy of its snapshot takes ${needed} bytes, and the disk has ${free} free`)
-  await pipeline(createReadStream(file, { highWaterMark: 1024 * 1024 }), createWriteStream(to, { mode: 0o600 }), {
-    signal,
-  })
+  await writeFile(to, filePieces(file, signal), { mode: 0o600 })
   if ((await storedSnapshot(directory))?.id !== snapshot.id) throw new Error('the leader has sent a snapshot')
   return { entries }
 }

@@ -1,10 +1,9 @@
-import { createReadStream, readFileSync, statSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
-import { DATABASE_HEADER, journalModeBytes } from '@dbcluster/base'
+import { DATABASE_HEADER, filePieces, journalModeBytes } from '@dbcluster/base'
 
 /** A smaller file is read at once, because a turn of the thread pool costs more than the read. */
 const SMALL_BYTES = 256 * 1024
-const PIECE_BYTES = 1024 * 1024
 
 /** These errors are a fault of the file. All others are a fault of this process, such as a lack of descriptors. */
 const UNREADABLE: ReadonlySet<string | undefined> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EIO', 'EBADMSG'])
@@ -24,7 +23,7 @@ export const checksumOf = async (path: string, { isSqlite = false, signal }: How
   try {
     if (statSync(path).size <= SMALL_BYTES) return checksumNow(path, isSqlite)
     let sum: number | undefined
-    for await (const piece of createReadStream(path, { highWaterMark: PIECE_BYTES, ...(signal && { signal }) }))
+    for await (const piece of filePieces(path, signal))
       sum = crc32(sum === undefined && isSqlite ? withCommonHeader(piece) : piece, sum)
     return sum
   } catch (error) {

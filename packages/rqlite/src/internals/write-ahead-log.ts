@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { FRAME_HEADER, isCommitFrame, saltsOfFrame, saltsOfWal, WAL_HEADER } from '@dbcluster/base'
 import { bytesOf } from './replica-files.js'
 
-const FRAMES_PER_READ = 256
+const FRAMES_PER_READ = 64
 const MEMORY_PAGE_BYTES = 4_096
 
 /** A frame that is being written looks damaged for a moment. */

@@ -1,8 +1,8 @@
 /** The file of a way back: a synced copy of a snapshot, in the replica's directory. Its name holds the id of that snapshot. */
-import { constants, createReadStream } from 'node:fs'
+import { constants } from 'node:fs'
 import { copyFile, link, open, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { freeBytes, syncPath } from '@dbcluster/base'
+import { filePieces, freeBytes, syncPath } from '@dbcluster/base'
 import { bytesOf, namesIn, removeIfPresent, replicaFiles, statOf } from '../internals/replica-files.js'
 import { type SnapshotName, snapshotNamesAmong } from '../internals/snapshot-files.js'
 import { snapshotFile } from '../internals/snapshot-store.js'
@@ -13,9 +13,8 @@ const PREFIX = 'way-back.'
 /** A copy leaves this much of the disk free, besides the room that the next snapshot needs. */
 const SPARE_BYTES = 64 * 1024 * 1024
 
-const PIECE_BYTES = 1024 * 1024
 /** One large sync would delay the syncs of all Raft logs on the disk. */
-const SYNC_EVERY_PIECES = 8
+const SYNC_EVERY_BYTES = 8 * 1024 * 1024
 
 /** Where the copy of a snapshot is kept. */
 export const copyPath = (directory: string, id: string): string => join(directory, `${PREFIX}${id}`)
@@ -74,11 +73,11 @@ const hasRoomFor = async (directory: string, bytes: number): Promise<boolean> =>
 const copyInPieces = async (from: string, to: string): Promise<void> => {
   const file = await open(to, 'w', 0o600)
   try {
-    let pieces = 0
-    for await (const piece of createReadStream(from, { highWaterMark: PIECE_BYTES })) {
+    let bytes = 0
+    for await (const piece of filePieces(from)) {
       await file.writeFile(piece)
-      pieces += 1
-      if (pieces % SYNC_EVERY_PIECES === 0) await file.datasync()
+      bytes += piece.length
+      if (bytes % SYNC_EVERY_BYTES < piece.length) await file.datasync()
     }
   } finally {
     await file.close()

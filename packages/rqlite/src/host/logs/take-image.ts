@@ -1,12 +1,10 @@
-import { type BigIntStats, createReadStream, createWriteStream } from 'node:fs'
-import { rm, stat } from 'node:fs/promises'
-import { pipeline } from 'node:stream/promises'
+import type { BigIntStats } from 'node:fs'
+import { rm, stat, writeFile } from 'node:fs/promises'
+import { filePieces } from '@dbcluster/base'
 import { newestSnapshotName } from '../../internals/snapshot-files.js'
 import { type Hosted, subjectOf } from '../hosted.js'
 import type { Snapshots } from '../snapshots/snapshots.js'
 import { VIEW_LIMIT_MS, viewOf } from '../view-of.js'
-
-const PIECE_BYTES = 1024 * 1024
 
 /** What `takeImage` needs besides the replica. */
 export interface ImageTools {
@@ -43,8 +41,7 @@ export const takeImage = async (hosted: Hosted, to: string, tools: ImageTools): 
   let isExact = false
   try {
     // Copy only the main SQLite file. Writes after the snapshot stay in the write-ahead log until the next snapshot.
-    const source = createReadStream(file, { highWaterMark: PIECE_BYTES })
-    await pipeline(source, createWriteStream(to, { mode: 0o600 }), { signal })
+    await writeFile(to, filePieces(file, signal), { mode: 0o600 })
     const after = await statOf(file)
     const isSameFile = after?.ino === before.ino && after.mtimeNs === before.mtimeNs
     // Call `prove` to check that the file has missed no write. The snapshot had the same check, but may have failed it and stayed on disk.
