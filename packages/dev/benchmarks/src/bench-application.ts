@@ -23,12 +23,12 @@ export const benchApplication = async (rounds: number, values: ApplicationValues
       const system = await SYSTEMS[name](config)
       started.push(system)
       await fill(system, config)
-      sides.push({ name, system, workload: new Workload(config, config.dialect) })
+      sides.push({ name, system, workload: new Workload(config, config.dialect), clients: config.clients })
     }
     const rows = await measure(sides, config)
     for (const { system, workload } of sides) await workload.check(system.databases)
-    const { databases, issues, tables, dialect, seconds, warmUpSeconds } = config
-    const options = `--databases ${databases} --issues ${issues} --tables ${tables} --sql ${dialect} --rounds ${rounds} --seconds ${seconds} --warm-up ${warmUpSeconds}`
+    const { databases, clients, issues, tables, dialect, seconds, warmUpSeconds } = config
+    const options = `--databases ${databases} --clients ${clients} --issues ${issues} --tables ${tables} --sql ${dialect} --rounds ${rounds} --seconds ${seconds} --warm-up ${warmUpSeconds}`
     const table = markdownTable(HEADER, rows, 2)
     return `${table}\n\nEach system has exactly the acknowledged writes. rqlite ${(await bareBinary()).version}, \`${options}\`.\n`
   } finally {

@@ -4,7 +4,15 @@ import { findPostgres } from './postgres.js'
 import { DIALECTS } from './reads.js'
 import { KINDS, type Kind, type Shape } from './workload.js'
 
-const DEFAULTS = { databases: '1', issues: '10000', tables: '3', sql: 'plain', seconds: '2', 'warm-up': '60' }
+const DEFAULTS = {
+  databases: '1',
+  clients: '16',
+  issues: '10000',
+  tables: '3',
+  sql: 'plain',
+  seconds: '2',
+  'warm-up': '60',
+}
 const SYSTEM_NAMES = ['nodes', 'gateway', 'against', 'limit', 'unchecked', 'bare', 'postgres'] as const
 export type SystemName = (typeof SYSTEM_NAMES)[number]
 
@@ -15,6 +23,7 @@ export const APPLICATION_OPTIONS = {
   kinds: { type: 'string' },
   sql: { type: 'string' },
   databases: { type: 'string' },
+  clients: { type: 'string' },
   issues: { type: 'string' },
   tables: { type: 'string' },
   seconds: { type: 'string' },
@@ -32,6 +41,7 @@ export const APPLICATION_USAGE = `Of application, which exits with 1 when a requ
   --sql ${Object.keys(DIALECTS).join('|')}
                     the SQL of the reads: plain, or as an ORM sends it (${DEFAULTS.sql})
   --databases N     (${DEFAULTS.databases})
+  --clients N       requests at a time (${DEFAULTS.clients})
   --issues N        rows of the main table, a multiple of 100 (${DEFAULTS.issues})
   --tables N        tables of each database (${DEFAULTS.tables})
   --seconds N       the time of each turn (${DEFAULTS.seconds})
@@ -49,6 +59,7 @@ export interface ApplicationConfig extends Shape {
   readonly kinds: readonly Kind[]
   readonly dialect: keyof typeof DIALECTS
   readonly databases: number
+  readonly clients: number
   readonly rounds: number
   readonly seconds: number
   readonly warmUpSeconds: number
@@ -78,6 +89,7 @@ export const applicationConfig = (rounds: number, values: ApplicationValues): Ap
     kinds: chosen('kinds', KINDS, given.kinds),
     dialect,
     databases: positiveInteger('databases', given.databases),
+    clients: positiveInteger('clients', given.clients),
     issues,
     tables: positiveInteger('tables', given.tables),
     rounds,

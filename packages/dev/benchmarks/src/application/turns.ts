@@ -6,7 +6,6 @@ import { any } from './reads.js'
 import type { System } from './systems.js'
 import type { Database, Kind, Workload } from './workload.js'
 
-const CLIENTS = 16
 /** Before the turns of a kind. */
 const SETTLE_SECONDS = 1
 /** Nodes finish the work of their last turn within the first time. The idle cost is measured in the second. */
@@ -17,6 +16,8 @@ export interface Side {
   readonly name: SystemName
   readonly system: System
   readonly workload: Workload
+  /** The requests at a time. */
+  readonly clients: number
 }
 
 /** What one kind of request has cost one system. */
@@ -30,7 +31,7 @@ export interface Measured {
 
 /** Sends random ones of these kinds to random databases. @returns the requests a second. @throws Error if one fails */
 export const load = async (
-  { system: { databases }, workload }: Side,
+  { system: { databases }, workload, clients }: Side,
   kinds: readonly Kind[],
   { seconds, times = new Samples() }: { readonly seconds: number; readonly times?: Samples },
 ): Promise<number> => {
@@ -41,7 +42,7 @@ export const load = async (
       times.add(performance.now() - atMs)
     }
   }
-  await Promise.all(Array.from({ length: CLIENTS }, client))
+  await Promise.all(Array.from({ length: clients }, client))
   return (1_000 * (times.count - before)) / (performance.now() - startedMs)
 }
 
