@@ -1,6 +1,6 @@
 import { formatSwarmKey, generateNetworkKey, type Network } from '@dbcluster/network'
 import { encodeMessage } from '@dbcluster/protocol'
-import { encodeWithBody, hasBody } from '@dbcluster/protocol/internal'
+import { encodeWithBody, isJsonMessage } from '@dbcluster/protocol/internal'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { type Client, createClient } from '../src/index.js'
 import { createLibp2pTransport } from '../src/libp2p.js'
@@ -262,7 +262,7 @@ test('sends the body of a read only to a node that has said that it takes one, a
   const sent: boolean[] = []
   jest.spyOn(transport.network, 'request').mockImplementation(async (_peerId, _protocol, payload) => {
     if (!Buffer.from(payload).includes('SELECT')) throw fault('DATABASE_NOT_FOUND')
-    const answer = answers[sent.push(hasBody(payload)) - 1]
+    const answer = answers[sent.push(isJsonMessage(payload)) - 1]
     return answer instanceof Uint8Array ? answer : encodeMessage(answer)
   })
   const read = async () => {

@@ -99,7 +99,7 @@ export {
   type ResultMeta,
 } from './requests/client-protocol.js'
 export { importSettingsOf, settingsOfFileName } from './requests/import-settings.js'
-export { decodeRawResponse, encodeWithBody, hasBody } from './requests/raw-request.js'
+export { decodeRawResponse, encodeWithBody, isJsonMessage } from './requests/raw-request.js'
 export { isStatementRefusal } from './requests/statement-refusal.js'
 export { FIRST_SETTINGS_LEVEL, type NamedSetting, SETTING_NAMES, SETTING_ROWS } from './settings/settings.js'
 export {

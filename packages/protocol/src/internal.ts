@@ -42,7 +42,7 @@ export {
   decodeRawResponse,
   decodeWithBody,
   encodeWithBody,
-  hasBody,
+  isJsonMessage,
   isRawResult,
   RAW_MAX_CHARS,
   type RawForms,

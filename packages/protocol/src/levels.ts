@@ -39,7 +39,7 @@ export const QUARANTINE_QUESTION_LEVEL = 6
 /** The level from which a heartbeat has only the reports on replicas that have changed. */
 export const CHANGED_REPORTS_LEVEL = 6
 
-/** The level from which nodes forward the HTTP body of a single statement as it came. */
+/** The level from which nodes forward the HTTP body of a single statement as it came, and other small requests as JSON. */
 export const RAW_LEVEL = 6
 
 /** The level of a node that announces none, and of data without a mark. */

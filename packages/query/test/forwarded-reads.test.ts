@@ -6,7 +6,7 @@ import {
   type Operation,
   type WriteResult,
 } from '@dbcluster/protocol'
-import { encodeWithBody, hasBody, RAW_MAX_CHARS, type RawForms } from '@dbcluster/protocol/internal'
+import { encodeWithBody, isJsonMessage, RAW_MAX_CHARS, type RawForms } from '@dbcluster/protocol/internal'
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals'
 import { elapse, leasedNodes, NAME, PERIOD_MS, READ, WRITE } from './support/leased-nodes.js'
 import { CREDENTIAL } from './support/world.js'
@@ -73,13 +73,13 @@ describe('a read that a follower forwards as it came', () => {
     const { readRaw, sent, follower } = await afterWrite()
     Object.assign(follower.components.coordinator, { level: 5 })
     expect(await readRaw()).toMatchObject({ result: { rows: [[2]] } })
-    expect(sent().map(hasBody)).toEqual([false])
+    expect(sent().map(isJsonMessage)).toEqual([false])
   })
 
   test('is repeated as an operation if the other node reads no bodies', async () => {
     const { readRaw, sent } = await afterWrite((peerId) => (peerId === 'leader' ? undefined : FORMS))
     expect(await readRaw()).toMatchObject({ result: { rows: [[2]] }, meta: { attempts: 2 } })
-    expect(sent().map(hasBody)).toEqual([true, false])
+    expect(sent().map((message) => message.includes('\n'))).toEqual([true, false])
   })
 
   test.each<[string, (nodes: Nodes) => unknown]>([
@@ -136,11 +136,35 @@ describe('a write that a follower forwards as it came', () => {
   })
 })
 
+describe('an operation that a follower forwards', () => {
+  test.each([
+    ['JSON with plain values', ['a\n"b"', 1.5, null], true],
+    ['CBOR with a blob', [Uint8Array.of(1)], false],
+    ['CBOR with a bigint', [2n ** 60n], false],
+    ['CBOR with a long text', ['x'.repeat(1_000)], false],
+    ['CBOR with many values', Array(2_000).fill(1), false],
+  ])('is %s', async (_, args, isJson) => {
+    const { follower, leader, sent } = await afterWrite()
+    const answer = jest.spyOn(leader.service, 'handleForward')
+    const statement = { sql: `DELETE FROM t WHERE a IN (${args.map(() => '?')})`, args }
+    const operation = { op: 'execute', database: 'users', statement } as const
+    const { response } = follower.service.answer('follower', { ...ABOUT, operation })
+    await elapse(100)
+    expect(await response).toMatchObject({ result: { rowsAffected: 1 }, meta: { attempts: 1 } })
+    const [request = Buffer.of()] = sent()
+    expect(isJson ? JSON.parse(String(request)) : decodeMessage(request)).toMatchObject({
+      request: { operation: { statement } },
+    })
+    expect(answer).toHaveBeenCalledTimes(1)
+    expect(isJsonMessage((await answer.mock.results[0]?.value) as Uint8Array)).toBe(isJson)
+  })
+})
+
 describe('a body from a gateway', () => {
   const send = async (payload: Uint8Array) => {
     const { leader } = await afterWrite()
     const answer = await leader.service.handleClient({ from: 'app', payload, signal: new AbortController().signal })
-    return hasBody(answer) ? Buffer.from(answer).toString() : decodeMessage(answer)
+    return isJsonMessage(answer) ? Buffer.from(answer).toString() : decodeMessage(answer)
   }
   const HEAD = { ...ABOUT, form: 'libsql', op: 'query', database: 'users' }
 

@@ -10,6 +10,8 @@ const JSON_STRING_MAX_CHARS = 512
 const JSON_MESSAGES_MAX = 4
 /** Ends the check of a value that contains itself. */
 const JSON_DEPTH_MAX = 16
+/** What a value that is no text counts for. */
+const VALUE_CHARS = 8
 
 /**
  * Sends arrays of messages over a stream between two processes. A batch costs one system call and one wake-up on each
@@ -73,20 +75,26 @@ const decode = (frame: Buffer, end: number): unknown =>
     ? JSON.parse(frame.toString('utf8', LENGTH_BYTES, end))
     : deserialize(frame.subarray(LENGTH_BYTES, end))
 
-/** Whether JSON carries the value exactly and quickly. */
-export const fitsJson = (value: unknown, depth = 0): boolean => {
+/**
+ * Whether JSON carries the value exactly and quickly.
+ * @param room roughly the most characters that it may take. It is counted down
+ */
+export const fitsJson = (value: unknown, room = { chars: Number.POSITIVE_INFINITY }, depth = 0): boolean => {
+  room.chars -= typeof value === 'string' ? value.length + 1 : VALUE_CHARS
+  if (room.chars < 0) return false
   if (typeof value === 'string') return value.length <= JSON_STRING_MAX_CHARS
   if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0)
   if (typeof value === 'boolean' || value === null) return true
   if (typeof value !== 'object' || depth === JSON_DEPTH_MAX) return false
   if (Array.isArray(value)) {
-    for (const item of value) if (!fitsJson(item, depth + 1)) return false
+    for (const item of value) if (!fitsJson(item, room, depth + 1)) return false
     return true
   }
   if (Object.getPrototypeOf(value) !== Object.prototype) return false
   for (const key in value) {
     const item = (value as Record<string, unknown>)[key]
-    if (item !== undefined && !fitsJson(item, depth + 1)) return false
+    room.chars -= key.length
+    if (item !== undefined && !fitsJson(item, room, depth + 1)) return false
   }
   return true
 }

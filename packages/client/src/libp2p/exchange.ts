@@ -7,8 +7,8 @@ import {
   decodeRawResponse,
   encodeWithBody,
   fromErrorBody,
-  hasBody,
   isDbClusterError,
+  isJsonMessage,
   type JsonRows,
   LIMITS,
   mayChange,
@@ -73,7 +73,7 @@ export const exchange = async <O extends OperationName>(
           )
         : encodeMessage(request)
     const answer = await network.request(peerId, protocol, payload, options)
-    response = hasBody(answer) ? decodeRawResponse(answer) : decodeMessage(answer)
+    response = isJsonMessage(answer) ? decodeRawResponse(answer) : decodeMessage(answer)
   } catch (error) {
     throw localFault(error, operation, deadline)
   }

@@ -37,23 +37,23 @@ const DECODER = new TextDecoder()
 /** Node.js takes a small `Buffer` from a pool, which is several times as fast as `TextEncoder`. Only it sends such messages. */
 declare const Buffer: { from(text: string): Uint8Array }
 
-/** A message with a body is one line of JSON, and then the body. No message in CBOR begins with a brace. */
-export const hasBody = (message: Uint8Array): boolean => message[0] === 0x7b
+/** A message in JSON is one line, and then an HTTP body if it has one. No message in CBOR begins with a brace. */
+export const isJsonMessage = (message: Uint8Array): boolean => message[0] === 0x7b
 
 export const encodeWithBody = (head: object, body: string): Uint8Array =>
   Buffer.from(`${JSON.stringify(head)}\n${body}`)
 
 /** The head is not checked. @throws SyntaxError */
-export const decodeWithBody = (message: Uint8Array): { readonly head: unknown; readonly body: string } => {
+export const decodeWithBody = (message: Uint8Array): { readonly head: unknown; readonly body?: string } => {
   const text = DECODER.decode(message)
   const end = text.indexOf('\n')
-  return { head: JSON.parse(text.slice(0, Math.max(0, end))), body: text.slice(end + 1) }
+  return end < 0 ? { head: JSON.parse(text) } : { head: JSON.parse(text.slice(0, end)), body: text.slice(end + 1) }
 }
 
-/** Decodes a response that {@link hasBody}. Its head is the response without the `body` of its result. */
+/** Decodes a response in JSON. Its head is the response without the `body` of its result. */
 export const decodeRawResponse = (message: Uint8Array): ClientResponse => {
   const { head, body } = decodeWithBody(message)
   const response = head as ClientResponse & { readonly result: object }
-  Object.assign(response.result, { body })
+  if (body !== undefined) Object.assign(response.result, { body })
   return response
 }

@@ -13,7 +13,7 @@ import {
 import {
   decodeWithBody,
   encodeWithBody,
-  hasBody,
+  isJsonMessage,
   isRawResult,
   RAW_MAX_CHARS,
   RawClientHeadSchema,
@@ -22,6 +22,7 @@ import {
   type RawHead,
   type RawResult,
 } from '@dbcluster/protocol/internal'
+import { encodeSmall } from '@dbcluster/replica'
 
 /** A character takes up to three bytes, and the head has a credential or a list of databases. */
 const RAW_MAX_BYTES = 3 * RAW_MAX_CHARS + 256 * 1024
@@ -42,23 +43,28 @@ export class RequestCodec {
 
   /** @throws DbClusterError `INVALID_REQUEST` */
   fromClient(payload: Uint8Array): ClientRequest {
-    if (!hasBody(payload)) return this.#client.check(decodeMessage(payload)) as ClientRequest
-    const { head, body } = split(payload)
+    if (!isJsonMessage(payload)) return this.#client.check(decodeMessage(payload)) as ClientRequest
+    const { head, body = '' } = split(payload)
     return this.#requestOf(this.#clientHead.check(head), body)
   }
 
   /** @throws DbClusterError `INVALID_REQUEST` */
   fromMember(payload: Uint8Array): ForwardRequest {
-    if (!hasBody(payload)) return this.#forward.check(decodeMessage(payload)) as ForwardRequest
+    if (!isJsonMessage(payload)) return this.#forward.check(decodeMessage(payload)) as ForwardRequest
     const { head, body } = split(payload)
+    if (body === undefined) return this.#forward.check(head) as ForwardRequest
     const { principal, hops, request } = this.#forwardHead.check(head)
     return { principal, hops, request: this.#requestOf(request, body) }
   }
 
-  /** A gateway learns from `takesRaw` that it may send bodies to this node. */
-  encode(response: ClientResponse, request: ClientRequest | undefined): Uint8Array {
+  /**
+   * A gateway learns from `takesRaw` that it may send bodies to this node.
+   * @param payload of the request. A response is JSON only if that is
+   */
+  encode(response: ClientResponse, request: ClientRequest | undefined, payload: Uint8Array): Uint8Array {
     const raw = response.ok ? this.#rawResultOf(response, request) : undefined
-    if (raw === undefined) return encodeMessage(this.#forms === undefined ? response : { takesRaw: true, ...response })
+    const encode = isJsonMessage(payload) ? encodeSmall : encodeMessage
+    if (raw === undefined) return encode(this.#forms === undefined ? response : { takesRaw: true, ...response })
     const { body, ...result } = raw
     return encodeWithBody({ ...response, result }, body)
   }
@@ -95,7 +101,7 @@ const isSmall = (rows: NonNullable<WriteResult['rows']>): boolean => {
 const split = (payload: Uint8Array): ReturnType<typeof decodeWithBody> => {
   try {
     const parts = payload.length <= RAW_MAX_BYTES ? decodeWithBody(payload) : undefined
-    if (parts !== undefined && parts.body.length <= RAW_MAX_CHARS) return parts
+    if (parts !== undefined && (parts.body?.length ?? 0) <= RAW_MAX_CHARS) return parts
   } catch {
     // The error below covers it.
   }

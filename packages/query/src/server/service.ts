@@ -242,6 +242,7 @@ export class QueryService {
       return this.#codec.encode(
         withOwnTimes(served, { ...response, result: await withBytes(response.result) }),
         served.request,
+        payload,
       )
     } catch (error) {
       return encodeMessage(failureOf(this.#node.logger, error, served.request?.requestId))

@@ -13,12 +13,13 @@ import {
   type ResultMeta,
   toDbClusterError,
 } from '@dbcluster/protocol'
-import { decodeRawResponse, encodeWithBody, hasBody, type RawRequest } from '@dbcluster/protocol/internal'
+import { decodeRawResponse, encodeWithBody, isJsonMessage, type RawRequest } from '@dbcluster/protocol/internal'
 import type { Leadership } from '@dbcluster/rqlite'
 import type { QueryNetwork } from '../components.js'
 import { damageError } from '../damage-error.js'
 import { readFailure, writeFailure } from '../failures.js'
 import { holdersOf } from '../placement.js'
+import { encodeSmall } from './encode-small.js'
 import { takeOwnTimes } from './own-times.js'
 import type { RequestContext } from './request-context.js'
 
@@ -41,6 +42,8 @@ export interface ForwardOptions {
   readonly operation?: Operation
   /** The HTTP body to send instead of the operation. @default none */
   readonly raw?: RawRequest | undefined
+  /** Whether the network has `RAW_LEVEL`. @default false */
+  readonly takesJson?: boolean
   /** The time limit for the response. @default what is left of the request's time */
   readonly timeoutMs?: number
   /** If given, the request fails early when the target node stops responding and another node becomes the leader. @default the request waits */
@@ -61,6 +64,7 @@ export const forward = async (
   {
     readOnly,
     raw,
+    takesJson = false,
     leadership,
     endsAtSilence = false,
     operation = context.request.operation,
@@ -68,7 +72,8 @@ export const forward = async (
   }: ForwardOptions,
 ): Promise<Forwarded> => {
   const timeoutMs = Math.max(1, Math.ceil(Math.min(context.deadline.leftMs(), withinMs)))
-  const payload = encodeForward(context, { operation, raw, timeoutMs: Math.max(1, timeoutMs - ANSWER_MARGIN_MS) })
+  const request = { operation, raw, timeoutMs: Math.max(1, timeoutMs - ANSWER_MARGIN_MS) }
+  const payload = encodeForward(context, request, takesJson ? encodeSmall : encodeMessage)
   const signal = network.takesCancelSignal ? (context.deadline.cancelSignal as AbortSignal) : context.deadline.signal
   let answer: Uint8Array
   try {
@@ -81,7 +86,7 @@ export const forward = async (
   } catch (thrown) {
     throw readOnly ? readFailure(thrown, context.deadline) : writeFailure(thrown, context.deadline)
   }
-  const response = hasBody(answer) ? decodeRawResponse(answer) : (decodeMessage(answer) as ClientResponse)
+  const response = isJsonMessage(answer) ? decodeRawResponse(answer) : (decodeMessage(answer) as ClientResponse)
   takeOwnTimes(context, response)
   if (!response.ok) throw fromErrorBody(response.error)
   return response
@@ -90,9 +95,10 @@ export const forward = async (
 const encodeForward = (
   { principal, hops, request: { requestId } }: RequestContext,
   { operation, raw, timeoutMs }: Pick<ClientRequest, 'operation' | 'raw' | 'timeoutMs'>,
+  encode: (message: object) => Uint8Array,
 ): Uint8Array => {
   if (raw === undefined || (operation.op !== 'query' && operation.op !== 'execute'))
-    return encodeMessage({ principal, hops: hops + 1, request: { requestId, timeoutMs, operation } })
+    return encode({ principal, hops: hops + 1, request: { requestId, timeoutMs, operation } })
   const request = { requestId, timeoutMs, form: raw.form, op: operation.op, database: operation.database }
   return encodeWithBody({ principal, hops: hops + 1, request }, raw.body)
 }
