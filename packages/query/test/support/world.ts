@@ -16,6 +16,7 @@ import {
   type Operation,
   type Principal,
 } from '@dbcluster/protocol'
+import { isJsonMessage } from '@dbcluster/protocol/internal'
 import { FileReader } from '@dbcluster/reader'
 import { readerProgram } from '@dbcluster/reader/test-program'
 import { QueryGates } from '@dbcluster/replica'
@@ -264,7 +265,8 @@ export const createWorld = (init: WorldInit = {}): World => {
           throw new DbClusterError('TIMEOUT', 'it is frozen')
         }
         if (init.answer === undefined) throw new DbClusterError('NODE_UNREACHABLE', 'nobody is there')
-        return encodeMessage(await init.answer(peerId, decodeMessage(payload), options?.signal))
+        const request = isJsonMessage(payload) ? JSON.parse(String(payload)) : decodeMessage(payload)
+        return encodeMessage(await init.answer(peerId, request, options?.signal))
       },
     },
     replicas,
