@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:net'
 
-/** Below the ports that systems give to outgoing connections (Linux: 32768 and up), above those of known services. */
-const ALL_PORTS = { first: 10_000, count: 22_000 }
+/** Below the ports that systems give to outgoing connections (Linux: 32768 and up), above those that `fetch` refuses (up to 10080). */
+const ALL_PORTS = { first: 10_100, count: 22_000 }
 
 /** A port that is free now may belong to a stopped node of another test. So the test runner gives each process a share, such as `2/8`. */
 const [LANE = 0, LANES = 1] = process.env.DBCLUSTER_TEST_LANE?.split('/').map(Number) ?? []
