@@ -20,6 +20,9 @@ export interface System extends AsyncDisposable {
   readonly schema?: readonly string[]
 }
 
+/** All databases stay awake, and a node keeps places for repairs. */
+const SPARE_PLACES = 20
+
 const namesOf = ({ databases }: ApplicationConfig): readonly string[] =>
   Array.from({ length: databases }, (_, at) => `d${at + 1}`)
 
@@ -27,7 +30,9 @@ const startNodes = async (config: ApplicationConfig, gateway: boolean, checkout?
   const programs = checkout === undefined ? {} : { node: join(checkout, 'apps/node/dist/main.js') }
   const profile = gateway || checkout !== undefined ? undefined : config.profile
   const launcher = (): readonly string[] => ['sh', '-c', `exec "$0" ${profilerOption(profile)} "$@"`]
-  const cluster = await startOurs({ gateway, programs, launcher, sets: config.sets }, undefined)
+  const databasesMax = config.databases + SPARE_PLACES
+  const sets = [`database.max_awake=${databasesMax}`, 'limits.databases_per_app=0', ...config.sets]
+  const cluster = await startOurs({ gateway, programs, launcher, databasesMax, sets }, undefined)
   const urls = gateway ? [cluster.gateway.url] : cluster.nodes.map(({ url }) => url)
   return {
     databases: namesOf(config).map((name) => overLibsql(urls, name, cluster.key)),
