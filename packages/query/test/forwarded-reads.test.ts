@@ -146,7 +146,7 @@ describe('an operation that a follower forwards', () => {
   ])('is %s', async (_, args, isJson) => {
     const { follower, leader, sent } = await afterWrite()
     const answer = jest.spyOn(leader.service, 'handleForward')
-    const statement = { sql: `DELETE FROM t WHERE a IN (${args.map(() => '?')})`, args }
+    const statement = { sql: `DELETE FROM t WHERE a = ?${args.length}`, args }
     const operation = { op: 'execute', database: 'users', statement } as const
     const { response } = follower.service.answer('follower', { ...ABOUT, operation })
     await elapse(100)
