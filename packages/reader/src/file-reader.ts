@@ -31,7 +31,7 @@ export class FileReader {
   constructor(init: ReaderPoolInit) {
     this.#budgetMs = init.budgetMs ?? DEFAULT_BUDGET_MS
     this.#pool = new ReaderPool(init)
-    this.views = new PrivateViews({ ...init, turns: this.#turns })
+    this.views = new PrivateViews(init)
   }
 
   /**

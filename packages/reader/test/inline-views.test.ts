@@ -55,6 +55,18 @@ describe('a cheap view needs no process', () => {
     expect([await once(SUM), await once(INSERT), await once(INSERT)]).toEqual([[[103]], [[4]], [[4]]])
   })
 
+  test('it does not wait behind reads that have used up their turns', async () => {
+    await once(SUM)
+    const job = { file: written.file, statement: { sql: SUM, params: [] }, limits: { rowsMax: 1, bytesMax: 100 } }
+    const caller = { signal: new AbortController().signal }
+    do await reader.read(job, caller)
+    while (typeof reader.readNow(job) === 'string')
+    while (reader.readNow(job) !== 'busy');
+    const waiting = reader.read(job, caller)
+    expect(await Promise.race([waiting.then(() => 'the read'), once(SUM)])).toEqual([[3]])
+    await waiting
+  })
+
   test('it has savepoints', async () => {
     const { run } = begin()
     for (const sql of [INSERT, 'SAVEPOINT s0', 'UPDATE t SET x = -x', 'ROLLBACK TO s0']) await run(sql)

@@ -334,6 +334,18 @@ describe('write locks', () => {
     }
   })
 
+  test('refuse nobody while the line moves, however long it is', async () => {
+    jest.useFakeTimers({ doNotFake: ['setImmediate'] })
+    const { asking, afterLeaving } = enterAll(heldGroup().queue, 'ABCD', new Deadline(60_000))
+    expect(await afterLeaving()).toBe('A')
+    for (const [holder, next] of ['AB', 'BC']) {
+      jest.advanceTimersByTime(4_000)
+      expect(await afterLeaving(holder as string)).toBe(next)
+    }
+    jest.advanceTimersByTime(5_000)
+    await expect(asking[3]).rejects.toMatchObject({ code: 'SQLITE_BUSY' })
+  })
+
   test('commit first, with the small writes in line behind; after a failure, the commit still goes first', async () => {
     const { queue, requests, sent } = heldGroup()
     const deadline = new Deadline(60_000)

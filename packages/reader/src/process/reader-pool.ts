@@ -1,6 +1,5 @@
 import { hasShare } from '@dbcluster/base'
 import type { JsonRows } from '@dbcluster/protocol'
-import type { Turns } from '../inline/turns.js'
 import { openFilesMax } from '../open-files-max.js'
 import { ReadFailure } from '../read-failure.js'
 import type { Times } from '../times.js'
@@ -31,8 +30,6 @@ export interface ReaderPoolInit {
   readonly processesPerTenant?: number
   /** How long a read may run in the calling process, in milliseconds. With 0, reader processes run all. @default 2 @internal */
   readonly budgetMs?: number | undefined
-  /** Lets views share the time of reads in the calling process. @default they have their own @internal */
-  readonly turns?: Turns
 }
 
 /** The reads that each idle process is about to get. */

@@ -77,12 +77,9 @@ export class PooledView implements PrivateView {
   async run(job: ViewJob): Promise<ViewResult> {
     const untilMs = performance.now() + job.timeLimitMs
     const { turns } = this.#components
-    // A job that waits for a later turn fails only if its file is released, which closes the view.
     const here =
       this.#here &&
-      (turns.hasTime
-        ? this.#runHere(job)
-        : await turns.run(this.#init.path, async () => this.#runHere(job)).catch(() => undefined))
+      (turns.hasTime ? this.#runHere(job) : await turns.run(this.#init.path, async () => this.#runHere(job)))
     if (here !== undefined && !('reason' in here)) return here
     const result = await this.#runInProcess(job, untilMs)
     here?.onResult?.(result)

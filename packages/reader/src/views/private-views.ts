@@ -20,7 +20,8 @@ export class PrivateViews {
   readonly #checkpoints = new Map<string, Promise<void>>()
 
   constructor(init: ReaderPoolInit) {
-    const { turns = new Turns() } = init
+    // Views do not wait behind reads, because their transactions may hold a write lock.
+    const turns = new Turns()
     this.#components = { pool: new ViewPool(init), inline: new InlineViews(init.budgetMs ?? DEFAULT_BUDGET_MS), turns }
   }
 

@@ -28,8 +28,11 @@ const OPEN_MAX = 2_000
 const BYTES_MAX = 256 * 1024 * 1024
 /** How long a transaction may go without a request before it is rolled back. */
 const IDLE_MS = 10_000
-/** The idle timeout of a transaction that is blocking other writers. */
-const IDLE_WANTED_MS = 2_000
+/**
+ * The idle timeout of a transaction that is blocking other writers. It is counted in steps of a timer, so it grows up to `lateMs` while
+ * this node lags. Its next request is then probably waiting to be read.
+ */
+const IDLE_WANTED = { steps: 20, stepMs: 100, lateMs: 4_000 } as const
 /**
  * A transaction is rolled back once it has kept another app's database from waking for this long (invariant I10).
  * An open transaction keeps its own database awake, and a node allows only `max_awake` awake databases.
@@ -198,12 +201,16 @@ export class Transactions {
     const { open } = held
     const name = randomBytes(16).toString('hex')
     const idleSinceMs = performance.now()
+    let steps = 0
     const check = (): void => {
-      const isWanted = open.hasWriteLock && open.database.queue.isWanted
-      if (isWanted || this.#isInTheWay(held) || performance.now() - idleSinceMs >= IDLE_MS) this.#expire(held)
-      else idle.timer = setTimeout(check, IDLE_WANTED_MS / 4)
+      steps += 1
+      const idleMs = performance.now() - idleSinceMs
+      const isLong = steps >= IDLE_WANTED.steps || idleMs >= IDLE_WANTED.lateMs
+      const isWanted = isLong && ((open.hasWriteLock && open.database.queue.isWanted) || this.#isInTheWay(held))
+      if (isWanted || idleMs >= IDLE_MS) this.#expire(held)
+      else idle.timer = setTimeout(check, IDLE_WANTED.stepMs)
     }
-    const idle = { name, timer: setTimeout(check, IDLE_WANTED_MS) }
+    const idle = { name, timer: setTimeout(check, IDLE_WANTED.stepMs) }
     held.idle = idle
     this.#idle.set(name, held)
     return name

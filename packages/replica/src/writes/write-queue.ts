@@ -7,7 +7,7 @@ import type { Committed, LoneWrite, Member, Waiting } from './write.js'
 
 /** The most writes that wait for one database. */
 const WAITING_MAX = 4_096
-/** How long an open transaction waits for the lock, and how long others wait for an open transaction. */
+/** How long an open transaction waits for the lock, and others for an open transaction, while the line does not move. */
 const BUSY_MS = 5_000
 /** A lone write that fails in a transaction is sent twice. So after a failure, this many writes must succeed before the next such attempt. */
 const SUCCESSES_AFTER_FAILURE = 16
@@ -50,6 +50,8 @@ export class WriteQueue {
   /** Entries in progress, apart from those of `#groups`. */
   #sending = 0
   #definitions = 0
+  /** When the lock was last given, or its holder began to commit. */
+  #movedAtMs = Number.NEGATIVE_INFINITY
   /** How many writes have succeeded since the last failure. */
   #successes = Number.POSITIVE_INFINITY
 
@@ -153,8 +155,10 @@ export class WriteQueue {
   #giveLock(holder: Holder): WriteLock {
     const lock = { holder }
     this.#lock = lock
+    this.#movedAtMs = performance.now()
     const commit: WriteLock['commit'] = (write, changesSchema) =>
       this.#wait(write, (waiting) => {
+        this.#movedAtMs = performance.now()
         const sent = isMember(waiting)
           ? this.#sendGroup([waiting, ...(this.#lock === lock ? this.#takeFollowers() : [])])
           : sendAlone(waiting as Waiting<LoneWrite>)
@@ -199,10 +203,12 @@ export class WriteQueue {
       this.#advance()
     }
     const place: Place = { leave, admit, ...who }
-    const timer: NodeJS.Timeout = setTimeout(
-      () => (this.#meetsTransaction(place) ? giveUp(busy()) : timer.refresh()),
-      BUSY_MS,
-    )
+    const check = (): void => {
+      const leftMs = this.#movedAtMs + BUSY_MS - performance.now()
+      if (leftMs < 1 && this.#meetsTransaction(place)) giveUp(busy())
+      else timer = setTimeout(check, leftMs < 1 ? BUSY_MS : leftMs)
+    }
+    let timer = setTimeout(check, BUSY_MS)
     const stopListening = deadline.onOver(giveUp)
     this.#line.add(place)
   }
