@@ -1,6 +1,6 @@
 import { fork } from 'node:child_process'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { getPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
@@ -60,6 +60,11 @@ describe('a spawner', () => {
     const { pid } = await shell('sleep 60')
     const session = (await readFile(`/proc/${pid}/stat`, 'utf8')).split(') ')[1]?.split(' ')[3]
     expect(Number(session)).toBe(spawnerPid())
+  })
+
+  test('gives its processes a lower priority than this process has', async () => {
+    const { pid } = await shell('sleep 60')
+    expect(getPriority(pid)).toBe(Math.min(getPriority() + 5, 19))
   })
 
   test('says why a program cannot be started, and goes on', async () => {

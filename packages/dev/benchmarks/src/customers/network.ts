@@ -13,6 +13,7 @@ import {
   TestNode,
 } from '@dbcluster/testkit'
 import { QUIET } from '../quiet.js'
+import { OWN_SESSION } from '../throughput/clusters.js'
 
 /** Three nodes found the network, and a fourth can join. */
 const [FIRST_NODES, NODES] = [3, 4]
@@ -79,7 +80,8 @@ export class Network implements AsyncDisposable {
         (kind) => `${kind}.listen=127.0.0.1:${this.#port(kind, index)}`,
       )
       const files = { directory, dataDir: join(directory, `node-${index}`), configFile: this.#configFile(index) }
-      return new TestNode({ index, ...files, sets: [...SETS, ...listens, ...sets], startLimitMs: START_LIMIT_MS })
+      const start = { launcher: OWN_SESSION, startLimitMs: START_LIMIT_MS }
+      return new TestNode({ index, ...files, ...start, sets: [...SETS, ...listens, ...sets] })
     })
   }
 

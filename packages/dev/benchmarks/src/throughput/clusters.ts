@@ -25,7 +25,7 @@ const TIMING = 'lan'
 export const STARTS_AT_ONCE = 5
 const PORTS_PER_CLUSTER = 6
 /** Linux divides the processors among sessions. In one with the load, all nodes together would weigh as much as the replicas of one. */
-const OWN_SESSION = process.platform === 'linux' ? ['setsid'] : []
+export const OWN_SESSION = process.platform === 'linux' ? ['setsid'] : []
 
 /** What a load can go to. */
 export interface Servers extends Readonly<Record<BareName, readonly BareCluster[]>> {

@@ -1,3 +1,4 @@
+import { getPriority, setPriority } from 'node:os'
 import { Child, type NoMethods } from '@dbcluster/base'
 import { createNodeProcessHost, type NodeProcessHostInit, signalPid, watchProcess } from '../node-process-host.js'
 import type { ProcessExit, ProcessHost, ProcessIdentity, RunningProcess, Signal } from '../process-host.js'
@@ -7,6 +8,8 @@ import type { Guarded, SpawnerMethods } from './spawner-messages.js'
 const SMALL_HEAP = ['--max-old-space-size=32', '--max-semi-space-size=1']
 /** The pause before a spawner is replaced that ended soon after its start. */
 const RESTART_PAUSE_MS = 1_000
+/** This gives a third of the usual share. With much less, any busy program on the machine would stall the replicas. */
+const NICE = { added: 5, max: 19 } as const
 
 type Spawner = Child<SpawnerMethods, NoMethods>
 
@@ -50,6 +53,7 @@ export const createSpawnerHost = ({ program, argument, ...init }: SpawnerHostIni
     )
     isClosed = false
     spawner.unref()
+    lowerPriority(spawner)
     for (const process of guarded.values()) spawner.channel.notify('guard', process)
     const replaceAtMs = performance.now() + RESTART_PAUSE_MS
     void spawner.channel.closed.then(() => setTimeout(replace, Math.max(0, replaceAtMs - performance.now())).unref())
@@ -101,6 +105,15 @@ export const createSpawnerHost = ({ program, argument, ...init }: SpawnerHostIni
       const adopt = (): RunningProcess => guard(watchProcess(identity, init.pollMs), command.args.at(-1) ?? '')
       return watch({ ...identity, id }, channel, adopt)
     },
+  }
+}
+
+/** Its children inherit the priority. On a busy machine, hundreds of replicas would otherwise starve their node. */
+const lowerPriority = ({ pid }: Spawner): void => {
+  try {
+    if (pid !== undefined) setPriority(pid, Math.min(getPriority() + NICE.added, NICE.max))
+  } catch {
+    // The spawner has ended, or the system forbids the call.
   }
 }
 
