@@ -64,7 +64,7 @@ it('lists all that replicas could not keep, and makes no file', async () => {
   const from = workshop.database(
     'from.sqlite',
     `${NOTES}
-    CREATE TRIGGER touch AFTER UPDATE ON notes BEGIN UPDATE notes SET at = random() WHERE id = NEW.id; END;
+    CREATE TRIGGER touch AFTER UPDATE ON notes BEGIN UPDATE notes SET at = 1 WHERE id = random(); END;
     CREATE VIEW recent AS SELECT * FROM notes ORDER BY random();`,
   )
   const loading = workshop.copies.loadCopy({ from, to: workshop.path('loaded.sqlite') }, { signal: workshop.signal })

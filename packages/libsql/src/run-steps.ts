@@ -30,6 +30,8 @@ const runStep = async (connection: Connection, progress: Progress, step: Step): 
   else if (step.kind === 'blank') progress.push(DONE)
   else if (step.kind === 'foreignKeys') {
     // SQLite, too, ignores it within a transaction.
+    const isAlone = progress.autocommit && !step.on && step === progress.steps.at(-1)
+    if (isAlone) await reportPragma(connection)
     progress.push(progress.autocommit ? await switchForeignKeys(connection, step.on) : DONE)
   } else await (progress.autocommit ? runOutside : runWithin)(connection, progress, step)
 }
@@ -45,6 +47,18 @@ const switchForeignKeys = async (connection: Connection, on: boolean): Promise<O
   if (!needsNode) return DONE
   const [outcome = DONE] = await untilRefusal(connection, [{ sql: 'PRAGMA foreign_keys=ON', args: [], isRead: true }])
   return hasFailed(outcome) ? outcome : DONE
+}
+
+/**
+ * The client may close this stream, and begin its migration on another one. So the leader's node must know of the PRAGMA before the
+ * client has its response. An empty transaction without foreign keys reports it.
+ */
+const reportPragma = async ({ executor }: Connection): Promise<void> => {
+  const empty = { transaction: undefined, immediate: false, statements: [], end: 'rollback' } as const
+  await executor.interact({ foreignKeys: false, ...empty }).catch((error: unknown) => {
+    // This caller cannot switch foreign keys off, or there are no rows to lose.
+    if (!/^(?:FORBIDDEN|DATABASE_NOT_FOUND)$/.test(toDbClusterError(error).code)) throw error
+  })
 }
 
 /** Whether steps begin a transaction that they do not commit. */

@@ -44,6 +44,10 @@ export interface CheckedStatement extends Timed {
   readonly setsRowid?: boolean
   /** A guard query that runs first, in the same transaction. The guard fails if the statement must not run. */
   readonly check?: string | undefined
+  /** Statements that run first, in the same entry of the log. They fill the pool of random values, or count the rows that a DROP TABLE may change. */
+  readonly before?: readonly string[] | undefined
+  /** Whether `before` fills the pool. The statement fails if its triggers need more values. */
+  readonly fillsPool?: boolean
   /** Statements that run after this one, in the same transaction, to recreate triggers or indexes. */
   readonly after?: readonly string[] | undefined
   /** A substitute for ALTER COLUMN, which SQLite lacks. The node runs this SQL on an empty copy of the schema to predict result columns. */
@@ -193,7 +197,11 @@ const planned = (planner: Planning, { sql, args, types }: Statement): CheckedSta
 
 /** The approximate size of the statements' texts and arguments. */
 export const bytesOfStatements = (statements: readonly CheckedStatement[]): number =>
-  statements.reduce((sum, { plan, args = [] }) => Object.values(args).reduce(addValue, sum + plan.sql.length), 0)
+  statements.reduce(
+    (sum, { plan, args = [], before = [] }) =>
+      Object.values(args).reduce(addValue, before.reduce<number>(addValue, sum + plan.sql.length)),
+    0,
+  )
 
 const addValue = (sum: number, value: SqlArgument): number =>
   sum + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 8)

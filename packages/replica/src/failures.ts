@@ -115,7 +115,7 @@ const losesRows = (lost: string, cause: DbClusterError): DbClusterError =>
     'SQLITE_CONSTRAINT_FOREIGNKEY',
     `DROP TABLE would also delete or change rows of other tables that refer to this one: ${lost}`,
     {
-      hint: 'to rebuild the table, send PRAGMA foreign_keys=OFF and BEGIN in one script or batch of a libSQL client, then the migration and COMMIT (docs/libsql.md#migrations); to drop it for good, delete those rows first',
+      hint: 'to rebuild the table, send PRAGMA foreign_keys=OFF and BEGIN in one script or batch of a libSQL client without syncUrl, then the migration and COMMIT (docs/libsql.md#migrations); to drop it for good, delete those rows first, or drop their tables in the same transaction',
       cause,
       statementIndex: cause.statementIndex,
     },

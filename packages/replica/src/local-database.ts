@@ -18,6 +18,7 @@ import type { StandingLeases } from './leases/standing-leases.js'
 import { SchemaCache } from './lookups/schema-cache.js'
 import { checkWritable } from './restrictions.js'
 import { type Seal, sealOf } from './rewrite/seal.js'
+import { LostPragmas } from './trials/lost-pragmas.js'
 import type { CommitSlots } from './writes/commit-slots.js'
 import { WriteQueue } from './writes/write-queue.js'
 
@@ -54,6 +55,7 @@ export class LocalDatabase {
   readonly changes = new Changes()
   readonly schema = new SchemaCache()
   readonly size = new SizeWatch()
+  readonly lostPragmas = new LostPragmas()
   /**
    * Until this time (`monotonicMs`), new transactions distrust private views, and get the results of their writes from rqlited.
    * The time is set whenever a view and rqlited disagree about the result of a write.

@@ -75,6 +75,9 @@ describe('every construct that differs by time or replica', () => {
     await execute("CREATE VIEW aged AS SELECT julianday('now') - julianday(at) AS days FROM young ORDER BY id")
     await execute('CREATE TABLE ages AS SELECT days, random() FROM aged ORDER BY random()')
 
+    await execute('CREATE TRIGGER drawn AFTER UPDATE ON ages BEGIN INSERT INTO every(m) VALUES (uuid7()); END')
+    await execute('UPDATE ages SET days = days')
+
     const before = await replicas.dumps()
     expect(new Set(before.map(hash)).size).toBe(1)
     expect(before[0]).toMatch(/every/)

@@ -30,6 +30,28 @@ beforeAll(async () => {
 })
 afterAll(() => rqlited.stop())
 
+test('a read and a write convert UUIDs alike', async () => {
+  const text = '018bcfe5-687b-7abc-8def-0123456789ab'
+  const values = [
+    `'${text}'`,
+    `'{${text.toUpperCase()}}'`,
+    `unhex('${text}', '-')`,
+    'uuid4()',
+    `'${text}0'`,
+    "'x'",
+    "x'00'",
+    '5',
+    'NULL',
+  ]
+  const forms = 'uuid_str(v), uuid_str(uuid_blob(v)), uuid7_timestamp_ms(v)'
+  await execute('CREATE TABLE ids (v, text AS (uuid_str(v)))')
+  const { rows } = await execute(`INSERT INTO ids VALUES (${values.join('), (')}) RETURNING text, ${forms}`)
+  expect(rows?.slice(0, 3)).toEqual(Array(3).fill([text, text, text, 1_700_000_000_123]))
+  expect(rows?.slice(4)).toEqual(Array(5).fill([null, null, null, null]))
+  const statement = { sql: `SELECT text, ${forms} FROM ids` }
+  expect((await world.result<RowsResult>({ op: 'query', database, statement })).rows).toEqual(rows)
+})
+
 test.each<[string, SqlArgs, unknown]>([
   ['SELECT name FROM docs WHERE name REGEXP ?', ['[0-9]$'], [['a1'], ['b2']]],
   ['SELECT * FROM generate_series(?, 1, ?)', [10, -4], [[10], [6], [2]]],

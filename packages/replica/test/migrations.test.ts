@@ -3,6 +3,8 @@ import { startReplica, type TestReplica } from '@dbcluster/query/test-rqlited'
 import { createWorld, readerWithViews, recordOf, type World } from '@dbcluster/query/test-world'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals'
 import { testAlterColumn } from './suites/alter-column.js'
+import { describeLostChildren } from './suites/lost-children.js'
+import { describeTriggerRandom } from './suites/trigger-random.js'
 
 let rqlited: TestReplica
 let world: World
@@ -171,6 +173,16 @@ test('changes() in a transaction without foreign keys counts the rows of the wri
   )
   expect((await read('SELECT n FROM counted')).flat()).toEqual([0, 7, 8, 2])
 })
+
+describeLostChildren(() => world)
+
+describeTriggerRandom(() => ({
+  world,
+  rqlited,
+  setViews: (value) => {
+    hasViews = value
+  },
+}))
 
 describe('ALTER COLUMN', () =>
   testAlterColumn(

@@ -1,3 +1,4 @@
+import { DRAWN_TABLE, POOL_TABLE } from './determinism/pool-tables.js'
 import { asciiLower, isReservedName } from './identifier.js'
 import { isAllowedPragmaFunction } from './pragmas.js'
 import { refusal } from './refusals.js'
@@ -32,8 +33,14 @@ const FORBIDDEN_FUNCTIONS: ReadonlySet<string> = new Set([
 /** Those of them that give a table, and so are called in FROM. */
 const TABLE_FUNCTIONS: ReadonlySet<string> = new Set(['fsdir', 'lsdir', 'zipfile'])
 
-/** Tables that need no call: the database's raw pages. */
-const FORBIDDEN_TABLES: ReadonlySet<string> = new Set(['sqlite_dbpage', 'sqlite_dbdata', 'sqlite_dbptr'])
+const POOL_TABLES: ReadonlySet<string> = new Set([POOL_TABLE, DRAWN_TABLE])
+/** Tables that need no call: the database's raw pages, and random values that no row has yet. */
+const FORBIDDEN_TABLES: ReadonlySet<string> = new Set([
+  'sqlite_dbpage',
+  'sqlite_dbdata',
+  'sqlite_dbptr',
+  ...POOL_TABLES,
+])
 
 /**
  * The only table of SQLite that applications write: resetting AUTOINCREMENT counters is documented
@@ -48,8 +55,9 @@ const OTHER_OBJECTS: ReadonlySet<string | undefined> = new Set(['command', 'crea
  * Refuses a statement that calls a forbidden function, reads a forbidden table or writes one of the system, also within a trigger.
  * @throws DbClusterError `SQL_FORBIDDEN`
  */
-export const refuseForbiddenNames = (tree: Tree): void => {
+export const refuseForbiddenNames = (tree: Tree, mayUsePool = false): void => {
   for (const node of tree.nodes) {
+    if (mayUsePool && node.kind !== 'call' && POOL_TABLES.has(tree.nameOf(node))) continue
     switch (node.kind) {
       case 'call':
         refuseOtherVectors(tree, node)

@@ -1,5 +1,6 @@
 import { LIMITS } from '@dbcluster/protocol'
 import { APPLICATION_ID_TABLE } from './application-id.js'
+import { DRAWN_TABLE, POOL_TABLE } from './determinism/pool-tables.js'
 import { quoteIdentifier } from './identifier.js'
 import { type PlanLimits, planStatement, type StatementPlan } from './plan.js'
 import { pragmaOf } from './pragma-syntax.js'
@@ -14,7 +15,14 @@ import type { Tree } from './syntax/tree.js'
 export const KEYS_TABLE = '_dbcluster_keys'
 
 /** The tables that nodes make in a database. */
-export const HIDDEN_TABLES: readonly string[] = [APPLICATION_ID_TABLE, SEAL_TABLE, KEYS_TABLE, '_dbcluster_proof']
+export const HIDDEN_TABLES: readonly string[] = [
+  APPLICATION_ID_TABLE,
+  SEAL_TABLE,
+  KEYS_TABLE,
+  '_dbcluster_proof',
+  POOL_TABLE,
+  DRAWN_TABLE,
+]
 
 const LISTS = /^(?:sqlite_(?:temp_)?(?:schema|master)|sqlite_stat1|pragma_table_list)$/
 /** {@link HIDDEN_TABLES} and their indexes have this prefix, and so do the temporary tables of rqlited's connection. */

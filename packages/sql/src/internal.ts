@@ -1,5 +1,17 @@
 // Names that only dbcluster's own packages use. Any release may change them.
 
 export { clientDefinition } from './client-definition.js'
+export { checkLosses, followLosses, type Loss, mayBeMended } from './determinism/dropped-references.js'
+export {
+  CREATE_POOL,
+  EMPTY_POOL,
+  fillPool,
+  POOL_NUMBERING,
+  type PoolNeed,
+  poolNeedOf,
+  requirePool,
+  usesPool,
+} from './determinism/pool.js'
 export { preparedStatement } from './determinism/prepared-statement.js'
+export { UUID_FUNCTIONS } from './determinism/volatile-names.js'
 export { canonicalTables, isSystemTable, plannerWithin, schemaCheckOf, type TableKinds } from './narrow.js'

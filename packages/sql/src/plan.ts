@@ -61,6 +61,8 @@ export interface PlanLimits {
   readonly sqlMaxBytes?: number
   /** Largest number of a parameter. @default 32766 (`LIMITS.parameters`) */
   readonly parametersMax?: number
+  /** The text is a definition in its stored form, so it may use the pool of random values. @default false @internal */
+  readonly isStored?: boolean
 }
 
 /**
@@ -82,7 +84,7 @@ export const planStatement = (sql: string, limits: PlanLimits = {}): StatementPl
   const setsPragma = cursor.accept('PRAGMA') && readPragma(cursor)
   const tree = parse(sql, tokens)
   const verb = checkedVerb(tree)
-  refuseForbiddenNames(tree)
+  refuseForbiddenNames(tree, limits.isStored === true && tree.root.kind === 'createTrigger')
   const kind = explain ? 'read' : setsPragma ? 'ddl' : (KINDS[verb] ?? 'ddl')
   const parameters = numberParameters(sql, tokens, parametersMax)
   if (kind === 'ddl' && parameters.count > 0 && !isFromQuery(tree)) {

@@ -1,5 +1,6 @@
 import { renameSync } from 'node:fs'
 import { isOlder, isVectorIndex, OLDEST_ENGINE, originalDefinition } from '@dbcluster/sql'
+import { CREATE_POOL, usesPool } from '@dbcluster/sql/internal'
 import type { JobContext, JobResults, Jobs } from '../jobs.js'
 import { openDatabase } from '../open-database.js'
 import { importedApplicationId, keepApplicationId } from '../schema/application-id.js'
@@ -50,6 +51,7 @@ export const loadCopy = (
   const stale = mendOrRefuseDamage(database, onNote)
   const orphans = orphanRows(database, onNote)
   const found = countRows(database)
+  if (texts.some(usesPool)) database.exec(CREATE_POOL.join(';'))
   database.enableDefensive(false)
   replaceTexts(database, objects, texts)
   database.enableDefensive(true)

@@ -9,6 +9,7 @@ import {
   refusingSqliteFaults,
   tokenize,
 } from '@dbcluster/sql'
+import { requirePool, usesPool } from '@dbcluster/sql/internal'
 import { firstValue, openDatabase } from '../open-database.js'
 import { LackingFunctions } from './lacking-functions.js'
 import type { SchemaObject } from './schema-objects.js'
@@ -32,7 +33,7 @@ export interface StoredSchema {
 /** SQLite's own tables, which it makes when it needs them. A file can give their names to anything else. */
 const OWN_TABLE = /^CREATE TABLE \W?sqlite_(?:sequence|stat\d)\W?\s*\([\w\s,"`[\]]*\)$/i
 /** The comments of the stored form. */
-const MARK = /^\/\*dbcluster(?:[+-]\*\/| \d)/
+const MARK = /^\/\*dbcluster(?:\+\*\/|-| \d)/
 
 /**
  * Checks each definition as if its owner sent it now, and gives it the form that replicas store.
@@ -59,7 +60,9 @@ export const storedSchema = (objects: readonly SchemaObject[], engine: Engine): 
         if (object.type === 'view') notes.push(`${where}: ${message}. The view is kept, but reading it fails`)
         else findings.push({ where, message, hint: 'compute the value in the application' })
       }
-      return makeDeterministic(plan, undefined, context).sql
+      const { sql } = makeDeterministic(plan, undefined, context)
+      if (usesPool(sql)) requirePool(engine)
+      return sql
     } catch (error) {
       if (!isDbClusterError(error)) throw error
       const { message, hint } = error

@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto'
-import { vectorBytes } from '@dbcluster/base/portable'
+import { asUuid7, vectorBytes } from '@dbcluster/base/portable'
 import type { DatabaseSyncInstance } from '@photostructure/sqlite'
 import { createEvaluator } from '../evaluate.js'
 import { createRegexpTest } from './regexp.js'
+import { uuidBytes, uuidText, uuidTimeMs } from './uuids.js'
 import { cosineDistance, distanceOfValues, euclideanDistance, vectorText } from './vectors.js'
 
 /** A value of SQL. A bigint is an INTEGER, and a number is a REAL. */
@@ -46,7 +47,15 @@ const pure = (name: string, compute: ScalarFunction['compute']): ScalarFunction 
 /** The functions of libSQL that SQLite lacks, and that reads and private views have. */
 export const LIBSQL_FUNCTIONS: readonly ScalarFunction[] = [
   pure('regexp', regexp),
-  { name: 'uuid', compute: () => randomUUID(), isDeterministic: false },
+  ...['uuid', 'uuid4', 'gen_random_uuid'].map((name) => ({
+    name,
+    compute: () => randomUUID(),
+    isDeterministic: false,
+  })),
+  { name: 'uuid7', compute: () => asUuid7(randomUUID(), Date.now()), isDeterministic: false },
+  pure('uuid_str', uuidText),
+  pure('uuid_blob', uuidBytes),
+  pure('uuid7_timestamp_ms', uuidTimeMs),
   pure('vector', vector),
   pure('vector32', vector),
   pure('vector_extract', vectorText),
@@ -54,7 +63,7 @@ export const LIBSQL_FUNCTIONS: readonly ScalarFunction[] = [
   pure('vector_distance_l2', distanceOfValues(euclideanDistance)),
 ]
 
-/** Gives a connection the functions of libSQL that reads have: `regexp`, `uuid`, and those for vectors. */
+/** Gives a connection the functions of libSQL that reads have: `regexp`, and those for UUIDs and vectors. */
 export const addLibsqlFunctions = (database: DatabaseSyncInstance): void => {
   for (const { name, compute, isDeterministic } of LIBSQL_FUNCTIONS)
     database.function(name, { deterministic: isDeterministic, useBigIntArguments: true }, compute)

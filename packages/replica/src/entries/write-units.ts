@@ -7,6 +7,7 @@ import {
   type RqliteStatement,
 } from '@dbcluster/rqlite'
 import { firstCallOf, isRead, setClock } from '@dbcluster/sql'
+import { EMPTY_POOL } from '@dbcluster/sql/internal'
 import type { CheckedStatement } from '../check-statements.js'
 import { noteOwnTime } from '../own-time.js'
 import type { StatementOutcome } from '../results.js'
@@ -129,6 +130,7 @@ export const writeUnits = (
     const as = (statement: RqliteStatement): RqliteStatement =>
       asQuery ? { ...statement, sql: `${AS_QUERY}${statement.sql}` } : statement
     setTime(one)
+    for (const sql of one.before ?? []) push(as({ sql }))
     if (forgets(index)) push(FORGET_ID)
     if (check !== undefined && transaction) push(as({ sql: check }))
     const sizeCheck = one.ceilingBytes === undefined ? undefined : checkSize(one.ceilingBytes)
@@ -160,6 +162,7 @@ export const writeUnits = (
     return { planned: one, at, countsAt, commitAt, end: statements.length }
   })
   if (note !== undefined) for (const sql of storeKeys(planned)) push({ sql: returnsRows ? `${AS_QUERY}${sql}` : sql })
+  if (planned.some(({ fillsPool }) => fillsPool)) for (const sql of EMPTY_POOL) push({ sql })
   if (writes) push(raiseVersion())
   const collect = (results: readonly RqliteResult[], read = outcomeOf): readonly StatementOutcome[] => {
     const refusal = versionCheck && results[0]?.error

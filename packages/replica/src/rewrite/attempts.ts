@@ -1,5 +1,5 @@
 import type { DbClusterError } from '@dbcluster/protocol'
-import { markerIn, readsCatalog } from '@dbcluster/sql'
+import { markerIn, readsCatalog, shortageIn } from '@dbcluster/sql'
 import type { CheckedStatement } from '../check-statements.js'
 import { explainFull } from '../entries/size-limit.js'
 import type { Execution } from '../execution.js'
@@ -7,7 +7,8 @@ import { explainMarker } from '../failures.js'
 import { asWritten } from '../reads/as-written.js'
 import { firstFailure, type StatementOutcome } from '../results.js'
 import { isForOtherSchema } from './did-not-compile.js'
-import { ATTEMPTS_MAX, isGuess, type Rewriter } from './rewriter.js'
+import { ATTEMPTS_MAX, isGuess } from './guesses.js'
+import type { Rewriter } from './rewriter.js'
 
 /** The rewritten statements that were sent in one attempt, and their outcomes. */
 export interface Attempt {
@@ -35,9 +36,12 @@ export const rewriteAfter = async (
 }
 
 const isSame = (one: CheckedStatement, other: CheckedStatement | undefined): boolean =>
-  one.plan.sql === other?.plan.sql && one.after?.join() === other.after?.join()
+  one.plan.sql === other?.plan.sql &&
+  one.after?.join() === other.after?.join() &&
+  one.before?.join().length === other.before?.join().length
 
-const isStale = (error: DbClusterError): boolean => isForOtherSchema({ error }) || markerIn(error.message) === 'default'
+const isStale = (error: DbClusterError): boolean =>
+  isForOtherSchema({ error }) || markerIn(error.message) === 'default' || shortageIn(error.message) !== undefined
 
 /** Makes errors and rows look as if the node had not rewritten the caller's statements. */
 export const forCaller = (

@@ -1,8 +1,11 @@
 import type { DbClusterError } from '@dbcluster/protocol'
-import { otherDefinitionsIn, otherTriggersIn, type SchemaRow, shortageIn } from '@dbcluster/sql'
+import { otherDefinitionsIn, otherTriggersIn, RANDOM_ROWS_MAX_BYTES, type SchemaRow, shortageIn } from '@dbcluster/sql'
+import { POOL_NUMBERING, type PoolNeed } from '@dbcluster/sql/internal'
 
 /** How many random bytes a statement gets in its first attempt. The number is small, because most statements change few rows. */
 const FIRST_BYTES = 1024
+/** The first pool has values for so many rows of each call. */
+const FIRST_POOL_ROWS = 4
 /** The upper limit of the estimates from {@link RetryHints.guess}, summed over all statements of a request. */
 const GUESS_MAX_BYTES = 2 * 1024 * 1024
 
@@ -20,9 +23,16 @@ export class RetryHints {
   /** For a statement that alters a column: the `sqlite_schema` rows of the table, its indexes and its triggers. */
   definitions: readonly SchemaRow[] | undefined
 
+  #pool = { bytes: 0, wantedBytes: 0, isLargest: false }
+
   /** Stores the hint that an error message contains. @returns whether there was a new hint */
   learn({ message }: DbClusterError): boolean {
     const shortage = shortageIn(message)
+    if (shortage?.numbering === POOL_NUMBERING) {
+      // A trigger cannot know how many values its later firings need.
+      this.#pool.wantedBytes = 4 * this.#pool.bytes
+      return !this.#pool.isLargest
+    }
     if (shortage !== undefined && shortage.rows > (this.randomNeeds.get(shortage.numbering) ?? 0)) {
       this.randomNeeds.set(shortage.numbering, shortage.rows)
       return true
@@ -46,5 +56,14 @@ export class RetryHints {
   guess(failures: number, statements: number): void {
     const bytes = Math.min(FIRST_BYTES * 4 ** failures, GUESS_MAX_BYTES / statements)
     this.randomGuessBytes = Math.max(this.randomGuessBytes, bytes)
+  }
+
+  /** The size of the statement's pool. Most statements fire a trigger once, so the estimate counts only after a failure. */
+  poolBytes({ calls, bytes: valueBytes }: PoolNeed, failures: number): number {
+    const { wantedBytes } = this.#pool
+    const wanted = Math.max(FIRST_POOL_ROWS * calls * valueBytes, failures > 0 ? this.randomGuessBytes : 0, wantedBytes)
+    const bytes = valueBytes * Math.floor(Math.min(wanted, RANDOM_ROWS_MAX_BYTES) / valueBytes)
+    this.#pool = { bytes, wantedBytes, isLargest: wanted >= RANDOM_ROWS_MAX_BYTES }
+    return bytes
   }
 }

@@ -6,7 +6,6 @@ import {
   altersColumn,
   applicationIdWrites,
   type BoundPlan,
-  type ConnectionPast,
   calledFunctions,
   checkReferences,
   checkTemporaryName,
@@ -17,7 +16,6 @@ import {
   listsTables,
   MAY_BE_RANDOM,
   mayUseVectorIndex,
-  NO_PAST,
   needsKnownSchema,
   pastAfter,
   RANDOM_ROWS_MAX_BYTES,
@@ -30,7 +28,17 @@ import {
   withoutHiddenTable,
   withVectorSearch,
 } from '@dbcluster/sql'
-import { preparedStatement } from '@dbcluster/sql/internal'
+import {
+  CREATE_POOL,
+  fillPool,
+  followLosses,
+  mayBeMended,
+  poolNeedOf,
+  preparedStatement,
+  requirePool,
+  UUID_FUNCTIONS,
+  usesPool,
+} from '@dbcluster/sql/internal'
 import type { CheckedStatement } from '../check-statements.js'
 import { STAR } from '../entries/exact-rows.js'
 import type { Execution } from '../execution.js'
@@ -38,7 +46,9 @@ import { atStatement, readFailure } from '../failures.js'
 import { knownSchema } from '../lookups/known-schema.js'
 import type { Atomicity } from '../program.js'
 import { needsColumns } from '../reads/describe.js'
+import { MAY_FAIL_ON_ROWS, mayDraw, movesDefaults } from './guesses.js'
 import { RetryHints } from './retry-hints.js'
+import { FIRST_STATE, type RewriteState, withLossCheck } from './rewrite-state.js'
 
 const NOTHING_KNOWN: KnownSchema = new Map()
 
@@ -51,9 +61,6 @@ const REQUEST_RANDOM_MAX_BYTES = 2 * RANDOM_ROWS_MAX_BYTES
 /** The error codes that mean that rqlited cannot run a statement. In a batch, only that statement fails, and the others still run. */
 const FAILS_ALONE: ReadonlySet<string> = new Set(['SQL_FORBIDDEN', 'SQL_ERROR'])
 
-/** Matches DDL that may fail because of existing rows. The columns of a later `SELECT *` are uncertain until such DDL has run. */
-const MAY_FAIL_ON_ROWS = /^(?:ALTER|DROP) TABLE$/
-
 interface WriteOptions {
   readonly atomicity: Atomicity
   /** Present if the statements continue an open transaction. */
@@ -65,27 +72,6 @@ interface WriteOptions {
     readonly readDialect: Dialect
   }
 }
-
-/** What the rewriter must remember about a transaction's earlier statements to rewrite the later ones. */
-export interface RewriteState {
-  /** The schema, including the transaction's changes so far. Undefined until a statement needs the schema. */
-  readonly schema: KnownSchema | undefined
-  readonly past: ConnectionPast
-  readonly hasWrites: boolean
-  /** Whether the database contains any of the node's internal tables. If so, reads are rewritten to hide those tables. */
-  readonly hides: boolean
-  /** How many bytes of random values the rewriter has generated for the transaction so far. */
-  readonly drawn: number
-}
-
-export const FIRST_STATE: RewriteState = { schema: undefined, past: NO_PAST, hasWrites: false, hides: false, drawn: 0 }
-
-/** The maximum number of attempts per request; a few usually suffice. A rewrite causes a retry if, for example, it supplies too few random values. */
-export const ATTEMPTS_MAX = 100
-
-/** Whether the rewritten statement relies on a guess, such as a row count. A wrong guess causes an error in this statement or in a later one. */
-export const isGuess = (statement: CheckedStatement | undefined): boolean =>
-  (statement?.drawnBytes ?? 0) > 0 || (statement?.after?.length ?? 0) > 0 || statement?.isReliedOn === true
 
 /** Rewrites the statements of one request so that they have the same effect on every replica and at every replay of the log. */
 export class Rewriter {
@@ -163,9 +149,12 @@ export class Rewriter {
     let schema =
       first.schema ?? (statements.some(needsSchema) ? (given.schema ?? (await this.#schema())) : NOTHING_KNOWN)
     let hides = first.hides || HIDDEN_TABLES.some((name) => schema.has(name))
-    let { past, drawn } = first
+    // Other statements keep NOTHING_KNOWN, so that databases with different schemas share their rewrites.
+    const needsTriggers = schema === NOTHING_KNOWN && statements.some(({ plan }) => plan.kind === 'write')
+    const withTriggers = needsTriggers ? (given.schema ?? (await this.#schema())) : undefined
+    let { past, drawn, losses } = first
     let usedChars = 0
-    const drawing = this.#drawing ?? statements.filter(({ plan }) => mayDraw(plan)).length
+    const drawing = this.#drawing ?? Math.max(1, statements.filter(({ plan }) => mayDraw(plan)).length)
     const isBatch = atomicity === 'batch'
     const lastInsert = isBatch
       ? statements.findLastIndex(({ plan }) => plan.isInsert || plan.verb === 'CREATE TRIGGER')
@@ -200,20 +189,29 @@ export class Rewriter {
       }
       if (statement.temporary && 'creates' in statement.temporary)
         checkTemporaryName(statement.temporary.creates, schema)
-      const hints = mayDraw(statement.plan) ? this.#hintsOf(index) : undefined
+      const poolNeed = poolNeedOf(statement.plan, withTriggers ?? schema)
+      if (poolNeed !== undefined) past = { ...past, changes: false }
+      const hints = poolNeed !== undefined || mayDraw(statement.plan) ? this.#hintsOf(index) : undefined
       hints?.guess(this.#failures, drawing)
       const { randomNeeds, randomGuessBytes, triggers, definitions } = hints ?? {}
       const moment = statement.moment?.() ?? { nowMs: this.execution.database.time.nowMs(), randomBytes }
       const context = { schema, past, limits, keepsRandom, randomNeeds, randomGuessBytes, ...moment }
       const fix = (bound: BoundPlan) => preparedStatement(bound, context)
       const made = dialect.rewriteAndFix(statement, schema, fix)
-      drawn += made.randomBytes
+      const poolBytes = poolNeed && hints ? hints.poolBytes(poolNeed, this.#failures) : 0
+      drawn += made.randomBytes + poolBytes
       if (drawn > REQUEST_RANDOM_MAX_BYTES) throw tooRandom()
+      const pool = poolNeed && fillPool(moment.randomBytes(poolBytes), poolNeed)
       const plan = shown(made.plan)
       if (transaction) past = pastAfter(past, plan, schema)
       const setsRowid = surelyInserts(plan, schema)
       const creates = plan.kind === 'ddl' && plan.verb.startsWith('CREATE')
-      const check = creates ? database.seal.guard : foreignKeys ? checkReferences(plan, schema) : undefined
+      const loses = foreignKeys ? checkReferences(plan, schema) : undefined
+      const isJudgedLater = loses !== undefined && transaction && this.#mayMend(index, schema)
+      const followed = isJudgedLater || losses.length > 0 ? followLosses(losses, plan, schema) : undefined
+      losses = followed?.losses ?? losses
+      const check = creates ? database.seal.guard : isJudgedLater ? undefined : loses
+      if (isJudgedLater) past = { ...past, changes: false }
       const altered = altersColumn(plan)
         ? alterColumn(plan, { schema, dialect, limits, definitions, triggers, usedChars })
         : undefined
@@ -229,7 +227,12 @@ export class Rewriter {
         (index < lastStar && MAY_FAIL_ON_ROWS.test(plan.verb))
       const willFail = this.#failing.has(index)
       if (!willFail) schema = renewed?.reduce(afterDefinition, schema) ?? redefined?.schema ?? schema
-      const after = renewed?.map(({ sql }) => sql) ?? redefined?.after
+      let after = renewed?.map(({ sql }) => sql) ?? redefined?.after
+      if (after !== undefined && [plan.sql, ...after].some(usesPool)) {
+        requirePool(dialect.engine())
+        after = [...CREATE_POOL, ...after]
+        hides = true
+      }
       const { args, randomBytes: drawnBytes } = made
       return Object.assign({}, statement, {
         plan: altered?.plan ?? plan,
@@ -237,6 +240,8 @@ export class Rewriter {
         args,
         setsRowid,
         check,
+        before: followed === undefined ? pool : [...followed.before, ...(pool ?? [])],
+        fillsPool: pool !== undefined,
         after,
         drawnBytes,
         writtenSql,
@@ -256,9 +261,15 @@ export class Rewriter {
         }
       }),
     )
-    this.#state = { schema: schema === NOTHING_KNOWN ? undefined : schema, past, hasWrites, hides, drawn }
-    if (drawn > first.drawn) this.#drawing = rewritten.filter(({ drawnBytes = 0 }) => drawnBytes > 0).length
-    return rewritten
+    this.#state = { schema: schema === NOTHING_KNOWN ? undefined : schema, past, hasWrites, hides, drawn, losses }
+    if (drawn > first.drawn) this.#drawing = rewritten.filter((one) => one.drawnBytes || one.fillsPool).length
+    return earlier === undefined ? withLossCheck(rewritten, this.#state) : rewritten
+  }
+
+  /** Whether later statements of the transaction may undo what this DROP TABLE does to other tables. */
+  #mayMend(index: number, schema: KnownSchema): boolean {
+    const [plan, ...later] = this.statements.slice(index).map((one) => one.plan)
+    return this.options.earlier !== undefined || mayBeMended(plan as StatementPlan, schema, later)
   }
 
   #hintsOf(index: number): RetryHints {
@@ -275,19 +286,9 @@ export class Rewriter {
   }
 }
 
-/** Whether a statement calls uuid(). rqlited lacks that function, so the node must supply the values even for a read. */
-const callsUuid = ({ sql }: StatementPlan): boolean => MAY_BE_RANDOM.test(sql) && calledFunctions(sql).includes('uuid')
-
-/** Whether the rewrite may have to guess something, such as how many rows of an `INSERT … SELECT` need a random default. */
-const mayDraw = ({ kind, isInsert, computed, sql }: StatementPlan): boolean =>
-  kind === 'ddl' || (isInsert && computed.length > 0) || MAY_BE_RANDOM.test(sql)
-
-/** Whether a DDL statement changes or drops a nondeterministic column default, such as random(). Later INSERTs then need a different rewrite. */
-const movesDefaults = ({ verb }: StatementPlan, before: KnownSchema, after = before): boolean => {
-  const listOf = (schema: KnownSchema): string =>
-    JSON.stringify([...schema].flatMap(([name, { defaults }]) => (defaults.length === 0 ? [] : [name, defaults])))
-  return (verb === 'ALTER TABLE' || verb === 'DROP TABLE') && listOf(before) !== listOf(after)
-}
+/** Whether a statement calls uuid() or its like. rqlited lacks those functions, so the node must supply the values even for a read. */
+const callsUuid = ({ sql }: StatementPlan): boolean =>
+  MAY_BE_RANDOM.test(sql) && calledFunctions(sql).some((name) => UUID_FUNCTIONS.has(name))
 
 const tooRandom = (): DbClusterError =>
   new DbClusterError(

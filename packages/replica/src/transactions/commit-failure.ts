@@ -1,8 +1,10 @@
 import { monotonicMs } from '@dbcluster/base'
 import { DbClusterError } from '@dbcluster/protocol'
+import { lostRowsIn } from '@dbcluster/sql'
 import { CHANGED_MARKER, changed, DIFFERS_MARKER } from '../entries/data-version.js'
 import { explainFull } from '../entries/size-limit.js'
 import type { Execution } from '../execution.js'
+import { explainMarker } from '../failures.js'
 
 /** How long new transactions avoid relying on private views, after a view and rqlited have disagreed about a write. */
 const DISTRUST_MS = 60_000
@@ -13,6 +15,7 @@ export const commitFailure = (execution: Execution, error: DbClusterError): DbCl
   // Keep `OUTCOME_UNKNOWN` as it is. The commit failed on the local replica, but it is in the Raft log and may still take effect.
   if (error.code === 'OUTCOME_UNKNOWN') return error
   if (error.message.includes(CHANGED_MARKER)) return changed()
+  if (lostRowsIn(error.message) !== undefined) return explainMarker(error)
   return (sizeLimit && explainFull(error, database.name, sizeLimit)) ?? differs(execution, error)
 }
 

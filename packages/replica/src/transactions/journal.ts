@@ -1,6 +1,6 @@
 import { DbClusterError, LIMITS } from '@dbcluster/protocol'
 import { bytesOfStatements, type CheckedStatement } from '../check-statements.js'
-import { FIRST_STATE, type RewriteState } from '../rewrite/rewriter.js'
+import { FIRST_STATE, type RewriteState } from '../rewrite/rewrite-state.js'
 
 /** The maximum total size of a transaction's writes. It equals the maximum request size, because the commit sends all writes in one request. */
 const BYTES_MAX = LIMITS.requestMaxBytes

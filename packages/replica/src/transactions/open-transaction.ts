@@ -27,7 +27,10 @@ import { refuseLastCounts } from '../reads/read-statement.js'
 import { READ_VERSION } from '../reads/schema.js'
 import { checkResultSize, firstFailure } from '../results.js'
 import { type Attempt, forCaller, rewriteAfter } from '../rewrite/attempts.js'
-import { ATTEMPTS_MAX, isGuess, Rewriter } from '../rewrite/rewriter.js'
+import { ATTEMPTS_MAX, isGuess } from '../rewrite/guesses.js'
+import { withLossCheck } from '../rewrite/rewrite-state.js'
+import { Rewriter } from '../rewrite/rewriter.js'
+import { findKeyAction } from '../trials/key-actions.js'
 import { runProgram } from '../writes/run-program.js'
 import type { WriteLock } from '../writes/write-queue.js'
 import { commitFailure } from './commit-failure.js'
@@ -71,6 +74,8 @@ export class OpenTransaction {
   readonly clusterId: string
   readonly #viewDialect: Dialect
   readonly #suspendsForeignKeys: boolean
+  /** Whether it has begun right after a `PRAGMA foreign_keys=OFF` on another connection. */
+  readonly #mayExpectNoKeys: boolean
   readonly #journal: Journal
   readonly #view: TransactionView
   readonly #trust: ViewTrust
@@ -90,6 +95,7 @@ export class OpenTransaction {
     this.clusterId = clusterId
     this.#viewDialect = components.viewDialect
     this.#suspendsForeignKeys = execution.foreignKeys && !foreignKeys
+    this.#mayExpectNoKeys = execution.foreignKeys && foreignKeys && database.lostPragmas.has(execution.caller)
     this.#journal = new Journal({ statementsMax: limits.statementsMax, hold: components.hold })
     this.#view = new TransactionView(this.#journal)
     this.#trust = new ViewTrust(execution)
@@ -157,7 +163,10 @@ export class OpenTransaction {
     }
     if (lock === undefined) throw notFound('rolledBack')
     if (version === undefined) throw new DbClusterError('INTERNAL', 'the writes did not run before their commit')
-    const statements = [...writes, ...new TemporaryTables(execution.planner, writes).drops()]
+    const action = this.#mayExpectNoKeys ? await findKeyAction(execution, writes) : undefined
+    if (action !== undefined) throw action.error
+    const drops = new TemporaryTables(execution.planner, writes).drops()
+    const statements = [...withLossCheck(writes, this.#journal.totals.state), ...drops]
     const program = { statements, atomicity: 'transaction', foreignKeys: !this.#suspendsForeignKeys, version } as const
     const failure = firstFailure(await runProgram(execution, program, lock))
     if (failure !== undefined) throw commitFailure(execution, failure.error)

@@ -84,6 +84,9 @@ export class Transactions {
       transaction === undefined ? undefined : this.#stateOf(transaction, realmOf(execution.clusterId, principal))
     // The router can mistake a follower that has only just started for the leader. `leaseForWrite` throws in that case.
     if (state === undefined) await execution.database.leaseForWrite('weak', execution.deadline)
+    // A libSQL client has sent `PRAGMA foreign_keys=OFF` by itself.
+    if (transaction === undefined && !foreignKeys && onlyEnds(operation))
+      execution.database.lostPragmas.onPragma(execution.caller)
     if (transaction === undefined)
       return this.#run(this.#begin(execution, principal, foreignKeys), execution, operation, principal)
     if (state === undefined) throw notFound('unknown')

@@ -23,7 +23,7 @@ const EXACT_CODES: ReadonlyMap<number, ErrorCode> = new Map([
  * @param nowMs the time of a statement that has no fixed moment
  */
 export const stepOf = (statement: CheckedStatement, isAtomic: boolean, nowMs = Date.now()): ViewStep => {
-  const { plan, args, assert, check, after = [], ceilingBytes, given = statement, moment } = statement
+  const { plan, args, assert, check, before = [], after = [], ceilingBytes, given = statement, moment } = statement
   // A trial skips VACUUM, which changes no row but would rewrite the whole database.
   if (statement.refusal !== undefined || (plan.verb === 'VACUUM' && !isAtomic)) return NOTHING
   const { sql, params } = bindTyped(plan, args)
@@ -33,7 +33,7 @@ export const stepOf = (statement: CheckedStatement, isAtomic: boolean, nowMs = D
   return {
     sql: assert === true ? assertionSql(sql) : sql,
     params: params.map(asSent),
-    before: check === undefined ? [clock] : [clock, check],
+    before: check === undefined ? [clock, ...before] : [clock, ...before, check],
     after: checks,
     isAtomic: !isRead(plan) && (isAtomic || checks.length > 0),
     reportsOwnId: mayKeepOldId(statement),

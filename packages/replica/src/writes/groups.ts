@@ -151,8 +151,9 @@ const charsOfParam = (param: RqliteParameter): number => {
 
 const charsOf = ({ planned }: Member): number => {
   let chars = 0
-  for (const { bound } of planned) {
+  for (const { bound, before } of planned) {
     chars += bound.sql.length
+    if (before !== undefined) for (const sql of before) chars += sql.length
     for (const param of bound.params ?? []) chars += charsOfParam(param)
   }
   return chars

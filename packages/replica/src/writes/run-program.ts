@@ -5,7 +5,9 @@ import { leaderSchema } from '../lookups/known-schema.js'
 import type { Program } from '../program.js'
 import { isDefinition } from '../reads/describe.js'
 import { forCaller, rewriteAfter } from '../rewrite/attempts.js'
-import { isGuess, Rewriter } from '../rewrite/rewriter.js'
+import { isGuess } from '../rewrite/guesses.js'
+import { Rewriter } from '../rewrite/rewriter.js'
+import { findKeyAction } from '../trials/key-actions.js'
 import { needsTrial } from '../trials/needs-trial.js'
 import { tryGuesses, tryProgram } from '../trials/try-program.js'
 import { schemaToKeep, withExactCodes } from './exact-codes.js'
@@ -32,6 +34,11 @@ import type { WriteLock } from './write-queue.js'
  */
 export const runProgram = async (execution: Execution, program: Program, held?: WriteLock): Promise<Outcomes> => {
   if (!program.foreignKeys && held === undefined) checkWithoutForeignKeys(program.statements)
+  if (held === undefined && mayExpectNoKeys(execution, program)) {
+    const rewriter = new Rewriter(execution, program.statements, { atomicity: 'transaction' })
+    const found = await findKeyAction(execution, await tryGuesses(rewriter))
+    if (found !== undefined) return [...program.statements.slice(0, found.at).map(() => UNDONE), { error: found.error }]
+  }
   let committed: Committed | Way = changesSchema(program) ? 'locked' : 'group'
   while (typeof committed === 'string') committed = await runStages(execution, program, { way: committed, held })
   return committed
@@ -95,5 +102,10 @@ const runStages = async (
     lock?.end()
   }
 }
+
+const UNDONE = { result: { rowsAffected: 0, lastInsertId: 0 } }
+
+const mayExpectNoKeys = ({ database, caller, foreignKeys }: Execution, { atomicity }: Program): boolean =>
+  atomicity === 'transaction' && foreignKeys && database.lostPragmas.has(caller)
 
 const changesSchema = ({ statements }: Program): boolean => statements.some(({ plan }) => isDefinition(plan))

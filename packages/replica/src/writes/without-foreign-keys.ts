@@ -1,6 +1,7 @@
 import { DbClusterError } from '@dbcluster/protocol'
 import type { RqliteResult, RqliteStatement } from '@dbcluster/rqlite'
 import { CLOCK_QUERY, isRead, setClock, withLiterals } from '@dbcluster/sql'
+import { EMPTY_POOL } from '@dbcluster/sql/internal'
 import type { CheckedStatement } from '../check-statements.js'
 import { CLEAR_NOTES, countNoter, FORGET_ID, NOTES, TEMPORARY } from '../entries/counts.js'
 import { DIFFERS_MARKER, newVersion, raiseVersion } from '../entries/data-version.js'
@@ -77,17 +78,18 @@ export const runWithoutForeignKeys = async (
   if (keys.length > 0) text += `;${TEMPORARY.sql};${FORGET_ID.sql}`
   const note = countNoter(statements)
   const positions = statements.map((statement, at): StatementPosition => {
-    const { plan, args, changed, after = [], ceilingBytes } = statement
+    const { plan, args, changed, before = [], after = [], ceilingBytes } = statement
     const sql = withLiterals(plan, args)
-    text += `;${setClock(clocks[at] ?? nowMs)};`
+    text += `;${[setClock(clocks[at] ?? nowMs), ...before].join(';')};`
     const start = text.length
     text += `${sql};${after.map((one) => `${one}\n;`).join('')}${note(at, changesOf(changed)).join(';')}`
     if (ceilingBytes !== undefined) text += `;${checkSize(ceilingBytes)}`
     return { statement, at: BEFORE.length, sql, start }
   })
   const version = newVersion()
+  const emptying = statements.some(({ fillsPool }) => fillsPool) ? EMPTY_POOL : []
   const sent = [
-    { sql: [text, ...keys, raiseVersion(version).sql, 'COMMIT'].join(';') },
+    { sql: [text, ...emptying, ...keys, raiseVersion(version).sql, 'COMMIT'].join(';') },
     ROLLBACK,
     { sql: `SELECT changes, id FROM ${NOTES} ORDER BY at` },
     { sql: CLOCK_QUERY },

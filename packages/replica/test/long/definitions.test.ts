@@ -312,10 +312,10 @@ test.each(['SELECT sqrt(v) FROM t', 'UPDATE t SET v = sqrt(v)', 'CREATE INDEX i 
   },
 )
 
-test('a random default that a trigger would need is refused also behind a rename', async () => {
+test('a random default that is too large for a trigger is refused also behind a rename', async () => {
   await batch('CREATE TABLE audit(v)')
   await execute('CREATE TRIGGER g AFTER INSERT ON t BEGIN INSERT INTO audit(v) VALUES (new.v); END')
-  const rename = transaction('ALTER TABLE t RENAME v TO w', 'ALTER TABLE audit ADD tag DEFAULT (random())')
+  const rename = transaction('ALTER TABLE t RENAME v TO w', 'ALTER TABLE audit ADD tag DEFAULT (randomblob(2000))')
   await expect(rename).rejects.toMatchObject({
     code: 'NONDETERMINISTIC_SQL',
     message: expect.stringContaining('trigger g'),

@@ -198,7 +198,7 @@ export const testAlterColumn = (world: () => World, setViews: (hasViews: boolean
       [alter('nope', 'TEXT'), 'SQL_ERROR', 'no such column: "nope"'],
       [alter('n', 'TEXT', 'v'), 'SQL_ERROR', 'columns of view "v"'],
       [alter('seq', 'TEXT', 'sqlite_sequence'), 'SQL_FORBIDDEN', 'reserved name'],
-      [alter('at', 'DEFAULT (random())', 'log'), 'NONDETERMINISTIC_SQL', 'whose DEFAULT is random'],
+      [alter('at', 'DEFAULT (randomblob(2000))', 'log'), 'NONDETERMINISTIC_SQL', 'too large'],
       ['ALTER TABLE t ALTER COLUMN z TO y', 'SQL_ERROR', 'cannot also rename "z" to "y"'],
     ])('%s', async (sql, code, words) => {
       const before = await rows(DEFINITIONS)

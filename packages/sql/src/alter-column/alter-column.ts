@@ -146,7 +146,7 @@ const indexesVectors = ({ sql }: SchemaRow, name: string): boolean => {
 
 /** Texts that an error has brought may be the tenant's, so they go through every check again. */
 const checked = (sql: string, verb: string, limits: PlanLimits | undefined): StatementPlan => {
-  const plan = planStatement(sql, limits)
+  const plan = planStatement(sql, { isStored: true, ...limits })
   if (plan.verb === verb) return plan
   throw refusal('SQL_FORBIDDEN', 'the table or one of its triggers cannot be stored again', 'rebuild the table')
 }

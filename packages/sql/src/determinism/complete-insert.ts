@@ -30,7 +30,7 @@ export const completeInsert = (incomplete: Incomplete, statement?: Node): readon
   return shape.resolution === 'replace' ? [...insteadOfNull(incomplete, shape), ...edits] : edits
 }
 
-/** REPLACE gives a NOT NULL column its default instead of NULL. Random defaults stay out, because a trigger cannot have them. */
+/** REPLACE gives a NOT NULL column its default instead of NULL. Random defaults stay out, because each row would need a value. */
 const insteadOfNull = (
   { tree, schema, hasValue }: Incomplete,
   { table, columns, rows }: InsertShape,

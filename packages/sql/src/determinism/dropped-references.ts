@@ -1,33 +1,133 @@
 import { asciiLower, quoteIdentifier, quoteString } from '../identifier.js'
 import type { StatementPlan } from '../plan.js'
+import { Source } from '../syntax/source.js'
 import type { KnownSchema } from './known-schema.js'
 
-/** Begins what the check fails with; what would be lost follows, as `12 of orders`. */
-const LOST = 'dbcluster lost rows: '
-
-/**
+/*
  * DROP TABLE deletes the rows of the table first, and so, through foreign keys, rows of other tables, or what refers to it in them. That is
- * seldom meant: a migration that recreates a table loses its children. This is a query that fails if there are such rows; undefined if the
- * statement can change no other table.
+ * seldom meant: a migration that recreates a table loses its children. A transaction may drop the children too, or restore them.
  */
-export const checkReferences = ({ verb, target }: StatementPlan, schema: KnownSchema): string | undefined => {
-  if (verb !== 'DROP TABLE' || target === undefined) return undefined
-  const dropped = asciiLower(target)
-  const counts = [...schema].flatMap(([name, { references }]) => {
-    const own = references.filter(({ to }) => to === dropped && name !== dropped)
-    if (own.length === 0) return []
-    const refers = own.map(({ columns }) =>
-      columns.map((column) => `${quoteIdentifier(column)} IS NOT NULL`).join(' AND '),
-    )
-    const where = refers.map((condition) => `(${condition})`).join(' OR ')
-    return [`SELECT count(*)AS n,${quoteString(name)}AS t FROM ${quoteIdentifier(name)} WHERE ${where}`]
-  })
-  if (counts.length === 0) return undefined
-  return `SELECT CASE WHEN sum(n)>0 THEN json_extract('{}',${quoteString(LOST)}||group_concat(n||' of '||t,', '))ELSE 0 END FROM (${counts.join(' UNION ALL ')})WHERE n>0`
+
+/** Begins what a check fails with; what would be lost follows, as `12 of orders`. */
+const LOST = 'dbcluster lost rows: '
+/** How many rows had each value of a foreign key before a DROP TABLE. */
+const COUNTS = '_dbcluster_children'
+
+/** A foreign key whose rows a DROP TABLE may delete or change. */
+export interface Loss {
+  /** The table that has the key, in lower case. */
+  readonly table: string
+  readonly columns: readonly string[]
+  /** Whether a later statement may have passed the loss on, for example to a copy of the table. */
+  readonly isUsed: boolean
 }
 
-/** What a DROP TABLE would have taken from other tables, as {@link checkReferences} failed with it. */
+/** A query that fails if a statement would change rows of other tables; undefined if it can change none. */
+export const checkReferences = (plan: StatementPlan, schema: KnownSchema): string | undefined => {
+  const counts = countsOf(childrenOf(plan, schema))
+  return counts.length === 0 ? undefined : failIfAny(counts)
+}
+
+/** Whether one of the later statements of a transaction may undo what a DROP TABLE does to other tables. */
+export const mayBeMended = (plan: StatementPlan, schema: KnownSchema, later: readonly StatementPlan[]): boolean => {
+  const tables = childrenOf(plan, schema).map(({ table }) => table)
+  return tables.length > 0 && later.some((one) => namesIn(one).some((name) => tables.includes(name)))
+}
+
+/**
+ * Follows one statement of a transaction, for {@link checkLosses}.
+ * @returns the losses with those of this statement, and what must run before it
+ */
+export const followLosses = (
+  earlier: readonly Loss[],
+  plan: StatementPlan,
+  schema: KnownSchema,
+): { readonly losses: readonly Loss[]; readonly before: readonly string[] } => {
+  const names = earlier.length === 0 || plan.verb.startsWith('DROP') ? [] : namesIn(plan)
+  const known = earlier.map((loss) => (names.includes(loss.table) ? { ...loss, isUsed: true } : loss))
+  const children = childrenOf(plan, schema)
+  if (children.length === 0) return { losses: known, before: [] }
+  const changes = `EXISTS(SELECT 1 FROM(${countsOf(children).join(' UNION ALL ')})WHERE n>0)`
+  const losses = withDescendants(children, schema)
+  const notes = losses.map(
+    (loss, at) => `INSERT INTO temp.${COUNTS} SELECT ${known.length + at},* FROM(${countsByKey(loss)})WHERE ${changes}`,
+  )
+  const first = [
+    `CREATE TEMP TABLE IF NOT EXISTS ${COUNTS}(loss,key,n,PRIMARY KEY(loss,key))WITHOUT ROWID`,
+    `DELETE FROM temp.${COUNTS}`,
+  ]
+  return { losses: [...known, ...losses], before: [...(known.length === 0 ? first : []), ...notes] }
+}
+
+/**
+ * A query for the end of a transaction. It fails unless each table that has lost rows is gone, or has as many rows for each parent as before.
+ * @param schema at the end
+ */
+export const checkLosses = (losses: readonly Loss[], schema: KnownSchema): string | undefined => {
+  const counts = losses.flatMap((loss, at) => {
+    const table = schema.get(loss.table)
+    if (table === undefined && !loss.isUsed) return []
+    const hasKey = table !== undefined && loss.columns.every((name) => table.types?.has(asciiLower(name)) !== false)
+    const now = hasKey ? countsByKey(loss) : 'SELECT NULL AS key,0 AS n'
+    const both = `temp.${COUNTS} AS a LEFT JOIN(${now})AS b USING(key)WHERE loss=${at}`
+    return [`SELECT sum(max(0,a.n-ifnull(b.n,0)))AS n,${quoteString(loss.table)}AS t FROM ${both}`]
+  })
+  return counts.length === 0 ? undefined : failIfAny(counts)
+}
+
+/** What a DROP TABLE would have taken from other tables, as one of the checks failed with it. */
 export const lostRowsIn = (message: string): string | undefined => {
   const at = message.indexOf(LOST)
   return at < 0 ? undefined : message.slice(at + LOST.length).replace(/'$/, '')
 }
+
+const childrenOf = ({ verb, target, explain }: StatementPlan, schema: KnownSchema): readonly Loss[] =>
+  verb !== 'DROP TABLE' || target === undefined || explain ? [] : keysTo(asciiLower(target), schema)
+
+const keysTo = (parent: string, schema: KnownSchema): readonly Loss[] =>
+  [...schema].flatMap(([table, { references }]) =>
+    references
+      .filter(({ to }) => to === parent && table !== parent)
+      .map(({ columns }) => ({ table, columns, isUsed: false })),
+  )
+
+const withDescendants = (children: readonly Loss[], schema: KnownSchema): readonly Loss[] => {
+  const [losses, tables] = [[...children], new Set(children.map(({ table }) => table))]
+  for (const parent of tables) {
+    for (const loss of keysTo(parent, schema)) {
+      losses.push(loss)
+      tables.add(loss.table)
+    }
+  }
+  return losses
+}
+
+const namesIn = ({ sql }: StatementPlan): readonly string[] => {
+  const source = new Source(sql)
+  return source.tokens.map((_, at) => asciiLower(source.unquoted(at)))
+}
+
+/** With the table's name, a column that is gone is an error, and no text. */
+const columnsOf = ({ table, columns }: Loss): readonly string[] =>
+  columns.map((column) => `${quoteIdentifier(table)}.${quoteIdentifier(column)}`)
+
+const refers = (loss: Loss): string =>
+  `(${columnsOf(loss)
+    .map((column) => `${column} IS NOT NULL`)
+    .join(' AND ')})`
+
+/** For each table, a query for its rows that have one of these keys. */
+const countsOf = (losses: readonly Loss[]): readonly string[] =>
+  [...new Set(losses.map(({ table }) => table))].map((table) => {
+    const where = losses.filter((loss) => loss.table === table).map(refers)
+    return `SELECT count(*)AS n,${quoteString(table)}AS t FROM ${quoteIdentifier(table)} WHERE ${where.join(' OR ')}`
+  })
+
+/** The key is compared as bytes, since a rebuilt table may give it another type. */
+const countsByKey = (loss: Loss): string => {
+  const key = columnsOf(loss).map((column) => `hex(${column})`)
+  return `SELECT ${key.join("||' '||")}AS key,count(*)AS n FROM ${quoteIdentifier(loss.table)} WHERE ${refers(loss)}GROUP BY 1`
+}
+
+const failIfAny = (counts: readonly string[]): string =>
+  `SELECT CASE WHEN sum(n)>0 THEN json_extract('{}',${quoteString(LOST)}||group_concat(n||' of '||t,', '))ELSE 0 END FROM (${counts.join(' UNION ALL ')})WHERE n>0`

@@ -30,10 +30,14 @@ export const guardedSelect = (select: string, isRowid: readonly boolean[], name:
 }
 
 const ADDED_BEGIN = '/*dbcluster+*/'
-const ADDED_END = '/*dbcluster-*/'
+const ADDED_END = /^\/\*dbcluster-(.*)\*\/$/s
 
-/** Marks a piece that the owner did not write. SQLite keeps comments, also when it renames what is between them. */
-export const added = (text: string): string => `${ADDED_BEGIN}${text}${ADDED_END}`
+/**
+ * Marks a piece that the owner did not write. SQLite keeps comments, also when it renames what is between them.
+ * @param replaced what the owner wrote instead. It must name no table and no column
+ */
+export const added = (text: string, replaced = ''): string =>
+  `${ADDED_BEGIN}${text}/*dbcluster-${replaced.replace(/[\\/]/g, '\\$&')}*/`
 
 const withoutAdded = (sql: string): string => {
   if (!sql.includes(ADDED_BEGIN)) return sql
@@ -44,8 +48,9 @@ const withoutAdded = (sql: string): string => {
   for (const { start, end } of tokenize(sql)) {
     const text = sql.slice(start, end)
     if (text === ADDED_BEGIN && depth++ === 0) begin = start
-    if (text !== ADDED_END || depth === 0 || --depth > 0) continue
-    restored += sql.slice(from, begin)
+    const replaced = depth === 0 ? undefined : ADDED_END.exec(text)?.[1]
+    if (replaced === undefined || --depth > 0) continue
+    restored += sql.slice(from, begin) + replaced.replace(/\\(.)/g, '$1')
     from = end
   }
   // A view that ends with an added alias has lost the last mark, as it would any comment at its end.

@@ -63,7 +63,7 @@ export const redefine = (
   if (moved.length === 0) return { schema, after: [] }
   // Defaults and errors are texts of the tenant's too, so each trigger goes through every check again.
   const replacements = moved.flatMap(({ name, sql }) => {
-    const checked = planStatement(sql, limits)
+    const checked = planStatement(sql, { isStored: true, ...limits })
     if (checked.verb !== 'CREATE TRIGGER') refuse(`the trigger ${name} cannot be stored again`, 'drop it first')
     return [`DROP TRIGGER ${quoteIdentifier(name)}`, checked.sql]
   })

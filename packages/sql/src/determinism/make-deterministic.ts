@@ -179,7 +179,7 @@ const checkedAgain = (
   { sql, count }: { readonly sql: string; readonly count: number },
   { limits }: DeterminismContext,
 ): StatementPlan => {
-  const plan = planStatement(sql, limits)
+  const plan = planStatement(sql, { isStored: true, ...limits })
   const isSame = plan.verb === before.verb && plan.target === before.target && plan.parameters.count === count
   if (isSame) return plan
   throw new DbClusterError(

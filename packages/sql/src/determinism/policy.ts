@@ -12,8 +12,8 @@ export interface Policy {
   random(token: number, offset: number): string
   /** `randomblob(n)`, as SQL; `size` undefined when it is not known before it runs. */
   randomBlob(token: number, size: number | undefined, offset: number): string
-  /** `uuid()`, as SQL. */
-  uuid(token: number, offset: number): string
+  /** `uuid()` or another generator, as SQL. */
+  uuid(token: number, offset: number, name: string): string
   /** A function of the connection's past. */
   connection(name: string, token: number, offset: number): void
   /** What tells of the replica itself. */

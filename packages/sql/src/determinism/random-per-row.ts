@@ -1,19 +1,18 @@
+import { asUuid7 } from '@dbcluster/base/portable'
 import type { SqlArgs, SqlValue } from '@dbcluster/protocol'
 import { argumentValues } from '../bind.js'
 import { toHex } from '../hex.js'
-import { quoteIdentifier } from '../identifier.js'
 import { numberParameters, withNumberedParameters } from '../parameters.js'
 import type { StatementPlan } from '../plan.js'
-import { applyEdits, type Edit, insertion } from '../syntax/edits.js'
-import { contains, type Node, operandsOf, walk } from '../syntax/node.js'
+import { applyEdits, type Edit } from '../syntax/edits.js'
+import { type Node, operandsOf } from '../syntax/node.js'
 import { parse } from '../syntax/parse.js'
-import { namedByText } from '../syntax/queries.js'
 import type { Tree } from '../syntax/tree.js'
+import { asValue, formOf, keptNames, type RandomForm, randomCalls } from './random-calls.js'
 import { type Numbering, RowNumbers } from './row-numbers.js'
 import { Scopes } from './scopes.js'
 import { withUpsertRows } from './upsert-rows.js'
 import { refuse } from './volatile.js'
-import { RANDOM_FUNCTIONS } from './volatile-names.js'
 import { type DeterminismContext, randomInteger, randomUuid } from './write-policy.js'
 
 /** Rows that get random values if the caller names no number. */
@@ -22,9 +21,6 @@ export const RANDOM_ROWS_MAX = 10_000
 export const RANDOM_ROWS_MAX_BYTES = 8 * 1024 * 1024
 /** Calls in one statement that need a value for each row. Each may repeat the statement's WHERE. */
 const CALLS_MAX = 100
-/** As many characters as the longest integer has. */
-const INTEGER_CHARS = 20
-const UUID_CHARS = 36
 /** A row of a subquery within a row multiplies the values, so such queries begin with few. */
 const NESTED_ROWS = 8
 
@@ -38,12 +34,9 @@ export interface RandomRows {
 }
 
 /** A call that needs a value for each row. */
-interface Site {
+interface Site extends RandomForm {
   readonly call: Node
   readonly numberings: readonly Numbering[]
-  /** Bytes of one value. */
-  readonly size: number
-  readonly type: 'blob' | 'integer' | 'uuid'
 }
 
 /**
@@ -82,7 +75,14 @@ export const withRandomRows = (
     numberings.flatMap(({ id, edits }) => edits?.(rows.get(id) ?? 1) ?? []),
   )
   const elsewhere = new Map(needed.map((edit) => [`${edit.start} ${edit.text}`, edit]))
-  const all = [...edits, ...elsewhere.values(), ...keptNames(scopes, sites)]
+  const all = [
+    ...edits,
+    ...elsewhere.values(),
+    ...keptNames(
+      scopes,
+      sites.map(({ call }) => call),
+    ),
+  ]
   const named = blobs.map((blob, at) => [`_dbcluster_${at + 1}`, blob] as const)
   const withBlobs = isNamed ? { ...args, ...Object.fromEntries(named) } : [...((args ?? []) as SqlValue[]), ...blobs]
   const bytes = blobs.reduce((sum, { length }) => sum + length, 0)
@@ -100,17 +100,6 @@ const parameterValues = (
   return new Map(parameters.uses.map(({ start, parameter }) => [start, values[parameter - 1] ?? null]))
 }
 
-/** The outermost ones. */
-const randomCalls = (tree: Tree): readonly Node[] => {
-  const calls: Node[] = []
-  walk(tree.root, (node) => {
-    if (node.kind !== 'call' || !RANDOM_FUNCTIONS.has(tree.nameOf(node))) return undefined
-    calls.push(node)
-    return 'skip'
-  })
-  return calls
-}
-
 const sitesOf = (scopes: Scopes, values: () => ReadonlyMap<number, SqlValue>): readonly Site[] => {
   const calls = randomCalls(scopes.tree)
   const numbers = new RowNumbers(scopes, calls)
@@ -126,23 +115,6 @@ const sitesOf = (scopes: Scopes, values: () => ReadonlyMap<number, SqlValue>): r
     sites.push({ call, numberings, ...formOf(scopes.tree, call, values) })
   }
   return sites
-}
-
-const formOf = (tree: Tree, call: Node, values: () => ReadonlyMap<number, SqlValue>): Pick<Site, 'size' | 'type'> => {
-  const name = tree.nameOf(call)
-  if (name === 'uuid') return { type: 'uuid', size: UUID_CHARS }
-  // Random blobs are in a random order too, and smaller than integers as digits.
-  if (name === 'random')
-    return isWholeOrder(call) ? { type: 'blob', size: 8 } : { type: 'integer', size: INTEGER_CHARS }
-  const [size, second] = operandsOf(call)
-  const text = size?.kind === 'parameter' ? String(values().get(tree.span(size).start)) : tree.slice(size ?? call)
-  if (second === undefined && /^\d{1,9}$/.test(text)) return { type: 'blob', size: Math.max(1, Number(text)) }
-  return refuse('randomblob() of a size that is no plain number', 'write the size as a number or a parameter')
-}
-
-const isWholeOrder = ({ parent, end }: Node): boolean => {
-  const order = parent?.kind === 'sortTerm' ? parent.parent : undefined
-  return order?.parent?.kind === 'query' && order.children.length === 1 && order.end === end
 }
 
 /** How many rows of each numbering get values. */
@@ -169,16 +141,18 @@ const rowsOf = (
 }
 
 /** More rows only add values at the end, so a statement that runs again gives its rows the same ones. */
-const draw = ({ size, type }: Site, count: number, { randomBytes }: DeterminismContext): Uint8Array => {
+const draw = ({ size, type }: Site, count: number, { randomBytes, nowMs }: DeterminismContext): Uint8Array => {
   if (type === 'blob') return randomBytes(count * size)
-  const [width, textOf] = type === 'uuid' ? [16, randomUuid] : [8, randomInteger]
+  const uuid7 = (bytes: Uint8Array): string => asUuid7(randomUuid(bytes), nowMs)
+  const [width, textOf] = type === 'integer' ? [8, randomInteger] : [16, type === 'uuid' ? randomUuid : uuid7]
   const bytes = randomBytes(width * count)
   const texts = Array.from({ length: count }, (_, at) => textOf(bytes.subarray(width * at)).padStart(size))
   return new TextEncoder().encode(texts.join(''))
 }
 
-/** The value of the current row. Unlike CAST alone, the unary plus has no affinity, as the function has none. */
-const pieceOf = ({ numberings, size, type }: Site, blob: string, rows: ReadonlyMap<number, number>): string => {
+/** The value of the current row. */
+const pieceOf = (site: Site, blob: string, rows: ReadonlyMap<number, number>): string => {
+  const { numberings, size } = site
   let stride = size
   const offsets = numberings.map((numbering) => {
     const count = rows.get(numbering.id) ?? 1
@@ -186,8 +160,7 @@ const pieceOf = ({ numberings, size, type }: Site, blob: string, rows: ReadonlyM
     stride *= count
     return offset
   })
-  const piece = `substr(${blob},1+${offsets.join('+')},${size})`
-  return type === 'blob' ? piece : `(+CAST(${piece}AS ${type === 'uuid' ? 'TEXT' : 'INTEGER'}))`
+  return asValue(site, `substr(${blob},1+${offsets.join('+')},${size})`)
 }
 
 /** A placeholder for the size stays, so that its argument is still used. */
@@ -195,8 +168,3 @@ const editOf = (tree: Tree, { call }: Site, piece: string): Edit => {
   const size = operandsOf(call).find(({ kind }) => kind === 'parameter')
   return { ...tree.span(call), text: size === undefined ? ` ${piece}` : ` coalesce(${piece},${tree.slice(size)})` }
 }
-
-const keptNames = ({ tree, positionOf }: Scopes, sites: readonly Site[]): readonly Edit[] =>
-  namedByText(tree, positionOf)
-    .filter((column) => sites.some(({ call }) => contains(column, call)))
-    .map((column) => insertion(tree.span(column).end, ` AS ${quoteIdentifier(tree.slice(column))} `))

@@ -13,6 +13,7 @@ import {
   SCHEMA_PRAGMA_FUNCTIONS,
   TIME_FUNCTIONS,
   TIME_KEYWORDS,
+  UUID_FUNCTIONS,
 } from './volatile-names.js'
 
 /** Calls within calls that are followed; SQLite's own bound on expressions is 1000. */
@@ -108,7 +109,7 @@ class Rewriter {
   #random(call: Node, name: string, nesting: Nesting): string {
     const offset = this.#offsetOf(call)
     if (name === 'random') return this.#policy.random(call.from, offset)
-    if (name === 'uuid') return this.#policy.uuid(call.from, offset)
+    if (UUID_FUNCTIONS.has(name)) return this.#policy.uuid(call.from, offset, name)
     const [size] = operandsOf(call)
     const blob = this.#policy.randomBlob(call.from, size && this.#integer(size), offset)
     // The placeholder stays, so that the parameters behind it keep their numbers.

@@ -16,7 +16,13 @@ import { refuse } from './volatile.js'
  */
 
 /** One way to number the rows of a core, from 1. */
-export interface Numbering {
+export interface Numbering extends Counter {
+  readonly core: Node
+  /** A `filter` is a lookup by key within WHERE, which may miss. */
+  readonly way: 'window' | 'key' | 'filter'
+}
+
+interface Counter {
   /** Tells it apart from the others of its statement, also in the next rewrite. */
   readonly id: number
   /** The number of the current row. It fails if there are more than `rows` rows. */
@@ -38,11 +44,14 @@ export class RowNumbers {
   readonly #known = new Map<string, Numbering>()
   readonly #aliasUses = new Map<Node, boolean>()
 
-  /** @param calls those of all random functions */
-  constructor(scopes: Scopes, calls: readonly Node[]) {
+  /**
+   * @param calls those of all random functions
+   * @param statement one of a trigger. @default the root
+   */
+  constructor(scopes: Scopes, calls: readonly Node[], statement?: Node) {
     this.#scopes = scopes
     this.#tree = scopes.tree
-    this.#insert = insertShapeOf(scopes.tree)
+    this.#insert = insertShapeOf(scopes.tree, statement)
     for (const call of calls) {
       for (let node: Node | undefined = call; node && !this.#random.has(node); node = node.parent)
         this.#random.add(node)
@@ -73,7 +82,8 @@ export class RowNumbers {
   }
 
   /** In SQLite 3.45, ORDER BY and GROUP BY cannot name the columns of an outer query. FROM can, and passes the number on. */
-  #asColumn({ id, sql, edits }: Numbering, core: Node): Numbering {
+  #asColumn(numbering: Numbering, core: Node): Numbering {
+    const { id, sql, edits } = numbering
     const { end } = this.#tree.span(child(core, 'from') ?? cannot('in ORDER BY without FROM', 'leave ORDER BY out'))
     const column = `_dbcluster_outer${id}_${core.from}`
     const stars = childrenOf(core, 'result')
@@ -83,7 +93,7 @@ export class RowNumbers {
         return { ...this.#tree.span(star), text: ` ${tables.map(({ alias }) => `${quoteIdentifier(alias)}.*`)} ` }
       })
     return {
-      id,
+      ...numbering,
       sql: () => column,
       edits: (rows) => [...(edits?.(rows) ?? []), ...stars, insertion(end, `,(SELECT ${sql(rows)}AS ${column})`)],
     }
@@ -109,12 +119,13 @@ export class RowNumbers {
     if (known !== undefined) return known
     if (this.#isRecursive(core)) cannot('in a recursive SELECT', 'call it in the SELECT that reads the common table')
     const id = this.#known.size
-    const made = byWindow ? counted(id, 'row_number()OVER()') : this.#byKey(core, id, way === 'filter')
+    const counter = byWindow ? counted(id, 'row_number()OVER()') : this.#byKey(core, id, way === 'filter')
+    const made = { core, way, ...counter } as const
     this.#known.set(name, made)
     return made
   }
 
-  #byKey(core: Node, id: number, mayMiss: boolean): Numbering {
+  #byKey(core: Node, id: number, mayMiss: boolean): Counter {
     const scopes = this.#scopes
     const all = scopes.tablesOf(core)
     // An UPDATE with FROM changes each row of its own table once.
@@ -132,7 +143,7 @@ export class RowNumbers {
   }
 
   /** The rows of a view or subquery have no key. They get a further column with their number. */
-  #byColumn(core: Node, id: number, [table, other]: readonly TableUse[]): Numbering {
+  #byColumn(core: Node, id: number, [table, other]: readonly TableUse[]): Counter {
     const from = child(core, 'from')
     const hasStar = childrenOf(core, 'result').some(isStar)
     if (core.kind !== 'select') return cannot('for the rows of a view', 'write to the table of the view')
@@ -202,7 +213,7 @@ const cannot = (where: string, hint: string): never =>
   refuse(`a random value for each row is not possible ${where}`, hint)
 
 /** The number of rows is not known, so the next attempt gets four times as many values. */
-const counted = (id: number, number: string): Numbering => ({
+const counted = (id: number, number: string): Counter => ({
   id,
   sql: (rows) => `CASE WHEN ${number}>${rows} THEN ${shortageSql(id, String(4 * rows))}ELSE ${number} END `,
 })
@@ -221,7 +232,7 @@ interface Lookup {
  * only for the inner loop of a join, and only if it expects many rows. It expects 25 of each `json_each`: the first one adds an
  * outer loop, and the empty ones add to the estimate. The schema `temp` has no table that could hide the function.
  */
-const lookedUp = (id: number, { keys, matches, order, rows }: Lookup, mayMiss: boolean): Numbering => {
+const lookedUp = (id: number, { keys, matches, order, rows }: Lookup, mayMiss: boolean): Counter => {
   const columns = keys.map((key, at) => `${key} AS _dbcluster_${at}`)
   const numbered = `SELECT ${columns},row_number()OVER(${order})AS _dbcluster_n,count(*)OVER()AS _dbcluster_all ${rows}`
   const none = `SELECT ${keys.map(() => 'NULL')},0,0 FROM temp.json_each('[]'),temp.json_each('[]'),temp.json_each('[]')`

@@ -11,41 +11,41 @@ import type { KnownSchema } from './known-schema.js'
 import { guardRowids } from './last-rowid.js'
 import type { Policy } from './policy.js'
 import { rewrite } from './rewrite.js'
+import { withPoolValues } from './trigger-random.js'
 import { refuse, strictPolicy } from './volatile.js'
 
 /**
- * A trigger as replicas store it. It reads the connection's clock, names the defaults that replicas cannot evaluate, and guards
+ * A trigger as replicas store it. It reads the connection's clock and the pool of random values, names the defaults that replicas cannot evaluate, and guards
  * the rowids that it computes. So it depends on the tables that it writes.
  * @param sql as its owner wrote it, or as it was stored for other tables
  * @throws DbClusterError `NONDETERMINISTIC_SQL`
  */
 export const storedTrigger = (sql: string, schema: KnownSchema): string => {
   const tree = parse(withoutGuards(sql))
-  // Refuses what the owner wrote. After that, random values can only come from defaults of other tables.
+  // Refuses what the owner wrote, at its own positions.
   rewrite(tree, triggerPolicy(tree))
   const completed = withOmittedDefaults(tree, schema)
-  const refuseDefault = (): never =>
-    refuse(
-      `the trigger ${tree.writtenName(tree.root)} inserts into a table without a value for a column whose DEFAULT is random`,
-      'name that column in the INSERT of the trigger, and give it a value, such as one of NEW',
-    )
-  const policy = { ...triggerPolicy(completed), random: refuseDefault, randomBlob: refuseDefault, uuid: refuseDefault }
-  return withGuardedRowids(rewrite(completed, policy), schema)
+  return withGuardedRowids(withPoolValues(rewrite(completed, triggerPolicy(completed)), schema), schema)
 }
 
 const TRIGGER_HINT = 'write the value in the statement that fires the trigger, which can read it as NEW.column'
 
-const triggerPolicy = (tree: Tree): Policy =>
-  strictPolicy('a trigger', TRIGGER_HINT, {
+const triggerPolicy = (tree: Tree): Policy => {
+  const asWritten = (from: number): string => tree.slice({ from, end: tree.close(from + 1) + 1 })
+  return strictPolicy('a trigger', TRIGGER_HINT, {
     now: (keyword, offset) => readClock('trigger', keyword, tree.textFrom(offset)),
     lateNow: () => readClock('trigger', 'now'),
     added,
+    random: asWritten,
+    randomBlob: asWritten,
+    uuid: asWritten,
     connection: (name, token, offset) => {
       if (followsWrite(tree, token, name)) return
       const hint = 'use NEW.rowid, or let it follow an INSERT … VALUES in the trigger itself'
       refuse(`${name}() depends on earlier statements of the connection`, hint, offset)
     },
   })
+}
 
 /** The row's own rowid is safe to pass on: the statement that gave it to the row was checked. */
 const withGuardedRowids = (sql: string, schema: KnownSchema): string => {

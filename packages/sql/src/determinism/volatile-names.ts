@@ -17,11 +17,14 @@ export const TIME_FUNCTIONS: ReadonlyMap<string, TimeFunction> = new Map<string,
 /** Keywords for now. In quotes they name functions too: `"current_date"()`. */
 export const TIME_KEYWORDS: ReadonlySet<string> = new Set(['current_date', 'current_time', 'current_timestamp'])
 
-/** Functions with another value at each call. `uuid()` is libSQL's. */
-export const RANDOM_FUNCTIONS: ReadonlySet<string> = new Set(['random', 'randomblob', 'uuid'])
+/** The generators of libSQL and Turso. All but `uuid7` give version 4. */
+export const UUID_FUNCTIONS: ReadonlySet<string> = new Set(['uuid', 'uuid4', 'uuid7', 'gen_random_uuid'])
+
+/** Functions with another value at each call. */
+export const RANDOM_FUNCTIONS: ReadonlySet<string> = new Set(['random', 'randomblob', ...UUID_FUNCTIONS])
 
 /** A text that does not match calls none of them. Many columns are named uuid, so a parenthesis or a comment must follow. */
-export const MAY_BE_RANDOM = /random|uuid["`\]]?\s*[(/-]/i
+export const MAY_BE_RANDOM = /random|uuid[47]?["`\]]?\s*[(/-]/i
 
 /** Functions that tell what the connection did before; each replica's connection has its own past. */
 export const CONNECTION_FUNCTIONS: ReadonlySet<string> = new Set(['changes', 'last_insert_rowid'])

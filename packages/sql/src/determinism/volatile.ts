@@ -21,7 +21,7 @@ export const strictPolicy = (where: string, hint: string, over: Partial<Policy> 
     lateNow: () => undefined,
     random: (_, offset) => no('random()', offset),
     randomBlob: (_, __, offset) => no('randomblob()', offset),
-    uuid: (_, offset) => no('uuid()', offset),
+    uuid: (_, offset, name) => no(`${name}()`, offset),
     connection: (name, _, offset) => no(`${name}()`, offset),
     replica: no,
     parameterForm: () => undefined,

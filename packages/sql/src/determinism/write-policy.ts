@@ -1,3 +1,4 @@
+import { asUuid7 } from '@dbcluster/base/portable'
 import type { SqlValue } from '@dbcluster/protocol'
 import { argumentValues, type BoundPlan } from '../bind.js'
 import { toHex } from '../hex.js'
@@ -92,8 +93,15 @@ export const writePolicy = (
         if (blobBytes > RANDOM_BLOB_MAX_BYTES) return refuse('randomblob() is too large', BLOB_HINT, offset)
         return sqlOf(({ randomBytes }) => randomBytes(bytes))
       }),
-    uuid: (token) =>
-      keepsRandom ? 'uuid()' : once(token, () => sqlOf(({ randomBytes }) => randomUuid(randomBytes(16)))),
+    uuid: (token, _, name) =>
+      keepsRandom
+        ? `${name}()`
+        : once(token, () =>
+            sqlOf(({ randomBytes, nowMs }) => {
+              const uuid = randomUuid(randomBytes(16))
+              return name === 'uuid7' ? asUuid7(uuid, nowMs) : uuid
+            }),
+          ),
     connection: (name, _, offset) => {
       usesRequest()
       if (name === 'changes' ? past.changes : past.lastInsertRowid) return

@@ -11,6 +11,7 @@ import { INDEX_MAX, refuseEscapedQuote, rewriteLike } from './operators.js'
 import { isIndexed, type Position } from './positions.js'
 import type { Statement } from './statement.js'
 import { rewriteTime, TIME_FUNCTION } from './times.js'
+import { rewriteUuid, UUID_CONVERSION } from './uuids.js'
 import { foldVector } from './vector-constants.js'
 
 type Rule = (statement: Statement, call: Expression, position: Position) => void
@@ -129,9 +130,10 @@ const paths: Rule = (statement, { name, operands }) => {
   }
 }
 
-/** Functions that all versions have, by their names in lower case. */
+/** The rules for functions, by their names in lower case. */
 export const FUNCTION_RULES: readonly (readonly [names: RegExp, rule: Rule])[] = [
   [TIME_FUNCTION, rewriteTime],
+  [UUID_CONVERSION, rewriteUuid],
   [/^(?:like|glob)$/, rewriteLike],
   [/^i?if$/, conditional],
   [/^concat_ws$/, concatenation],

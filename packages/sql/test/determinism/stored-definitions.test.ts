@@ -60,10 +60,10 @@ describe('a trigger uses the defaults that its table has when it fires', () => {
     both('INSERT INTO t(v) VALUES (1)', 'SELECT * FROM log')
   })
 
-  test('a table whose random default a trigger would need is refused, and the error names the trigger', () => {
+  test('a table whose random default is too large for a trigger is refused, and the error names the trigger', () => {
     both(T, TRIGGER)
-    expect(() => both('CREATE TABLE audit(what, token DEFAULT (random()))')).toThrow(
-      /the trigger g .* DEFAULT is random/,
+    expect(() => both('CREATE TABLE audit(what, token DEFAULT (randomblob(2000)))')).toThrow(
+      /the trigger g .* too large/,
     )
     expect(replica.rows("SELECT * FROM sqlite_schema WHERE name = 'audit'")).toEqual([])
   })

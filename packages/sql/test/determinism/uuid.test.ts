@@ -34,6 +34,18 @@ describe('uuid(), which this SQLite lacks as rqlited does,', () => {
     expect(ids).toEqual(Array.from({ length: count }, () => expect.stringMatching(VERSION_4)))
   })
 
+  test('has the names of Turso too, and version 7 begins with the time', () => {
+    const nowMs = 1_700_000_000_123
+    runRewritten(sqlite, 'INSERT INTO t VALUES (1, uuid4()), (2, gen_random_uuid()), (3, uuid7()), (4, 0), (5, 0)', {
+      nowMs,
+    })
+    runRewritten(sqlite, 'UPDATE t SET uuid = uuid7() WHERE n > 3', { nowMs })
+    const version7 = /^018bcfe5-687b-7[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/
+    expect(sqlite.rows('SELECT DISTINCT uuid FROM t ORDER BY n').flat()).toEqual(
+      [VERSION_4, VERSION_4, version7, version7, version7].map((form) => expect.stringMatching(form)),
+    )
+  })
+
   test('is shown as a default as it was written', () => {
     expect(originalDefinition(String(sqlite.rows('SELECT sql FROM sqlite_schema')))).toBe(TABLE)
   })

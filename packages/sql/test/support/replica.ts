@@ -8,9 +8,11 @@ import {
   knownSchemaOf,
   planStatement,
   redefine,
+  setClock,
   shortageIn,
   withOriginalTexts,
 } from '../../src/index.js'
+import { CREATE_POOL, fillPool, POOL_NUMBERING, poolNeedOf, usesPool } from '../../src/internal.js'
 import { asSent, type Judge } from './sqlite.js'
 
 /** What a node knows of a database. */
@@ -41,18 +43,25 @@ export const runRewritten = (
 ): unknown[][] => {
   const randomNeeds = new Map<number, number>()
   const schema = schemaOf(sqlite)
-  for (;;) {
+  for (let poolValues = 4; ; ) {
     const context = { nowMs: 0, randomBytes: seededBytes(sql), schema, randomRows: 4, randomNeeds, ...over }
     const made = deterministicStatement(planStatement(sql), args, context)
     const plan = withOriginalTexts(made.plan, schema.definitions?.map((one) => one.sql) ?? [])
     const { after } = redefine(schema, plan)
     const bound = bind(plan, made.args)
+    const need = poolNeedOf(plan, schema)
+    const pool = need && [setClock(context.nowMs), ...fillPool(context.randomBytes(poolValues * need.bytes), need)]
+    for (const statement of pool ?? ([plan.sql, ...after].some(usesPool) ? CREATE_POOL : [])) sqlite.rows(statement)
     try {
       const rows = sqlite.rows(bound.sql, asSent(bound.params))
       for (const statement of after) sqlite.rows(statement)
       return rows
     } catch (error) {
       const shortage = shortageIn(String(error))
+      if (shortage?.numbering === POOL_NUMBERING && poolValues < 100_000) {
+        poolValues *= 4
+        continue
+      }
       if (shortage === undefined || shortage.rows <= (randomNeeds.get(shortage.numbering) ?? 0)) throw error
       randomNeeds.set(shortage.numbering, shortage.rows)
     }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startTestCluster, type TestCluster } from '@dbcluster/testkit'
 import { afterAll, beforeAll } from '@jest/globals'
+import { describeApplicationSql } from '../suites/application-sql.js'
 import { describeErasure } from '../suites/erasure.js'
 import { describeFleet } from '../suites/fleet.js'
 import { describeIdempotency } from '../suites/idempotency.js'
@@ -30,3 +31,4 @@ describeFleet(() => cluster, store)
 describeErasure(() => cluster, store)
 describeIdempotency(() => cluster)
 describeVectors(() => cluster)
+describeApplicationSql(() => cluster)

@@ -135,7 +135,7 @@ export const REFUSED: readonly string[] = [
   'UPDATE r SET id = 0x7fffffffffffffff WHERE id = 1',
   'UPDATE r SET w = 1 RETURNING random()',
   'CREATE VIEW n AS SELECT random()',
-  'CREATE TRIGGER n AFTER DELETE ON r BEGIN INSERT INTO log(at) VALUES (random()); END',
+  'CREATE TRIGGER n AFTER DELETE ON r WHEN random() BEGIN INSERT INTO log(at) VALUES (1); END',
   'CREATE TRIGGER n AFTER DELETE ON r BEGIN INSERT INTO log(at) VALUES (changes()); END',
   "CREATE TABLE n (a, b AS (datetime('now')))",
   'CREATE TABLE n (a, b AS (random()) STORED)',

@@ -30,8 +30,8 @@ export const rollsBack = async (
     (await readForWrite(execution, SCHEMA_SAYS_ROLLBACK)).rows.length > 0
   if (!mayRollBack) return false
   const texts = writes.map(
-    ({ plan, args, moment, after = [] }) =>
-      `${setClock(moment?.().nowMs ?? execution.database.time.nowMs())};${[withLiterals(plan, args), ...after].join('\n;')}\n`,
+    ({ plan, args, moment, before = [], after = [] }) =>
+      `${setClock(moment?.().nowMs ?? execution.database.time.nowMs())};${[...before, withLiterals(plan, args), ...after].join('\n;')}\n`,
   )
   const text = `${AS_WRITE};BEGIN IMMEDIATE;${texts.join(';')}`
   const { database, deadline, suspendsForeignKeys } = execution

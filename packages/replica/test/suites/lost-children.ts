@@ -1,0 +1,115 @@
+import type { InteractResult, RowsResult } from '@dbcluster/protocol'
+import type { World } from '@dbcluster/query/test-world'
+import { beforeEach, describe, expect, jest, test } from '@jest/globals'
+import { LostPragmas } from '../../src/trials/lost-pragmas.js'
+
+const SCHEMA = [
+  'CREATE TABLE racks (id INTEGER PRIMARY KEY, label)',
+  'CREATE TABLE jars (id INTEGER PRIMARY KEY, rack REFERENCES racks ON DELETE CASCADE)',
+  'CREATE TABLE lids (jar REFERENCES jars ON DELETE SET NULL)',
+  "INSERT INTO racks VALUES (1, 'top'), (2, 'low')",
+  'INSERT INTO jars VALUES (1, 1), (2, 2)',
+]
+const REBUILD = [
+  'CREATE TABLE next (id INTEGER PRIMARY KEY, label NOT NULL)',
+  'INSERT INTO next SELECT * FROM racks',
+  'DROP TABLE racks',
+  'ALTER TABLE next RENAME TO racks',
+]
+const RESTORED = ['CREATE TABLE saved AS SELECT * FROM jars', ...REBUILD, 'INSERT INTO jars SELECT * FROM saved']
+const REPLACE = "INSERT OR REPLACE INTO racks VALUES (1, 'new')"
+
+/** The guards against rows that foreign keys delete by accident. */
+export const describeLostChildren = (world: () => World): void => {
+  const database = 'users'
+  let subject = 'test'
+  const asCaller = () => ({ hops: 1, principal: { subject } })
+  const statementsOf = (sqls: readonly string[]) => sqls.map((sql) => ({ sql }))
+  const whole = async (sqls: readonly string[], more = {}): Promise<void> =>
+    void (await world().result({ op: 'transaction', database, statements: statementsOf(sqls), ...more }, asCaller()))
+  const interact = (sqls: readonly string[], more = {}) =>
+    world().result<InteractResult>({ op: 'interact', database, statements: statementsOf(sqls), ...more }, asCaller())
+  const open = async (sqls: readonly string[]): Promise<void> => {
+    let { transaction } = await interact([])
+    for (const sql of [...sqls, undefined]) {
+      const step = await interact(sql === undefined ? [] : [sql], {
+        transaction,
+        ...(sql === undefined && { end: 'commit' }),
+      })
+      transaction = step.transaction
+      if (step.failure === undefined) continue
+      await interact([], { transaction, end: 'rollback' })
+      throw step.failure
+    }
+  }
+  const jars = async () =>
+    (await world().result<RowsResult>({ op: 'query', database, statement: { sql: 'SELECT count(*) FROM jars' } }))
+      .rows[0]?.[0]
+  const refusal = (words: string) => ({ code: 'SQLITE_CONSTRAINT_FOREIGNKEY', message: expect.stringContaining(words) })
+
+  describe.each([
+    ['whole', whole],
+    ['open', open],
+  ])('a transaction that is %s', (kind, send) => {
+    beforeEach(() => {
+      subject = 'test'
+      const drops = ['lids', 'jars', 'racks', 'saved', 'pots'].map((table) => `DROP TABLE IF EXISTS ${table}`)
+      return whole([...drops, ...SCHEMA], { foreignKeys: false })
+    })
+
+    test('may drop a parent if it restores the children, or drops them too', async () => {
+      await send(RESTORED)
+      expect(await jars()).toBe(2)
+      await send(['DROP TABLE racks', 'DROP TABLE jars'])
+      await expect(jars()).rejects.toMatchObject({ message: expect.stringContaining('no such table') })
+    })
+
+    test.each([
+      ['keeps no children', REBUILD, '2 of jars'],
+      ['restores some', [...RESTORED, 'DELETE FROM jars WHERE id = 2'], '1 of jars'],
+      ['adds others', [...REBUILD, 'INSERT INTO jars VALUES (3, 1), (4, 1)'], '1 of jars'],
+      ['forgets grandchildren', ['INSERT INTO lids VALUES (1)', ...RESTORED], '1 of lids'],
+      ['renames the emptied table', [...REBUILD, 'ALTER TABLE jars RENAME TO pots'], '2 of jars'],
+      [
+        'copies the emptied table',
+        [...REBUILD, 'CREATE TABLE pots AS SELECT * FROM jars', 'DROP TABLE jars'],
+        '2 of jars',
+      ],
+    ])('is refused if it drops a parent and %s', async (_, sqls, lost) => {
+      await expect(send(sqls)).rejects.toMatchObject(refusal(lost))
+      expect(await jars()).toBe(2)
+    })
+
+    test('fires no action of a foreign key for a moment after PRAGMA foreign_keys=OFF on another connection', async () => {
+      subject = `migrates ${kind}`
+      const afterPragma = async (...sqls: readonly string[]): Promise<void> => {
+        await interact([], { foreignKeys: false, end: 'rollback' })
+        await send(sqls)
+      }
+      // With and without foreign keys, these change equally many rows in all.
+      for (const sql of [REPLACE, 'DELETE FROM racks'])
+        await expect(afterPragma(sql, 'UPDATE jars SET id = id')).rejects.toMatchObject(refusal('another connection'))
+      await afterPragma(
+        "INSERT INTO racks VALUES (3, 'new')",
+        'ALTER TABLE jars ADD size',
+        'DELETE FROM racks WHERE id = 3',
+      )
+      expect(await jars()).toBe(2)
+      subject = 'another caller'
+      await send([REPLACE])
+      expect(await jars()).toBe(1)
+    })
+  })
+
+  test('a PRAGMA on another connection is forgotten after 5 s', () => {
+    jest.useFakeTimers()
+    const pragmas = new LostPragmas()
+    pragmas.onPragma('ann')
+    const seen = [4_999, 2].map((ms) => {
+      jest.advanceTimersByTime(ms)
+      return pragmas.has('ann')
+    })
+    jest.useRealTimers()
+    expect(seen).toEqual([true, false])
+  })
+}
