@@ -201,7 +201,7 @@ describe('what cannot be made the same everywhere is refused', () => {
     'UPDATE every SET m = randomblob(id)',
     'INSERT INTO young(v) VALUES (last_insert_rowid())',
     'CREATE VIEW v AS SELECT random()',
-    'CREATE TRIGGER tr AFTER UPDATE ON young BEGIN INSERT INTO every(m) VALUES (1); END',
+    'CREATE TRIGGER tr AFTER UPDATE ON young BEGIN DELETE FROM every WHERE m = random(); END',
     'INSERT OR REPLACE INTO every(id, b) SELECT 1, NULL',
     'INSERT INTO young(id, v) SELECT 9223372036854775806 + 1, 1',
     'UPDATE young SET id = 9223372036854775806 + id WHERE id = 1',
@@ -218,7 +218,7 @@ describe('what cannot be made the same everywhere is refused', () => {
     })
     expect(
       await rows("SELECT count(*) FROM every WHERE random() IS NOT NULL AND d <= datetime('now', 'subsec')"),
-    ).toEqual([[15]])
+    ).toEqual([[27]])
     const { results } = await transaction(
       'DELETE FROM young WHERE 0',
       "SELECT datetime('now'), CURRENT_DATE d, random()",

@@ -288,11 +288,8 @@ describe('elsewhere in a schema such constructs are refused', () => {
     'CREATE TRIGGER r AFTER INSERT ON s WHEN random() BEGIN INSERT INTO s(a) SELECT 1; END',
     'CREATE TRIGGER r AFTER UPDATE ON s BEGIN UPDATE s SET a = last_insert_rowid(); END',
     'CREATE TRIGGER r AFTER UPDATE ON s BEGIN UPDATE s SET a = changes(); END',
-    'CREATE TRIGGER r AFTER INSERT ON s BEGIN INSERT INTO drawn(a) VALUES (1); END',
-    'CREATE TRIGGER r AFTER INSERT ON s BEGIN INSERT INTO drawn(a) SELECT 1 FROM s; END',
   ])('%s', (sql) => {
     run('CREATE TABLE s(a, at)')
-    run('CREATE TABLE drawn(a, at DEFAULT (random()))')
     expect(() => fixed(sql)).toThrow(withCode('NONDETERMINISTIC_SQL'))
   })
 

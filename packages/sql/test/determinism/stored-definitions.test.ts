@@ -169,7 +169,7 @@ test('what release 0.2.0 has stored works, shows as it was written, and follows 
 })
 
 test('a trigger that an earlier release accepted, and that cannot fire, does not stop other definitions', () => {
-  both('CREATE TABLE t(d)', 'CREATE TABLE log(a, tag DEFAULT (random()))')
+  both('CREATE TABLE t(d)', 'CREATE TABLE log(a, tag DEFAULT (randomblob(2000)))')
   for (const sqlite of [replica, plainSqlite])
     sqlite.rows('CREATE TRIGGER g AFTER DELETE ON t BEGIN INSERT INTO log(a) VALUES (1); END')
   both('ALTER TABLE t ADD e', 'CREATE TABLE lo(a)', SCHEMA)

@@ -53,7 +53,7 @@ describe('uuid(), which this SQLite lacks as rqlited does,', () => {
   test.each([
     'CREATE VIEW v AS SELECT uuid()',
     'CREATE TABLE u (a CHECK (a <> uuid()))',
-    'CREATE TRIGGER g AFTER DELETE ON t BEGIN INSERT INTO t (n) VALUES (1); END',
+    'CREATE TRIGGER g AFTER DELETE ON t BEGIN DELETE FROM t WHERE n = uuid7(); END',
   ])('is refused where each replica would call it: %s', (sql) => {
     expect(() => runRewritten(sqlite, sql)).toThrow(withCode('NONDETERMINISTIC_SQL'))
   })
